@@ -4,6 +4,7 @@
 #pragma once
 
 #include <optional>
+#include <utility>
 
 #include "common/base/frame.hpp"
 #include "common/base/witness.hpp"
@@ -23,6 +24,10 @@ class WitnessTalk {
                                             Session own, const SendTimes& times, MonoTime now);
     // What a frame to the other end says of its frames.
     void answer(WitnessFrame& to, MonoTime now) const;
+    // The newest good frame, believed or not. A repeated or old frame does not change it.
+    [[nodiscard]] std::pair<Life, std::uint64_t> newest() const {
+        return {order_.life(), order_.newest()};
+    }
     // The newest frame that was believed; kNever: none.
     [[nodiscard]] MonoTime received() const { return received_; }
 

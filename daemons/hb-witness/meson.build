@@ -7,6 +7,6 @@ witness_runtime = files(
   '../../common/runtime/socket_address.cpp', '../../common/runtime/state_file.cpp',
   '../../common/runtime/system_clock.cpp',
 )
-hb_witness = executable('hb-witness', 'main.cpp', 'witness_daemon.cpp', 'witness_store.cpp',
+hb_witness = executable('hb-witness', 'main.cpp', 'witness_daemon.cpp', 'witness_port.cpp', 'witness_store.cpp',
   witness_runtime, dependencies: [core_dep, dependency('libevent_core'), dependency('libsystemd')],
   link_args: only_used, install: true, install_dir: get_option('sbindir'))

@@ -99,13 +99,15 @@ void WitnessCore::kept(const Ballot& ballot, MonoTime now, Out& out) {
 
 // ---- frames
 
-void WitnessCore::heard(const FrameHeader& header, const WitnessFrame& frame, MonoTime now,
+bool WitnessCore::heard(const FrameHeader& header, const WitnessFrame& frame, MonoTime now,
                         Out& out) {
     awake(now);
-    if (header.cluster != self_.cluster || rank(header.sender) >= nodes_.size()) return;
+    if (header.cluster != self_.cluster || rank(header.sender) >= nodes_.size()) return false;
     const std::size_t node = rank(header.sender);
     Node& n = nodes_[node];
-    if (const auto heard = n.talk.hear(header, frame, self_.session, times_, now)) {
+    const auto newest = n.talk.newest();
+    const auto heard = n.talk.hear(header, frame, self_.session, times_, now);
+    if (heard) {
         // Between two frames of a node that was silent it may have had company.
         if (frame.alone && (!n.said.alone || n.is_silent)) n.alone_after = times_.newest();
         n.said = frame;
@@ -114,8 +116,14 @@ void WitnessCore::heard(const FrameHeader& header, const WitnessFrame& frame, Mo
         deadtime_ = std::max(nodes_[0].said.deadtime, nodes_[1].said.deadtime);
     }
     decide(now, out);
-    send(node, now, out);
+    // An old frame may be that of a node with a new disk, which needs an answer to prove itself. It
+    // gets no new one: answers to many recordings would push the leases out of `times_`.
+    if (n.talk.newest() != newest)
+        send(node, now, out);
+    else if (n.last_sent)
+        out.emplace_back(*n.last_sent);
     wake_at_ = next_deadline();
+    return heard.has_value();
 }
 
 void WitnessCore::send(std::size_t node, MonoTime now, Out& out) {
@@ -130,7 +138,7 @@ void WitnessCore::send(std::size_t node, MonoTime now, Out& out) {
     frame.word = ballot_.round;
     frame.vote = ballot_.vote;
     frame.hears_both = hears(nodes_[0]) && hears(nodes_[1]);
-    out.emplace_back(SendToNode{node_id(node), header, frame});
+    out.emplace_back(nodes_[node].last_sent.emplace(SendToNode{node_id(node), header, frame}));
 }
 
 // ---- time

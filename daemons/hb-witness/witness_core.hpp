@@ -55,7 +55,8 @@ class WitnessCore {
     WitnessCore(const Identity& self, const Ballot& on_disk, MonoTime now,
                 const TestOnlyRulesDropped& dropped = {});
 
-    void heard(const FrameHeader& header, const WitnessFrame& frame, MonoTime now, Out& out);
+    // Returns whether the frame was believed. A SendToNode in `out` answers this very frame.
+    bool heard(const FrameHeader& header, const WitnessFrame& frame, MonoTime now, Out& out);
     void kept(const Ballot& ballot, MonoTime now, Out& out);
     // When everything that waited to be read was handed in.
     void on_deadline(MonoTime now, Out& out);
@@ -71,6 +72,7 @@ class WitnessCore {
         MonoTime leased = kNever;  // the newest frame from here that it had was sent then
         // The newest frame from here when it came to be alone.
         std::uint64_t alone_after = 0;
+        std::optional<SendToNode> last_sent;
     };
 
     [[nodiscard]] static bool hears(const Node& n) {

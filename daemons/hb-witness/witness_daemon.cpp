@@ -3,13 +3,9 @@
 #include <fmt/format.h>
 #include <signal.h>
 #include <sodium.h>
-#include <sys/socket.h>
 
 #include <algorithm>
-#include <cerrno>
-#include <cstring>
 #include <set>
-#include <stdexcept>
 #include <utility>
 #include <vector>
 
@@ -33,22 +29,7 @@ std::uint64_t new_generation() {
 constexpr Duration kLookAgain = 1s;    // for clusters that were added or removed
 constexpr std::size_t kAtCluster = 8;  // in a datagram (common/wire/envelope.hpp)
 
-// Both families on one socket; IPv4 alone where there is no IPv6.
-runtime::UniqueFd listen_at(std::uint16_t port) {
-    for (const int family : {AF_INET6, AF_INET}) {
-        runtime::UniqueFd fd(::socket(family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-        if (!fd) continue;
-        const int off = 0;
-        if (family == AF_INET6) ::setsockopt(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off);
-        const runtime::SocketAddress any = runtime::socket_address(
-            IpAddress{.family =
-                          family == AF_INET6 ? IpAddress::Family::kV6 : IpAddress::Family::kV4},
-            port, 0);
-        if (::bind(fd.get(), &any.any, size_of(any)) == 0) return fd;
-        if (errno == EADDRINUSE) break;
-    }
-    throw std::runtime_error(fmt::format("udp/{}: {}", port, std::strerror(errno)));
-}
+constexpr std::size_t kBacklog = 1024;  // datagrams: more than the socket holds
 
 }  // namespace
 
@@ -56,13 +37,14 @@ WitnessDaemon::WitnessDaemon(log::Logger& log, const std::string& directory, std
     : log_(log),
       store_(directory),
       generation_(new_generation()),
-      socket_(listen_at(port)),
-      event_(loop_, [this](runtime::Readiness) noexcept { read(); }),
+      port_(port),
+      // Mostly there is no second frame, and the loop comes back if there is.
+      event_(loop_, [this](runtime::Readiness) noexcept { read(1); }),
       look_(loop_, [this]() noexcept { look_at_clusters(); }),
       deadline_(loop_, [this]() noexcept { deadline(); }),
       terminate_(loop_, SIGTERM, [this]() noexcept { loop_.stop(); }) {
     look_at_clusters();
-    event_.watch(socket_.get(), runtime::Interest::kRead);
+    event_.watch(port_.fd(), runtime::Interest::kRead);
     log_.log(Level::kInfo, "witness-ready",
              fmt::format("listening at udp/{} for {} cluster{}", port, served_.size(),
                          served_.size() == 1 ? "" : "s"));
@@ -115,22 +97,20 @@ void WitnessDaemon::serve(const ServedCluster& cluster) {
 
 // ---- frames
 
-// One frame at a time: mostly there is no other, and the loop comes back if there is.
-void WitnessDaemon::read() noexcept {
-    std::array<char, wire::kMaxDatagramBytes + 1> bytes;
-    runtime::SocketAddress from{};
-    socklen_t size = sizeof from;
-    const ssize_t n =
-        ::recvfrom(socket_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT, &from.any, &size);
-    if (n > 0) take({bytes.data(), static_cast<std::size_t>(n)}, from);
+void WitnessDaemon::read(std::size_t at_most) noexcept {
+    for (; at_most > 0; --at_most) {
+        const auto datagram = port_.receive();
+        if (!datagram) return;
+        take(datagram->bytes, datagram->from);
+    }
 }
 
-void WitnessDaemon::take(std::string_view datagram, const runtime::SocketAddress& from) {
+void WitnessDaemon::take(std::string_view datagram, const ReturnPath& from) {
     if (datagram.size() < wire::kHeaderBytes) return;
     const auto served = served_.find(
         wire::load_be32(reinterpret_cast<const std::uint8_t*>(datagram.data()) + kAtCluster));
     if (served == served_.end()) {
-        const std::string host = runtime::ip_address(from).to_string();
+        const std::string host = runtime::ip_address(from.node).to_string();
         if (const auto more = complaints_.allow(host, runtime::now()))
             log_.log(Level::kWarn, "witness-stranger",
                      fmt::format("a cluster that is not served asks from {}{}: hb-witness add",
@@ -142,10 +122,11 @@ void WitnessDaemon::take(std::string_view datagram, const runtime::SocketAddress
     if (!opened || opened->header.parts != 1 || rank(opened->header.sender) > 1) return;
     const auto frame = proto::decode<WitnessFrame>(opened->body);
     if (!frame) return;
-    cluster.nodes.at(rank(opened->header.sender)) = from;
     WitnessCore::Out actions;
-    cluster.core.heard(opened->header, *frame, runtime::now(), actions);
-    carry_out(cluster, std::move(actions));
+    // A recording that another host sends must not draw the vote there.
+    if (cluster.core.heard(opened->header, *frame, runtime::now(), actions))
+        cluster.nodes.at(rank(opened->header.sender)) = from;
+    carry_out(cluster, std::move(actions), &from);
     wake_by(cluster.core.next_deadline());
 }
 
@@ -157,6 +138,7 @@ void WitnessDaemon::wake_by(MonoTime when) {
 }
 
 void WitnessDaemon::deadline() noexcept {
+    read(kBacklog);  // a node whose frame waits behind those of other clusters is not silent
     const MonoTime now = runtime::now();
     next_deadline_ = kForever;
     for (auto& [id, served] : served_) {
@@ -171,9 +153,11 @@ void WitnessDaemon::deadline() noexcept {
 
 // ---- what comes of it
 
-void WitnessDaemon::carry_out(Served& served, WitnessCore::Out actions) {
+void WitnessDaemon::carry_out(Served& served, WitnessCore::Out actions, const ReturnPath* asker) {
     for (WitnessAction& action : actions) {
-        if (const auto* to_node = std::get_if<SendToNode>(&action)) send(served, *to_node);
+        if (const auto* to_node = std::get_if<SendToNode>(&action))
+            send(served, *to_node,
+                 asker != nullptr ? *asker : served.nodes.at(rank(to_node->node)));
         if (const auto* ballot = std::get_if<KeepBallot>(&action)) keep(served, ballot->ballot);
         if (auto* event = std::get_if<Event>(&action)) {
             event->text = fmt::format("{}: {}", served.name, event->text);
@@ -182,13 +166,10 @@ void WitnessDaemon::carry_out(Served& served, WitnessCore::Out actions) {
     }
 }
 
-void WitnessDaemon::send(Served& served, const SendToNode& action) {
-    const auto& to = served.nodes.at(rank(action.node));
-    const auto sealed = wire::seal(action.header, proto::encode(action.frame), served.keys);
-    if (!to || !sealed) return;
-    for (const std::string& datagram : *sealed)
-        ::sendto(socket_.get(), datagram.data(), datagram.size(), MSG_DONTWAIT, &to->any,
-                 size_of(*to));
+void WitnessDaemon::send(Served& served, const SendToNode& action, const ReturnPath& to) {
+    if (const auto sealed = wire::seal(action.header, proto::encode(action.frame), served.keys))
+        for (const std::string& datagram : *sealed)
+            port_.send(datagram, to);
 }
 
 // Other clusters wait for this disk, too: some milliseconds, at a loss or a return of a node.

@@ -6,7 +6,6 @@
 #include <array>
 #include <cstdint>
 #include <map>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -14,10 +13,9 @@
 #include "common/log/rate_limiter.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
-#include "common/runtime/socket_address.hpp"
-#include "common/runtime/unique_fd.hpp"
 #include "common/wire/key_ring.hpp"
 #include "daemons/hb-witness/witness_core.hpp"
+#include "daemons/hb-witness/witness_port.hpp"
 #include "daemons/hb-witness/witness_store.hpp"
 
 namespace hb::witness {
@@ -34,17 +32,17 @@ class WitnessDaemon {
         std::string name;
         wire::KeyRing keys;
         WitnessCore core;
-        std::array<std::optional<runtime::SocketAddress>, 2> nodes;  // where frames came from
+        std::array<ReturnPath, 2> nodes;  // of the newest frames that were believed
     };
 
     void look_at_clusters() noexcept;
     void serve(const ServedCluster& cluster);
-    void read() noexcept;
-    void take(std::string_view datagram, const runtime::SocketAddress& from);
+    void read(std::size_t at_most) noexcept;
+    void take(std::string_view datagram, const ReturnPath& from);
     void wake_by(MonoTime when);
     void deadline() noexcept;
-    void carry_out(Served& served, WitnessCore::Out actions);
-    void send(Served& served, const SendToNode& action);
+    void carry_out(Served& served, WitnessCore::Out actions, const ReturnPath* asker = nullptr);
+    void send(Served& served, const SendToNode& action, const ReturnPath& to);
     void keep(Served& served, const Ballot& ballot);
 
     log::Logger& log_;
@@ -55,7 +53,7 @@ class WitnessDaemon {
     std::int64_t looked_at_ = 0;  // WitnessStore::changed()
     std::map<std::uint32_t, Served> served_;
     runtime::EventLoop loop_;
-    runtime::UniqueFd socket_;
+    WitnessPort port_;
     runtime::FdEvent event_;
     runtime::Timer look_;
     runtime::Timer deadline_;

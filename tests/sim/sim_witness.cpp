@@ -72,14 +72,22 @@ void SimWitness::hear(NodeId from, const FrameHeader& header, const WitnessFrame
     World& world = cluster_.world();
     const LinkQuality& link = cluster_.config().link;
     if (link.loss_per_mille > 0 && world.prng().chance(link.loss_per_mille)) return;
-    world.after(link.delay.draw(world.prng()), [this, passes, header, frame] {
+    const auto arrive = [this, passes, header, frame] {
         if (!passes()) return;
         FrameHeader to_core = header;
         to_core.cluster = 0;  // the key tells the cluster
-        core_->heard(to_core, proto::decode<WitnessFrame>(proto::encode(frame)).value(), now(),
-                     actions_);
+        core_->heard(to_core,
+                     cluster_.config().codecs
+                         ? proto::decode<WitnessFrame>(proto::encode(frame)).value()
+                         : frame,
+                     now(), actions_);
         carry_out();
-    });
+    };
+    const Duration delay = link.delay.draw(world.prng());
+    world.after(delay, arrive);
+    // A recording, which may reach the next run of the witness.
+    if (world.prng().chance(link.duplicate_per_mille))
+        world.after(delay + world.prng().between(0ms, 8 * cluster_.config().deadtime), arrive);
 }
 
 void SimWitness::carry_out() {

@@ -20,6 +20,7 @@ struct Witnessed {
         wire::WitnessTalk talk;
         wire::SendTimes times;
         WitnessFrame heard;  // newest answer
+        std::uint64_t generation = 3;
     };
     std::array<End, 2> ends;
 
@@ -41,7 +42,7 @@ struct Witnessed {
         End& end = ends.at(node);
         const FrameHeader header{.cluster = 7,
                                  .sender = node_id(node),
-                                 .generation = 3,
+                                 .generation = end.generation,
                                  .session = {1, 1},
                                  .sequence = end.times.newest() + 1};
         end.times.sent(header.sequence, now);
@@ -161,6 +162,31 @@ TEST(WitnessCore, JudgesNoNodeByAPauseOfItsOwn) {
     EXPECT_EQ(w.core.ballot().vote, std::nullopt);
     w.talk(1s, {1}, kWith1, /*alone=*/true);
     EXPECT_EQ(w.core.ballot().vote, node_id(1));
+}
+
+TEST(WitnessCore, VotesInAFloodOfRecordings) {
+    Witnessed w;
+    w.talk(2s, {0, 1}, kWith1);
+    const FrameHeader old{.cluster = 7, .generation = 3, .session = {1, 1}, .sequence = 2};
+    for (int beat = 0; beat < 6; ++beat) {
+        WitnessCore::Out to_stranger;
+        for (int copy = 0; copy < 1000; ++copy)
+            ASSERT_FALSE(
+                w.core.heard(old, {.session = {1, 99}, .sequence = 1}, w.now, to_stranger));
+        w.talk(kDeadtime / 4, {1}, kWith1, /*alone=*/true);
+    }
+    EXPECT_EQ(w.ends[1].heard.vote, node_id(1));
+}
+
+TEST(WitnessCore, HearsANodeThatLostItsDisk) {
+    Witnessed w;
+    w.talk(2s, {0, 1}, kWith1);
+    w.talk(2s, {1}, kWith1);
+    ASSERT_FALSE(w.core.hears(node_id(0)));
+    w.ends[0] = Witnessed::End();
+    w.ends[0].generation = 1;
+    w.talk(500ms, {0, 1}, kWith1);
+    EXPECT_TRUE(w.core.hears(node_id(0)));
 }
 
 TEST(WitnessCore, BelievesNoRecording) {

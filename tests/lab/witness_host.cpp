@@ -19,6 +19,12 @@ namespace {
 constexpr const char* kWitnessProgram = LAB_BUILD_ROOT "/daemons/hb-witness/hb-witness";
 }  // namespace
 
+double clocked_overlap(const Node& first, const Node& second) {
+    return (std::stod(first.read_file("/run/clocked.stopped")) -
+            std::stod(second.read_file("/run/clocked.started"))) /
+           1e6;
+}
+
 WitnessHost::WitnessHost(Lab& lab) : network_(lab.far()) {
     std::string name = (fs::temp_directory_path() / "witness-XXXXXX").string();
     if (::mkdtemp(name.data()) == nullptr) throw_errno("a directory for the witness");
@@ -39,8 +45,8 @@ void WitnessHost::run(const Argv& words) const {
     network_.run(all);
 }
 
-void WitnessHost::serve(Cluster& cluster) {
-    const std::string said = cluster.hactl(1, {"witness", "add", address()}).out;
+void WitnessHost::serve(Cluster& cluster, const std::string& host) {
+    const std::string said = cluster.hactl(1, {"witness", "add", host}).out;
     const std::size_t at = said.find("hb-witness add ");
     if (at == std::string::npos) throw LabError("hactl witness add: " + said);
     const std::string line = said.substr(at, said.find('\n', at) - at);
@@ -50,6 +56,23 @@ void WitnessHost::serve(Cluster& cluster) {
     cluster.ask(2, {"witness", "add", line});
     for (const unsigned n : {1U, 2U})
         cluster.ask(n, {"reload"});
+}
+
+void WitnessHost::wait_counts(Cluster& cluster, bool counts) {
+    const auto says_so = [&](unsigned n) {
+        const auto status = cluster.status(n);
+        return status && status->at("witness").is_object() &&
+               status->at("witness").at("counts") == counts;
+    };
+    cluster.wait(counts ? "the witness counts" : "the witness is set aside",
+                 [&] { return says_so(1) && says_so(2); });
+}
+
+void WitnessHost::replace() {
+    kill();
+    fs::remove_all(directory_ / "state");
+    add_again();
+    start();
 }
 
 void WitnessHost::remove_clusters() const {

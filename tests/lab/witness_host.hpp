@@ -9,6 +9,18 @@
 
 namespace hb::lab {
 
+// The script of a group without an address: no network can tell where it runs. It notes when each
+// start began and each stop ended.
+inline constexpr const char* kClockedScript = R"(#!/bin/sh
+case $1 in
+  start) [ -e /run/clocked ] || date +%s%N >/run/clocked.started; touch /run/clocked ;;
+  stop) [ ! -e /run/clocked ] || { date +%s%N >/run/clocked; mv /run/clocked /run/clocked.stopped; } ;;
+  status) [ -e /run/clocked ] && echo running || echo stopped ;;
+esac
+)";
+// For how many milliseconds both ran it; below zero if `first` stopped before `second` started.
+[[nodiscard]] double clocked_overlap(const Node& first, const Node& second);
+
 class WitnessHost {
   public:
     explicit WitnessHost(Lab& lab);
@@ -19,11 +31,15 @@ class WitnessHost {
     [[nodiscard]] static const char* address() { return Lab::kFarAddress; }
 
     // As docs/witness.md has it: the line that node1 prints sets this host and node2 up.
-    void serve(Cluster& cluster);
+    void serve(Cluster& cluster, const std::string& host = address());
+    // Until both nodes say that it counts, or that it is set aside.
+    static void wait_counts(Cluster& cluster, bool counts = true);
     void remove_clusters() const;
     void add_again() const { run(line_); }
     void start();
     void kill();  // SIGKILL
+    // Another machine under the same address: it gets the key, and knows no ballot.
+    void replace();
     // Its cable.
     void connect(bool connected) const;
     [[nodiscard]] std::string log() const;

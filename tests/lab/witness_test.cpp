@@ -8,45 +8,36 @@
 namespace hb::lab {
 namespace {
 
-constexpr const char* kWitnessed = R"(#!/bin/sh
-case $1 in
-  start) touch /run/thing ;;
-  stop) rm -f /run/thing ;;
-  status) [ -e /run/thing ] && echo running || echo stopped ;;
-esac
-)";
-
 class Witness : public ClusterTest {
   protected:
-    void run_with_witness() {
+    void run_with_witness(const std::string& second_address = {}) {
         ClusterConfig config;
         config.groups = {{}, {1, "thing"}};
         config.keepalive = "150ms";
         prepare_cluster(config);
-        cluster().write_script("/etc/ha.d/resource.d/thing", kWitnessed);
+        cluster().write_script("/etc/ha.d/resource.d/thing", kClockedScript);
         start_cluster();
         witness_ = std::make_unique<WitnessHost>(lab());
-        witness_->serve(cluster());
+        if (!second_address.empty())
+            lab().far().ip("addr add " + second_address + "/24 dev eth0\n");
+        witness_->serve(cluster(),
+                        second_address.empty() ? WitnessHost::address() : second_address);
         wait_witness(true);
         begin();
     }
 
-    void wait_witness(bool counts) {
-        cluster().wait(counts ? "the witness counts" : "the witness is set aside", [&] {
-            for (const unsigned n : {1U, 2U}) {
-                const auto status = cluster().status(n);
-                if (!status || !(*status)["witness"].is_object() ||
-                    (*status)["witness"]["counts"] != counts)
-                    return false;
-            }
-            return true;
-        });
-    }
+    void wait_witness(bool counts) { WitnessHost::wait_counts(cluster(), counts); }
     // The length of a fault, not a wait for anything.
     void pass(Duration length) {
         lab().wakeup().wait(length, [] { return false; });
     }
-    bool has_thing(unsigned n) { return node(n).run({"test", "-e", "/run/thing"}).exit_code == 0; }
+    bool has_thing(unsigned n) { return node(n).has_file("/run/clocked"); }
+    void both_groups_stayed() {
+        nothing_moved();
+        EXPECT_FALSE(node(1).has_file("/run/clocked.stopped"));
+        EXPECT_FALSE(node(2).has_file("/run/clocked.started"));
+        EXPECT_TRUE(has_thing(1));
+    }
 
     WitnessHost& witness() { return *witness_; }
     void TearDown() override {
@@ -69,9 +60,7 @@ TEST_F(Witness, is_set_up_and_lost_and_taken_back_and_nothing_moves) {
     wait_witness(false);
     witness().connect(true);
     wait_witness(true);
-    nothing_moved();
-    EXPECT_TRUE(has_thing(1));
-    EXPECT_FALSE(has_thing(2));
+    both_groups_stayed();
 }
 
 TEST_F(Witness, counts_again_when_its_cluster_was_removed_and_added) {
@@ -88,12 +77,10 @@ TEST_F(Witness, comes_and_goes_and_nothing_moves) {
     for (unsigned i = 0; i < or_a_sample(50, 10); ++i) {
         i % 2 == 0 ? witness().kill() : witness().connect(false);
         pass(i % 5 == 0 ? 1200ms : 150ms);
-        i % 2 == 0 ? witness().start() : witness().connect(true);
+        i % 4 == 0 ? witness().replace() : i % 2 == 0 ? witness().start() : witness().connect(true);
         pass(i % 3 * 200ms);
     }
-    nothing_moved();
-    EXPECT_TRUE(has_thing(1));
-    EXPECT_FALSE(has_thing(2));
+    both_groups_stayed();
 }
 
 TEST_F(Witness, keeps_a_group_from_running_twice_when_the_nodes_lose_each_other) {
@@ -130,7 +117,7 @@ TEST_F(Witness, lets_nothing_move_for_one_cable_or_one_way) {
 }
 
 TEST_F(Witness, lets_the_other_node_take_over) {
-    run_with_witness();
+    run_with_witness("10.88.0.201");  // its kernel would answer from the first address
     node(1).power_off();
     cluster().wait_owner(2);
     cluster().wait("node2 has the thing", [&] { return has_thing(2); });
@@ -140,15 +127,67 @@ TEST_F(Witness, lets_the_other_node_take_over) {
     EXPECT_TRUE(stays([&] { return has_thing(2); }));
 }
 
-TEST_F(Witness, makes_a_node_let_go_that_is_cut_off_from_all) {
-    run_with_witness();
-    lab().split({1}, {2});
-    node(1).run({"ip", "route", "replace", "blackhole", "10.88.0.0/24"});
-    says(1, "neither the other node nor the witness supports this node: stopping all resources");
-    cluster().wait("node2 has the thing", [&] { return has_thing(2); });
-    EXPECT_FALSE(has_thing(1));
-    cluster().wait_owner(2);
+// Of the three connections between node1, node2 and the witness.
+struct Cuts {
+    const char* name;
+    // Cut at one moment. "1w": nothing gets from node1 to the witness.
+    std::vector<std::string> ways;
+    unsigned owner;  // afterwards; 0: none
+};
+
+void PrintTo(const Cuts& cuts, std::ostream* out) {
+    *out << cuts.name;
 }
+
+class WitnessCuts : public Witness, public ::testing::WithParamInterface<Cuts> {
+  protected:
+    // In the switch, by one transaction. Clients reach both nodes.
+    void cut(const std::vector<std::string>& ways) {
+        std::string rules =
+            "add table bridge lab\n"
+            "add chain bridge lab split { type filter hook forward priority 0; }\n";
+        for (const std::string& way : ways)
+            for (const char network : {'s', 'h'}) {
+                const auto end = [&](char host, const char* address, const char* port) {
+                    return host == 'w' ? fmt::format("ip {} {}", address, WitnessHost::address())
+                                       : fmt::format("{} \"{}{}.*\"", port, network, host);
+                };
+                rules +=
+                    fmt::format("add rule bridge lab split {} {} drop\n",
+                                end(way[0], "saddr", "iifname"), end(way[1], "daddr", "oifname"));
+            }
+        lab().switch_network().run({"nft", "-f", "-"}, rules);
+    }
+};
+
+TEST_P(WitnessCuts, never_give_a_group_two_owners) {
+    run_with_witness();
+    cut(GetParam().ways);
+    if (GetParam().owner == 1) {
+        pass(kLongEnough);
+        return both_groups_stayed();
+    }
+    says(1, "neither the other node nor the witness supports this node: stopping all resources");
+    cluster().wait("node1 has let go", [&] { return !has_thing(1) && !node(1).holds(kVip); });
+    if (GetParam().owner == 0) {
+        EXPECT_TRUE(stays([&] { return !has_thing(2) && !node(2).holds(kVip); }));
+        return;
+    }
+    cluster().wait_owner(2);
+    cluster().wait("node2 has the thing", [&] { return has_thing(2); });
+    EXPECT_LT(clocked_overlap(node(1), node(2)), 0);
+}
+
+INSTANTIATE_TEST_SUITE_P(
+    Each, WitnessCuts,
+    testing::Values(Cuts{"owner_from_witness", {"1w", "w1"}, 1},
+                    Cuts{"spare_from_witness", {"2w", "w2"}, 1},
+                    Cuts{"owner_from_both", {"12", "21", "1w", "w1"}, 2},
+                    Cuts{"spare_from_both", {"12", "21", "2w", "w2"}, 1},
+                    Cuts{"owner_is_deaf", {"21", "w1"}, 2}, Cuts{"owner_is_mute", {"12", "1w"}, 2},
+                    Cuts{"spare_is_deaf", {"12", "w2"}, 1}, Cuts{"spare_is_mute", {"21", "2w"}, 1},
+                    Cuts{"all_three", {"12", "21", "1w", "w1", "2w", "w2"}, 0}),
+    testing::PrintToStringParamName());
 
 }  // namespace
 }  // namespace hb::lab

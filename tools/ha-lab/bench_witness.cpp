@@ -1,8 +1,6 @@
 // Two nodes and a witness: what the vote adds to a takeover; and for how long a frozen owner and
 // the next one both run a group without an address, where neither fencing nor a watchdog is
 // configured.
-#include <fmt/format.h>
-
 #include <string>
 
 #include "tests/lab/witness_host.hpp"
@@ -13,25 +11,16 @@ namespace {
 
 constexpr Duration kFrozen = 3s;
 
-// Notes when it was started and stopped.
-constexpr const char* kClocked =
-    "#!/bin/sh\n"
-    "case $1 in\n"
-    "start) [ -e /run/clocked ] || date +%s%N >/run/clocked.started; touch /run/clocked ;;\n"
-    "stop) [ ! -e /run/clocked ] || { rm -f /run/clocked; date +%s%N >/run/clocked.stopped; } ;;\n"
-    "status) [ -e /run/clocked ] && echo running || echo stopped ;;\n"
-    "esac\n";
-
 class WitnessBench {
   public:
     WitnessBench() : cluster_(lab_, configuration()), witness_(lab_) {
-        cluster_.write_script("/etc/ha.d/resource.d/clocked", kClocked);
+        cluster_.write_script("/etc/ha.d/resource.d/clocked", kClockedScript);
         cluster_.run();
         witness_.serve(cluster_);
     }
 
     void power_off(Measurement& row) {
-        wait_witness();
+        WitnessHost::wait_counts(cluster_);
         Probe probe(lab_.client(), Cluster::kVip);
         cluster_.node(1).power_off();
         cluster_.wait_moved(2, probe);
@@ -41,7 +30,7 @@ class WitnessBench {
     }
 
     void freeze(Measurement& row) {
-        wait_witness();
+        WitnessHost::wait_counts(cluster_);
         cluster_.wait("node1 runs the group", [&] { return has(1, "/run/clocked"); });
         for (const unsigned n : {1U, 2U})
             cluster_.node(n).run({"rm", "-f", "/run/clocked.started", "/run/clocked.stopped"});
@@ -49,8 +38,7 @@ class WitnessBench {
         lab_.wakeup().wait(kFrozen, [] { return false; });
         cluster_.node(1).thaw();
         cluster_.wait("node1 has let go", [&] { return has(1, "/run/clocked.stopped"); });
-        row.values.push_back((noted(1, "/run/clocked.stopped") - noted(2, "/run/clocked.started")) /
-                             1e6);
+        row.values.push_back(clocked_overlap(cluster_.node(1), cluster_.node(2)));
         cluster_.wait_settled();
     }
 
@@ -61,25 +49,7 @@ class WitnessBench {
         config.keepalive = "250ms";
         return config;
     }
-    void wait_witness() {
-        cluster_.wait("the witness counts", [&] {
-            for (const unsigned n : {1U, 2U}) {
-                const auto status = cluster_.status(n);
-                if (!status || !status->at("witness").is_object() ||
-                    status->at("witness").at("counts") != true)
-                    return false;
-            }
-            return true;
-        });
-    }
-    bool has(unsigned n, const std::string& file) {
-        return cluster_.node(n).run({"test", "-e", file}).exit_code == 0;
-    }
-    double noted(unsigned n, const std::string& file) {
-        const CommandResult read = cluster_.node(n).run({"cat", file});
-        if (read.exit_code != 0) throw LabError(fmt::format("node{}: {}", n, read.err));
-        return std::stod(read.out);
-    }
+    bool has(unsigned n, const std::string& file) { return cluster_.node(n).has_file(file); }
 
     Lab lab_;
     Cluster cluster_;

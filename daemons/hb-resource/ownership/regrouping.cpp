@@ -22,10 +22,16 @@ std::string Regrouping::may_change(const GroupName& name) const {
     if (it == known_.groups.end()) return {};
     const Group& g = it->second;
     if (g.maintenance.on) return fmt::format("{} is in maintenance", name);
-    for (const auto& [node, keeper] : g.keeping.keepers)
-        if (node != known_.s.self && !keeper.released)
-            return fmt::format("{} kept {} in maintenance and has not come back",
-                               known_.name_of(node), name);
+    for (const auto& [node, keeper] : g.keeping.keepers) {
+        if (node == known_.s.self || keeper.released) continue;
+        const auto peer = known_.peers.find(node);
+        const bool lacks_group = known_.in_view(node) && peer != known_.peers.end() &&
+                                 peer->second.report && !peer->second.report->groups.contains(name);
+        return fmt::format("{} kept {} in maintenance and {}", known_.name_of(node), name,
+                           lacks_group ? "came back without it, so it may still run there: restart "
+                                         "that node with the group in its haresources"
+                                       : "has not come back");
+    }
     if (known_.removed_part_of(g) != nullptr)
         return fmt::format("what was taken out of {} before is not gone yet", name);
     if (g.changes.incomplete)

@@ -268,6 +268,15 @@ TEST(Maintenance, WhatAKeeperLeftRunningStartsNowhere) {
     EXPECT_EQ(b.mine().gate_reason, "a kept it in maintenance and has not come back");
 }
 
+TEST(Maintenance, ARefusedReloadSaysThatTheKeeperCameBackWithoutTheGroup) {
+    Scene b = alone_after_a_left();
+    EXPECT_EQ(b.core().may_change("g"), "a kept g in maintenance and has not come back");
+    b.peer_is(ipc::Hearing::kHeard, true);
+    b.enter(b.view_of(3, kB, {kA, kB}));
+    b.peer_reports(GroupState::kStopped, 0, [](Report& r) { r.groups.clear(); });
+    EXPECT_TRUE(b.core().may_change("g").contains("came back without it"));
+}
+
 TEST(Maintenance, AKeeperThatIsKnownToBeOffKeepsNothing) {
     Scene b = alone_after_a_left();
     const ipc::AdminRequest confirm{

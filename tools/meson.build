@@ -7,13 +7,13 @@ tool_sources += files(
 tool_sources += files(
   'hactl/check.cpp', 'hactl/check_agents.cpp', 'hactl/check_pings.cpp', 'hactl/commands.cpp',
   'hactl/diff.cpp', 'hactl/explain.cpp', 'hactl/first_files.cpp', 'hactl/init.cpp', 'hactl/join.cpp', 'hactl/journal.cpp', 'hactl/json.cpp', 'hactl/key_rotate.cpp', 'hactl/keygen.cpp', 'hactl/main.cpp', 'hactl/net.cpp', 'hactl/net_filter.cpp',
-  'hactl/net_listen.cpp', 'hactl/net_packets.cpp', 'hactl/net_report.cpp', 'hactl/reload.cpp', 'hactl/run_program.cpp', 'hactl/set_up.cpp',
+  'hactl/net_listen.cpp', 'hactl/net_packets.cpp', 'hactl/net_report.cpp', 'hactl/reload.cpp', 'hactl/set_up.cpp',
   'hactl/health.cpp', 'hactl/import.cpp', 'hactl/nagios.cpp', 'hactl/show.cpp', 'hactl/timeline.cpp', 'hactl/usage.cpp', 'hactl/why.cpp', 'hactl/why_json.cpp', 'hactl/witness.cpp',
 )
 tool_sources += files(
   'keepalived/check_command.cpp', 'keepalived/conf_tree.cpp', 'keepalived/health_lines.cpp',
   'keepalived/import.cpp', 'keepalived/instances.cpp', 'keepalived/notify_lines.cpp',
-  'keepalived/remarks.cpp',
+  'keepalived/remarks.cpp', 'keepalived/routing_words.cpp',
 )
 tool_sources += files(
   'heartbeat/cl_status.cpp', 'heartbeat/cl_status_main.cpp', 'heartbeat/cl_status_question.cpp',

@@ -207,7 +207,7 @@ INSTANTIATE_TEST_SUITE_P(
              Fault::kInsideDown,
              "haproxy",
              {{kVip, 1}, {"10.77.1.100", 1}, {"10.77.1.101", 1}},
-             {"routes are set by the OCF agent Route"}},
+             {"a group runs without a route or rule that cannot be added"}},
         Pair{"cloud", Fault::kPowerCut, "haproxy", kOne},
         Pair{"ipv6", Fault::kPowerCut, "haproxy", {{kVip, 1}, {kVipV6, 1}}},
         // In a network namespace the kernel tells keepalived nothing of processes.
@@ -225,6 +225,18 @@ INSTANTIATE_TEST_SUITE_P(
              first_has({"200.18", "201.18", "200.24", "200.19", "201.19"})},
         Pair{"vrrp.localcheck", Fault::kPowerCut, "haproxy", first_has({"200.18", "201.18"})},
         Pair{"vrrp.rules", Fault::kPowerCut, "haproxy", first_has({"200.16"})},
+        Pair{"vrrp.routes", Fault::kPowerCut, "haproxy", first_has({"200.16", "200.17", "200.18"})},
+        // eth1 has no address of the instance, only routes.
+        Pair{"vrrp.static_ipaddress",
+             Fault::kInsideDown,
+             "haproxy",
+             first_has({"200.20"}),
+             {"static_ipaddress has no counterpart"}},
+        Pair{"vrrp.lvs_syncd",
+             Fault::kPowerCut,
+             "haproxy",
+             first_has({"200.16", "200.19", "201.19"}),
+             {"virtual_server has no counterpart"}},
         Pair{"vrrp.scripts", Fault::kPowerCut, "haproxy",
              first_has({"200.16", "200.100", "200.101"})}),
     [](const auto& each) {

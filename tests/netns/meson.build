@@ -3,6 +3,7 @@ netns_stories = {
   'hb-agent addresses': {'file': 'source_address_test.cpp', 'cases': 'SourceAddress.*:Announced.*', 'priority': 10},
   'hb-agent filesystem': {'file': 'filesystem_test.cpp', 'cases': 'Filesystem.*:Btrfs.*', 'priority': 10},
   'hb-agent ocf rules': {'file': 'ocf_rules_test.cpp', 'cases': 'Each/OcfRules.*:Alone/MailTo.*:OcfTable.*', 'priority': 10},
+  'hb-agent routing': {'file': 'routing_test.cpp', 'cases': 'Routing.*'},
   'hb-comm witness': {'file': 'witness_socket_test.cpp', 'cases': 'WitnessSocketTest.*'},
   'hb-resource addresses': {'file': 'address_service_test.cpp', 'cases': 'AddressServiceTest.*'},
   'hb-resource clients': {'file': 'client_reset_test.cpp', 'cases': 'ClientReset.*'},

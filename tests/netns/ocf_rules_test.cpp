@@ -52,6 +52,8 @@ const std::vector<Case> kCases = {
      .required = "ipv6addr"},
     {.type = "IPsrcaddr", .parameters = {{"ipaddress", "10.99.0.1"}}, .required = "ipaddress"},
     {.type = "SendArp", .parameters = {{"ip", "10.99.0.7"}, {"nic", "eth0"}}, .required = "nic"},
+    {.type = "VirtualRoute", .parameters = {{"route", "192.0.2.1,dev,eth0"}}, .required = "route"},
+    {.type = "VirtualRule", .parameters = {{"rule", "table,7,priority,9"}}, .required = "rule"},
     {.type = "Delay", .parameters = {{"startdelay", "0.1"}, {"stopdelay", "0"}}, .required = ""},
     {.type = "MailTo",
      .parameters = {{"email", "root"}, {"subject", "ocf rules"}},

@@ -8,13 +8,13 @@
 #include "common/config/file_set.hpp"
 #include "common/config/load.hpp"
 #include "common/config/secrets.hpp"
+#include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/wire/sealed_text.hpp"
 #include "tools/control/client.hpp"
 #include "tools/control/names.hpp"
 #include "tools/hactl/files.hpp"
 #include "tools/hactl/private_directory.hpp"
-#include "tools/hactl/run_program.hpp"
 #include "tools/hactl/show.hpp"
 
 namespace hb::hactl {
@@ -66,8 +66,8 @@ bool compare_texts(const std::string& name, const std::string& ours, const std::
         !runtime::replace_state_file(b, theirs))
         fmt::print("{} differs\n", name);
     std::fflush(stdout);
-    run_program({"diff", "-U1", "-N", "--label", fmt::format("{} on {}", name, sides.here),
-                 "--label", fmt::format("{} on {}", name, sides.there), a, b});
+    runtime::run_program({"diff", "-U1", "-N", "--label", fmt::format("{} on {}", name, sides.here),
+                          "--label", fmt::format("{} on {}", name, sides.there), a, b});
     return false;
 }
 

@@ -13,11 +13,11 @@
 #include "common/config/check_system.hpp"
 #include "common/config/find_agent.hpp"
 #include "common/config/load.hpp"
+#include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "tools/control/client.hpp"
 #include "tools/hactl/private_directory.hpp"
-#include "tools/hactl/run_program.hpp"
 #include "tools/hactl/show.hpp"
 
 namespace hb::hactl {
@@ -47,8 +47,9 @@ void disable_units(const config::Settings& settings) {
         for (const config::Resource& resource : group.resources) {
             if (!resource.word.ends_with(".service") || !seen.insert(resource.word).second)
                 continue;
-            if (run_program({"systemctl", "is-enabled", "--quiet", resource.word}) != 0) continue;
-            if (run_program({"systemctl", "disable", "--quiet", resource.word}) == 0)
+            if (runtime::run_program({"systemctl", "is-enabled", "--quiet", resource.word}) != 0)
+                continue;
+            if (runtime::run_program({"systemctl", "disable", "--quiet", resource.word}) == 0)
                 fmt::print("{} is started by ha-suite from now on, not at boot\n", resource.word);
         }
 }
@@ -139,7 +140,7 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
         return ExitCode::kDone;
     }
     disable_units(settings);
-    if (run_program({"systemctl", "enable", "--now", "--quiet", "ha-suite"}) != 0) {
+    if (runtime::run_program({"systemctl", "enable", "--now", "--quiet", "ha-suite"}) != 0) {
         fmt::print(stderr, "hactl: ha-suite did not start: journalctl -u ha-suite\n");
         return ExitCode::kNotRunning;
     }

@@ -7,6 +7,8 @@
 #include <regex>
 #include <sstream>
 
+#include "tools/keepalived/routing_words.hpp"
+
 namespace hb::keepalived {
 
 std::string HealthLines::of(const std::vector<Line>& lines) {
@@ -17,6 +19,9 @@ std::string HealthLines::of(const std::vector<Line>& lines) {
         collect(line, "track_file", files);
         Tracked tracked;
         collect(line, "track_interface", tracked);
+        for (const Instance& instance : line.instances)
+            for (const std::string& interface : tracked_by_routes(*instance.conf))
+                tracked.try_emplace(interface);
         // That of a group's own addresses is followed without a line.
         for (const Instance& instance : line.instances)
             tracked.erase(instance.interface);

@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <map>
 #include <set>
 #include <string_view>
 #include <vector>
@@ -15,6 +14,7 @@
 #include "tools/keepalived/instances.hpp"
 #include "tools/keepalived/notify_lines.hpp"
 #include "tools/keepalived/remarks.hpp"
+#include "tools/keepalived/routing_words.hpp"
 
 namespace hb::keepalived {
 
@@ -41,29 +41,6 @@ std::string resource_of(const Statement& address, const std::string& interface) 
     const std::string broadcast = behind("brd");
     if (!broadcast.empty() && !place.empty()) word += "/" + broadcast;
     return word;
-}
-
-// [src ADDRESS] [to] NETWORK [via|gw ADDRESS] [dev INTERFACE] [table TABLE], for the OCF agent
-// Route. Empty: it cannot set that, or the word could not say it, for "::" ends a value.
-std::string route_resource(const Statement& route) {
-    static const std::map<std::string_view, const char*> kParameters = {
-        {"to", "destination"}, {"via", "gateway"}, {"gw", "gateway"},
-        {"src", "source"},     {"dev", "device"},  {"table", "table"}};
-    std::string result = " ocf::heartbeat:Route";
-    for (auto word = route.words.begin(); word != route.words.end(); ++word) {
-        if (*word == "no_track") continue;
-        const auto found = kParameters.find(*word);
-        const char* const parameter = found == kParameters.end() ? "destination" : found->second;
-        const bool is_network =
-            *word == "default" || IpAddress::parse(word->substr(0, word->find('/')));
-        if (found != kParameters.end() && word + 1 != route.words.end())
-            ++word;
-        else if (!is_network)
-            return {};
-        if (word->contains(':')) return {};
-        result += fmt::format("::{}={}", parameter, *word);
-    }
-    return result;
 }
 
 // The hosts of a unicast_peer block; some write them as 10.0.0.1/24.
@@ -224,6 +201,7 @@ class Import {
     std::string haresources() {
         std::string result = hactl::kHeadOfHaresources;
         std::set<std::string> seen;
+        RoutingWords routing(remarks_);
         for (const Line& line : lines_) {
             std::string resources;
             for (const Instance& instance : line.instances)
@@ -232,29 +210,12 @@ class Import {
                         resources += " " + resource_of(*address, instance.interface);
             if (resources.empty()) continue;
             for (const Instance& instance : line.instances)
-                if (const Statement* const routes = instance.conf->find("virtual_routes"))
-                    for (const Statement& route : routes->block)
-                        resources += route_of(route);
+                resources += routing.of(*instance.conf);
             result += fmt::format("{} {} ={}\n",
                                   line.instances.front().prefers_here ? pair_.here : pair_.peer,
                                   line.label, resources);
         }
         return result;
-    }
-
-    std::string route_of(const Statement& route) {
-        std::string resource = route_resource(route);
-        if (resource.empty())
-            remarks_.warning(
-                route.at,
-                fmt::format("the route '{}' is left out: the OCF agent Route cannot set it. Name a "
-                            "script behind the address in haresources that does when it is told "
-                            "'start', and takes it away for 'stop'",
-                            fmt::join(route.words, " ")));
-        else
-            remarks_.note(route.at,
-                          "routes are set by the OCF agent Route, of the package resource-agents");
-        return resource;
     }
 
     const ConfTree& conf_;

@@ -58,6 +58,7 @@ constexpr std::string_view kRead[] = {"accept",
                                       "virtual_ipaddress_excluded",
                                       "virtual_router_id",
                                       "virtual_routes",
+                                      "virtual_rules",
                                       "weight"};
 
 const Texts& other_form() {
@@ -80,9 +81,6 @@ const Texts& without_counterpart() {
     constexpr std::string_view kOfHost = "it belongs to the network configuration of the host";
     constexpr std::string_view kAtOnce = "a process counts as it is at each check; see 'fall'";
     static const Texts kAll = {
-        {"virtual_rules",
-         "name a script behind the address in haresources that calls 'ip rule add' when it is told "
-         "'start', and 'ip rule del' for 'stop'"},
         {"notify_master_rx_lower_pri", "no second node takes a group that runs"},
         {"notify_deleted", "a group that is taken out of haresources is FAULT"},
         {"track_bfd", "heartbeats find a dead peer as fast: see deadtime"},

@@ -6,7 +6,6 @@
 #include <libmount.h>
 #include <sched.h>
 #include <signal.h>
-#include <spawn.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -22,6 +21,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/runtime/program.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/runtime/unique_fd.hpp"
 
@@ -50,26 +50,6 @@ std::string real_path(const std::string& path) {
 void pause() {
     struct timespec time = {.tv_sec = 0, .tv_nsec = kPause.count()};
     ::nanosleep(&time, nullptr);
-}
-
-// The exit code; -1: not run, or killed. What it prints is printed.
-int run_program(std::vector<std::string> argv) {
-    std::vector<char*> words;
-    for (std::string& word : argv)
-        words.push_back(word.data());
-    words.push_back(nullptr);
-    pid_t pid = 0;
-    if (::posix_spawn(&pid, words[0], nullptr, nullptr, words.data(), environ) != 0) return -1;
-    int status = 0;
-    while (::waitpid(pid, &status, 0) < 0)
-        if (errno != EINTR) return -1;
-    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
-}
-
-std::string find_program(const std::string& name) {
-    for (const char* directory : {"/usr/sbin/", "/sbin/", "/usr/bin/", "/bin/"})
-        if (::access((directory + name).c_str(), X_OK) == 0) return directory + name;
-    return {};
 }
 
 Device look_at(const Request& request) {
@@ -202,8 +182,8 @@ Answer make_directory(const std::string& directory) {
 }
 
 Answer check_and_repair(const Request& request, const Device& device, const std::string& fstype) {
-    const std::string fsck = find_program("fsck");
-    if (fsck.empty() || (!fstype.empty() && find_program("fsck." + fstype).empty())) {
+    const std::string fsck = runtime::find_in_path("fsck");
+    if (fsck.empty() || (!fstype.empty() && runtime::find_in_path("fsck." + fstype).empty())) {
         const std::string text =
             fmt::format("there is no fsck{}", fstype.empty() ? "" : "." + fstype);
         if (request.fsck == Fsck::kForce) return {Code::kNotInstalled, text};
@@ -214,8 +194,8 @@ Answer check_and_repair(const Request& request, const Device& device, const std:
     std::vector<std::string> argv = {fsck};
     if (!fstype.empty()) argv.insert(argv.end(), {"-t", fstype});
     argv.insert(argv.end(), {"-p", device.path});
-    const int code = run_program(std::move(argv));
-    if (code >= 0 && code < kFsckBad) return {};
+    const int code = runtime::run_program(std::move(argv));
+    if (code < kFsckBad) return {};
     return {Code::kGenericError,
             fmt::format("fsck did not repair {} (exit code {}): look at it by hand", device.path,
                         code)};

@@ -5,12 +5,11 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <array>
-#include <cstdlib>
 #include <ctime>
 #include <vector>
 
+#include "common/runtime/program.hpp"
 #include "daemons/hb-resource/agents/marker.hpp"
 
 namespace hb::agent {
@@ -18,18 +17,6 @@ namespace {
 
 constexpr std::string_view kMailToAgent = "MailTo";
 constexpr unsigned kMailSeconds = 120;  // then the mailer is ended
-
-std::string find_program(const char* name) {
-    const char* path = std::getenv("PATH");
-    std::string directories = std::string(path != nullptr ? path : "") + ":/usr/sbin:/usr/lib";
-    while (!directories.empty()) {
-        const std::size_t end = std::min(directories.find(':'), directories.size());
-        const std::string candidate = directories.substr(0, end) + "/" + name;
-        if (candidate.starts_with('/') && ::access(candidate.c_str(), X_OK) == 0) return candidate;
-        directories.erase(0, end + 1);
-    }
-    return {};
-}
 
 std::string now_text() {
     const std::time_t now = std::time(nullptr);
@@ -78,10 +65,10 @@ void tell(const Call& call, std::string_view what) {
         fmt::format("{} {} {}", given, fmt::format(fmt::runtime(what), now_text()), host_name());
     const std::string body = fmt::format("        {}\n", subject);
     const std::string& to = call["email"];
-    if (const std::string sendmail = find_program("sendmail"); !sendmail.empty())
+    if (const std::string sendmail = runtime::find_in_path("sendmail"); !sendmail.empty())
         return send({sendmail, "-oi", "-t"},
                     fmt::format("To: {}\nSubject: {}\n\n{}", to, subject, body));
-    if (const std::string mail = find_program("mail"); !mail.empty())
+    if (const std::string mail = runtime::find_in_path("mail"); !mail.empty())
         return send({mail, "-s", subject, to}, body);
     say("no mail: neither sendmail nor mail is installed here");
 }

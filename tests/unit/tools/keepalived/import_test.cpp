@@ -87,7 +87,7 @@ TEST(Import, APairOfProxies) {
     EXPECT_THAT(got.haresources,
                 HasSubstr("\nnode1 VI_1 = 10.0.0.5/24/eth0 10.0.0.6/24/eth1:vip/10.0.0.255 "
                           "10.0.0.7/32/eth0 IPv6addr::2001:db8::5/64/eth0 "
-                          "ocf::heartbeat:Route::destination=192.0.2.0/24::gateway=10.0.0.1\n"));
+                          "VirtualRoute::192.0.2.0/24,via,10.0.0.1::optional=yes\n"));
     for (const char* line :
          {"node node1 node2\n", "\nbcast eth0\n", "\nkeepalive 600ms\ndeadtime 3s\n",
           "\nauto_failback on\n",
@@ -99,7 +99,7 @@ TEST(Import, APairOfProxies) {
     EXPECT_THAT(got.ha_cf, Not(HasSubstr("net/eth0/carrier"))) << "followed without a line";
     const std::string remarks = said(got.remarks);
     EXPECT_THAT(remarks, HasSubstr(":10:1: warning: load is left out: it needs a shell"));
-    EXPECT_THAT(remarks, HasSubstr("note: routes are set by the OCF agent Route"));
+    EXPECT_THAT(remarks, HasSubstr("note: as with keepalived, a group runs without a route"));
     EXPECT_THAT(got.ha_cf, HasSubstr("\nnotify root /usr/lib/ha-suite/hb-role @VI_1:MASTER "
                                      "/usr/local/bin/tell master\n"));
     EXPECT_THAT(remarks, HasSubstr("note: checks have no weight"));
@@ -134,22 +134,36 @@ TEST(Import, AFileCountsWhereItWouldLowerThePriority) {
     EXPECT_THAT(said(got.remarks), HasSubstr("the number in /etc/a is not 0"));
 }
 
-TEST(Import, RoutesComeBehindTheAddress) {
-    const Imported got = import_text(
-        "vrrp_instance V {\n interface eth0\n virtual_routes {\n"
-        " src 10.0.0.5 to 192.0.2.0/24 gw 10.0.0.1 dev eth1 table 7 no_track\n default via "
-        "10.0.0.1\n"
-        " blackhole 198.51.100.0/24\n 2001:db8::/64 dev eth0\n }\n"
-        " virtual_ipaddress {\n 10.0.0.5/24\n }\n}\n");
-    EXPECT_THAT(
-        got.haresources,
-        HasSubstr(" = 10.0.0.5/24/eth0 "
-                  "ocf::heartbeat:Route::source=10.0.0.5::destination=192.0.2.0/24::gateway="
-                  "10.0.0.1::device=eth1::table=7 "
-                  "ocf::heartbeat:Route::destination=default::gateway=10.0.0.1\n"));
+TEST(Import, RoutesAndRulesComeBehindTheAddress) {
+    const Imported got = import_text(R"(vrrp_instance V {
+  virtual_rules {
+    from 192.0.2.0/24 table 7
+    to 192.0.2./24 table 7
+    fwmark 1 table 7 inet6 preference 9
+  }
+  virtual_routes {
+    src 10.0.0.5 to 192.0.2.0/24 gw 10.0.0.1 dev eth1 table 7 no_track
+    default via 10.0.0.1 or 10.0.0.2 metric 5 append
+    2001:db8::/64 dev eth2
+    default6 via fe80::1 dev eth0
+  }
+  interface eth0
+  virtual_ipaddress { 10.0.0.5/24 }
+})");
+    std::string line = " = 10.0.0.5/24/eth0";
+    for (const char* word :
+         {"Route::src,10.0.0.5,to,192.0.2.0/24,via,10.0.0.1,dev,eth1,table,7",
+          "Route::default,metric,5,nexthop,via,10.0.0.1,nexthop,via,10.0.0.2",
+          "Route::[2001:db8::/64,dev,eth2]", "Route::[::/0,via,fe80::1,dev,eth0]",
+          "Rule::from,192.0.2.0/24,table,7,priority,16384",
+          "Rule::inet6,fwmark,1,table,7,preference,9"})
+        line += fmt::format(" Virtual{}::optional=yes", word);
+    EXPECT_THAT(got.haresources, HasSubstr(line + "\n"));
+    EXPECT_THAT(got.ha_cf, HasSubstr("net/eth2/carrier"));
+    EXPECT_THAT(got.ha_cf, Not(HasSubstr("net/eth1/carrier")));
     EXPECT_THAT(said(got.remarks),
-                HasSubstr(":6:1: warning: the route 'blackhole 198.51.100.0/24'"));
-    EXPECT_THAT(said(got.remarks), HasSubstr(":7:1: warning: the route '2001:db8::/64 dev eth0'"));
+                HasSubstr(":4:1: warning: 'to 192.0.2./24 table 7' is left out"));
+    EXPECT_THAT(said(got.remarks), HasSubstr(":9:1: warning: 'append' has no counterpart"));
 }
 
 constexpr const char* kNotified = R"(

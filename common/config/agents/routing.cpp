@@ -1,0 +1,175 @@
+// VirtualRoute, VirtualRule: a route or a routing rule that moves with its group.
+#include "common/config/agents/routing.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <optional>
+
+#include "common/base/ip_address.hpp"
+#include "common/base/text.hpp"
+#include "common/config/agents/descriptions.hpp"
+#include "common/config/lexer.hpp"
+
+namespace hb::config {
+namespace {
+
+using IpWords = std::vector<std::string>;
+
+// Marks our entries, so that a stop leaves an equal entry of the host alone. No routing daemon of
+// rt_protos has this number.
+constexpr const char* kOwnProtocol = "94";
+
+bool is_any_of(std::string_view word, std::initializer_list<std::string_view> words) {
+    return std::ranges::find(words, word) != words.end();
+}
+
+bool names_protocol(std::string_view word) {
+    return is_any_of(word, {"proto", "protocol"});
+}
+
+// Of "192.0.2.1" or "192.0.2.0/24".
+std::optional<IpAddress> prefix_address(std::string_view word) {
+    const std::size_t slash = word.find('/');
+    const auto address = IpAddress::parse(word.substr(0, slash));
+    if (!address || slash == std::string_view::npos) return address;
+    const auto bits = whole_number<unsigned>(word.substr(slash + 1));
+    return bits && *bits <= (address->is_v4() ? 32U : 128U) ? address : std::nullopt;
+}
+
+std::unexpected<Error> no_prefix(const std::string& keyword, const std::string& value) {
+    return failure(fmt::format("{}: '{}' is no address or network", keyword, printable(value)));
+}
+
+// As the first word says, else as the first address is.
+const char* take_family(IpWords& words) {
+    if (is_any_of(words.front(), {"inet", "inet6"})) {
+        const bool is_v4 = words.front() == "inet";
+        words.erase(words.begin());
+        return is_v4 ? "-4" : "-6";
+    }
+    for (const std::string& word : words)
+        if (const auto address = prefix_address(word)) return address->is_v4() ? "-4" : "-6";
+    return "-4";
+}
+
+Result<IpWords> route_selector(const IpWords& words) {
+    IpWords selector;
+    bool has_destination = false;
+    for (auto word = words.begin(); word != words.end() && *word != "nexthop"; ++word) {
+        const bool wants_address = is_any_of(*word, {"via", "src", "from"});
+        if (wants_address || names_protocol(*word) ||
+            is_any_of(*word, {"dev", "table", "vrf", "metric", "preference", "tos"})) {
+            const std::string& keyword = selector.emplace_back(*word);
+            if (++word == words.end()) return failure(fmt::format("'{}' has no value", keyword));
+            if (wants_address && !prefix_address(*word) && !word->starts_with("inet"))
+                return no_prefix(keyword, *word);
+            selector.push_back(*word);
+            if (wants_address && word->starts_with("inet") && word + 1 != words.end())
+                selector.push_back(*++word);
+        } else if (!has_destination && (*word == "default" || prefix_address(*word))) {
+            has_destination = true;
+            selector.insert(selector.end(), {"exact", *word});
+        }
+    }
+    if (has_destination) return selector;
+    return failure("it has no destination: write 192.0.2.0/24,via,10.0.0.1 or default,dev,eth0");
+}
+
+Result<IpWords> rule_selector(const IpWords& words) {
+    IpWords selector;
+    for (auto word = words.begin(); word != words.end(); ++word) {
+        const bool wants_address = is_any_of(*word, {"from", "to"});
+        if (!wants_address && !names_priority(*word) && !names_protocol(*word) &&
+            !is_any_of(*word, {"fwmark", "iif", "oif", "table", "lookup"}))
+            continue;
+        const std::string& keyword = *word;
+        if (++word == words.end()) return failure(fmt::format("'{}' has no value", keyword));
+        if (wants_address && is_any_of(*word, {"all", "default"})) continue;
+        if (wants_address && !prefix_address(*word)) return no_prefix(keyword, *word);
+        selector.insert(selector.end(), {keyword, *word});
+    }
+    // Without one, the order of the rules would be the order in which groups came to this node.
+    if (std::ranges::any_of(words, names_priority)) return selector;
+    return failure("it has no priority: write from,192.0.2.0/24,table,7,priority,1000");
+}
+
+template <RoutingKind Kind>
+void check_routing(const Parameters& given, ParameterProblems& problems) {
+    const char* const name = Kind == RoutingKind::kRoute ? "route" : "rule";
+    const std::string& text = value_of(given, name);
+    if (const auto commands = routing_commands(Kind, text); !commands)
+        problems.push_back(
+            {name, fmt::format("{} '{}': {}", name, printable(text), commands.error().text)});
+}
+
+constexpr AgentParameter kOptionalEntry = {
+    .name = "optional",
+    .brief = "whether the group runs without it",
+    .text = "yes: if it cannot be added, the log says why, and the group starts all the same.",
+    .kind = ParameterKind::kBoolean,
+    .standard = "false"};
+
+constexpr AgentParameter kVirtualRouteParameters[] = {
+    {.name = "route",
+     .brief = "the words of 'ip route add', with commas between them",
+     .text = "192.0.2.0/24,via,10.0.0.1,dev,eth0. With IPv6 addresses in brackets.",
+     .required = true},
+    kOptionalEntry};
+
+constexpr AgentParameter kVirtualRuleParameters[] = {
+    {.name = "rule",
+     .brief = "the words of 'ip rule add', with commas between them",
+     .text = "from,192.0.2.0/24,table,7,priority,1000. With IPv6 addresses in brackets.",
+     .required = true},
+    kOptionalEntry};
+
+}  // namespace
+
+bool names_priority(std::string_view word) {
+    return is_any_of(word, {"priority", "prio", "preference", "pref", "order"});
+}
+
+Result<RoutingCommands> routing_commands(RoutingKind kind, std::string_view text) {
+    if (text.starts_with('[') && text.ends_with(']')) text = text.substr(1, text.size() - 2);
+    const std::vector<std::string_view> parts = split(text, ',');
+    IpWords words(parts.begin(), parts.end());
+    if (std::ranges::any_of(words, &std::string::empty))
+        return failure("a word is missing beside a comma");
+    const char* const family = take_family(words);
+    if (std::ranges::none_of(words, names_protocol))
+        words.insert(words.begin(), {"protocol", kOwnProtocol});
+    const bool is_route = kind == RoutingKind::kRoute;
+    const auto selector = is_route ? route_selector(words) : rule_selector(words);
+    if (!selector) return std::unexpected(selector.error());
+    const auto command = [&](const char* verb, IpWords rest) {
+        rest.insert(rest.begin(), {family, is_route ? "route" : "rule", verb});
+        return rest;
+    };
+    // The host's own route to the same destination stays behind ours, and counts again afterwards.
+    return RoutingCommands{.add = command(is_route ? "prepend" : "add", words),
+                           .list = command("list", *selector),
+                           .remove = command("delete", words)};
+}
+
+const BuiltInAgent kVirtualRouteAgent = {
+    .type = "VirtualRoute",
+    .brief = "Adds a route",
+    .text = "Adds a route when its group starts here, and deletes it when the group stops.",
+    .parameters = kVirtualRouteParameters,
+    .positional = 1,
+    .times = kOfAddresses,
+    .check = check_routing<RoutingKind::kRoute>,
+};
+
+const BuiltInAgent kVirtualRuleAgent = {
+    .type = "VirtualRule",
+    .brief = "Adds a routing rule",
+    .text = "Adds a routing rule when its group starts here, and deletes it when the group stops.",
+    .parameters = kVirtualRuleParameters,
+    .positional = 1,
+    .times = kOfAddresses,
+    .check = check_routing<RoutingKind::kRule>,
+};
+
+}  // namespace hb::config

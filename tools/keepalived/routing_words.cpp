@@ -1,0 +1,90 @@
+#include "tools/keepalived/routing_words.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <vector>
+
+#include "common/base/limits.hpp"
+
+namespace hb::keepalived {
+
+namespace {
+
+// keepalived has the grammar of ip(8), and some words of its own.
+std::vector<std::string> as_ip_words(std::vector<std::string> words) {
+    for (const char* own : {"no_track", "add", "prepend", "append"})
+        std::erase(words, own);
+    std::ranges::replace(words, std::string("gw"), std::string("via"));
+    const auto via = std::ranges::find(words, "via");
+    if (words.end() - via >= 4 && via[2] == "or") {
+        const std::vector<std::string> hops = {"nexthop", "via", via[1], "nexthop", "via", via[3]};
+        words.erase(via, via + 4);
+        // Each gateway is reached over the interface of its network.
+        if (const auto device = std::ranges::find(words, "dev"); words.end() - device >= 2)
+            words.erase(device, device + 2);
+        words.insert(words.end(), hops.begin(), hops.end());
+    }
+    const auto family = std::ranges::find(words, "inet6");
+    if (family != words.end() && family != words.begin() && family[-1] != "via")
+        std::rotate(words.begin(), family, family + 1);
+    if (const auto all = std::ranges::find(words, "default6"); all != words.end()) *all = "::/0";
+    return words;
+}
+
+}  // namespace
+
+std::vector<std::string> tracked_by_routes(const Statement& instance) {
+    std::vector<std::string> interfaces;
+    const Statement* const routes = instance.find("virtual_routes");
+    if (routes == nullptr) return interfaces;
+    for (const Statement& route : routes->block) {
+        const auto at = [&](const char* word) { return std::ranges::find(route.words, word); };
+        const auto end = route.words.end();
+        if (at("no_track") == end && at("nexthop") == end && end - at("dev") >= 2)
+            interfaces.push_back(at("dev")[1]);
+    }
+    return interfaces;
+}
+
+std::string RoutingWords::of(const Statement& instance) {
+    std::string result;
+    for (const auto& [name, kind] : {std::pair("virtual_routes", config::RoutingKind::kRoute),
+                                     std::pair("virtual_rules", config::RoutingKind::kRule)})
+        if (const Statement* const entries = instance.find(name))
+            for (const Statement& entry : entries->block)
+                result += word_of(kind, entry);
+    return result;
+}
+
+std::string RoutingWords::word_of(config::RoutingKind kind, const Statement& entry) {
+    const bool is_rule = kind == config::RoutingKind::kRule;
+    std::vector<std::string> words = as_ip_words(entry.words);
+    if (is_rule && std::ranges::none_of(words, config::names_priority))
+        words.insert(words.end(), {"priority", std::to_string(next_priority_--)});
+    std::string text = fmt::format("{}", fmt::join(words, ","));
+    if (text.contains(':')) text = "[" + text + "]";
+    const std::string word =
+        fmt::format("{}::{}::optional=yes", is_rule ? "VirtualRule" : "VirtualRoute", text);
+
+    const auto commands = config::routing_commands(kind, text);
+    if (!commands || word.size() > limits::kGroupNameBytes) {
+        remarks_.warning(entry.at, fmt::format("'{}' is left out: {}", fmt::join(entry.words, " "),
+                                               commands ? "it is too long for a word of haresources"
+                                                        : commands.error().text));
+        return {};
+    }
+    for (const char* order : {"add", "append"})
+        if (std::ranges::find(entry.words, order) != entry.words.end())
+            remarks_.warning(entry.at,
+                             fmt::format("'{}' has no counterpart: a route comes before the host's "
+                                         "own to that destination, unless it has a higher metric",
+                                         order));
+    remarks_.note(entry.at,
+                  "as with keepalived, a group runs without a route or rule that cannot be added; "
+                  "take '::optional=yes' off one that it needs");
+    return " " + word;
+}
+
+}  // namespace hb::keepalived

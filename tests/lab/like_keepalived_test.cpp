@@ -103,8 +103,11 @@ class LikeKeepalived : public WithKeepalived, public ::testing::WithParamInterfa
                                text.str(), entry.path().extension() == ".sh" ? 0755 : 0644);
         }
     }
+    // For keepalived, which ends if it is to synchronize LVS and the kernel has none.
     std::string conf_of(unsigned n) {
-        return node(n).read_file(kDirectory + node(n).name() + ".conf");
+        return node(n)
+            .run({"grep", "-v", "lvs_sync_daemon", kDirectory + node(n).name() + ".conf"})
+            .out;
     }
 
     void start_service(unsigned n) {

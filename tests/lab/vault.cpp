@@ -50,6 +50,8 @@ void Vault::link_programs(const std::string& build_directory) const {
             }
         }
     }
+    // Where none is installed, hactl check looks for it beside itself.
+    fs::create_symlink("../libexec/hb-agent", path("bin/hb-agent"));
 }
 
 std::string Vault::path(const std::string& inside) const {

@@ -14,7 +14,8 @@ namespace hb::lab {
 inline constexpr const char* kClockedScript = R"(#!/bin/sh
 case $1 in
   start) [ -e /run/clocked ] || date +%s%N >/run/clocked.started; touch /run/clocked ;;
-  stop) [ ! -e /run/clocked ] || { date +%s%N >/run/clocked; mv /run/clocked /run/clocked.stopped; } ;;
+  stop) [ ! -e /run/clocked ] ||
+        { date +%s%N >/run/clocked; mv /run/clocked /run/clocked.stopped; } ;;
   status) [ -e /run/clocked ] && echo running || echo stopped ;;
 esac
 )";

@@ -16,13 +16,13 @@ using ipc::FilesTask;
 using Kind = FilesRequest::Kind;
 
 FilesNumber files_of(const Peer& p) {
-    return p.view ? p.view->value.files : FilesNumber{};
+    return p.published.view ? p.published.view->value.files : FilesNumber{};
 }
 
 // What the peer offers to all and has not decided yet.
 FilesNumber offer_of(const Peer& p) {
-    if (!p.connected() || !p.files || p.files->value.sealed.empty()) return {};
-    const FilesNumber number = p.files->value.number;
+    if (!p.connected() || !p.published.files || p.published.files->value.sealed.empty()) return {};
+    const FilesNumber number = p.published.files->value.number;
     return number.by == p.node && number > files_of(p) ? number : FilesNumber{};
 }
 
@@ -164,11 +164,12 @@ std::optional<ipc::FilesOrder> FilesAgreement::next_order(MonoTime now) {
         const FilesNumber number = files_of(*newest);
         const bool waits = failure_ && failure_->number == number && now < failure_->again;
         for (const Peer& p : peers_)
-            if (!waits && p.connected() && p.files && p.files->value.number == number &&
-                !p.files->value.sealed.empty())
+            if (!waits && p.connected() && p.published.files &&
+                p.published.files->value.number == number &&
+                !p.published.files->value.sealed.empty())
                 return ipc::FilesOrder{.task = FilesTask::kTake,
                                        .number = number,
-                                       .sealed = p.files->value.sealed,
+                                       .sealed = p.published.files->value.sealed,
                                        .may_restart = takes_files_first(now),
                                        .who = settings_.node_names.at(rank(number.by))};
     }
@@ -187,7 +188,7 @@ std::optional<ipc::FilesOrder> FilesAgreement::next_order(MonoTime now) {
         }
         return ipc::FilesOrder{.task = FilesTask::kCheck,
                                .number = number,
-                               .sealed = p.files->value.sealed,
+                               .sealed = p.published.files->value.sealed,
                                .who = settings_.node_names.at(rank(p.node))};
     }
     if (request_ && requested_at_ && request_->kind != Kind::kShow && !offer_) {
@@ -197,8 +198,9 @@ std::optional<ipc::FilesOrder> FilesAgreement::next_order(MonoTime now) {
                                .names = request_->names,
                                .who = request_->who};
     }
-    const bool is_asked = std::ranges::any_of(
-        peers_, [](const Peer& p) { return p.connected() && p.files && p.files->value.asks; });
+    const bool is_asked = std::ranges::any_of(peers_, [](const Peer& p) {
+        return p.connected() && p.published.files && p.published.files->value.asks;
+    });
     if (!is_asked) topic_.shown.clear();
     if (is_asked && topic_.shown.empty())
         return ipc::FilesOrder{.task = FilesTask::kShow, .number = {}};
@@ -249,12 +251,12 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
     for (const Peer& p : peers_) {
         if (p.node == settings_.self || !p.heard() || settings_.dropped.f3_all) continue;
         const std::string& name = settings_.node_names[rank(p.node)];
-        if (!p.files || p.files->value.judged != number) {
+        if (!p.published.files || p.published.files->value.judged != number) {
             silent.push_back(name);
             continue;
         }
-        if (!p.files->value.problems.empty()) refusing.push_back(name);
-        for (const std::string& problem : p.files->value.problems)
+        if (!p.published.files->value.problems.empty()) refusing.push_back(name);
+        for (const std::string& problem : p.published.files->value.problems)
             refused.findings.push_back({.severity = Severity::kError, .at = name, .text = problem});
     }
     if (!refusing.empty()) {
@@ -311,8 +313,8 @@ void FilesAgreement::look_at_shown(MonoTime now, std::vector<FilesAction>& out) 
     bool is_complete = true;
     for (const Peer& p : peers_) {
         if (p.node == settings_.self || !p.heard() || !p.takes_files) continue;
-        if (p.files && !p.files->value.shown.empty())
-            shown.emplace_back(p.node, p.files->value.shown);
+        if (p.published.files && !p.published.files->value.shown.empty())
+            shown.emplace_back(p.node, p.published.files->value.shown);
         else
             is_complete = false;
     }
@@ -326,11 +328,11 @@ void FilesAgreement::look_at_shown(MonoTime now, std::vector<FilesAction>& out) 
 void FilesAgreement::update_topic() {
     const bool is_offering = offer_ && !offer_->is_taken && request_;
     const auto needs_us = [&](const Peer& p) {
-        const bool lacks = p.node != settings_.self && p.connected() && p.takes_files && p.view &&
-                           files_of(p) < in_force();
+        const bool lacks = p.node != settings_.self && p.connected() && p.takes_files &&
+                           p.published.view && files_of(p) < in_force();
         return lacks && std::ranges::none_of(peers_, [&](const Peer& other) {
                    return other.node < settings_.self && other.connected() &&
-                          p.hears.contains(other.node) && files_of(other) == in_force();
+                          p.head.hears.contains(other.node) && files_of(other) == in_force();
                });
     };
     const bool is_giving = in_force() && std::ranges::any_of(peers_, needs_us);

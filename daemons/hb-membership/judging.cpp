@@ -43,8 +43,7 @@ bool Judging::awake(MonoTime now, std::vector<Event>& events) {
 void Judging::listen_anew(MonoTime now) {
     listening_since_ = std::max(listening_since_, now);
     for (Peer& p : peers_) {
-        p.unheard_since.reset();
-        p.unheard_for_deadtime = false;
+        p.head.forget_unheard();
     }
 }
 
@@ -70,8 +69,7 @@ void Judging::start_listening(const ipc::CommHello& hello, MonoTime now,
 void Judging::stop_listening() {
     listening_ = false;
     for (Peer& p : peers_) {
-        p.unheard_since.reset();
-        p.unheard_for_deadtime = false;
+        p.head.forget_unheard();
     }
 }
 
@@ -116,10 +114,9 @@ bool Judging::hear(Peer& p, const ipc::FrameSeen& seen, MonoTime now, std::vecto
             events.push_back(facts::after_partition(name(p), at - p.last_heard));
     }
     if (seen.session != p.session) {
-        changed = changed || p.unheard_for_deadtime;
+        changed = changed || p.head.unheard_for_deadtime;
         p.session = seen.session;
-        p.unheard_since.reset();
-        p.unheard_for_deadtime = false;
+        p.head.forget_unheard();
     }
     p.last_heard = std::max(p.last_heard, at);
     p.late = false;
@@ -131,23 +128,18 @@ bool Judging::hear(Peer& p, const ipc::FrameSeen& seen, MonoTime now, std::vecto
         p.since = now;
         p.met = now;
         p.silence_was_ours = false;
-        p.last_fresh.reset();
-        p.hears_us = false;
-        p.hears = {};
-        p.complete = false;
-        p.unheard_since.reset();
-        p.unheard_for_deadtime = false;
+        p.head = {};
     }
     return changed;
 }
 
 void Judging::remember_hearing(Peer& p) const {
-    if (!p.heard() || !p.last_fresh || p.hears.empty()) return;
-    Duration longest = own_deadtime(*p.last_fresh);
+    if (!p.heard() || !p.head.received || p.head.hears.empty()) return;
+    Duration longest = own_deadtime(*p.head.received);
     for (const Peer& x : peers_)
         longest = std::max(longest, x.deadtime);
-    p.heard_before = p.hears;
-    p.heard_before_until = *p.last_fresh + longest;
+    p.heard_before = p.head.hears;
+    p.heard_before_until = *p.head.received + longest;
 }
 
 // A newer generation: everything on that host began anew. What its earlier life said is void.
@@ -158,18 +150,9 @@ void Judging::new_life(Peer& p, std::uint64_t generation, MonoTime now,
     if (!known) return;
     events.push_back(facts::node_restart(name(p), generation));
     p.incarnation = {};
-    p.last_fresh.reset();
-    p.hears_us = false;
-    p.hears = {};
-    p.complete = false;
-    p.unheard_since.reset();
-    p.unheard_for_deadtime = false;
-    p.view.reset();
-    p.report.reset();
-    p.table.reset();
-    p.ping.reset();
-    p.held = false;
-    p.hold = {};
+    p.head = {};
+    p.published = {};
+    p.backoff.peer_restarted();
     p.met = now;
     p.status = NodeStatus::kInit;
 }
@@ -184,9 +167,8 @@ bool Judging::read_head(Peer& p, const ipc::FrameSeen& seen, bool& changed) {
         p.incarnation = head.incarnation;
         p.met = std::max(p.met, seen.received);
         p.nonsense_said = false;
-        p.view.reset();
-        p.unheard_since.reset();
-        p.unheard_for_deadtime = false;
+        p.published.view.reset();
+        p.head.forget_unheard();
         changed = true;
     }
     if (head.deadtime > Duration::zero() && head.deadtime != p.deadtime) {
@@ -200,28 +182,29 @@ bool Judging::read_head(Peer& p, const ipc::FrameSeen& seen, bool& changed) {
         hears.insert(h.peer);
         if (h.peer == settings_.self) hears_us = true;
     }
-    if (hears_us != p.hears_us || hears != p.hears) changed = true;
+    if (hears_us != p.head.hears_us || hears != p.head.hears) changed = true;
     p.takes_files = head.later_topics > 0;
-    p.hears_us = hears_us;
-    p.hears = hears;
+    p.head.hears_us = hears_us;
+    p.head.hears = hears;
 
     // G2: deaf is who keeps sending, for our whole deadtime and without a pause of its own, that it
     // does not hear us.
-    const bool paused = p.last_fresh && seen.received - *p.last_fresh > p.deadtime;
-    if (hears_us || paused) p.unheard_since.reset();
-    if (!hears_us && !p.unheard_since) p.unheard_since = std::max(seen.received, listening_since_);
-    const bool unheard =
-        p.unheard_since && seen.received - *p.unheard_since >= own_deadtime(seen.received);
-    if (unheard != p.unheard_for_deadtime) changed = true;
-    p.unheard_for_deadtime = unheard;
-    p.last_fresh = seen.received;
+    const bool paused = p.head.received && seen.received - *p.head.received > p.deadtime;
+    if (hears_us || paused) p.head.unheard_since.reset();
+    if (!hears_us && !p.head.unheard_since)
+        p.head.unheard_since = std::max(seen.received, listening_since_);
+    const bool unheard = p.head.unheard_since &&
+                         seen.received - *p.head.unheard_since >= own_deadtime(seen.received);
+    if (unheard != p.head.unheard_for_deadtime) changed = true;
+    p.head.unheard_for_deadtime = unheard;
+    p.head.received = seen.received;
     return true;
 }
 
 // A node that is heard is at least up, whatever it calls itself and before it calls itself
 // anything.
 void Judging::update_status(Peer& p, std::vector<Event>& events) {
-    NodeStatus status = p.view ? p.view->value.status : p.status;
+    NodeStatus status = p.published.view ? p.published.view->value.status : p.status;
     if (status == NodeStatus::kInit || status == NodeStatus::kDead) status = NodeStatus::kUp;
     if (p.status == status) return;
     p.status = status;
@@ -296,8 +279,8 @@ MonoTime Judging::late_at(const Peer& p) const {
 // It is heard, but none of its frames echoes our present session: it no longer says that it hears
 // us. (Its judgement of us takes our deadtime; its frames come within its own.)
 MonoTime Judging::unconfirmed_at(const Peer& p) const {
-    if (!p.heard() || !p.hears_us || !p.last_fresh) return kForever;
-    const MonoTime from = std::max(*p.last_fresh, listening_since_);
+    if (!p.heard() || !p.head.hears_us || !p.head.received) return kForever;
+    const MonoTime from = std::max(*p.head.received, listening_since_);
     return from + std::max(own_deadtime(from), p.deadtime);
 }
 
@@ -308,8 +291,8 @@ void Judging::on_deadline(MonoTime now, std::vector<Event>& events) {
         if (now >= late_at(p)) p.late = true;
         if (now >= p.heard_before_until) p.heard_before = {};
         if (now >= unconfirmed_at(p)) {
-            p.hears_us = false;
-            p.complete = false;
+            p.head.hears_us = false;
+            p.head.complete = false;
         }
         const MonoTime due = silent_at(p);
         if (now < due || was_not_listening(p, due)) continue;
@@ -317,10 +300,9 @@ void Judging::on_deadline(MonoTime now, std::vector<Event>& events) {
         p.hearing = Hearing::kSilent;
         p.since = now;
         p.late = false;
-        p.hears_us = false;
-        p.complete = false;
-        p.unheard_since.reset();
-        p.unheard_for_deadtime = false;
+        p.head.hears_us = false;
+        p.head.complete = false;
+        p.head.forget_unheard();
         p.status = NodeStatus::kDead;
         events.push_back(facts::node_dead(name(p), left));
     }

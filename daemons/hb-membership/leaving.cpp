@@ -14,7 +14,7 @@ struct Question {
 const Report* report_of(const Question& q, NodeId n) {
     if (n == q.self) return q.own.report;
     const Peer& p = q.peers[rank(n)];
-    return p.report ? &p.report->value : nullptr;
+    return p.published.report ? &p.published.report->value : nullptr;
 }
 
 // Did `who` act on this row, or on a view after this one?
@@ -72,7 +72,9 @@ bool goodbye_unanswered(const View& accepted, NodeId self, const Peers& peers, c
         if (!p.heard() || !p.leaving()) continue;
         // The table that can answer: the leaving coordinator's last one, or our own.
         if (coordinator != m.node && coordinator != self) continue;
-        const Table* table = coordinator == self ? own.table : p.table ? &p.table->value : nullptr;
+        const Table* table = coordinator == self ? own.table
+                             : p.published.table ? &p.published.table->value
+                                                 : nullptr;
         if (table == nullptr || table->view != accepted.id) continue;
         for (const auto& [group, row] : table->rows)
             if (row_unanswered(q, m.node, group, row)) return true;

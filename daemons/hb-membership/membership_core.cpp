@@ -138,9 +138,9 @@ ipc::PeerStatus MembershipCore::Impl::status_of(const Peer& p) const {
     s.late = p.late;
     s.judged = judging.judged(p) || settings.dropped.v1_wait;
     s.connected = p.connected();
-    s.hears_us = p.hears_us;
+    s.hears_us = p.head.hears_us;
     s.deaf = p.deaf();
-    s.hears = NodeSet::from_bits(p.hears.bits() | p.heard_before.bits());
+    s.hears = NodeSet::from_bits(p.head.hears.bits() | p.heard_before.bits());
     if (p.accepted() != nullptr) s.accepted = *p.accepted();
     s.deadtime = p.deadtime;
     s.generation = p.generation;
@@ -361,8 +361,8 @@ bool MembershipCore::Impl::plausible(Peer& p, const TopicVersion& version, const
 
 // Said when a difference begins, becomes another, or ends. Nothing rests on it.
 void MembershipCore::Impl::compare_config(Peer& p) {
-    if (!p.view || p.view->value.config == ConfigDigests{}) return;
-    const ConfigDifference now = difference(settings.config, p.view->value.config);
+    if (!p.published.view || p.published.view->value.config == ConfigDigests{}) return;
+    const ConfigDifference now = difference(settings.config, p.published.view->value.config);
     if (now == p.config_told) return;
     p.config_told = now;
     events.push_back(now.any() ? facts::config_differs(settings.node_names[rank(p.node)], now)
@@ -372,9 +372,9 @@ void MembershipCore::Impl::compare_config(Peer& p) {
 void MembershipCore::Impl::tell_topics(const Peer& p, News news, Actions& out) {
     if (!resource_there) return;
     // With the last report a table is made: what members are compared by comes before.
-    if (news.ping) out.emplace_back(ipc::PeerPing{p.node, p.ping->value});
-    if (news.report) out.emplace_back(ipc::PeerReport{p.node, p.report->value});
-    if (news.table) out.emplace_back(ipc::PeerTable{p.node, p.table->value});
+    if (news.ping) out.emplace_back(ipc::PeerPing{p.node, p.published.ping->value});
+    if (news.report) out.emplace_back(ipc::PeerReport{p.node, p.published.report->value});
+    if (news.table) out.emplace_back(ipc::PeerTable{p.node, p.published.table->value});
 }
 
 void MembershipCore::Impl::on(const PeerFrame& frame, MonoTime now, Actions& out) {
@@ -394,8 +394,8 @@ void MembershipCore::Impl::on(const PeerFrame& frame, MonoTime now, Actions& out
         if (news.view) compare_config(p);
         complete = seen.head.incarnation != Incarnation{} &&
                    seen.head.incarnation == p.incarnation && has_all(p, seen.head);
-        if (complete != p.complete) changed = true;
-        p.complete = complete;
+        if (complete != p.head.complete) changed = true;
+        p.head.complete = complete;
     }
     judging.update_status(p, events);
     if (changed || news.any()) {
@@ -433,9 +433,9 @@ void MembershipCore::Impl::on(const ipc::ResourceHello& hello, MonoTime now, Act
             if (has(p)) tell_topics(p, news, out);
     };
     if (own.ping() != nullptr) out.emplace_back(ipc::PeerPing{settings.self, *own.ping()});
-    each_topic({.ping = true}, [](const Peer& p) { return p.ping.has_value(); });
-    each_topic({.report = true}, [](const Peer& p) { return p.report.has_value(); });
-    each_topic({.table = true}, [](const Peer& p) { return p.table.has_value(); });
+    each_topic({.ping = true}, [](const Peer& p) { return p.published.ping.has_value(); });
+    each_topic({.report = true}, [](const Peer& p) { return p.published.report.has_value(); });
+    each_topic({.table = true}, [](const Peer& p) { return p.published.table.has_value(); });
 }
 
 void MembershipCore::Impl::on(const ipc::Publish& publish, MonoTime now, Actions& out) {

@@ -14,13 +14,41 @@
 #include "common/base/node_set.hpp"
 #include "common/base/status_view.hpp"
 #include "common/base/time.hpp"
+#include "daemons/hb-membership/backoff.hpp"
 
 namespace hb::membership {
 
 template <typename T>
-struct Held {
+struct Versioned {
     TopicVersion version;
     T value;
+};
+
+// `view` is of the peer's present incarnation; the others may be of an earlier one of the same
+// generation.
+struct PublishedTopics {
+    std::optional<Versioned<ViewTopic>> view;
+    std::optional<Versioned<Report>> report;
+    std::optional<Versioned<Table>> table;
+    std::optional<Versioned<PingReport>> ping;
+    std::optional<Versioned<FilesTopic>> files;
+    std::optional<Versioned<ChecksTopic>> checks;
+};
+
+// What the head of the peer's newest fresh frame said.
+struct FreshHead {
+    std::optional<MonoTime> received;
+    bool hears_us = false;
+    NodeSet hears;
+    bool complete = false;  // every topic that it names was passed on
+    // Since when every fresh frame said that the peer does not hear us (G2).
+    std::optional<MonoTime> unheard_since;
+    bool unheard_for_deadtime = false;
+
+    void forget_unheard() {
+        unheard_since.reset();
+        unheard_for_deadtime = false;
+    }
 };
 
 struct Peer {
@@ -38,51 +66,38 @@ struct Peer {
     NodeStatus status = NodeStatus::kInit;
     std::vector<PeerLink> links;  // by LinkId
 
-    // ---- its newest fresh head
+    // ---- what it says
     Incarnation incarnation;  // of its hb-membership; 0.0: none yet
     MonoTime met{};           // since when this life of it is heard
-    std::optional<MonoTime> last_fresh;
+    FreshHead head;
     // Since when no frame of it echoes our present session: it may be a recording (section 8).
     std::optional<MonoTime> unproven_since;
-    bool hears_us = false;
-    NodeSet hears;
-    // What its session before this one heard: who was acknowledged by it may rely on that for up to
-    // a deadtime (G3), though the new session has not heard any node yet.
+    // The nodes that its previous session heard. They may rely on its acknowledgement for up to a
+    // deadtime (G3), though the new session has not heard any node yet.
     NodeSet heard_before;
     MonoTime heard_before_until = kNever;
     bool nonsense_said = false;
-    bool complete = false;  // everything that this head names was passed on
-    // Since when every fresh frame said that it does not hear us (G2).
-    std::optional<MonoTime> unheard_since;
-    bool unheard_for_deadtime = false;
-
-    // ---- what it published. `view` is of its present incarnation; the others may be of an earlier
-    // one of the same generation.
-    std::optional<Held<ViewTopic>> view;
-    std::optional<Held<Report>> report;
-    std::optional<Held<Table>> table;
-    std::optional<Held<PingReport>> ping;
-    std::optional<Held<FilesTopic>> files;
-    std::optional<Held<ChecksTopic>> checks;
+    PublishedTopics published;
     bool takes_files = false;  // it knows that topic
 
     ConfigDifference config_told;  // from ours, as was said last
-
-    // ---- V3's back-off
-    std::optional<MonoTime> connected_since;
-    MonoTime disconnected_since = kNever;  // it was connected before
-    bool held = false;  // not wanted until it was connected (or was away) for `hold`
-    Duration hold{};    // 0: never struck
-    MonoTime struck_at = kNever;
+    Backoff backoff;
 
     [[nodiscard]] bool heard() const { return hearing == ipc::Hearing::kHeard; }
-    [[nodiscard]] bool leaving() const { return report && report->value.leaving; }
-    [[nodiscard]] bool connected() const { return heard() && hears_us && !leaving(); }
-    [[nodiscard]] bool deaf() const { return heard() && unheard_for_deadtime && complete; }
-    [[nodiscard]] const View* accepted() const {
-        return view && view->value.accepted ? &*view->value.accepted : nullptr;
+    [[nodiscard]] bool leaving() const {
+        return published.report && published.report->value.leaving;
     }
-    [[nodiscard]] bool follows(NodeId n) const { return view && view->value.follows == n; }
+    [[nodiscard]] bool connected() const { return heard() && head.hears_us && !leaving(); }
+    [[nodiscard]] bool deaf() const {
+        return heard() && head.unheard_for_deadtime && head.complete;
+    }
+    [[nodiscard]] const View* accepted() const {
+        return published.view && published.view->value.accepted ? &*published.view->value.accepted
+                                                                : nullptr;
+    }
+    [[nodiscard]] bool follows(NodeId n) const {
+        return published.view && published.view->value.follows == n;
+    }
 };
 
 // By rank; our own place is there too and never used.

@@ -76,14 +76,14 @@ void Replication::changed_all() {
 namespace {
 
 template <typename T>
-bool keep(std::optional<Held<T>>& slot, TopicVersion version, const T& value, bool any) {
+bool keep(std::optional<Versioned<T>>& slot, TopicVersion version, const T& value, bool any) {
     if (slot && !any && version <= slot->version) return false;
-    slot = Held<T>{version, value};
+    slot = Versioned<T>{version, value};
     return true;
 }
 
 template <typename T>
-TopicVersion version_of(const std::optional<Held<T>>& slot) {
+TopicVersion version_of(const std::optional<Versioned<T>>& slot) {
     return slot ? slot->version : TopicVersion{};
 }
 
@@ -93,42 +93,42 @@ bool keep_topic(Peer& peer, TopicVersion version, const TopicValue& value, bool 
     if (version.incarnation > peer.incarnation && !any) return false;
     if (const auto* view = std::get_if<ViewTopic>(&value)) {
         if (version.incarnation != peer.incarnation && !any) return false;
-        return keep(peer.view, version, *view, any);
+        return keep(peer.published.view, version, *view, any);
     }
     if (const auto* report = std::get_if<Report>(&value))
-        return keep(peer.report, version, *report, any);
+        return keep(peer.published.report, version, *report, any);
     if (const auto* table = std::get_if<Table>(&value))
-        return keep(peer.table, version, *table, any);
+        return keep(peer.published.table, version, *table, any);
     if (const auto* files = std::get_if<FilesTopic>(&value))
-        return keep(peer.files, version, *files, any);
+        return keep(peer.published.files, version, *files, any);
     if (const auto* checks = std::get_if<ChecksTopic>(&value))
-        return keep(peer.checks, version, *checks, any);
-    return keep(peer.ping, version, std::get<PingReport>(value), any);
+        return keep(peer.published.checks, version, *checks, any);
+    return keep(peer.published.ping, version, std::get<PingReport>(value), any);
 }
 
 bool has_all(const Peer& peer, const FrameHead& head) {
     for (const TopicAck& named : head.own) {
-        TopicVersion held;
+        TopicVersion known;
         switch (named.topic) {
             case Topic::kView:
-                held = version_of(peer.view);
+                known = version_of(peer.published.view);
                 break;
             case Topic::kReport:
-                held = version_of(peer.report);
+                known = version_of(peer.published.report);
                 break;
             case Topic::kTable:
-                held = version_of(peer.table);
+                known = version_of(peer.published.table);
                 break;
             case Topic::kIpfail:
-                held = version_of(peer.ping);
+                known = version_of(peer.published.ping);
                 break;
             case Topic::kFiles:
-                held = version_of(peer.files);
+                known = version_of(peer.published.files);
                 break;
             case Topic::kChecks:  // nothing rests on it
                 continue;
         }
-        if (held < named.version) return false;
+        if (known < named.version) return false;
     }
     return true;
 }

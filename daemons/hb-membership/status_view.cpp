@@ -25,10 +25,10 @@ NodeView of_peer(const Peer& p) {
     if (p.incarnation != Incarnation{}) view.incarnation = p.incarnation;
     if (p.last_heard != kNever) view.last_heard = p.last_heard;
     view.links = p.links;
-    if (p.view) view.config = p.view->value.config;
-    if (p.report) view.report = p.report->value;
-    if (p.table) view.table = p.table->value;
-    if (p.checks && p.heard()) view.checks = p.checks->value.checks;
+    if (p.published.view) view.config = p.published.view->value.config;
+    if (p.published.report) view.report = p.published.report->value;
+    if (p.published.table) view.table = p.published.table->value;
+    if (p.published.checks && p.heard()) view.checks = p.published.checks->value.checks;
     return view;
 }
 
@@ -52,8 +52,8 @@ StatusView make_status(const MembershipSettings& settings, const Peers& peers,
         status.installed = views.installed();
     } else {
         const Peer& c = peers[rank(coordinator)];
-        status.installed = c.view && c.view->value.installed && c.accepted() != nullptr &&
-                           *c.accepted() == *status.accepted;
+        status.installed = c.published.view && c.published.view->value.installed &&
+                           c.accepted() != nullptr && *c.accepted() == *status.accepted;
     }
     return status;
 }

@@ -6,13 +6,6 @@
 #include "daemons/hb-membership/facts.hpp"
 
 namespace hb::membership {
-namespace {
-
-constexpr Duration kLongestHold = 60s;
-// A node that behaved for this long is struck as if for the first time.
-constexpr Duration kStrikeForgotten = 10 * kLongestHold;
-
-}  // namespace
 
 Views::Views(const MembershipSettings& settings, Peers& peers)
     : settings_(settings), peers_(peers), follows_(settings.self), says_follows_(settings.self) {}
@@ -36,7 +29,8 @@ void Views::listen_anew(MonoTime now) {
 
 void Views::settle(MonoTime now, bool judged, const OwnState& own, std::vector<Event>& events) {
     settled_at_ = now;
-    note_connections(now);
+    for (Peer& p : peers_)
+        p.backoff.note_connection(p.connected(), now);
     leave_out_the_mute(now, events);
     bool changed = true;
     while (changed) {
@@ -47,32 +41,18 @@ void Views::settle(MonoTime now, bool judged, const OwnState& own, std::vector<E
     }
 }
 
-void Views::note_connections(MonoTime now) {
-    for (Peer& p : peers_) {
-        if (p.connected() && !p.connected_since) {
-            p.connected_since = now;
-            // Away for as long as it should have been here: it disturbed no other node meanwhile.
-            if (p.held && now - p.disconnected_since >= p.hold) p.held = false;
-        } else if (!p.connected() && p.connected_since) {
-            p.connected_since.reset();
-            p.disconnected_since = now;
-        }
-        if (p.held && p.connected_since && now >= held_until(p)) p.held = false;
-    }
-}
-
 // ---- V7
 
 // Until when the peer may need to lose the node that it follows, which we lost already: it heard
 // the same last frame, or the one before. kNever: it follows no such node.
 MonoTime Views::turns_until(const Peer& p) const {
-    if (settings_.dropped.v7_turning || !p.connected() || !p.view) return kNever;
-    const NodeId follows = p.view->value.follows;
+    if (settings_.dropped.v7_turning || !p.connected() || !p.published.view) return kNever;
+    const NodeId follows = p.published.view->value.follows;
     if (follows == p.node || follows == settings_.self || rank(follows) >= peers_.size())
         return kNever;
     const Peer& lost = peers_[rank(follows)];
-    if (lost.connected() || lost.disconnected_since == kNever) return kNever;
-    return lost.disconnected_since + p.deadtime / 2;
+    if (lost.connected() || lost.backoff.disconnected_since() == kNever) return kNever;
+    return lost.backoff.disconnected_since() + p.deadtime / 2;
 }
 
 bool Views::turning(const Peer& p) const {
@@ -145,12 +125,8 @@ void Views::take(View view, MonoTime now, std::vector<Event>& events) {
 
 // ---- V3
 
-MonoTime Views::held_until(const Peer& p) const {
-    return std::max(*p.connected_since, p.struck_at) + p.hold;
-}
-
 bool Views::wanted(const Peer& p) const {
-    if (!p.connected() || !p.view || p.held) return false;
+    if (!p.connected() || !p.published.view || p.backoff.excludes()) return false;
     return p.follows(settings_.self) || joins_when_turned(p) || settings_.dropped.v4_follow;
 }
 
@@ -163,7 +139,7 @@ bool Views::meeting(const Peer& p) const {
         const Member* known = accepted_->find(p.node);
         if (known == nullptr || known->incarnation == p.incarnation) return false;
     }
-    return !p.view || (p.connected() && p.follows(p.node) && p.node > settings_.self);
+    return !p.published.view || (p.connected() && p.follows(p.node) && p.node > settings_.self);
 }
 
 MonoTime Views::met_at(const Peer& p) const {
@@ -218,11 +194,8 @@ void Views::leave_out_the_mute(MonoTime now, std::vector<Event>& events) {
         if (m.node == settings_.self || !p.connected() || has_accepted(p)) continue;
         if (!p.follows(settings_.self) && !settings_.dropped.v4_follow) continue;  // not asked yet
         if (now < accepted_at_ + p.deadtime) continue;
-        const bool repeated = p.hold > Duration::zero() && now - p.struck_at < kStrikeForgotten;
-        p.hold = std::min(repeated ? p.hold * 2 : p.deadtime, kLongestHold);
-        p.struck_at = now;
-        p.held = true;
-        events.push_back(facts::left_out(name(p.node), *accepted_, p.hold));
+        const Duration length = p.backoff.exclude(p.deadtime, now);
+        events.push_back(facts::left_out(name(p.node), *accepted_, length));
     }
 }
 
@@ -250,7 +223,7 @@ MonoTime Views::next_deadline() const {
         if (p.node == settings_.self) continue;
         if (meeting(p)) consider(met_at(p));
         if (const MonoTime t = turns_until(p); t != kNever) consider(t);
-        if (p.held && p.connected_since) consider(held_until(p));
+        consider(p.backoff.next_deadline());
         if (mine() && !installed_ && accepted_->contains(p.node) && p.connected() &&
             !has_accepted(p))
             consider(accepted_at_ + p.deadtime);

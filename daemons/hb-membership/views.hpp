@@ -35,7 +35,6 @@ class Views {
     [[nodiscard]] MonoTime next_deadline() const;
 
   private:
-    void note_connections(MonoTime now);
     bool follow();
     bool accept(MonoTime now, const OwnState& own, std::vector<Event>& events);
     bool propose(MonoTime now, bool judged, const OwnState& own, std::vector<Event>& events);
@@ -51,7 +50,6 @@ class Views {
     [[nodiscard]] bool joins_when_turned(const Peer& peer) const;
     [[nodiscard]] bool meeting(const Peer& peer) const;
     [[nodiscard]] MonoTime met_at(const Peer& peer) const;
-    [[nodiscard]] MonoTime held_until(const Peer& peer) const;
     [[nodiscard]] View wanted_view(bool& member_is_higher) const;
     [[nodiscard]] const std::string& name(NodeId n) const { return settings_.node_names[rank(n)]; }
 

@@ -30,7 +30,8 @@ bool Witness::matters() const {
     };
     if (peers_.size() != 2) return false;
     return settings_.witness || is_asked(word_) ||
-           (word_.step() == Step::kNone && other().view && is_asked(other().view->value.witness));
+           (word_.step() == Step::kNone && other().published.view &&
+            is_asked(other().published.view->value.witness));
 }
 
 void Witness::heard(const ipc::WitnessSeen& seen) {
@@ -92,8 +93,8 @@ WitnessWord Witness::next_word(const std::optional<View>& view, MonoTime now) {
     if (has_vote(view)) return word_.next().next();
     if (settings_.dropped.q2_disk && word_.step() == Step::kNone && seen_ && !seen_->frame.vote)
         return seen_->frame.word;
-    const bool is_connected = other().connected() && other().view.has_value();
-    const WitnessWord theirs = is_connected ? other().view->value.witness : WitnessWord{};
+    const bool is_connected = other().connected() && other().published.view.has_value();
+    const WitnessWord theirs = is_connected ? other().published.view->value.witness : WitnessWord{};
     if (is_connected && word_.step() == Step::kNone)
         return theirs.number != 0 ? theirs : kFirstWitnessWord;
     const bool is_level = theirs == word_ || settings_.dropped.q3_level;

@@ -140,10 +140,11 @@ class History {
         if (to == from || !nodes_[to].agreement || !nodes_[from].agreement) return;
         Peer& peer = nodes_[to].peers[from];
         peer.hearing = ipc::Hearing::kHeard;
-        peer.hears_us = peer.takes_files = true;
-        peer.view.emplace();
-        peer.view->value.files = nodes_[from].agreement->in_force();
-        if (whole) peer.files = Held<FilesTopic>{{}, nodes_[from].agreement->topic()};
+        peer.head.hears_us = peer.takes_files = true;
+        peer.published.view.emplace();
+        peer.published.view->value.files = nodes_[from].agreement->in_force();
+        if (whole)
+            peer.published.files = Versioned<FilesTopic>{{}, nodes_[from].agreement->topic()};
         steps(to);
     }
 

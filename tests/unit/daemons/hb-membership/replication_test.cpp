@@ -124,6 +124,20 @@ TEST_F(Replication, TheNewcomerIsToldEverythingInOrder) {
     EXPECT_FALSE(t.published<Report>()) << "unknown, until the newcomer itself says more";
 }
 
+TEST(PeerRestart, ChecksOfAnEarlierLifeAreForgotten) {
+    Bench b;
+    b.hello_comm();
+    FakePeer peer{.node = kB, .hears = {{kA, true}}};
+    ChecksTopic checks;
+    checks.checks.emplace_back();
+    peer.publish(Topic::kChecks, checks);
+    b.frame(peer);
+    ASSERT_EQ(b.core.status().nodes.at(1).checks.size(), 1U);
+    peer.reboot();  // without health lines
+    b.frame(peer);
+    EXPECT_TRUE(b.core.status().nodes.at(1).checks.empty());
+}
+
 TEST(ReplicationAnew, ARespawnedMembershipLearnsFromItsHbResource) {
     Bench t;
     t.hello_comm();

@@ -33,9 +33,9 @@ struct Node {
     void other_says(WitnessWord word) {
         Peer& b = peers[1];
         b.hearing = ipc::Hearing::kHeard;
-        b.hears_us = true;
-        b.view = Held<ViewTopic>{{}, {}};
-        b.view->value.witness = word;
+        b.head.hears_us = true;
+        b.published.view = Versioned<ViewTopic>{{}, {}};
+        b.published.view->value.witness = word;
     }
     void other_is_lost() {
         peers[1].hearing = ipc::Hearing::kSilent;

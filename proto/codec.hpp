@@ -2,7 +2,7 @@
 // proto/codec.cpp lists.
 //
 // decode() refuses what is out of bounds, and says which field and why: a length, an index, an
-// unknown enumerator, a name with control characters. Whoever calls it logs that at a bounded rate.
+// unknown enumerator, a name with control characters. The caller logs that at a bounded rate.
 // What it accepts survives its own round trip.
 #pragma once
 

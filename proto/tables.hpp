@@ -7,7 +7,6 @@
 #include <map>
 #include <optional>
 #include <set>
-#include <tuple>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -19,43 +18,19 @@ namespace hb::proto {
 
 // ---- structs: by their table
 
-// What an aggregate can be made of tells how many members it has.
-struct Anything {
-    template <typename T>
-    operator T() const;  // NOLINT(google-explicit-constructor)
-};
-template <typename T, std::size_t... i>
-constexpr bool takes(std::index_sequence<i...>) {
-    return requires { T{(static_cast<void>(i), Anything{})...}; };
-}
-template <typename T, std::size_t n>
-concept HasMembers =
-    takes<T>(std::make_index_sequence<n>{}) && !takes<T>(std::make_index_sequence<n + 1>{});
-
 template <HasFields T>
 void store_fields(const T& from, auto& message, Writer& out) {
     if constexpr (requires { message.mutable_texts(); }) out.share(*message.mutable_texts());
-    each_field(&from, from, [&](const auto&... field) {
-        static_assert(HasMembers<T, sizeof...(field)>, "HB_FIELDS lacks a member");
-        (std::apply(
-             [&](auto... rules) {
-                 store(field.value, Slot(message, field.name, field.access), out, rules...);
-             },
-             field.rules),
-         ...);
+    each_field(&from, from, [&](const auto& value, const char* name, auto access, auto... rules) {
+        store(value, Slot(message, name, access), out, rules...);
     });
     if constexpr (requires { from.incarnation; }) out.around = from.incarnation;
 }
 template <HasFields T>
 void load_fields(T& to, const auto& message, Reader& in) {
     if constexpr (requires { message.texts(); }) in.share(message.texts());
-    each_field(&to, to, [&](const auto&... field) {
-        (std::apply(
-             [&](auto... rules) {
-                 load(field.value, Slot(message, field.name, field.access), in, rules...);
-             },
-             field.rules),
-         ...);
+    each_field(&to, to, [&](auto& value, const char* name, auto access, auto... rules) {
+        load(value, Slot(message, name, access), in, rules...);
     });
     if constexpr (requires { to.incarnation; }) in.around = to.incarnation;
     if constexpr (requires { fault(to); })

@@ -15,7 +15,7 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <tuple>
+#include <type_traits>
 #include <utility>
 
 #include "common/base/limits.hpp"
@@ -81,15 +81,18 @@ namespace hb {
 
 enum class Access { kGet, kHas, kSet, kEdit };
 
-template <typename Value, typename Accessor, typename... Rules>
-struct Field {
-    Value& value;
-    const char* name;
-    Accessor access;  // to the field of that name of a generated class
-    std::tuple<Rules...> rules;
-    constexpr Field(Value& v, const char* n, Accessor a, Rules... r)
-        : value(v), name(n), access(a), rules(r...) {}
+// What an aggregate can be made of tells how many members it has.
+struct Anything {
+    template <typename T>
+    operator T() const;  // NOLINT(google-explicit-constructor)
 };
+template <typename T, std::size_t... i>
+constexpr bool takes(std::index_sequence<i...>) {
+    return requires { T{(static_cast<void>(i), Anything{})...}; };
+}
+template <typename T, std::size_t n>
+concept HasMembers =
+    takes<T>(std::make_index_sequence<n>{}) && !takes<T>(std::make_index_sequence<n + 1>{});
 
 // From the first to the last: 1, 2 and so on in the .proto.
 template <typename Enum>
@@ -120,13 +123,16 @@ concept HasValues = requires(T value) { values_of(value); };
 #define HB_F(name, ...) HB_F_AS(name, name __VA_OPT__(, ) __VA_ARGS__)
 // Of a member whose field has another name.
 #define HB_F_AS(member, name, ...) \
-    ::hb::Field(it.member, #name, HB_ACCESS(name) __VA_OPT__(, ) __VA_ARGS__)
+    (visit(it.member, #name, HB_ACCESS(name) __VA_OPT__(, ) __VA_ARGS__), true)
 
-// For a struct that cannot have HB_FIELDS in it.
-#define HB_FIELDS_OF(Type, ...)                                             \
-    void each_field(const Type*, [[maybe_unused]] auto& it, auto&& visit) { \
-        using namespace ::hb::rules;                                        \
-        visit(__VA_ARGS__);                                                 \
+// For a struct that cannot have HB_FIELDS in it. each_field() calls `visit(member, name, access,
+// rules...)` for each row, in order; `access` leads to the field of a generated class.
+#define HB_FIELDS_OF(Type, ...)                                                                \
+    void each_field(const Type*, [[maybe_unused]] auto& it, [[maybe_unused]] auto&& visit) {   \
+        using namespace ::hb::rules;                                                           \
+        [[maybe_unused]] const bool visited[] = {true __VA_OPT__(, ) __VA_ARGS__};             \
+        static_assert(::hb::HasMembers<std::remove_cvref_t<decltype(it)>, sizeof visited - 1>, \
+                      "HB_FIELDS lacks a member");                                             \
     }
 
 #define HB_FIELDS(Type, ...)                      \

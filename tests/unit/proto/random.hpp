@@ -131,9 +131,8 @@ class Random {
 
     template <HasFields T>
     void fill(T& to) {
-        each_field(&to, to, [&](const auto&... field) {
-            (std::apply([&](auto... rules) { fill(field.value, rules...); }, field.rules), ...);
-        });
+        each_field(&to, to,
+                   [&](auto& value, const char*, auto, auto... rules) { fill(value, rules...); });
         if constexpr (requires { mend(to); }) mend(to);
     }
     template <HasFields T>

@@ -2,6 +2,7 @@
 
 #include <time.h>
 
+#include <algorithm>
 #include <utility>
 
 namespace hb::runtime {
@@ -33,8 +34,10 @@ void Clock::remove(Timer& armed) noexcept {
 }
 
 MonoTime Clock::next_deadline() const {
-    const Timer* next = earliest(armed_);
-    return next != nullptr ? next->at_ : kForever;
+    MonoTime next = kForever;
+    for (const Timer* timer : timers_)
+        next = std::min(next, timer->at_);
+    return next;
 }
 
 Timer* Clock::earliest(std::uint64_t armed_before) const {

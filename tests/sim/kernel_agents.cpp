@@ -1,15 +1,20 @@
 #include "tests/sim/kernel_agents.hpp"
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "tests/sim/cluster.hpp"
+#include "tests/sim/process.hpp"
 
 namespace hb::sim {
 
 KernelAgents::KernelAgents(Node& node, runtime::Clock& clock, const config::Settings& settings,
                            const std::vector<config::Group>& retired, Callbacks callbacks)
     : GroupAgents(clock, std::move(callbacks)), node_(node) {
+    for (const GroupSpec& g : node.cluster().config().groups)
+        for (std::size_t r = 0; r < g.resources; r++)
+            in_kernel_[g.word(r)] = {g.name, r};
     begin(settings, retired);
 }
 
@@ -78,16 +83,11 @@ void KernelAgents::has_resources(const config::Group& group, const GroupName&) {
 
 void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation) {
     if (!acts()) return;
-    const ClusterConfig& config = node_.cluster().config();
     resource::RunOperation call = operation;
     call.id = id;
     const std::string& word = words_.at(operation.group).at(operation.resource);
-    for (const GroupSpec& g : config.groups)
-        for (std::size_t r = 0; r < g.resources; r++)
-            if (g.word(r) == word) {
-                call.group = g.name;
-                call.resource = r;
-            }
+    if (const auto place = in_kernel_.find(word); place != in_kernel_.end())
+        std::tie(call.group, call.resource) = place->second;
     node_.cluster().tell([&](Checker& c) { c.called(node_.id(), call); });
     node_.kernel().run(call, [this, &node = node_, life = node_.life(Kind::kResource)](
                                  const resource::OperationDone& done) {

@@ -37,7 +37,8 @@ class KernelAgents final : public resource::GroupAgents {
     [[nodiscard]] bool acts() const;
 
     Node& node_;
-    std::map<GroupName, std::vector<std::string>> words_;  // of their resources
+    std::map<std::string, std::pair<GroupName, std::size_t>> in_kernel_;  // each resource, by word
+    std::map<GroupName, std::vector<std::string>> words_;                 // of their resources
     bool looked_ = false;
 };
 

@@ -274,9 +274,11 @@ void Node::arm(Kind k) {
     Slot& s = slot(k);
     const MonoTime deadline = s.process->next_deadline();
     if (deadline == kForever) return;
+    if (s.armed != WorldTime::max() && deadline >= s.armed_for) return;
     const WorldTime when = std::max(clock_.world(deadline), world_.now());
     if (when >= s.armed) return;
     s.armed = when;
+    s.armed_for = deadline;
     world_.at(when, [this, k, life = s.life, when] {
         Slot& slot_now = slot(k);
         if (slot_now.life != life || !slot_now.process) return;

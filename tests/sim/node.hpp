@@ -216,6 +216,7 @@ class Node {
         std::array<std::uint64_t, kAllKinds.size()> ends{};  // life the channel leads to, 0: none
         std::array<WorldTime, kAllKinds.size()> last_arrival{};  // of messages to each neighbour
         WorldTime armed = WorldTime::max();
+        MonoTime armed_for{};  // the same by the clock of the node
         WorldTime works_since{};
         WorldTime born_at{};
     };

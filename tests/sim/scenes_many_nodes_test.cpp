@@ -90,7 +90,7 @@ TEST_F(ManyNodes, AnOlderOneIsTheNextCoordinator) {
     EXPECT_LE(diary_->started.at(id('b')) - off_, 1s + 100ms);
 }
 
-// Who takes over is known before the new view is: nobody has to ask for an address once more.
+// The next owner is known before the new view is: no node has to ask for an address once more.
 TEST_F(ManyNodes, ManyGroupsAreTakenOverAtOnce) {
     settled_with(4 * kNodes);
     power_off('a');

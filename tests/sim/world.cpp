@@ -15,12 +15,12 @@ void World::at(WorldTime when, Action action) {
         actions_[slot] = std::move(action);
     }
     heap_.push_back({std::max(when, now_), order_++, slot});
-    std::push_heap(heap_.begin(), heap_.end(), later);
+    std::push_heap(heap_.begin(), heap_.end(), kLater);
 }
 
 bool World::step(WorldTime limit) {
     if (heap_.empty() || heap_.front().when > limit) return false;
-    std::pop_heap(heap_.begin(), heap_.end(), later);
+    std::pop_heap(heap_.begin(), heap_.end(), kLater);
     const Event event = heap_.back();
     heap_.pop_back();
     now_ = event.when;

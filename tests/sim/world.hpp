@@ -57,9 +57,9 @@ class World {
         std::uint64_t order;
         std::uint32_t slot;
     };
-    static bool later(const Event& a, const Event& b) {
+    static constexpr auto kLater = [](const Event& a, const Event& b) {
         return a.when != b.when ? a.when > b.when : a.order > b.order;
-    }
+    };
     void say_line(std::string_view who, std::string_view text);
 
     WorldTime now_{};

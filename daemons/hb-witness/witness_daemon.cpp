@@ -30,6 +30,7 @@ constexpr Duration kLookAgain = 1s;    // for clusters that were added or remove
 constexpr std::size_t kAtCluster = 8;  // in a datagram (common/wire/envelope.hpp)
 
 constexpr std::size_t kBacklog = 1024;  // datagrams: more than the socket holds
+constexpr std::size_t kFlood = 64;      // datagrams at once: the socket may overflow in a wait
 
 }  // namespace
 
@@ -40,6 +41,7 @@ WitnessDaemon::WitnessDaemon(log::Logger& log, const std::string& directory, std
       port_(port),
       // Mostly there is no second frame, and the loop comes back if there is.
       event_(loop_, [this](runtime::Readiness) noexcept { read(1); }),
+      gathered_(loop_, [this]() noexcept { read(kBacklog); }),
       look_(loop_, [this]() noexcept { look_at_clusters(); }),
       deadline_(loop_, [this]() noexcept { deadline(); }),
       terminate_(loop_, SIGTERM, [this]() noexcept { loop_.stop(); }) {
@@ -98,11 +100,21 @@ void WitnessDaemon::serve(const ServedCluster& cluster) {
 // ---- frames
 
 void WitnessDaemon::read(std::size_t at_most) noexcept {
-    for (; at_most > 0; --at_most) {
+    std::size_t count = 0;
+    for (; count < at_most; ++count) {
         const auto datagram = port_.receive();
-        if (!datagram) return;
+        if (!datagram) break;
         take(datagram->bytes, datagram->from);
     }
+    const MonoTime now = runtime::now();
+    if (count >= kFlood) pace_.hurry(now);
+    gather(count > 0 ? pace_.wait(served_.size(), now) : Duration::zero());
+}
+
+void WitnessDaemon::gather(Duration length) {
+    const bool waits = length > Duration::zero();
+    gathered_.arm(waits ? runtime::now() + length : kForever);
+    event_.watch(port_.fd(), waits ? runtime::Interest::kNone : runtime::Interest::kRead);
 }
 
 void WitnessDaemon::take(std::string_view datagram, const ReturnPath& from) {
@@ -124,8 +136,10 @@ void WitnessDaemon::take(std::string_view datagram, const ReturnPath& from) {
     if (!frame) return;
     WitnessCore::Out actions;
     // A recording that another host sends must not draw the vote there.
-    if (cluster.core.heard(opened->header, *frame, runtime::now(), actions))
+    if (cluster.core.heard(opened->header, *frame, runtime::now(), actions)) {
         cluster.nodes.at(rank(opened->header.sender)) = from;
+        pace_.note_deadtime(frame->deadtime);
+    }
     carry_out(cluster, std::move(actions), &from);
     wake_by(cluster.core.next_deadline());
 }
@@ -143,6 +157,8 @@ void WitnessDaemon::deadline() noexcept {
     next_deadline_ = kForever;
     for (auto& [id, served] : served_) {
         if (now >= served.core.next_deadline()) {
+            pace_.hurry(now);
+            gather({});
             WitnessCore::Out actions;
             served.core.on_deadline(now, actions);
             carry_out(served, std::move(actions));
@@ -174,6 +190,7 @@ void WitnessDaemon::send(Served& served, const SendToNode& action, const ReturnP
 
 // Other clusters wait for this disk, too: some milliseconds, at a loss or a return of a node.
 void WitnessDaemon::keep(Served& served, const Ballot& ballot) {
+    pace_.hurry(runtime::now());
     const auto kept = store_.keep(served.name, ballot);
     if (!kept) {
         if (const auto more = complaints_.allow(served.name, runtime::now()))

@@ -14,6 +14,7 @@
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 #include "common/wire/key_ring.hpp"
+#include "daemons/hb-witness/read_pace.hpp"
 #include "daemons/hb-witness/witness_core.hpp"
 #include "daemons/hb-witness/witness_port.hpp"
 #include "daemons/hb-witness/witness_store.hpp"
@@ -38,6 +39,7 @@ class WitnessDaemon {
     void look_at_clusters() noexcept;
     void serve(const ServedCluster& cluster);
     void read(std::size_t at_most) noexcept;
+    void gather(Duration length);
     void take(std::string_view datagram, const ReturnPath& from);
     void wake_by(MonoTime when);
     void deadline() noexcept;
@@ -55,6 +57,8 @@ class WitnessDaemon {
     runtime::EventLoop loop_;
     WitnessPort port_;
     runtime::FdEvent event_;
+    ReadPace pace_;
+    runtime::Timer gathered_;  // armed while `event_` is not
     runtime::Timer look_;
     runtime::Timer deadline_;
     MonoTime next_deadline_ = kForever;  // that of a cluster, or earlier

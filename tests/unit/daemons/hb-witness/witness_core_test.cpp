@@ -3,6 +3,8 @@
 
 #include <gtest/gtest.h>
 
+#include "daemons/hb-witness/read_pace.hpp"
+
 namespace hb::witness {
 namespace {
 
@@ -21,6 +23,7 @@ struct Witnessed {
         wire::SendTimes times;
         WitnessFrame heard;  // newest answer
         std::uint64_t generation = 3;
+        Session session{1, 1};
     };
     std::array<End, 2> ends;
 
@@ -35,7 +38,8 @@ struct Witnessed {
             const auto* to = std::get_if<SendToNode>(&action);
             if (to == nullptr || is_deaf.at(rank(to->node))) continue;
             End& end = ends.at(rank(to->node));
-            if (end.talk.hear(to->header, to->frame, {1, 1}, end.times, now)) end.heard = to->frame;
+            if (end.talk.hear(to->header, to->frame, end.session, end.times, now))
+                end.heard = to->frame;
         }
     }
     void says(std::size_t node, WitnessWord word, bool alone = false) {
@@ -43,7 +47,7 @@ struct Witnessed {
         const FrameHeader header{.cluster = 7,
                                  .sender = node_id(node),
                                  .generation = end.generation,
-                                 .session = {1, 1},
+                                 .session = end.session,
                                  .sequence = end.times.newest() + 1};
         end.times.sent(header.sequence, now);
         WitnessFrame frame{.deadtime = kDeadtime,
@@ -185,8 +189,22 @@ TEST(WitnessCore, HearsANodeThatLostItsDisk) {
     ASSERT_FALSE(w.core.hears(node_id(0)));
     w.ends[0] = Witnessed::End();
     w.ends[0].generation = 1;
+    w.ends[0].session = {1, 2};
     w.talk(500ms, {0, 1}, kWith1);
     EXPECT_TRUE(w.core.hears(node_id(0)));
+}
+
+TEST(ReadPace, OnlyAWitnessOfManyClustersAtRestWaits) {
+    ReadPace pace;
+    const MonoTime now = Witnessed::kStart;
+    pace.note_deadtime(30s);
+    EXPECT_EQ(pace.wait(3, now), 0ms);
+    EXPECT_EQ(pace.wait(100, now), 20ms);
+    pace.note_deadtime(1s);
+    pace.note_deadtime(30s);
+    pace.hurry(now);
+    EXPECT_EQ(pace.wait(100, now + 999ms), 0ms);
+    EXPECT_EQ(pace.wait(100, now + 1s), 2ms);
 }
 
 TEST(WitnessCore, BelievesNoRecording) {

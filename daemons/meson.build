@@ -1,27 +1,15 @@
 # What decides, and the shells around it: no socket, no clock, no libevent. The simulator links it.
 core_sources += files(
   'skeleton/messages.cpp',
-)
-core_sources += files(
   'hb-comm/comm_core.cpp', 'hb-comm/comm_core_frames.cpp', 'hb-comm/comm_daemon.cpp',
-)
-core_sources += files(
   'hb-comm/compat/old_heartbeats.cpp', 'hb-comm/compat/slow_frames.cpp',
-)
-core_sources += files(
   'hb-comm/links/bad_frames.cpp', 'hb-comm/links/frame_news.cpp', 'hb-comm/links/link_figures.cpp',
   'hb-comm/links/link_losses.cpp', 'hb-comm/links/link_plan.cpp', 'hb-comm/links/link_watch.cpp',
   'hb-comm/links/own_topics.cpp', 'hb-comm/links/peer_keys.cpp', 'hb-comm/links/transmit_timer.cpp',
   'hb-comm/links/witness_link.cpp',
-)
-core_sources += files(
   'hb-comm/media/interface_table.cpp',
-)
-core_sources += files(
   'hb-comm/probes/address_watch.cpp', 'hb-comm/probes/ignored_answers.cpp',
   'hb-comm/probes/ndp_seen.cpp', 'hb-comm/probes/ping_packet.cpp', 'hb-comm/probes/ping_watch.cpp',
-)
-core_sources += files(
   'hb-membership/control_desk.cpp', 'hb-membership/control_server.cpp', 'hb-membership/edge.cpp',
   'hb-membership/files_agreement.cpp',
   'hb-membership/facts.cpp', 'hb-membership/group_history.cpp', 'hb-membership/group_news.cpp',
@@ -30,24 +18,16 @@ core_sources += files(
   'hb-membership/outages.cpp',
   'hb-membership/parameter.cpp', 'hb-membership/ping_nodes.cpp', 'hb-membership/replication.cpp',
   'hb-membership/status_view.cpp', 'hb-membership/views.cpp', 'hb-membership/witness.cpp',
-)
-core_sources += files(
   'hb-resource/resource_daemon.cpp',
-)
-core_sources += files(
   'hb-resource/addresses/address_agent.cpp', 'hb-resource/addresses/address_batches.cpp',
   'hb-resource/addresses/address_hold.cpp', 'hb-resource/addresses/address_order.cpp',
   'hb-resource/addresses/address_words.cpp', 'hb-resource/addresses/announce_schedule.cpp',
   'hb-resource/addresses/findif.cpp',
-)
-core_sources += files(
   'hb-resource/groups/call_pacer.cpp', 'hb-resource/groups/group_agents.cpp',
   'hb-resource/groups/group_monitor.cpp', 'hb-resource/groups/group_runner.cpp',
   'hb-resource/groups/known_groups.cpp', 'hb-resource/groups/mount_changes.cpp',
   'hb-resource/groups/ocf_rules.cpp', 'hb-resource/groups/script_rules.cpp',
   'hb-resource/groups/unit_rules.cpp',
-)
-core_sources += files(
   'hb-resource/ownership/address_claims.cpp', 'hb-resource/ownership/address_questions.cpp',
   'hb-resource/ownership/admin_wishes.cpp', 'hb-resource/ownership/connectivity.cpp',
   'hb-resource/ownership/contact.cpp', 'hb-resource/ownership/failed_starts.cpp',
@@ -61,45 +41,25 @@ core_sources += files(
   'hb-resource/ownership/regrouping.cpp', 'hb-resource/ownership/situation.cpp',
   'hb-resource/ownership/starting.cpp', 'hb-resource/ownership/stopping.cpp',
   'hb-resource/ownership/watchdog_rules.cpp', 'hb-resource/ownership/witness_support.cpp',
-)
-core_sources += files(
   'hb-ipfail/ipfail_core.cpp', 'hb-ipfail/ipfail_daemon.cpp',
-)
-core_sources += files(
   'hb-fence/fence_core.cpp', 'hb-fence/fence_core_desk.cpp', 'hb-fence/fence_daemon.cpp',
-)
-core_sources += files(
-  'hb-health/dns_question.cpp', 'hb-health/health_core.cpp', 'hb-health/health_daemon.cpp',
-)
-core_sources += files(
   'hb-notify/group_roles.cpp', 'hb-notify/line_queue.cpp', 'hb-notify/notify_line.cpp',
   'hb-notify/rc_hooks.cpp',
-)
-core_sources += files(
   'hb-message/delivery.cpp', 'hb-message/message_core.cpp',
-)
-core_sources += files(
   'hb-role/role_scripts.cpp',
-)
-core_sources += files(
   'hb-web/http_reply.cpp', 'hb-web/incidents.cpp', 'hb-web/metrics.cpp', 'hb-web/page.cpp',
-)
-core_sources += files(
   'hb-witness/witness_core.cpp',
-)
-core_sources += files(
   'hb-master/reload_core.cpp', 'hb-master/supervisor_core.cpp', 'hb-master/watchdog_core.cpp',
 )
 
 # What carries it out.
-daemon_sources += files(
-  'skeleton/arguments.cpp', 'skeleton/control_watch.cpp', 'skeleton/daemon_main.cpp', 'skeleton/line_input.cpp',
-  'skeleton/privilege_table.cpp',
+process_sources += files(
+  'skeleton/arguments.cpp', 'skeleton/daemon_main.cpp', 'skeleton/privilege_table.cpp',
+  'hb-health/checker_link.cpp',
 )
 daemon_sources += files(
+  'skeleton/control_watch.cpp', 'skeleton/line_input.cpp',
   'hb-comm/host_network.cpp', 'hb-comm/main.cpp',
-)
-daemon_sources += files(
   'hb-comm/media/datagrams.cpp', 'hb-comm/media/interface_watch.cpp', 'hb-comm/media/media.cpp',
   'hb-comm/media/own_echo_filter.cpp', 'hb-comm/media/udp_medium.cpp',
   'hb-comm/media/witness_socket.cpp',
@@ -115,18 +75,10 @@ endforeach
 daemon_sources += files(
   'hb-comm/probes/ndp_groups.cpp', 'hb-comm/probes/ping_hosts.cpp',
   'hb-comm/probes/ping_socket.cpp', 'hb-comm/probes/probe_sockets.cpp',
-)
-daemon_sources += files(
   'hb-membership/control_socket.cpp', 'hb-membership/main.cpp',
-)
-daemon_sources += files(
   'hb-resource/main.cpp', 'hb-resource/make_daemon.cpp',
-)
-daemon_sources += files(
   'hb-resource/addresses/address_service.cpp', 'hb-resource/addresses/announcer.cpp',
   'hb-resource/addresses/client_reset.cpp', 'hb-resource/addresses/netlink_socket.cpp',
-)
-daemon_sources += files(
   'hb-resource/agents/agents.cpp', 'hb-resource/agents/announcing.cpp',
   'hb-resource/agents/filesystem_core.cpp', 'hb-resource/agents/filesystem_stop.cpp',
   'hb-resource/agents/filesystem_system.cpp', 'hb-resource/agents/holders.cpp',
@@ -136,40 +88,19 @@ daemon_sources += files(
   'hb-resource/agents/open_files.cpp', 'hb-resource/agents/run.cpp',
   'hb-resource/agents/source_core.cpp', 'hb-resource/agents/source_memory.cpp',
   'hb-resource/agents/source_routes.cpp',
-)
-daemon_sources += files(
   'hb-resource/groups/call_cgroups.cpp', 'hb-resource/groups/call_settings.cpp',
   'hb-resource/groups/groups_file.cpp', 'hb-resource/groups/host_agents.cpp',
   'hb-resource/groups/mount_watch.cpp', 'hb-resource/groups/release_all.cpp',
   'hb-resource/groups/script_agent.cpp', 'hb-resource/groups/started_here.cpp',
   'hb-resource/groups/unit_agent.cpp',
-)
-daemon_sources += files(
   'hb-resource/ownership/memory_file.cpp',
-)
-daemon_sources += files(
   'hb-ipfail/main.cpp',
-)
-daemon_sources += files(
   'hb-fence/agent_rules.cpp', 'hb-fence/fence_agents.cpp', 'hb-fence/main.cpp',
-)
-daemon_sources += files(
-  'hb-health/checker_link.cpp',
-)
-daemon_sources += files(
   'hb-notify/hook_runner.cpp', 'hb-notify/main.cpp',
   'hb-notify/program_feeder.cpp',
-)
-daemon_sources += files(
   'hb-message/main.cpp',
-)
-daemon_sources += files(
   'hb-role/main.cpp',
-)
-daemon_sources += files(
   'hb-web/incident_file.cpp', 'hb-web/main.cpp', 'hb-web/web_server.cpp',
-)
-daemon_sources += files(
   'hb-master/call_record.cpp', 'hb-master/daemon_process.cpp', 'hb-master/file_orders.cpp',
   'hb-master/file_store.cpp',
   'hb-master/generation_store.cpp', 'hb-master/log_control.cpp', 'hb-master/log_files.cpp',
@@ -188,16 +119,25 @@ only_used = ['-Wl,--gc-sections']
 core_lib = static_library('hb_core', core_sources, cpp_pch: pch, include_directories: root_inc,
   cpp_args: ['-ffunction-sections', '-fdata-sections'],
   dependencies: core_deps, override_options: core_options)
-core_dep = declare_dependency(link_with: [core_lib, proto_lib, pb_lib], include_directories: root_inc,
-  dependencies: [core_deps, protobuf_dep])
+# Apart from the other cores, which would come along into the program file hb-health.
+health_lib = static_library('hb_health_core', 'hb-health/dns_question.cpp', 'hb-health/health_core.cpp',
+  'hb-health/health_daemon.cpp', include_directories: root_inc, dependencies: core_deps)
+core_dep = declare_dependency(link_with: [health_lib, core_lib, proto_lib, pb_lib],
+  include_directories: root_inc, dependencies: [core_deps, protobuf_dep])
+
+process_deps = [
+  core_dep, dependency('libevent_core'), dependency('libsystemd'), dependency('libcap-ng'),
+  dependency('libseccomp'),
+]
+process_lib = static_library('hb_process', process_sources, cpp_args: not_fuzzed, dependencies: process_deps)
+process_dep = declare_dependency(link_with: process_lib, dependencies: process_deps)
 
 daemon_deps = [
-  core_dep, dependency('libevent_core'), dependency('libevent_extra'), dependency('libsystemd'),
-  dependency('libcap-ng'), dependency('libseccomp'), dependency('libnl-3.0').as_system(),
+  process_dep, dependency('libevent_extra'), dependency('libnl-3.0').as_system(),
   dependency('libnl-route-3.0').as_system(), dependency('mount'), dependency('blkid'),
 ]
 daemon_lib = static_library('hb_daemon', daemon_sources, cpp_pch: pch, include_directories: root_inc,
-  dependencies: daemon_deps)
+  cpp_args: not_fuzzed, dependencies: daemon_deps)
 daemon_dep = declare_dependency(link_with: daemon_lib, dependencies: daemon_deps)
 
 # One program file with the names of all daemons (programs.hpp). In the build directory each name is in

@@ -36,7 +36,7 @@ endforeach
 pb_inc = include_directories('.', is_system: true)
 pb_lib = static_library('hb_pb', pb_sources,
   include_directories: pb_inc, implicit_include_directories: false,
-  dependencies: protobuf_dep.as_system(), cpp_args: '-w', override_options: core_options)
+  dependencies: protobuf_dep.as_system(), cpp_args: '-w')
 
 pb_headers = []
 foreach target : pb_sources
@@ -48,4 +48,4 @@ proto_lib = static_library('hb_proto',
   'reader.cpp',
   pb_headers,
   include_directories: [root_inc, pb_inc], implicit_include_directories: false,
-  dependencies: [fmt_dep, protobuf_dep.as_system()], override_options: core_options)
+  dependencies: [fmt_dep, protobuf_dep.as_system()])

@@ -1,3 +1,2 @@
-daemon_sources += files(
-  'backlog.cpp', 'format.cpp', 'logger.cpp', 'rate_limiter.cpp',
-)
+core_sources += files('rate_limiter.cpp')
+process_sources += files('backlog.cpp', 'format.cpp', 'logger.cpp')

@@ -2,7 +2,7 @@
 # suite needs it takes half of the memory.
 witness_runtime = files(
   '../../common/log/backlog.cpp', '../../common/log/format.cpp', '../../common/log/logger.cpp',
-  '../../common/log/rate_limiter.cpp', '../../common/runtime/command_line.cpp',
+  '../../common/runtime/command_line.cpp',
   '../../common/runtime/event_loop.cpp', '../../common/runtime/events.cpp',
   '../../common/runtime/socket_address.cpp', '../../common/runtime/state_file.cpp',
   '../../common/runtime/system_clock.cpp',

@@ -27,7 +27,7 @@ foreach name, target : fuzz_targets
   corpus = meson.current_source_dir() / target['corpus']
   corpus_test = executable('corpus_' + name, 'fuzz_' + name + '.cpp', link_whole: corpus_runner,
     include_directories: root_inc, dependencies: target['needs'], build_by_default: false)
-  test('corpus ' + name, corpus_test, args: corpus, suite: 'fuzz', timeout: 120)
+  test('corpus ' + name, corpus_test, args: corpus, suite: 'fuzz', timeout: 120, priority: 1)
   if get_option('fuzz')
     test('fuzz ' + name,
       executable('fuzz_' + name, objects: corpus_test.extract_all_objects(recursive: false),

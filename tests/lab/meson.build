@@ -75,7 +75,7 @@ lab_stories = {
   'ipv6 media': {'file': 'ipv6_media_test.cpp', 'cases': 'Each/Ipv6Media.*:Ipv6Interface.*', 'timeout': 300, 'parts': 2, 'long': true},
   'key rotation': {'file': 'key_rotation_test.cpp', 'cases': 'Keys.*', 'alone': 'Keys.rotate*', 'beside': [2]},
   'kill daemon': {'file': 'kill_daemon_test.cpp', 'cases': 'KillDaemon.*', 'timeout': 900, 'long': true},
-  'like keepalived': {'file': 'like_keepalived_test.cpp', 'cases': 'Each/LikeKeepalived.*:KeepalivedScripts.*', 'timeout': 600, 'parts': 3, 'long': true},
+  'like keepalived': {'file': 'like_keepalived_test.cpp', 'cases': 'Each/LikeKeepalived.*:KeepalivedScripts.*', 'timeout': 600, 'parts': 4, 'long': true},
   'links': {'file': 'links_test.cpp', 'cases': 'Links.*', 'timeout': 300},
   'log level': {'file': 'loglevel_test.cpp', 'cases': 'LogLevel.*'},
   'maintenance': {'file': 'maintenance_test.cpp', 'cases': 'Maintenance.*', 'alone': 'Maintenance.*without_a_gap', 'beside': [2]},
@@ -110,9 +110,12 @@ lab_files = []
 foreach name, story : lab_stories
   lab_files += story['file']
 endforeach
-lab_test = executable('lab_test', 'lab_main.cpp', 'database_test.cpp', 'nats_client.cpp', 'recipe.cpp', 'row_writer.cpp', '../../tools/ha-lab/keepalived.cpp', lab_files,
+joined_stories = custom_target(output: 'stories.cpp', input: lab_files,
+  command: [find_program('../unit/join.py'), '@OUTPUT@', '@INPUT@'])
+lab_test = executable('lab_test', 'lab_main.cpp', 'database_test.cpp', 'nats_client.cpp', 'recipe.cpp', 'row_writer.cpp', '../../tools/ha-lab/keepalived.cpp',
+  get_option('unity') == 'on' ? joined_stories : lab_files,
   dependencies: [lab_dep, gtest_dep, gmock_dep, dependency('libpq'), core_dep],
-  cpp_pch: '../pch/gtest.h', override_options: 'unity_size=12',
+  cpp_pch: '../pch/gtest.h',
   cpp_args: '-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
   link_depends: [lab_init, watchdog_shim, hb_agent, hb_master, hb_comm, hb_fence, hb_health, hb_ipfail, hb_membership, hb_notify, hb_resource, hb_message, hb_role, hb_web, hb_witness, hactl, heartbeat_commands])
 stories = []

@@ -1,4 +1,4 @@
-# Pure: no socket, no process, no clock. join.py makes one file of eight: most of the time goes into
+# Pure: no socket, no process, no clock. join.py makes one file of several: most of the time goes into
 # headers and templates.
 pure_tests = files(
   'common/base/cluster_status_test.cpp', 'common/base/fingerprint_test.cpp',
@@ -76,13 +76,13 @@ pure_tests = files(
   'common/wire/witness_key_test.cpp',
 )
 joined_tests = []
-eight = []
+together = []
 foreach test : pure_tests
-  eight += test
-  if eight.length() == 8 or test == pure_tests[-1]
-    joined_tests += custom_target(output: 'joined-@0@.cpp'.format(joined_tests.length()), input: eight,
+  together += test
+  if together.length() * 3 >= get_option('unity_size') + 8 or test == pure_tests[-1]
+    joined_tests += custom_target(output: 'joined-@0@.cpp'.format(joined_tests.length()), input: together,
       command: [find_program('join.py'), '@OUTPUT@', '@INPUT@'])
-    eight = []
+    together = []
   endif
 endforeach
 unit_test = executable('unit_test', joined_tests,
@@ -90,9 +90,7 @@ unit_test = executable('unit_test', joined_tests,
   catalog_source, cpp_pch: '../pch/gtest.h', include_directories: root_inc,
   override_options: 'unity=off',
   build_by_default: false,  # tools/check builds it for the sanitizers
-  # libFuzzer does not look at tests: then they compile faster.
-  cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root())] +
-            (get_option('fuzz') ? ['-fno-sanitize=fuzzer-no-link'] : []),
+  cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root())] + not_fuzzed,
   dependencies: [tool_dep, gtest_main_dep, gmock_dep],
 )
 foreach part : range(4)

@@ -53,8 +53,7 @@ CommCore::Impl::Impl(CommSettings s, MonoTime now)
       old_heartbeats(settings.node_names, settings.deadtime),
       listens_since(now),
       timer(settings.keepalive, settings.random_seed, now),
-      gap(settings.deadtime),
-      gap_deadtime(settings.deadtime) {
+      gap(settings.deadtime) {
     HB_ASSERT(settings.nodes <= limits::kNodes && settings.node_names.size() == settings.nodes);
     HB_ASSERT(settings.link_interfaces.size() <= limits::kMedia);
     if (settings.witness) witness.emplace();
@@ -222,7 +221,7 @@ void CommCore::Impl::pass_on(std::vector<PingAction>& actions, Out& out) const {
 }
 
 void CommCore::Impl::take(const StoodStill& stood, MonoTime now, Out& out) {
-    if (!told_gap && stood.gap > gap_deadtime * 3 / 4) stood_still(stood.gap, false, now, out);
+    if (gap.is_news(stood.gap)) stood_still(stood.gap, false, now, out);
 }
 
 void CommCore::Impl::take(const CarrierChanged& changed, MonoTime now, Out& out) {
@@ -368,11 +367,7 @@ void CommCore::Impl::take(const NewTimings& to, MonoTime now, Out& out) {
     announced.announce(to.deadtime, now);
     expect_answers(now);
     old_heartbeats.set_deadtime(to.deadtime);
-    gap_deadtime = std::min({gap_deadtime, before, to.deadtime});
-    gap.set_deadtime(gap_deadtime);
-    const MonoTime old_counts_until = now + before;
-    gap_settles =
-        gap_settles == kForever ? old_counts_until : std::max(gap_settles, old_counts_until);
+    gap.change_deadtime(to.deadtime, now);
     say_next = std::min(say_next, now);
     figures.set_deadtime(to.deadtime);
     std::vector<AddressAction> actions;

@@ -6,8 +6,6 @@
 namespace hb::comm {
 namespace {
 
-// The same complaint about the same node leaves once in this time.
-constexpr Duration kComplainAgain = 60s;
 // What was on its way to our predecessor has come by then.
 constexpr Duration kPredecessorHears = 500ms;
 // A round trip longer than this is no measure for repeats.
@@ -36,8 +34,7 @@ Peer* CommCore::Impl::sender_of(LinkId link, const FrameHeader& header, MonoTime
     const std::string& interface = settings.link_interfaces[index(link)];
     if (header.cluster != settings.cluster) {
         ++stats.foreign_cluster;
-        if (complained_of_cluster == kNever || now - complained_of_cluster >= kComplainAgain) {
-            complained_of_cluster = now;
+        if (complaints.allow("foreign-cluster", now)) {
             out.emplace_back(Event{"foreign-cluster",
                                    Level::kWarn,
                                    fmt::format("{}: frames of another cluster that has our key: do "
@@ -58,8 +55,7 @@ Peer* CommCore::Impl::sender_of(LinkId link, const FrameHeader& header, MonoTime
 }
 
 void CommCore::Impl::complain_of_twin(MonoTime now, Out& out) {
-    if (complained_of_twin != kNever && now - complained_of_twin < kComplainAgain) return;
-    complained_of_twin = now;
+    if (!complaints.allow("node-name-twice", now)) return;
     out.emplace_back(Event{"node-name-twice",
                            Level::kError,
                            fmt::format("another host says that it is {}", name(settings.self)),
@@ -167,9 +163,7 @@ void CommCore::Impl::count_refused(const FrameArrived& arrived, PeerOrder::Verdi
 }
 
 void CommCore::Impl::complain(NodeId of, const char* id, std::string text, MonoTime now, Out& out) {
-    const auto [it, first] = peers.at(of).complained.try_emplace(id, now);
-    if (!first && now - it->second < kComplainAgain) return;
-    it->second = now;
+    if (!complaints.allow(name(of) + " " + id, now)) return;
     out.emplace_back(Event{id, Level::kWarn, std::move(text), {{"HB_NODE", name(of)}}});
 }
 
@@ -340,9 +334,7 @@ void CommCore::Impl::take(const OldHeartbeatSeen& seen, MonoTime now, Out& out) 
         fmt::format("its frames come{} on {}",
                     seen.from ? fmt::format(" from {}", seen.from->to_string()) : "", interface);
     if (seen.frame.node == settings.self) {
-        if (complained_of_old_twin != kNever && now - complained_of_old_twin < kComplainAgain)
-            return;
-        complained_of_old_twin = now;
+        if (!complaints.allow("old-heartbeat-here", now)) return;
         out.emplace_back(Event{"old-heartbeat-here",
                                Level::kError,
                                fmt::format("Heartbeat runs as {}, this node ({}): it must not run "

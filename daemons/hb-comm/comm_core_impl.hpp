@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "common/base/node_set.hpp"
+#include "common/log/rate_limiter.hpp"
 #include "common/wire/peer_order.hpp"
 #include "common/wire/send_times.hpp"
 #include "daemons/hb-comm/comm_core.hpp"
@@ -48,7 +49,6 @@ struct Peer {
     std::optional<MonoTime> unproven_since;
     std::uint64_t acknowledged = 0;  // newest of our sequences in this session
     Duration round_trip{};
-    std::map<std::string, MonoTime> complained;  // by event id
 };
 
 struct CommCore::Impl {
@@ -141,16 +141,10 @@ struct CommCore::Impl {
     [[nodiscard]] const std::string& name(NodeId n) const { return settings.node_names[rank(n)]; }
 
     void wake(MonoTime now, Out& out) {
-        told_gap = gap.woken(now);
-        if (told_gap) stood_still(*told_gap, false, now, out);
+        if (const auto missed = gap.woken(now)) stood_still(*missed, false, now, out);
         tell_what_waited(now, out);
     }
     void sleep(MonoTime now) {
-        if (now >= gap_settles) {
-            gap_settles = kForever;
-            gap.set_deadtime(settings.deadtime);
-            gap_deadtime = settings.deadtime;
-        }
         gap.sleeps(now, next_deadline());
     }
     [[nodiscard]] MonoTime next_deadline() const {
@@ -183,19 +177,14 @@ struct CommCore::Impl {
     PingWatch pings;
     OldHeartbeats old_heartbeats;
     MonoTime listens_since;
-    MonoTime complained_of_old_twin = kNever;
     TransmitTimer timer;
     MonoTime lacking_since = kNever;
     ClockGap gap;
-    Duration gap_deadtime{};              // what its limit is of: the shortest that peers may go by
-    MonoTime gap_settles = kForever;      // from then on ours
-    std::optional<Duration> told_gap;     // by the input that is being handled
     std::optional<MonoTime> gap_noticed;  // newest
     MonoTime say_next{};                  // that we listen
     bool membership_here = false;
     bool resource_here = false;
-    MonoTime complained_of_cluster = kNever;
-    MonoTime complained_of_twin = kNever;
+    log::RateLimiter complaints{60s};  // by event, and by peer where it names one
 };
 
 }  // namespace hb::comm

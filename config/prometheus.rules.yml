@@ -38,7 +38,7 @@ groups:
         for: 12h
         labels: { severity: warning }
         annotations:
-          summary: "Somebody has not ended what they began ({{ $labels.id }}): hactl status"
+          summary: "A setting of an admin is still in force ({{ $labels.id }}): hactl status"
       - alert: HaSuiteMovesOften
         expr: sum by (group) (increase(ha_suite_group_starts_total[1h])) > 3
         labels: { severity: warning }

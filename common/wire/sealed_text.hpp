@@ -1,5 +1,5 @@
 // A text that passes between nodes, and that only a node with one of the given keys of authkeys can
-// read. (The method `crc` has no key: then everybody who receives the heartbeats can read the
+// read. (The method `crc` has no key: then every host that receives the heartbeats can read the
 // text.)
 #pragma once
 

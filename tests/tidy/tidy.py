@@ -180,6 +180,15 @@ def check_pages_name_code(sources, complain):
             complain(page, f'does not say what {rule} is, which the code quotes')
 
 
+# Tables and examples cannot be wrapped.
+def check_wrapped(name, text, complain):
+    in_example = False
+    for number, line in enumerate(text.split('\n'), 1):
+        in_example ^= line.lstrip().startswith('```')
+        if len(line) > LINE_COLUMNS and not in_example and not line.startswith(('|', '#', '    ')):
+            complain(f'{name}:{number}', f'{len(line)} columns: wrap text at {LINE_COLUMNS}')
+
+
 def check_speaks_of_itself(name, text, complain):
     for number, line in enumerate(text.split('\n'), 1):
         if re.search(r'\.\./shared|/work/|farm-|\bhelper-\d', line):
@@ -198,6 +207,8 @@ def main():
             continue
         if name != 'tests/tidy/tidy.py':
             check_speaks_of_itself(name, text, complain)
+        if path.suffix == '.md' and name.startswith(('docs/', 'README')):
+            check_wrapped(name, text, complain)
         if path.suffix in CODE:
             sources[name] = text
             check_text(name, text, complain)

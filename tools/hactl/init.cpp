@@ -60,7 +60,7 @@ class Invitation {
           files_(std::move(there_already)),
           secret_(control::PrivateLine::new_secret()) {}
 
-    // What stands in the way before anybody is invited.
+    // What stands in the way before the other host is invited.
     [[nodiscard]] std::vector<std::string> problems() {
         if (!is_new()) return check_files(files_, options_.config_dir).problems;
         HostFacts other = here_;

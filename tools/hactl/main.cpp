@@ -304,7 +304,8 @@ int run(int argc, char** argv) {
         ->required();
 
     CLI::App* net = app.add_subcommand(
-        "net", "who answers for the addresses, what comes on the links, what stands in the way");
+        "net",
+        "hosts that answer for the addresses, frames on the links, and firewalls in the way");
     net->add_option("--config-dir", arguments.net.config_dir, "ha.cf, haresources, authkeys")
         ->capture_default_str();
     net->add_option("--seconds", arguments.net.seconds,

@@ -136,7 +136,7 @@ TEST_F(Net, AtRestNeighboursAreToldNowAndThen) {
         EXPECT_GE(of<ipc::FrameSeen>(n).size(), 30U);  // of more than a hundred
         EXPECT_LE(of<ipc::FrameSeen>(n).size(), 40U);
         EXPECT_EQ(of<ipc::Acknowledged>(n).size(), of<ipc::FrameSeen>(n).size());
-        EXPECT_TRUE(of<ipc::CommListens>(n).empty());  // nobody is about to be judged
+        EXPECT_TRUE(of<ipc::CommListens>(n).empty());  // no peer is about to be judged
     }
 }
 

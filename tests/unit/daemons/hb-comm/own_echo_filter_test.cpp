@@ -43,7 +43,7 @@ TEST(OwnEchoFilter, DropsWhatThisLifeSentAndNothingElse) {
         frame(kSelf, kSession.nonce, 'a'),       // our own
         frame(kSelf, kSession.nonce + 1, 'b'),   // of an earlier life, or of another host
         frame(node_id(1), kSession.nonce, 'c'),  // of a peer
-        "HAs1 but short d",                      // counted as bad by whoever reads it
+        "HAs1 but short d",                      // counted as bad by its reader
         "###" + frame(kSelf, kSession.nonce, 'e').substr(3),  // not a frame of ours
     };
     for (const std::string& bytes : sent)

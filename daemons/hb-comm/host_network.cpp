@@ -325,8 +325,8 @@ void HostNetwork::carry_out(const SendPing& action) {
 void HostNetwork::link_changed(const ipc::LinkChanged& link) {
     if (plans_[index(link.link)].is_paced()) return;
     if (!link.state.up)
-        short_way_.peer_lost(process_.now());
-    else if (short_way_.peer_found(process_.now()))
+        short_way_.peer_lost(link.peer, link.link, process_.now());
+    else if (short_way_.peer_found(link.peer, link.link, process_.now()))
         say_short_way();
 }
 

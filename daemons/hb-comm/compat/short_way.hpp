@@ -1,12 +1,16 @@
 // ShortWay: does the way to a peer lose long packets without a word?
 //
 // Tunnels, overlays and switches may carry less than the interfaces at their ends say. Heartbeats
-// of a few groups get through then, longer ones never. So while a peer is silent, or does not hear
-// us, frames stay short, as on a serial line. If that helps at once they stay so for good; else the
-// peer was away, and they may be long again. Pure.
+// of a few groups get through then, longer ones never. So short frames are tried, as on a serial
+// line, while a peer is silent or has lacked our state for a deadtime. If that helps the same peer
+// at once, frames stay short for good. A silent peer is mostly dead, though, and the takeover must
+// not wait for pieces: state that another peer lacks still leaves in long frames. Pure.
 #pragma once
 
 #include <cstddef>
+#include <map>
+#include <optional>
+#include <utility>
 
 #include "common/wire/envelope.hpp"
 #include "daemons/hb-comm/compat/slow_frames.hpp"
@@ -22,25 +26,30 @@ class ShortWay {
 
     // The longest datagram of the newest frame.
     void sent(std::size_t bytes) { is_long_ = bytes > kShort; }
-    void peer_lost(MonoTime now) {
-        if (is_short_ || !is_long_) return;
-        is_short_ = true;
-        since_ = now;
+    void peer_lost(NodeId peer, LinkId link, MonoTime now) {
+        if (is_long_ || is_short()) tried_for_silent_.try_emplace({peer, link}, now);
+        tried_for_lacking_.reset();  // a silent peer lacks nothing, which proves nothing
     }
-    // True: it was that. Said once.
-    [[nodiscard]] bool peer_found(MonoTime now) {
-        if (!is_short_ || is_proven_) return false;
-        is_proven_ = is_short_ = now - since_ <= at_once_;
-        return is_proven_;
+    // True, once: short frames have helped.
+    [[nodiscard]] bool peer_found(NodeId peer, LinkId link, MonoTime now) {
+        const auto tried = tried_for_silent_.extract({peer, link});
+        return tried && has_helped(tried.mapped(), now);
     }
     // The same by what the core knows: since when a peer that is heard lacks something of ours
     // (kNever: none does).
     [[nodiscard]] bool see(MonoTime lacking_since, Duration deadtime, MonoTime now) {
-        if (lacking_since == kNever) return peer_found(now);
-        if (now - lacking_since >= deadtime) peer_lost(now);
+        a_peer_lacks_ = lacking_since != kNever;
+        if (!a_peer_lacks_) {
+            const auto tried = std::exchange(tried_for_lacking_, std::nullopt);
+            return tried && has_helped(*tried, now);
+        }
+        if (is_long_ && !tried_for_lacking_ && now - lacking_since >= deadtime)
+            tried_for_lacking_ = now;
         return false;
     }
-    [[nodiscard]] bool is_short() const { return is_short_; }
+    [[nodiscard]] bool is_short() const {
+        return is_proven_ || tried_for_lacking_ || (!tried_for_silent_.empty() && !a_peer_lacks_);
+    }
 
     void offer(const FrameHeader& header, const FrameBody& body, MonoTime now) {
         frames_.offer(header, body, now);
@@ -55,11 +64,16 @@ class ShortWay {
     [[nodiscard]] bool more() const { return frames_.more(); }
 
   private:
+    bool has_helped(MonoTime tried_since, MonoTime now) {
+        return now - tried_since <= at_once_ && !std::exchange(is_proven_, true);
+    }
+
     SlowFrames frames_;
     Duration at_once_;
-    MonoTime since_ = kNever;
+    std::map<std::pair<NodeId, LinkId>, MonoTime> tried_for_silent_;  // since when
+    std::optional<MonoTime> tried_for_lacking_;
     bool is_long_ = false;
-    bool is_short_ = false;
+    bool a_peer_lacks_ = false;
     bool is_proven_ = false;
 };
 

@@ -4,6 +4,8 @@
 #include <google/protobuf/message_lite.h>
 #include <google/protobuf/stubs/logging.h>
 
+#include <array>
+#include <cstddef>
 #include <variant>
 
 #include "comm_membership.pb.h"
@@ -63,6 +65,15 @@ void load_all(std::variant<Values...>& to, const auto& message, Reader& in) {
     if (!(is(static_cast<const Values*>(nullptr)) || ...)) in.refuse("message: of an unknown kind");
 }
 
+// A heartbeat fits into its first block, which is never given back. Between two heartbeats the
+// caches go cold, so all kinds of messages share that one.
+google::protobuf::Arena& empty_arena() {
+    alignas(std::max_align_t) static thread_local std::array<char, 4096> first_block;
+    static thread_local google::protobuf::Arena arena(first_block.data(), first_block.size());
+    arena.Reset();
+    return arena;
+}
+
 // Calls `use` with an empty message, made of few large pieces of memory: a report of many groups
 // has thousands of parts. These pieces stay, so messages with keys are made elsewhere.
 template <typename Message>
@@ -71,9 +82,7 @@ auto with_message(auto use) {
         Message message;
         return use(message);
     } else {
-        static thread_local google::protobuf::Arena arena;
-        arena.Reset();
-        return use(*google::protobuf::Arena::CreateMessage<Message>(&arena));
+        return use(*google::protobuf::Arena::CreateMessage<Message>(&empty_arena()));
     }
 }
 

@@ -67,6 +67,10 @@ Lab::~Lab() {
 void Lab::connect_outside() {
     for (const char* which : {"all", "default"})
         switch_.sysctl(fmt::format("ipv6/conf/{}/disable_ipv6", which), "1");
+    // A switch does not run the IP firewall, and here the sender of a frame would pay for it.
+    if (::access("/proc/sys/net/bridge", F_OK) == 0)
+        for (const char* tables : {"iptables", "ip6tables", "arptables"})
+            switch_.sysctl(fmt::format("bridge/bridge-nf-call-{}", tables), "0");
     switch_.ip(
         "link add service type bridge stp_state 0 forward_delay 0 mcast_snooping 0\n"
         "link add heartbeat type bridge stp_state 0 forward_delay 0 mcast_snooping 0\n"

@@ -429,7 +429,10 @@ MonoTime CommCore::next_deadline() const {
 }
 
 MonoTime CommCore::lacking_since() const {
-    return impl_->lacking_since;
+    MonoTime since = kForever;
+    for (const auto& [node, peer] : impl_->peers)
+        since = std::min(since, peer.lacking_since);
+    return since == kForever ? kNever : since;
 }
 
 const CommStats& CommCore::stats() const {

@@ -224,7 +224,7 @@ class CommCore {
     [[nodiscard]] bool concludes(MonoTime now) const;
     [[nodiscard]] MonoTime next_deadline() const;  // kForever: none
     [[nodiscard]] const CommStats& stats() const;
-    // Since when a peer that we hear lacks something of ours; kNever: none does.
+    // Since when a peer that we hear lacks a topic of ours and gets none; kNever: none lacks any.
     [[nodiscard]] MonoTime lacking_since() const;
 
   private:

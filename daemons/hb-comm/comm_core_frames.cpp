@@ -195,6 +195,10 @@ void CommCore::Impl::good_frame(NodeId node, const FrameArrived& arrived, const 
             links.announced_deadtime(node, arrived.body.head.deadtime);
         links.hears_us(node, echo->links, now);
         figures.told(node, echo->by_link);
+        if (peer.has != echo->has) {
+            peer.has = echo->has;
+            peer.lacking_since = kForever;
+        }
         own.peer_has(node, echo->has, arrived.body.head.later_topics);
         seen.acknowledged_sent = acknowledge(peer, *echo, now);
         if (seen.acknowledged_sent)
@@ -392,14 +396,14 @@ void CommCore::Impl::update_lacking(MonoTime now) {
     Duration round_trip{};
     const NodeSet heard = heard_peers(now);
     timer.set_peers(heard.size());
-    for (const NodeId node : heard) {
-        if (!own.lacks(node)) continue;
+    for (auto& [node, peer] : peers) {
+        const bool lacks = heard.contains(node) && own.lacks(node);
+        peer.lacking_since = lacks ? std::min(peer.lacking_since, now) : kForever;
+        if (!lacks) continue;
         lacking = true;
-        round_trip = std::max(round_trip, peers.at(node).round_trip);
+        round_trip = std::max(round_trip, peer.round_trip);
     }
     timer.set_lacking(lacking, round_trip);
-    if (!lacking) lacking_since = kNever;
-    if (lacking && lacking_since == kNever) lacking_since = now;
 }
 
 void CommCore::Impl::transmit(MonoTime now, Out& out) {

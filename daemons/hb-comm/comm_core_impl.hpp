@@ -49,6 +49,8 @@ struct Peer {
     std::optional<MonoTime> unproven_since;
     std::uint64_t acknowledged = 0;  // newest of our sequences in this session
     Duration round_trip{};
+    std::vector<TopicAck> has;          // of our topics
+    MonoTime lacking_since = kForever;  // and has got none of them since
 };
 
 struct CommCore::Impl {
@@ -178,7 +180,6 @@ struct CommCore::Impl {
     OldHeartbeats old_heartbeats;
     MonoTime listens_since;
     TransmitTimer timer;
-    MonoTime lacking_since = kNever;
     ClockGap gap;
     std::optional<MonoTime> gap_noticed;  // newest
     MonoTime say_next{};                  // that we listen

@@ -326,8 +326,8 @@ void HostNetwork::link_changed(const ipc::LinkChanged& link) {
     if (plans_[index(link.link)].is_paced()) return;
     if (!link.state.up)
         short_way_.peer_lost(link.peer, link.link, process_.now());
-    else if (short_way_.peer_found(link.peer, link.link, process_.now()))
-        say_short_way();
+    else
+        short_way_.peer_found(link.peer, link.link, process_.now());
 }
 
 void HostNetwork::say_short_way() {

@@ -2,9 +2,12 @@
 //
 // Tunnels, overlays and switches may carry less than the interfaces at their ends say. Heartbeats
 // of a few groups get through then, longer ones never. So short frames are tried, as on a serial
-// line, while a peer is silent or has lacked our state for a deadtime. If that helps the same peer
-// at once, frames stay short for good. A silent peer is mostly dead, though, and the takeover must
-// not wait for pieces: state that another peer lacks still leaves in long frames. Pure.
+// line, when a peer that is heard does not get our state. If that helps at once, frames stay short
+// for good.
+//
+// They are tried for a silent peer, too, but not while another one waits for our state: the silent
+// one is mostly dead, and pieces would delay the takeover. If it answers at once, it may just have
+// booted. That is only a suspicion, which makes the next trial begin sooner. Pure.
 #pragma once
 
 #include <cstddef>
@@ -25,27 +28,32 @@ class ShortWay {
     explicit ShortWay(Duration keepalive) : frames_(keepalive), at_once_(4 * keepalive) {}
 
     // The longest datagram of the newest frame.
-    void sent(std::size_t bytes) { is_long_ = bytes > kShort; }
+    void sent(std::size_t bytes) {
+        is_long_ = bytes > kShort;
+        long_is_awaited_ = long_is_awaited_ || (is_long_ && a_peer_lacks_);
+    }
     void peer_lost(NodeId peer, LinkId link, MonoTime now) {
         if (is_long_ || is_short()) tried_for_silent_.try_emplace({peer, link}, now);
-        tried_for_lacking_.reset();  // a silent peer lacks nothing, which proves nothing
+        // It stops lacking our state without having got it.
+        tried_for_lacking_.reset();
+        long_is_awaited_ = false;
     }
-    // True, once: short frames have helped.
-    [[nodiscard]] bool peer_found(NodeId peer, LinkId link, MonoTime now) {
+    void peer_found(NodeId peer, LinkId link, MonoTime now) {
         const auto tried = tried_for_silent_.extract({peer, link});
-        return tried && has_helped(tried.mapped(), now);
+        if (tried && now - tried.mapped() <= at_once_) is_suspected_ = true;
     }
-    // The same by what the core knows: since when a peer that is heard lacks something of ours
-    // (kNever: none does).
+    // Before each frame, with CommCore::lacking_since(). True, once: short frames have helped.
     [[nodiscard]] bool see(MonoTime lacking_since, Duration deadtime, MonoTime now) {
         a_peer_lacks_ = lacking_since != kNever;
-        if (!a_peer_lacks_) {
-            const auto tried = std::exchange(tried_for_lacking_, std::nullopt);
-            return tried && has_helped(*tried, now);
+        if (a_peer_lacks_) {
+            const Duration patience = is_suspected_ ? deadtime / 3 : deadtime;
+            if (long_is_awaited_ && !tried_for_lacking_ && now - lacking_since >= patience)
+                tried_for_lacking_ = now;
+            return false;
         }
-        if (is_long_ && !tried_for_lacking_ && now - lacking_since >= deadtime)
-            tried_for_lacking_ = now;
-        return false;
+        const auto tried = std::exchange(tried_for_lacking_, std::nullopt);
+        if (std::exchange(long_is_awaited_, false) && !tried) is_suspected_ = false;
+        return tried && now - *tried <= at_once_ && !std::exchange(is_proven_, true);
     }
     [[nodiscard]] bool is_short() const {
         return is_proven_ || tried_for_lacking_ || (!tried_for_silent_.empty() && !a_peer_lacks_);
@@ -64,16 +72,14 @@ class ShortWay {
     [[nodiscard]] bool more() const { return frames_.more(); }
 
   private:
-    bool has_helped(MonoTime tried_since, MonoTime now) {
-        return now - tried_since <= at_once_ && !std::exchange(is_proven_, true);
-    }
-
     SlowFrames frames_;
     Duration at_once_;
     std::map<std::pair<NodeId, LinkId>, MonoTime> tried_for_silent_;  // since when
     std::optional<MonoTime> tried_for_lacking_;
     bool is_long_ = false;
     bool a_peer_lacks_ = false;
+    bool long_is_awaited_ = false;  // one has left since then
+    bool is_suspected_ = false;
     bool is_proven_ = false;
 };
 

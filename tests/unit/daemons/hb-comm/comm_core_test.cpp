@@ -63,6 +63,19 @@ TEST_F(Net, AChangedTopicLeavesAtOnceAndIsRepeatedUntilAcknowledged) {
         EXPECT_TRUE(f.body.topics.empty());
 }
 
+TEST_F(Net, APeerThatGetsTopicsDoesNotLackThemForLong) {
+    two_nodes();
+    run(1s);
+    std::uint64_t counter = 0;
+    for (const MonoTime end = now + 100ms; now < end; run(100us))
+        publish(kA, {topic(Topic::kReport, ++counter)});
+    network.cut(kA, kB);
+    publish(kA, {topic(Topic::kReport, ++counter)});
+    run(500ms);
+    EXPECT_GT(nodes[kA].core->lacking_since(), now - 550ms);
+    EXPECT_LT(nodes[kA].core->lacking_since(), now - 450ms);
+}
+
 TEST_F(Net, TopicsAreAcknowledgedAtOnceWithoutARepeat) {
     two_nodes();
     run(1s);

@@ -10,48 +10,59 @@ constexpr Duration kKeepalive = 200ms;
 constexpr NodeId kPeer = node_id(1);
 constexpr LinkId kLink = link_id(0);
 
+// A heard peer lacks a long frame from `since` on: are frames short `later`? Deadtime is 1 s.
+bool tries_after(ShortWay& way, MonoTime since, Duration later) {
+    EXPECT_FALSE(way.see(since, 1s, since));
+    way.sent(1404);
+    EXPECT_FALSE(way.see(since, 1s, since + later));
+    return way.is_short();
+}
+
+ShortWay after_a_silence_of(Duration length) {
+    ShortWay way(kKeepalive);
+    way.sent(1404);
+    way.peer_lost(kPeer, kLink, t0 - length);
+    EXPECT_TRUE(way.is_short());
+    way.peer_found(kPeer, kLink, t0);
+    EXPECT_FALSE(way.is_short());
+    return way;
+}
+
 TEST(ShortWay, WhatHelpsAtOnceStays) {
     ShortWay way(kKeepalive);
     way.peer_lost(kPeer, kLink, t0);
     EXPECT_FALSE(way.is_short()) << "short frames are no reason";
-    way.sent(1404);
-    EXPECT_FALSE(way.peer_found(kPeer, kLink, t0));
-    way.peer_lost(kPeer, kLink, t0);
-    EXPECT_TRUE(way.is_short());
-    way.sent(1100);
-    EXPECT_TRUE(way.peer_found(kPeer, kLink, t0 + kKeepalive));
-    EXPECT_FALSE(way.peer_found(kPeer, kLink, t0 + 2 * kKeepalive)) << "said once";
+    EXPECT_FALSE(tries_after(way, t0, 999ms));
+    EXPECT_TRUE(tries_after(way, t0, 1s));
+    EXPECT_TRUE(way.see(kNever, 1s, t0 + 1s + kKeepalive));
+    EXPECT_FALSE(way.see(kNever, 1s, t0 + 1s + kKeepalive)) << "said once";
     EXPECT_TRUE(way.is_short());
 }
 
 TEST(ShortWay, APeerThatWasAwayIsNoReason) {
-    ShortWay way(kKeepalive);
-    way.sent(1404);
-    way.peer_lost(kPeer, kLink, t0);
-    EXPECT_FALSE(way.peer_found(kPeer, kLink, t0 + 60s));
-    EXPECT_FALSE(way.is_short());
+    ShortWay way = after_a_silence_of(60s);
+    EXPECT_FALSE(tries_after(way, t0, 400ms));
 }
 
-TEST(ShortWay, APeerThatIsHeardAndLacksSomethingForADeadtimeIsLost) {
-    ShortWay way(kKeepalive);
-    way.sent(1404);
-    EXPECT_FALSE(way.see(t0, 1s, t0 + 999ms));
-    EXPECT_FALSE(way.is_short());
-    EXPECT_FALSE(way.see(t0, 1s, t0 + 1s));
-    EXPECT_TRUE(way.is_short());
-    EXPECT_TRUE(way.see(kNever, 1s, t0 + 1s + kKeepalive));
+TEST(ShortWay, APeerThatAnswersAtOnceIsNotLostASecondTime) {
+    ShortWay way = after_a_silence_of(kKeepalive);
+    EXPECT_TRUE(tries_after(way, t0, 400ms));
+}
+
+TEST(ShortWay, ALongFrameThatArrivesEndsTheSuspicion) {
+    ShortWay way = after_a_silence_of(kKeepalive);
+    EXPECT_FALSE(tries_after(way, t0, 2ms));
+    EXPECT_FALSE(way.see(kNever, 1s, t0 + 3ms));
+    EXPECT_FALSE(tries_after(way, t0 + 1s, 400ms));
 }
 
 TEST(ShortWay, ADeadPeerProvesNothingAndDelaysNoOther) {
     ShortWay way(kKeepalive);
-    way.sent(1404);
-    EXPECT_FALSE(way.see(t0 - 1s, 1s, t0)) << "it died while it lacked something";
+    EXPECT_TRUE(tries_after(way, t0 - 1s, 1s)) << "it died while it lacked something";
     way.peer_lost(kPeer, kLink, t0);
     EXPECT_FALSE(way.see(kNever, 1s, t0 + 1ms));
-    EXPECT_FALSE(way.peer_found(node_id(2), kLink, t0 + 1ms));
     EXPECT_TRUE(way.is_short());
-    EXPECT_FALSE(way.see(t0 + 2ms, 1s, t0 + 2ms));
-    EXPECT_FALSE(way.is_short()) << "the others wait for the new view";
+    EXPECT_FALSE(tries_after(way, t0 + 2ms, 1ms)) << "the others wait for the new view";
 }
 
 TEST(ShortWay, LargeTopicsTravelInPieces) {

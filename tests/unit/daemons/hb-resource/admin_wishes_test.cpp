@@ -24,6 +24,25 @@ struct Follower : Parts {
     }
 };
 
+TEST(AdminRequests, AMoveThatTheCoordinatorDoesNotGrantIsCancelled) {
+    Scene b(kB);
+    b.both_up();
+    b.peer_rows({.version = 1, .owner = kB, .pred = 0});
+    b.peer_reports(GroupState::kStopped);
+    ASSERT_TRUE(
+        b.ask({.kind = ipc::RequestKind::kMove, .scope = ipc::Scope::kGroup, .target = kA}).ok);
+    b.run(2min);
+    EXPECT_EQ(std::ranges::count_if(b.took<Event>(),
+                                    [](const Event& e) { return e.id == "move-cancelled"; }),
+              1);
+}
+
+TEST(AdminRequests, TwoNodesWithoutAWitnessHaveNoQuorumToIgnore) {
+    Scene a(kA);
+    a.runs();
+    EXPECT_FALSE(a.ask(ipc::RequestKind::kQuorumIgnore).ok);
+}
+
 TEST(AdminWishes, ATakeoverIsDroppedWhenTheRowNamesThisNode) {
     Follower a;
     a.wishes.takeover(request(), kStart);

@@ -268,6 +268,20 @@ TEST(Maintenance, WhatAKeeperLeftRunningStartsNowhere) {
     EXPECT_EQ(b.mine().gate_reason, "a kept it in maintenance and has not come back");
 }
 
+TEST(Maintenance, AGroupFoundRunningAfterAPauseStaysOnlyInMaintenance) {
+    for (const bool on : {false, true}) {
+        OwnershipSettings s = settings(kA);
+        s.memory["g"] = {.maintenance = {.counter = 5, .by = kA, .on = on},
+                         .keepers = {{kA, {.generation = 7, .step = 1, .released = false}}},
+                         .others_knew = true};
+        Scene a(kA, s);
+        a.ready();
+        a.tell(ipc::CommStoodStill{.gap = 2s, .whole_host = true, .noticed = a.now()});
+        a.kernel_says(GroupAnswer::kRunning);
+        EXPECT_EQ(a.did<StopGroup>(), !on);
+    }
+}
+
 TEST(Maintenance, ARefusedReloadSaysThatTheKeeperCameBackWithoutTheGroup) {
     Scene b = alone_after_a_left();
     EXPECT_EQ(b.core().may_change("g"), "a kept g in maintenance and has not come back");

@@ -81,6 +81,11 @@ TEST_F(OwnershipRegroup, WhatIsTakenOutIsInNoReportAndClaimedUntilItIsGone) {
     EXPECT_EQ(scene.core().report().haresources, kNew);
 }
 
+TEST_F(OwnershipRegroup, ASecondChangeWaitsUntilTheAddedResourceIsStarted) {
+    reload(before().groups, {{"g", {.gains = true}}});  // its addresses are not known yet
+    EXPECT_EQ(scene.core().may_change("g"), "what was added to g before is not started yet");
+}
+
 TEST_F(OwnershipRegroup, WhatComesBackIsStartedUnderALaterRowOnly) {
     reload({});
     done("g", GroupAnswer::kStopped);

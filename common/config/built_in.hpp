@@ -63,6 +63,8 @@ struct BuiltInAgent {
     std::size_t positional = 0;   // so many of the first may be given by position
     bool address_first = false;   // the first is an address: "::" in it is part of it
     bool slashes = false;         // by position they may be one argument, with '/' between them
+    // Newer than the first release: what a host has under this name goes on being used.
+    bool gives_way = false;
     AgentTimes times;
     // What the kinds and `required` do not say. Both may be null; called only when those are right.
     void (*check)(const Parameters& given, ParameterProblems& problems) = nullptr;

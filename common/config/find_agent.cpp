@@ -360,14 +360,15 @@ AgentDirectories agent_directories(const std::string& config_dir) {
 Result<FoundAgent> find_agent(const Resource& resource, const AgentDirectories& directories) {
     if (std::ranges::find(kBuiltIn, resource.type) != kBuiltIn.end())
         return FoundAgent{.kind = AgentKind::kBuiltIn};
-    if (const BuiltInAgent* own = find_built_in(resource.type))
-        return built_in(*own, resource, directories);
+    const BuiltInAgent* const own = find_built_in(resource.type);
+    if (own != nullptr && !own->gives_way) return built_in(*own, resource, directories);
     if (auto path = find_script(resource.type, directories))
         return FoundAgent{
             .kind = AgentKind::kScript, .path = std::move(*path), .args = resource.args};
     if (auto found = named_ocf(resource, directories)) return *found;
     if (auto found = wrapped_ocf(resource, directories)) return *found;
     if (auto found = unit(resource, directories)) return *found;
+    if (own != nullptr) return built_in(*own, resource, directories);
     return failure(
         fmt::format("Cannot locate resource script {} (not in {}, not in {}; no systemd unit "
                     "has that name){}",

@@ -359,7 +359,7 @@ std::optional<Resource> HaresourcesParser::resource_of(const Word& word) {
     const BuiltInAgent* const agent = find_built_in(resource.type);
     if (is_address_type(resource.type)) {
         if (!check_address(word, resource)) return std::nullopt;
-    } else if (agent != nullptr && !check_built_in(*agent, word, resource)) {
+    } else if (agent != nullptr && !agent->gives_way && !check_built_in(*agent, word, resource)) {
         return std::nullopt;
     }
     return resource;

@@ -158,6 +158,7 @@ const BuiltInAgent kVirtualRouteAgent = {
     .text = "Adds a route when its group starts here, and deletes it when the group stops.",
     .parameters = kVirtualRouteParameters,
     .positional = 1,
+    .gives_way = true,
     .times = kOfAddresses,
     .check = check_routing<RoutingKind::kRoute>,
 };
@@ -168,6 +169,7 @@ const BuiltInAgent kVirtualRuleAgent = {
     .text = "Adds a routing rule when its group starts here, and deletes it when the group stops.",
     .parameters = kVirtualRuleParameters,
     .positional = 1,
+    .gives_way = true,
     .times = kOfAddresses,
     .check = check_routing<RoutingKind::kRule>,
 };

@@ -105,6 +105,14 @@ TEST_F(FindAgent, WhatIsOursComesFirstAndRunsInItsOwnProcess) {
                           "/Filesystem is not used"));
 }
 
+TEST_F(FindAgent, AScriptKeepsItsNameWhenAnAgentIsBuiltInLater) {
+    write("hb-agent");
+    EXPECT_THAT(find("VirtualRoute::default,dev,eth0"), HasSubstr("hb-agent VirtualRoute"));
+    EXPECT_THAT(find("VirtualRoute::uplink"), HasSubstr("it has no destination"));
+    write("resource.d/VirtualRoute");
+    EXPECT_EQ(find("VirtualRoute::uplink::7"), "resource.d/VirtualRoute uplink 7");
+}
+
 TEST_F(FindAgent, NamesTheParametersOfOcfAgents) {
     write("ocf/resource.d/heartbeat/nginx");
     write("ocf/resource.d/mine/thing");

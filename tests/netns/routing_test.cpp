@@ -84,6 +84,13 @@ TEST_F(Routing, ARefusedRouteFailsTheStartUnlessItIsOptional) {
     expect(7, "monitor", entry, true);
 }
 
+TEST_F(Routing, AFullRunDirectoryIsNamed) {
+    netns::must("mount -t tmpfs -o nr_inodes=1 full /run");
+    EXPECT_THAT(expect(1, "start", "route=192.0.2.0/24,via,198.51.100.1", true),
+                testing::HasSubstr("No space left on device"));
+    netns::must("umount /run");
+}
+
 TEST_F(Routing, WrongWordsAreNamed) {
     for (const auto& [entry, why] : std::initializer_list<std::pair<const char*, const char*>>{
              {"route=via,10.0.0.9", "it has no destination"},

@@ -73,7 +73,7 @@ Announcing::Announcing(std::string_view type, const Call& call)
 Answer Announcing::begin(const std::vector<resource::Announce>& what) const {
     if (Answer ended = end(); ended.code != Code::kSuccess) return ended;
     if (what.empty()) return {};
-    make_marker_directory();
+    if (!make_marker_directory()) return errno_answer(path_);
     const runtime::UniqueFd file(
         ::open(path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600));
     if (!file) return errno_answer(path_);

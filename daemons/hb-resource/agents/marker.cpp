@@ -19,8 +19,8 @@ std::string marker_path(std::string_view type, const Call& call) {
     return fmt::format("{}/{}-{}", kDirectory, type, call.instance);
 }
 
-void make_marker_directory() {
-    ::mkdir(kDirectory, 0755);
+bool make_marker_directory() {
+    return ::mkdir(kDirectory, 0755) == 0 || errno == EEXIST;
 }
 
 Marker::Marker(std::string_view type, const Call& call) : path_(marker_path(type, call)) {}
@@ -30,7 +30,7 @@ bool Marker::is_set() const {
 }
 
 Answer Marker::set() const {
-    make_marker_directory();
+    if (!make_marker_directory()) return errno_answer(path_);
     const int fd = ::open(path_.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (fd < 0) return errno_answer(path_);
     ::close(fd);

@@ -11,7 +11,7 @@ namespace hb::agent {
 
 // A file of its own for each resource, and the directory where they are.
 [[nodiscard]] std::string marker_path(std::string_view type, const Call& call);
-void make_marker_directory();
+[[nodiscard]] bool make_marker_directory();  // false: errno says why
 
 class Marker {
   public:

@@ -86,7 +86,7 @@ Result<void> SourceMemory::write(const SourceMemo& memo) const {
         if (::unlink(path_.c_str()) == 0 || errno == ENOENT) return {};
         return errno_failure(path_);
     }
-    make_marker_directory();
+    if (!make_marker_directory()) return errno_failure(path_);
     const std::string fresh = path_ + kNew;
     {
         std::ofstream file(fresh, std::ios::trunc);

@@ -26,6 +26,14 @@ std::uint64_t new_generation() {
            static_cast<std::uint64_t>(now.nanoseconds / 1'000'000) + 1;
 }
 
+// The socket is one for both families, and has IPv4 hosts as ::ffff:ADDRESS.
+IpAddress host_of(const runtime::SocketAddress& from) {
+    const bool is_mapped =
+        from.any.sa_family == AF_INET6 && IN6_IS_ADDR_V4MAPPED(&from.v6.sin6_addr);
+    return is_mapped ? IpAddress::v4(ntohl(from.v6.sin6_addr.s6_addr32[3]))
+                     : runtime::ip_address(from);
+}
+
 constexpr Duration kLookAgain = 1s;    // for clusters that were added or removed
 constexpr std::size_t kAtCluster = 8;  // in a datagram (common/wire/envelope.hpp)
 
@@ -122,7 +130,7 @@ void WitnessDaemon::take(std::string_view datagram, const ReturnPath& from) {
     const auto served = served_.find(
         wire::load_be32(reinterpret_cast<const std::uint8_t*>(datagram.data()) + kAtCluster));
     if (served == served_.end()) {
-        const std::string host = runtime::ip_address(from.node).to_string();
+        const std::string host = host_of(from.node).to_string();
         if (const auto more = complaints_.allow(host, runtime::now()))
             log_.log(Level::kWarn, "witness-stranger",
                      fmt::format("a cluster that is not served asks from {}{}: hb-witness add",
@@ -191,7 +199,10 @@ void WitnessDaemon::send(Served& served, const SendToNode& action, const ReturnP
 // Other clusters wait for this disk, too: some milliseconds, at a loss or a return of a node.
 void WitnessDaemon::keep(Served& served, const Ballot& ballot) {
     pace_.hurry(runtime::now());
-    const auto kept = store_.keep(served.name, ballot);
+    const Result<void> kept =
+        ballot.vote || served.rounds.take(runtime::now())
+            ? store_.keep(served.name, ballot)
+            : failure("its nodes begin rounds too often; the next one waits a second");
     if (!kept) {
         if (const auto more = complaints_.allow(served.name, runtime::now()))
             log_.log(Level::kError, "witness-disk",

@@ -14,6 +14,7 @@
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 #include "common/wire/key_ring.hpp"
+#include "daemons/hb-witness/disk_share.hpp"
 #include "daemons/hb-witness/read_pace.hpp"
 #include "daemons/hb-witness/witness_core.hpp"
 #include "daemons/hb-witness/witness_port.hpp"
@@ -34,6 +35,7 @@ class WitnessDaemon {
         wire::KeyRing keys;
         WitnessCore core;
         std::array<ReturnPath, 2> nodes;  // of the newest frames that were believed
+        DiskShare rounds;
     };
 
     void look_at_clusters() noexcept;

@@ -10,6 +10,7 @@ netns_stories = {
   'hb-resource groups': {'file': 'group_agents_test.cpp', 'cases': 'GroupAgentsTest.*', 'priority': -1},  # calls of 300 ms: alone
   'hb-resource mounts': {'file': 'mount_watch_test.cpp', 'cases': 'MountWatchTest.*'},
   'hb-resource shell': {'file': 'resource_daemon_test.cpp', 'cases': 'ResourceDaemonTest.*'},
+  'hb-witness': {'file': 'witness_daemon_test.cpp', 'cases': 'RunningWitness.*'},
   'netlink filter': {'file': 'netlink_filter_test.cpp', 'cases': 'NetlinkFilterTest.*'},
 }
 netns_files = []
@@ -19,8 +20,9 @@ foreach name, story : netns_stories
   netns_cases += story['cases']
 endforeach
 netns_test = executable('netns_test', 'groups_in_test.cpp', 'netns_main.cpp', 'netns_test.cpp', netns_files,
-  cpp_pch: '../pch/gtest.h', include_directories: root_inc, link_depends: hb_agent,
-  cpp_args: ['-DHB_AGENT="@0@"'.format(hb_agent.full_path()), '-DHB_AGENT_TYPES="@0@ "'.format(' '.join(hb_agent_types))],
+  cpp_pch: '../pch/gtest.h', include_directories: root_inc, link_depends: [hb_agent, hb_witness],
+  cpp_args: ['-DHB_AGENT="@0@"'.format(hb_agent.full_path()), '-DHB_AGENT_TYPES="@0@ "'.format(' '.join(hb_agent_types)),
+    '-DHB_WITNESS="@0@"'.format(hb_witness.full_path())],
   dependencies: [daemon_dep, gtest_dep, gmock_dep])
 foreach name, story : netns_stories
   priority = story.get('priority', 0)

@@ -108,13 +108,15 @@ class Cluster:
         self.shared = scratch / 'shared'  # /srv/test on the nodes
         self.shared.mkdir()
         lay_cables()
-        image = make_image(install, scratch / 'image')
+        self.scratch = scratch
+        self.image = make_image(install, scratch / 'image')
         self.watch = Watch(self.shared / 'events')
-        self.nodes = {}
-        for number in (1, 2):
-            node = Node(f'node{number}', number, image, scratch / f'node{number}', self.shared)
-            node.write('/etc/test-network', f'NUMBER={number}\n')
-            self.nodes[node.name] = node
+        self.nodes = {f'node{number}': self.make_host(f'node{number}', number) for number in (1, 2)}
+
+    def make_host(self, name, number):
+        host = Node(name, number, self.image, self.scratch / name, self.shared)
+        host.write('/etc/test-network', f'NUMBER={number}\n')
+        return host
 
     def boot(self, *names):
         for name in names or self.nodes:
@@ -201,7 +203,7 @@ class Cluster:
             lambda e: e.kind == 'address' and e.what == sign + ADDRESS and e.at >= since
             and node in (None, e.node), seconds, f'{sign}{ADDRESS} on {node or "any node"}')
 
-    def _poll(self, look, seconds, why):
+    def poll(self, look, seconds, why):
         """For what has no event of its own: asks again at every event of the nodes."""
         until = time.monotonic() + seconds
         while True:
@@ -213,10 +215,10 @@ class Cluster:
             self.watch.more_than(seen, min(left, 0.5))
 
     def wait_for_owner(self, seconds=PATIENCE):
-        return self._poll(self.owner, seconds, 'both nodes say that the group runs on one of them')
+        return self.poll(self.owner, seconds, 'both nodes say that the group runs on one of them')
 
     def wait_active(self, node, seconds=PATIENCE):
-        self._poll(lambda: True if node.show(UNIT, 'ActiveState') == 'active' else None, seconds,
+        self.poll(lambda: True if node.show(UNIT, 'ActiveState') == 'active' else None, seconds,
                    f'{UNIT} is active on {node.name}')
 
     def print_journals(self, since):

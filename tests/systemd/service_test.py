@@ -447,6 +447,39 @@ def two_fresh_hosts_become_a_cluster(cluster):
     check(after == before, 'the files of the first host have changed')
 
 
+@case
+def a_witness_is_set_up_as_the_readme_says(cluster):
+    owner = cluster.nodes[cluster.settle()]
+    other = cluster.nodes[cluster.other(owner.name)]
+    third = cluster.make_host('third', 3)
+    (third.root / 'etc/ha.d/ha.cf').unlink()
+    third.boot()
+    try:
+        cluster.wait_booted(third)
+        third.run('systemctl', 'start', 'test-network.service')
+        began = time.monotonic()
+        third.run('systemctl', 'enable', '--now', 'hb-witness')
+        said = owner.run('hactl', 'witness', 'add', '10.77.0.3')
+        line = next(line.split() for line in said.splitlines() if 'hb-witness add' in line)
+        third.run(*line)
+        other.run('hactl', 'witness', 'add', *line)
+        for node in (owner, other):
+            node.run('hactl', 'reload')
+        for node in (owner, other):
+            cluster.journal(node.name, 'witness-counts', began)
+        print(f'    from the first command until it counts: {time.monotonic() - began:.1f} s')
+        moves = [e for e in cluster.watch.so_far()
+                 if e.kind == 'address' and c.ADDRESS in e.what and e.at >= began]
+        check(not moves, f'the address moved: {moves}')
+        cluster.poll(lambda: 'vote is free' in third.run('hb-witness', 'list') or None, c.PATIENCE,
+                     'the witness has begun a round')
+        owner.power_off()
+        cluster.journal(other.name, 'witness-vote', began)
+        cluster.address('+', began, other.name)
+    finally:
+        third.power_off()
+
+
 def invitation(node):
     """The command that `hactl init` prints there, once it listens."""
     until = time.monotonic() + 30

@@ -81,6 +81,11 @@ auto with_message(auto use) {
     if constexpr (std::same_as<Message, pb::Setup> || std::same_as<Message, pb::MasterToDaemon>) {
         Message message;
         return use(message);
+    } else if constexpr (std::same_as<Message, pb::Report>) {
+        // It has the shape of the one before, whose parts are used again.
+        static thread_local Message message;
+        message.Clear();
+        return use(message);
     } else {
         return use(*google::protobuf::Arena::CreateMessage<Message>(&empty_arena()));
     }
@@ -109,6 +114,8 @@ Result<Value> from_bytes(std::string_view bytes, std::size_t most) {
             in.refuse("message: malformed");
         else
             load_all(value, message, in);
+        if constexpr (std::same_as<Message, pb::Report>)
+            if (!in.good()) message = {};  // bad bytes keep no memory
         return in.finish(std::move(value));
     });
 }

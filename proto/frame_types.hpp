@@ -66,6 +66,7 @@ void load(std::vector<Of>& to, auto from, Reader& in, Most all, Later) {
     const auto& later = later_topics(from.message);
     in.require(std::cmp_less_equal(from.get().size() + later.size(), all.size), from.name,
                "too many");
+    if (in.good()) to.reserve(static_cast<std::size_t>(from.get().size() + later.size()));
     for (const auto* list : {&from.get(), &later})
         for (const auto& element : *list)
             if (in.good()) load(to.emplace_back(), Element{element, from.name}, in);

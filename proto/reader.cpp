@@ -13,7 +13,6 @@ void Writer::share(Texts& texts) {
 }
 
 std::uint32_t Writer::place(const std::string& text) {
-    if (text.empty()) return 0;
     const auto [at, is_new] =
         places_.try_emplace(text, static_cast<std::uint32_t>(places_.size() + 1));
     if (is_new) *texts_->Add() = plain_text(text, limits::kReasonBytes);
@@ -36,7 +35,6 @@ void Reader::share(const Texts& texts) {
 }
 
 std::string Reader::at(std::uint32_t place, const char* what) {
-    if (place == 0) return {};
     require(std::cmp_less_equal(place, texts_->size()), what, "not there");
     return good() ? texts_->Get(static_cast<int>(place - 1)) : std::string();
 }

@@ -23,7 +23,7 @@ class Writer {
 
     // From here on `texts` takes the sentences that many groups share, each once.
     void share(Texts& texts);
-    [[nodiscard]] std::uint32_t place(const std::string& text);  // from 1; 0: it is empty
+    [[nodiscard]] std::uint32_t place(const std::string& text);  // from 1; an empty text has none
 
   private:
     Texts* texts_ = nullptr;

@@ -111,6 +111,8 @@ template <typename List>
 void load(List& to, auto from, Reader& in, Most rule, auto... rules) {
     const auto& list = from.get();
     in.require(std::cmp_less_equal(list.size(), rule.size), from.name, "too many");
+    if constexpr (requires { to.reserve(0); })
+        if (in.good()) to.reserve(static_cast<std::size_t>(list.size()));
     for (const auto& element : list) {
         if (!in.good()) return;
         if constexpr (requires { to.emplace_back(); })
@@ -154,7 +156,9 @@ template <typename Value>
 Value& add(GroupMap<Value>& to, GroupName key, const char* name, Reader& in) {
     auto& all = to.edit();
     in.require(all.empty() || all.back().first < key, name, "not in order, or double");
-    return all.emplace_back(std::move(key), Value{}).second;
+    auto& added = all.emplace_back();
+    added.first = std::move(key);
+    return added.second;
 }
 template <Entries List>
 void load(List& to, auto from, Reader& in, Most rule, auto key_rule, auto... rules) {

@@ -259,10 +259,10 @@ void load(std::string& to, auto from, Reader& in, Bytes rule) {
     if (in.good()) to = from.get();
 }
 void store(const std::string& from, auto to, Writer& out, Shared) {
-    to.set(out.place(from));
+    if (!from.empty()) to.set(out.place(from));
 }
 void load(std::string& to, auto from, Reader& in, Shared) {
-    to = in.at(from.get(), from.name);
+    if (from.get() != 0) to = in.at(from.get(), from.name);
 }
 
 // ---- addresses: their bytes

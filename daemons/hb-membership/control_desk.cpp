@@ -230,6 +230,10 @@ void ControlDesk::changed(MonoTime now) {
     if (!changed_at_) changed_at_ = now;
 }
 
+bool ControlDesk::status_is_followed() const {
+    return std::ranges::any_of(clients_, [](const auto& c) { return c.second.status; });
+}
+
 void ControlDesk::tell(const Event& event, std::vector<DeskAction>& out) {
     for (const auto& [id, client] : clients_)
         if (client.events) out.emplace_back(ToClient{id, ipc::EventNote{event}});
@@ -239,8 +243,7 @@ void ControlDesk::tell(const Event& event, std::vector<DeskAction>& out) {
 // remembered by looking. Then a moment after the change: among many nodes one brings many.
 MonoTime ControlDesk::look_due() const {
     if (!changed_at_) return kForever;
-    const bool heard = std::ranges::any_of(clients_, [](const auto& c) { return c.second.status; });
-    if (!heard) return *changed_at_ + kBetweenLooks;
+    if (!status_is_followed()) return *changed_at_ + kBetweenLooks;
     return last_told_ == kNever ? *changed_at_
                                 : std::max(*changed_at_, last_told_ + kBetweenStatus);
 }

@@ -87,6 +87,7 @@ class ControlDesk {
     void log_level_is(unsigned debug, std::vector<DeskAction>& out);  // hb-master told all daemons
 
     void changed(MonoTime now);  // the status is another
+    [[nodiscard]] bool status_is_followed() const;
     void tell(const Event& event, std::vector<DeskAction>& out);
 
     void on_deadline(MonoTime now, std::vector<DeskAction>& out);

@@ -76,6 +76,10 @@ void ControlServer::changed() {
     timer_.arm(desk_.next_deadline());
 }
 
+void ControlServer::figures_changed() {
+    if (desk_.status_is_followed()) changed();
+}
+
 void ControlServer::tell(const Event& event) {
     desk_.tell(event, actions_);
     carry_out();

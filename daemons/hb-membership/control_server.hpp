@@ -28,6 +28,8 @@ class ControlServer {
     void reloaded(const ipc::ReloadAnswer& answer);
     void answered(const FilesAnswer& answer);
     void changed();
+    // How well peers are heard: news only to a client that follows the status.
+    void figures_changed();
     void tell(const Event& event);
 
   private:

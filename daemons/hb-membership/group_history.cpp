@@ -77,7 +77,8 @@ void GroupHistory::note_wait(Known& group, Seen& seen, GroupMoment moment) {
 }
 
 bool GroupHistory::says_the_same(const GroupReport& a, const GroupReport& b) {
-    return a.state == b.state && a.transition == b.transition && a.gate_reason == b.gate_reason;
+    return a.state == b.state && a.gate_reason == b.gate_reason &&
+           (a.transition == b.transition || !holds(a.state));
 }
 
 void GroupHistory::see(NodeId node, const Report& report, std::int64_t now_ns) {
@@ -130,6 +131,8 @@ void GroupHistory::lost_track(NodeId node, std::int64_t now_ns) {
 }
 
 void GroupHistory::see_node(NodeId node, bool heard, std::int64_t now_ns) {
+    if (heard && !silent_.contains(node)) return;
+    heard ? silent_.erase(node) : silent_.insert(node);
     for (auto& [name, group] : groups_) {
         const auto it = group.nodes.find(node);
         if (it == group.nodes.end() || it->second.heard == heard) continue;

@@ -13,6 +13,7 @@
 
 #include "common/base/cluster_status.hpp"
 #include "common/base/group_story.hpp"
+#include "common/base/node_set.hpp"
 #include "common/base/status_view.hpp"
 
 namespace hb::membership {
@@ -56,6 +57,7 @@ class GroupHistory {
     std::size_t most_ = 0;  // moments of one group
     std::map<GroupName, Known> groups_;
     std::map<NodeId, GroupMap<GroupReport>> seen_;  // their newest reports
+    NodeSet silent_;
 };
 
 }  // namespace hb::membership

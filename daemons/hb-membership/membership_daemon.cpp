@@ -171,7 +171,7 @@ void MembershipDaemon::from_comm(ipc::CommToMembership message) {
             },
             [this](const ipc::LinkMeasured& measured) {
                 handle(measured);
-                control_.changed();
+                control_.figures_changed();
             },
             [this](const ipc::BadFramesSeen& bad) { control_.tell(facts::frames_refused(bad)); },
             [this](const auto& other) { handle(other); }},
@@ -298,7 +298,13 @@ void MembershipDaemon::say(const Event& event) {
 void MembershipDaemon::carried_out(const std::vector<MembershipAction>& actions) {
     const auto is_lease = [](const auto& a) { return std::holds_alternative<ipc::Lease>(a); };
     const auto is_event = [](const auto& a) { return std::holds_alternative<Event>(a); };
-    if (!std::ranges::all_of(actions, is_lease)) control_.changed();
+    const auto is_of_hearing = [&](const auto& a) {
+        return is_lease(a) || std::holds_alternative<ipc::PeerStatus>(a);
+    };
+    if (!std::ranges::all_of(actions, is_of_hearing))
+        control_.changed();
+    else if (!std::ranges::all_of(actions, is_lease))
+        control_.figures_changed();
     if (std::ranges::none_of(actions, is_event)) return;  // the status never changes in silence
     tell_ipfail_of_peers();
     const std::vector<NodeStatus> statuses = core_.node_statuses();

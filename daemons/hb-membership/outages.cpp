@@ -16,8 +16,7 @@ std::string in_words(Duration d) {
 
 }  // namespace
 
-bool Outages::turn(NodeId node, const GroupName& name, bool runs, MonoTime now) {
-    Group& group = groups_[name];
+bool Outages::turn(NodeId node, Group& group, bool runs, MonoTime now) {
     if (!runs) {
         if (group.on != node) return false;
         group = {.on = std::nullopt, .gone = Gone{node, now, false}};

@@ -24,10 +24,14 @@ class Outages {
                                          const Shown& shown) {
         std::vector<Event> events;
         const bool is_first = node == self_ && !std::exchange(knows_itself_, true);
+        auto next = groups_.begin();  // both are sorted alike
         for (const auto& [name, said] : report.groups) {
             if (said.state == GroupState::kUnknown) continue;  // its hb-resource asks what runs
-            const bool is_news = turn(node, name, said.state == GroupState::kRunning, now);
-            const bool is_told = node == self_ ? !is_first : groups_[name].gone.has_value();
+            if (next == groups_.end() || next->first != name)
+                next = groups_.try_emplace(name).first;
+            Group& group = (next++)->second;
+            const bool is_news = turn(node, group, said.state == GroupState::kRunning, now);
+            const bool is_told = node == self_ ? !is_first : group.gone.has_value();
             if (is_news && is_told)
                 events.push_back(runs(node, name, shown(name), said.transition, now));
         }
@@ -48,7 +52,7 @@ class Outages {
         std::optional<Gone> gone;
     };
     // Says whether it runs there and did not before.
-    bool turn(NodeId node, const GroupName& name, bool runs, MonoTime now);
+    static bool turn(NodeId node, Group& group, bool runs, MonoTime now);
     // "group-runs" of this node, "group-runs-there" of another one.
     [[nodiscard]] Event runs(NodeId node, const GroupName& name, const std::string& shown,
                              const TransitionId& transition, MonoTime now) const;

@@ -233,13 +233,18 @@ void AddressClaims::tell_comm(MonoTime now, std::vector<OwnershipAction>& out) {
     resend_ = false;
 }
 
+MonoTime AddressClaims::conflicts_deadline(MonoTime from) const {
+    Soonest next(from);
+    for (const auto& [name, g] : known_.groups)
+        if (g.addresses.conflict_seen) next.at(*g.addresses.conflict_seen + conflict_shown());
+    return next.get();
+}
+
 MonoTime AddressClaims::next_deadline(MonoTime from) const {
     Soonest next(from);
-    bool can_take = false;
-    for (const auto& [name, g] : known_.groups) {
-        can_take = can_take || (g.state() == GroupState::kStopped && g.addresses.known);
-        if (g.addresses.conflict_seen) next.at(*g.addresses.conflict_seen + conflict_shown());
-    }
+    const bool can_take = std::ranges::any_of(known_.groups, [](const auto& g) {
+        return g.second.state() == GroupState::kStopped && g.second.addresses.known;
+    });
     if (can_take && known_.view) {
         for (const auto& [id, p] : known_.peers)
             if (known_.in_view(id) && p.is_heard())

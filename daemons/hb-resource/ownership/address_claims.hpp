@@ -54,7 +54,8 @@ class AddressClaims {
     }
     void tell_comm(MonoTime now, std::vector<OwnershipAction>& out);
     [[nodiscard]] const AddressQuestions& questions() const { return questions_; }
-    [[nodiscard]] MonoTime next_deadline(MonoTime from) const;
+    [[nodiscard]] MonoTime next_deadline(MonoTime from) const;  // of what is asked for
+    [[nodiscard]] MonoTime conflicts_deadline(MonoTime from) const;
 
   private:
     struct Prospect {  // what is left of the view without the members that are late

@@ -1,5 +1,7 @@
 #include "daemons/hb-resource/ownership/ownership_core.hpp"
 
+#include <algorithm>
+
 #include "daemons/hb-resource/ownership/ownership_impl.hpp"
 
 namespace hb::resource {
@@ -132,6 +134,9 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
 
     waiting = departure.is_said() || contact.is_lost() || starting.is_waiting();
     settled_at = now;
+    groups_due = std::min({connectivity.next_deadline(now), claims.conflicts_deadline(now),
+                           failed_starts.next_deadline(now), wishes.next_deadline(now),
+                           starting.next_deadline(now)});
     const bool stops_wait = stopping.take_waits();
     if (rows_may_follow || stops_wait || claims.has_unread()) judge_at = now;
 }
@@ -146,13 +151,10 @@ MonoTime Impl::next_deadline() const {
     next.at(table.next_deadline());
     next.at(publication.next_deadline());
     next.at(contact.next_deadline(settled_at));
-    next.at(connectivity.next_deadline(settled_at));
     next.at(fencing.next_deadline(settled_at));
     next.at(claims.next_deadline(settled_at));
     next.at(watchdog.next_deadline(settled_at));
-    next.at(failed_starts.next_deadline(settled_at));
-    next.at(wishes.next_deadline(settled_at));
-    next.at(starting.next_deadline(settled_at));
+    next.at(groups_due);
     return next.get();
 }
 

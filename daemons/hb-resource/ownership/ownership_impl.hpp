@@ -106,6 +106,8 @@ struct OwnershipCore::Impl : Situation {
     bool greeted = false;  // the first actions of this process were emitted
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;
+    // The deadlines that take a walk over all groups. No input that can wait changes them.
+    MonoTime groups_due = kForever;
     std::optional<MonoTime> judge_at;  // facts of peers wait, or what follows from a publication
 };
 

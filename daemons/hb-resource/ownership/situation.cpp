@@ -26,7 +26,7 @@ Situation::Situation(OwnershipSettings settings, MonoTime now) : s(std::move(set
         PeerFacts p;
         p.status.peer = node_id(r);
         p.status.last_heard = kNever;
-        peers.emplace(node_id(r), std::move(p));
+        peers[node_id(r)] = std::move(p);
     }
 }
 

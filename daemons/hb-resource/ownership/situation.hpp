@@ -10,6 +10,7 @@
 #include "common/base/cluster_state.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ipc/membership_resource.hpp"
+#include "common/base/node_map.hpp"
 #include "common/base/time.hpp"
 #include "daemons/hb-resource/ownership/departure.hpp"
 #include "daemons/hb-resource/ownership/group.hpp"
@@ -53,8 +54,8 @@ struct Situation {
     std::optional<ViewId> remembered_view;  // our predecessor's, until hb-membership names the view
     bool view_installed = false;
     MonoTime view_since{};
-    bool view_merges = true;            // nodes that were apart, maybe
-    std::map<NodeId, PeerFacts> peers;  // every other configured node
+    bool view_merges = true;   // nodes that were apart, maybe
+    NodeMap<PeerFacts> peers;  // every other configured node
     std::map<GroupName, Group> groups;
     std::map<GroupName, Group> retired;  // no longer ours, in no report, being stopped (L9)
 

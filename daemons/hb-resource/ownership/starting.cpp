@@ -192,6 +192,10 @@ void Starting::name_strangers() {
     for (const Member& m : known_.view->members) {
         const Report* const report = m.node == known_.s.self ? nullptr : known_.report_of(m.node);
         if (report == nullptr) continue;
+        const bool is_same_file = report->haresources != 0 &&
+                                  report->haresources == known_.s.haresources &&
+                                  report->groups.size() == known_.groups.size();
+        if (is_same_file) continue;
         auto theirs = report->groups.begin();
         auto stranger = strangers.begin();
         for (const auto& [name, g] : known_.groups) {

@@ -142,7 +142,9 @@ daemon_dep = declare_dependency(link_with: daemon_lib, dependencies: daemon_deps
 
 # One program file with the names of all daemons (programs.hpp). In the build directory each name is in
 # its daemon's folder.
-hb_suite = executable('hb-suite', 'programs.cpp', dependencies: daemon_dep,
+hot_code = meson.current_source_dir() / 'hot_code.ld'
+hb_suite = executable('hb-suite', 'programs.cpp', dependencies: daemon_dep, link_depends: hot_code,
+  link_args: is_optimized and cpp.get_linker_id() == 'ld.bfd' ? ['-Wl,-T,' + hot_code] : [],
   install: true, install_dir: libexec_dir)
 link_to = [find_program('ln'), '-sfr', '@INPUT@', '@OUTPUT@']
 subdir('hb-comm')

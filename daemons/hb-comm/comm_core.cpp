@@ -281,7 +281,10 @@ void CommCore::Impl::take(const ipc::MembershipHello&, MonoTime now, Out& out) {
 void CommCore::Impl::take(const ipc::PublishTopics& topics, MonoTime now, Out&) {
     if (gap_noticed && topics.answers_gap && *topics.answers_gap >= *gap_noticed) timer.release();
     if (!own.publish(topics)) return;
-    if (!topics.may_wait) timer.at_once(now);
+    if (topics.only_starts)
+        timer.after_a_pause(now);
+    else if (!topics.may_wait)
+        timer.at_once(now);
     expect_answers(now);
 }
 

@@ -195,11 +195,8 @@ void CommCore::Impl::good_frame(NodeId node, const FrameArrived& arrived, const 
             links.announced_deadtime(node, arrived.body.head.deadtime);
         links.hears_us(node, echo->links, now);
         figures.told(node, echo->by_link);
-        if (peer.has != echo->has) {
-            peer.has = echo->has;
+        if (own.peer_has(node, echo->has, arrived.body.head.later_topics))
             peer.lacking_since = kForever;
-        }
-        own.peer_has(node, echo->has, arrived.body.head.later_topics);
         seen.acknowledged_sent = acknowledge(peer, *echo, now);
         if (seen.acknowledged_sent)
             seen.acknowledged_deadtime = announced.shortest_since(*seen.acknowledged_sent);
@@ -217,8 +214,8 @@ void CommCore::Impl::good_frame(NodeId node, const FrameArrived& arrived, const 
     if (may_count(peer, now)) {
         // What brings news is answered a moment later (TransmitTimer::answer).
         std::vector<ipc::FrameSeen> told;
-        peer.news.see(std::move(seen), echo != nullptr ? arrived.body.head : FrameHead{}, pace(),
-                      told);
+        const FrameHead no_head;
+        peer.news.see(std::move(seen), echo != nullptr ? arrived.body.head : no_head, pace(), told);
         tell(told, out);
         if (!told.empty()) measure_links(/*awake=*/true, now, out);
         return;

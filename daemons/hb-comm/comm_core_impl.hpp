@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/node_map.hpp"
 #include "common/base/node_set.hpp"
 #include "common/log/rate_limiter.hpp"
 #include "common/wire/peer_order.hpp"
@@ -49,8 +50,7 @@ struct Peer {
     std::optional<MonoTime> unproven_since;
     std::uint64_t acknowledged = 0;  // newest of our sequences in this session
     Duration round_trip{};
-    std::vector<TopicAck> has;          // of our topics
-    MonoTime lacking_since = kForever;  // and has got none of them since
+    MonoTime lacking_since = kForever;  // a topic of ours, and has got none of them since
 };
 
 struct CommCore::Impl {
@@ -164,7 +164,7 @@ struct CommCore::Impl {
 
     CommSettings settings;
     CommStats stats;
-    std::map<NodeId, Peer> peers;
+    NodeMap<Peer> peers;
     OwnTopics own;
     SendTimes times;
     AnnouncedDeadtimes announced;

@@ -273,7 +273,11 @@ void HostNetwork::part(LinkId link, std::optional<IpAddress> from, wire::OpenedP
         return on_input_(PartHeard{link, header});
     }
     auto whole = reassembler_.add(std::move(part));
-    if (!whole) return on_input_(PartHeard{link, header});
+    if (!whole) {
+        // One part shows that the link works. The last one is short, and passes a small MTU.
+        if (header.part == 0 || header.part + 1 == header.parts) on_input_(PartHeard{link, header});
+        return;
+    }
     auto body = proto::decode<FrameBody>(whole->body);
     if (!body)
         return bad_frame(link, from,

@@ -81,7 +81,8 @@ void Edge::complain(const ipc::FrameSeen& seen, Topic topic, const std::string& 
 }
 
 ipc::PublishTopics Edge::encode(const PublishValues& values) {
-    ipc::PublishTopics message{values.incarnation, {}, values.answers_gap, values.may_wait};
+    ipc::PublishTopics message{
+        values.incarnation, {}, values.answers_gap, values.may_wait, values.only_starts};
     for (const auto& [version, value] : values.topics)
         message.topics.push_back(
             {topic_of(value), version,

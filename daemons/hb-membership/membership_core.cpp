@@ -440,7 +440,7 @@ void MembershipCore::Impl::on(const ipc::ResourceHello& hello, MonoTime now, Act
 
 void MembershipCore::Impl::on(const ipc::Publish& publish, MonoTime now, Actions& out) {
     if (publish.report) {
-        own.publish_report(*publish.report, publish.may_wait);
+        own.publish_report(*publish.report, publish.may_wait, publish.only_starts);
         own.answers_gap(publish.answers_gap);
     }
     if (publish.table) own.publish_table(*publish.table);

@@ -115,6 +115,7 @@ struct PublishValues {
     std::vector<std::pair<TopicVersion, TopicValue>> topics;
     std::optional<MonoTime> answers_gap;  // as hb-resource said it last
     bool may_wait = false;                // for the next frame
+    bool only_starts = false;             // as ipc::Publish says
 };
 
 // (The shell sends MembershipHello first on every fresh channel to hb-comm, which answers

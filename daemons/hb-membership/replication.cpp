@@ -3,18 +3,18 @@
 namespace hb::membership {
 
 template <typename T>
-void Replication::set(std::optional<Own>& slot, T value, bool may_wait) {
+void Replication::set(std::optional<Own>& slot, T value, bool may_wait, bool only_starts) {
     if (slot && std::get<T>(slot->value) == value) return;
-    slot = Own{{incarnation_, ++counter_}, std::move(value), true, may_wait};
+    slot = Own{{incarnation_, ++counter_}, std::move(value), true, may_wait, only_starts};
 }
 
 void Replication::publish_view(ViewTopic view, bool may_wait) {
     set(own_view_, std::move(view), may_wait);
 }
 
-void Replication::publish_report(Report report, bool may_wait) {
+void Replication::publish_report(Report report, bool may_wait, bool only_starts) {
     memory_ = report;
-    set(own_report_, std::move(report), may_wait);
+    set(own_report_, std::move(report), may_wait, only_starts);
 }
 
 void Replication::publish_table(Table table) {
@@ -50,12 +50,13 @@ void Replication::publish_unknown_states() {
 }
 
 std::optional<PublishValues> Replication::take_changed() {
-    PublishValues values{incarnation_, {}, answers_gap_, true};
+    PublishValues values{incarnation_, {}, answers_gap_, true, true};
     for (auto* slot :
          {&own_view_, &own_report_, &own_table_, &own_ping_, &own_files_, &own_checks_}) {
         if (!*slot || !(*slot)->changed) continue;
         (*slot)->changed = false;
         values.may_wait = values.may_wait && (*slot)->may_wait;
+        values.only_starts = values.only_starts && (*slot)->only_starts;
         values.topics.emplace_back((*slot)->version, (*slot)->value);
     }
     if (values.topics.empty()) return std::nullopt;
@@ -67,7 +68,7 @@ void Replication::changed_all() {
          {&own_view_, &own_report_, &own_table_, &own_ping_, &own_files_, &own_checks_})
         if (*slot) {
             (*slot)->changed = true;
-            (*slot)->may_wait = false;
+            (*slot)->may_wait = (*slot)->only_starts = false;
         }
 }
 

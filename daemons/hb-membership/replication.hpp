@@ -20,7 +20,7 @@ class Replication {
 
     // Each does nothing when the value is what was published last. `may_wait`: for the next frame.
     void publish_view(ViewTopic view, bool may_wait);
-    void publish_report(Report report, bool may_wait = false);
+    void publish_report(Report report, bool may_wait = false, bool only_starts = false);
     void publish_table(Table table);
     void publish_ping(PingReport ping);
     void publish_files(const FilesTopic& files);
@@ -57,9 +57,10 @@ class Replication {
         TopicValue value;
         bool changed = false;
         bool may_wait = false;
+        bool only_starts = false;
     };
     template <typename T>
-    void set(std::optional<Own>& slot, T value, bool may_wait = false);
+    void set(std::optional<Own>& slot, T value, bool may_wait = false, bool only_starts = false);
 
     Incarnation incarnation_;
     std::uint64_t counter_ = 0;  // of all topics

@@ -189,8 +189,9 @@ struct PublishTopics {
     // hb-resource knew of when it made it.
     std::optional<MonoTime> answers_gap;
     bool may_wait = false;
+    bool only_starts = false;  // as Publish says
     HB_MESSAGE(PublishTopics, publish_topics, HB_F(incarnation), HB_F(topics, Most{kTopics}),
-               HB_F(answers_gap), HB_F(may_wait))
+               HB_F(answers_gap), HB_F(may_wait), HB_F(only_starts))
 };
 
 // What frames to the witness say from now on.

@@ -132,7 +132,11 @@ struct Publish {
     std::optional<Table> table;
     std::optional<MonoTime> answers_gap;  // CommStoodStill.noticed of the newest gap known
     bool may_wait = false;                // no peer can do anything with it yet
-    HB_MESSAGE(Publish, publish, HB_F(report), HB_F(table), HB_F(answers_gap), HB_F(may_wait))
+    // A long report whose news is that groups start after a change of view. Peers start theirs at
+    // the same time, and need not read it first.
+    bool only_starts = false;
+    HB_MESSAGE(Publish, publish, HB_F(report), HB_F(table), HB_F(answers_gap), HB_F(may_wait),
+               HB_F(only_starts))
 };
 
 using ResourceToMembership = std::variant<ResourceHello, Publish, AdminAnswer>;

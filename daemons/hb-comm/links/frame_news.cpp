@@ -6,14 +6,29 @@
 namespace hb::comm {
 namespace {
 
-// But for sequences, times and figures, which are other ones in each frame.
+// In what is told, but for sequences, which are other ones in each frame.
 bool say_the_same(const FrameHead& a, const FrameHead& b) {
     const auto same = [](const Heard& x, const Heard& y) {
-        return x.peer == y.peer && x.session == y.session && (x.links == 0) == (y.links == 0) &&
-               x.has == y.has;
+        return x.peer == y.peer && x.session == y.session && (x.links == 0) == (y.links == 0);
     };
     return a.incarnation == b.incarnation && a.deadtime == b.deadtime && a.own == b.own &&
            std::ranges::equal(a.heard, b.heard, same);
+}
+
+// Which topics the peer has of others, and how good its links are, concerns hb-comm alone. Among
+// many nodes that is most of a head. `to` keeps its memory.
+void copy_what_is_told(const FrameHead& from, FrameHead& to) {
+    to.incarnation = from.incarnation;
+    to.deadtime = from.deadtime;
+    to.own = from.own;
+    to.later_topics = from.later_topics;
+    to.heard.clear();
+    to.heard.reserve(from.heard.size());
+    for (const Heard& heard : from.heard)
+        to.heard.push_back({.peer = heard.peer,
+                            .links = heard.links,
+                            .session = heard.session,
+                            .sequence = heard.sequence});
 }
 
 }  // namespace
@@ -41,7 +56,7 @@ void FrameNews::see(ipc::FrameSeen seen, const FrameHead& head, const Pace& pace
         // What an older frame acknowledged is no word of what this one says.
         if (waits_) tell_newest(out);
         changed_ = seen.received;
-        seen.head = head;
+        copy_what_is_told(head, seen.head);
         std::vector<TopicUpdate> topics = std::exchange(seen.topics, {});
         newest_ = std::move(seen);
         tell_newest(out);
@@ -51,7 +66,7 @@ void FrameNews::see(ipc::FrameSeen seen, const FrameHead& head, const Pace& pace
     newest_->sequence = seen.sequence;
     newest_->link = seen.link;
     newest_->received = seen.received;
-    newest_->head = head;  // into the memory of the one before
+    copy_what_is_told(head, newest_->head);
     if (seen.acknowledged_sent || !waits_) {
         newest_->acknowledged_sent = seen.acknowledged_sent;
         newest_->acknowledged_deadtime = seen.acknowledged_deadtime;

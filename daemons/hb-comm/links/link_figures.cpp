@@ -70,6 +70,8 @@ LinkLoss LinkFigures::loss(NodeId peer, LinkId link, MonoTime now) const {
     if (p.first == 0 || index(link) >= p.links.size() || is_paced(link)) return loss;
     const Link& l = p.links[index(link)];
     const std::uint64_t first_judged = std::max(p.first, l.first);
+    // The usual case, asked for each heartbeat: the link brought all frames of a whole window.
+    if (p.newest >= first_judged + kWindow && l.came.all()) return {.judged = kJudged, .lost = 0};
     for (std::uint64_t s = p.newest; s >= first_judged && p.newest - s < kWindow; --s) {
         // Those that came are not counted sooner than the others: that would flatter the link.
         const std::optional<MonoTime>& first = p.first_came[s % kWindow];

@@ -252,7 +252,7 @@ void LinkWatch::settle(MonoTime now, bool timed, std::vector<LinkNews>& out) {
             out.push_back(news(node, turned, begins_to_flap, now));
         }
     }
-    say_once(out, before);
+    if (out.size() > before) say_once(out, before);
 }
 
 MonoTime LinkWatch::next_deadline() const {

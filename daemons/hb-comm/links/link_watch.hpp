@@ -8,13 +8,13 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 #include <vector>
 
 #include "common/base/event.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ipc/comm_membership.hpp"
+#include "common/base/node_map.hpp"
 #include "common/base/time.hpp"
 #include "daemons/hb-comm/links/link_flaps.hpp"
 
@@ -99,7 +99,7 @@ class LinkWatch {
     LinkWatchSettings settings_;
     MonoTime started_;
     MonoTime listening_since_;  // start, or newest gap of ours
-    std::map<NodeId, Peer> peers_;
+    NodeMap<Peer> peers_;
     std::vector<bool> carrier_;  // by link
     std::vector<bool> missing_;  // by link: there is no such interface
 };

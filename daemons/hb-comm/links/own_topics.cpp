@@ -11,20 +11,24 @@ bool OwnTopics::publish(const ipc::PublishTopics& message) {
         const auto it = own_.find(update.topic);
         if (it != own_.end() && update.version <= it->second.update.version) continue;
         const TopicVersion left = it == own_.end() ? TopicVersion{} : it->second.left;
-        own_[update.topic] = {update, kNever, message.may_wait, left};
+        // It carries the news of the version that it replaces.
+        const bool is_owed = it != own_.end() && !it->second.waits && it->second.sent == kNever;
+        own_[update.topic] = {update, kNever, message.may_wait && !is_owed, left};
         changed = true;
     }
     return changed;
 }
 
-void OwnTopics::peer_has(NodeId peer, const std::vector<TopicAck>& acks,
+bool OwnTopics::peer_has(NodeId peer, const std::vector<TopicAck>& acks,
                          std::uint32_t later_topics) {
     auto& has = has_[peer];
+    const auto before = has;
     for (const Topic topic : kAllTopics)
         has.at(static_cast<std::size_t>(topic)) =
             place_among_later(topic) > later_topics ? std::nullopt : std::optional(TopicVersion{});
     for (const TopicAck& ack : acks)
         has.at(static_cast<std::size_t>(ack.topic)) = ack.version;
+    return has != before;
 }
 
 void OwnTopics::forget_empty(NodeSet heard) {
@@ -95,6 +99,7 @@ std::vector<TopicUpdate> OwnTopics::riding(NodeSet heard, NodeSet unheard, bool 
 
 std::vector<TopicAck> OwnTopics::versions() const {
     std::vector<TopicAck> versions;
+    versions.reserve(own_.size());
     for (const auto& [topic, own] : own_)
         versions.push_back({topic, waits_longer(own) ? own.left : own.update.version});
     return versions;

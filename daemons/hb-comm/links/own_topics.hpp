@@ -10,6 +10,7 @@
 #include "common/base/frame.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ipc/comm_membership.hpp"
+#include "common/base/node_map.hpp"
 #include "common/base/node_set.hpp"
 #include "common/base/time.hpp"
 
@@ -35,10 +36,10 @@ class OwnTopics {
     bool publish(const ipc::PublishTopics& message);
 
     // The peer's head says that it has these (and no others) of ours, and how many later topics it
-    // knows.
-    void peer_has(NodeId peer, const std::vector<TopicAck>& acks, std::uint32_t later_topics = 0);
+    // knows. True if that is news.
+    bool peer_has(NodeId peer, const std::vector<TopicAck>& acks, std::uint32_t later_topics = 0);
     // A new life of the peer: it has nothing.
-    void peer_has_nothing(NodeId peer) { has_.erase(peer); }
+    void peer_has_nothing(NodeId peer) { has_[peer].fill(TopicVersion{}); }
 
     // A later topic that says nothing any more, and that all of `heard` know of, takes no room in
     // frames: it is as if it had never been.
@@ -74,7 +75,7 @@ class OwnTopics {
     Incarnation incarnation_;  // of the hb-membership that published last
     std::map<Topic, Own> own_;
     // By topic. What a peer does not have is of no version; none: it does not know the topic.
-    std::map<NodeId, std::array<std::optional<TopicVersion>, std::size(kAllTopics) + 1>> has_;
+    NodeMap<std::array<std::optional<TopicVersion>, std::size(kAllTopics) + 1>> has_;
 };
 
 }  // namespace hb::comm

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "common/base/ids.hpp"
+#include "common/base/node_map.hpp"
 #include "common/base/time.hpp"
 #include "common/wire/key_ring.hpp"
 
@@ -18,7 +19,7 @@ class PeerKeys {
     // A datagram that was authentic.
     void heard(NodeId sender, std::uint8_t key, std::string_view datagram, MonoTime now);
     // Other keys are in use: what is heard from now on was made with them.
-    void forget() { peers_.clear(); }
+    void forget() { peers_ = {}; }
 
     // Peers heard since then whose frames these keys do not open, each with the key that it uses.
     [[nodiscard]] std::map<NodeId, std::uint8_t> not_heard_with(const wire::KeyRing& keys,
@@ -30,7 +31,7 @@ class PeerKeys {
         std::string sample;  // one of its datagrams with that key
         MonoTime heard = kNever;
     };
-    std::map<NodeId, Peer> peers_;
+    NodeMap<Peer> peers_;
 };
 
 }  // namespace hb::comm

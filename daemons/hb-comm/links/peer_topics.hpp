@@ -37,6 +37,7 @@ class PeerTopics {
     // For our head: what the peer need not send again.
     [[nodiscard]] std::vector<TopicAck> has() const {
         std::vector<TopicAck> acks;
+        acks.reserve(topics_.size());
         for (const auto& [topic, kept] : topics_)
             acks.push_back({topic, kept.update.version});
         return acks;

@@ -9,7 +9,8 @@ Duration TransmitTimer::jitter() {
     z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9;
     z = (z ^ (z >> 27)) * 0x94d049bb133111eb;
     z ^= z >> 31;
-    const auto most = static_cast<std::uint64_t>((keepalive_ / 8).count());
+    // Two nodes beat in step anyway (join()): more jitter would only make more heartbeats.
+    const auto most = static_cast<std::uint64_t>((keepalive_ / (crowd_ == 1 ? 64 : 8)).count());
     return Duration(static_cast<Duration::rep>(most == 0 ? 0 : z % (most + 1)));
 }
 
@@ -34,6 +35,7 @@ MonoTime TransmitTimer::repeat_due() const {
 TransmitTimer::Due TransmitTimer::due(MonoTime now) const {
     if (now < held_until_) return Due::kNothing;
     if (now >= keepalive_due_) return Due::kKeepalive;
+    if (now < paused_until_) return Due::kNothing;
     if (now >= at_once_due_) return Due::kAtOnce;
     if (now >= repeat_due()) return Due::kRepeat;
     return Due::kNothing;
@@ -42,7 +44,7 @@ TransmitTimer::Due TransmitTimer::due(MonoTime now) const {
 void TransmitTimer::sent(MonoTime now, bool with_topics) {
     keepalive_due_ = now + keepalive_ - jitter();
     at_once_due_ = kForever;
-    held_until_ = kNever;
+    held_until_ = paused_until_ = kNever;
     if (with_topics) {
         topics_sent_ = now;
         ++repeats_;
@@ -50,7 +52,8 @@ void TransmitTimer::sent(MonoTime now, bool with_topics) {
 }
 
 MonoTime TransmitTimer::next_deadline() const {
-    return std::max(std::min({keepalive_due_, at_once_due_, repeat_due()}), held_until_);
+    const MonoTime news_due = std::max(std::min(at_once_due_, repeat_due()), paused_until_);
+    return std::max(std::min(keepalive_due_, news_due), held_until_);
 }
 
 }  // namespace hb::comm

@@ -20,6 +20,7 @@ class TransmitTimer {
     // An answer waits this long, so that one frame answers several peers and carries the reply of
     // hb-membership too; well below kLeastRepeat, or the asker would repeat in vain.
     static constexpr Duration kAnswerWithin = 500us;
+    static constexpr Duration kBeforeRepeat = 15ms;
 
     enum class Due : std::uint8_t { kNothing, kKeepalive, kAtOnce, kRepeat };
 
@@ -35,9 +36,21 @@ class TransmitTimer {
     // A topic changed, or a peer appeared: send now, and repeat fast again.
     void at_once(MonoTime now) {
         at_once_due_ = std::min(at_once_due_, now);
+        paused_until_ = kNever;
         repeats_ = 0;
     }
-    void answer(MonoTime now) { at_once_due_ = std::min(at_once_due_, now + answer_within()); }
+    // A topic changed while peers have more urgent work than to read it: for half the time to a
+    // repeat, a frame leaves only as a keepalive, or for at_once().
+    void after_a_pause(MonoTime now) {
+        if (at_once_due_ > now) paused_until_ = now + answer_within();
+        at_once_due_ = std::min(at_once_due_, now);
+        repeats_ = 0;
+    }
+    // Among many nodes it waits until shortly before the asker would repeat.
+    void answer(MonoTime now) {
+        const Duration wait = std::max(answer_within(), 2 * answer_within() - kBeforeRepeat);
+        at_once_due_ = std::min(at_once_due_, now + wait);
+    }
 
     // A heartbeat came, and this process is awake anyway.
     void join(MonoTime now) {
@@ -76,6 +89,7 @@ class TransmitTimer {
     MonoTime keepalive_due_;
     MonoTime at_once_due_ = kForever;
     MonoTime held_until_ = kNever;
+    MonoTime paused_until_ = kNever;
     bool lacking_ = false;
     Duration round_trip_{};
     unsigned repeats_ = 0;

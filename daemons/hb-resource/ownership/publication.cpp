@@ -83,8 +83,7 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
 // which nothing rests before there is a second row (T9.2), and that one is answered at once. Or it
 // says that the coordinator is in its view: the others need the table as well. Or, of many groups,
 // that what was starting runs: to the others it is the same.
-bool Publication::has_only_promises(const Report& report) const {
-    Report before = last_;
+bool Publication::has_only_promises(const Report& report, Report before) const {
     if (known_.i_coordinate() && table_.ruling() == nullptr) before.view = report.view;
     for (auto& [name, g] : before.groups.edit()) {
         const auto now = report.groups.find(name);
@@ -101,6 +100,19 @@ bool Publication::has_only_promises(const Report& report) const {
     return before == report;
 }
 
+// Beside promises, it has news only of groups that start here by their first rows.
+bool Publication::has_only_starts(const Report& report) const {
+    if (report.groups.size() < kManyGroups) return false;
+    Report before = last_;
+    for (auto& [name, g] : before.groups.edit()) {
+        const auto now = report.groups.find(name);
+        if (now == report.groups.end() || now->second.state != GroupState::kStarting) continue;
+        const std::optional<Row>& row = known_.groups.at(name).row;
+        if (g.state == GroupState::kStopped && row && row->pred == 0) g = now->second;
+    }
+    return has_only_promises(report, std::move(before));
+}
+
 // A new process says nothing before it knows what the one before said: bars never fall.
 bool Publication::publish(Report report, std::vector<OwnershipAction>& out) {
     const bool has_table = !table_.is_published();
@@ -109,7 +121,9 @@ bool Publication::publish(Report report, std::vector<OwnershipAction>& out) {
     if (goes_out) {
         ipc::Publish p;
         if (has_report) p.report = report;
-        p.may_wait = published_ && !repeat_ && !has_table && has_only_promises(report);
+        const bool is_urgent = !published_ || repeat_ || has_table;
+        p.may_wait = !is_urgent && has_only_promises(report, last_);
+        p.only_starts = !is_urgent && !p.may_wait && has_only_starts(report);
         p.answers_gap = answers_gap_;
         if (has_table) p.table = table_.own();
         out.emplace_back(std::move(p));

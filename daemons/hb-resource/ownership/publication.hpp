@@ -44,7 +44,8 @@ class Publication {
 
   private:
     [[nodiscard]] GroupReport report_of(const Group& g, MonoTime now) const;
-    [[nodiscard]] bool has_only_promises(const Report& report) const;
+    [[nodiscard]] bool has_only_promises(const Report& report, Report before) const;
+    [[nodiscard]] bool has_only_starts(const Report& report) const;
 
     const Situation& known_;
     const Contact& contact_;

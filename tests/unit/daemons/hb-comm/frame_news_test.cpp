@@ -108,6 +108,14 @@ TEST(FrameNews, NewsComeAtOnceBehindWhatWaited) {
     }
 }
 
+TEST(FrameNews, WhichTopicsThePeerHasIsNoNews) {
+    Frames frames;
+    frames.head.heard.push_back({.peer = kA, .links = 1, .session = {}});
+    const MonoTime from = frames.settled();
+    frames.head.heard[0].has.push_back({Topic::kReport, {{7, 1}, 3}});
+    EXPECT_TRUE(frames.at(from + 100ms).empty());
+}
+
 // T9.3: a start may wait for the lease behind a report, and a goodbye for who has heard it.
 TEST(FrameNews, WhatAnswersAChangeIsNotHeldBack) {
     Frames frames;

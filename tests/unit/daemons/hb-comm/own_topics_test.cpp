@@ -89,6 +89,16 @@ TEST(OwnTopics, ALargeOneThatMayWaitLeavesWithAKeepalive) {
     EXPECT_TRUE(own.lacks(kB));
 }
 
+TEST(OwnTopics, NewsThatHasNotLeftDoesNotWaitWithItsSuccessor) {
+    constexpr std::size_t kLarge = OwnTopics::kAlwaysBytes + 1;
+    OwnTopics own;
+    own.publish({{7, 1}, {topic(Topic::kReport, 1, kLarge)}});
+    own.publish(
+        {.incarnation = {7, 1}, .topics = {topic(Topic::kReport, 2, kLarge)}, .may_wait = true});
+    EXPECT_EQ(own.versions(), (std::vector<TopicAck>{{Topic::kReport, {{7, 1}, 2}}}));
+    EXPECT_EQ(own.riding({kB}, {}, false, 2ms, t0).size(), 1U);
+}
+
 TEST(OwnTopics, UnheardPeersGetASmallViewWithKeepalivesAndTheRestNowAndThen) {
     OwnTopics own;
     own.publish({{7, 1}, {topic(Topic::kView, 1), topic(Topic::kReport, 1)}});

@@ -56,6 +56,41 @@ TEST(TransmitTimer, TheSecondOfTwoJoinsTheFirst) {
     EXPECT_EQ(timer.due(t0 + 1600ms), Due::kNothing) << "many would beat in step";
 }
 
+TEST(TransmitTimer, APairSendsHardlyMoreOftenThanAsked) {
+    TransmitTimer pair(1s, 1, t0), three(1s, 1, t0);
+    three.set_peers(2);
+    EXPECT_LE(run(pair, t0, 100s).size(), 102U);
+    EXPECT_GE(run(three, t0, 100s).size(), 104U);
+}
+
+TEST(TransmitTimer, AnAnswerLeavesBeforeTheAskerRepeats) {
+    for (std::size_t peers = 1; peers < 32; ++peers) {
+        TransmitTimer timer(1s, 1, t0);
+        timer.set_peers(peers);
+        timer.sent(t0, false);
+        timer.answer(t0);
+        EXPECT_LT(timer.next_deadline(), t0 + timer.repeat_interval()) << peers;
+    }
+}
+
+TEST(TransmitTimer, APauseHoldsNeitherKeepalivesNorUrgentNews) {
+    TransmitTimer timer(1s, 1, t0);
+    timer.set_peers(14);
+    timer.sent(t0, false);
+    timer.answer(t0);
+    timer.after_a_pause(t0 + 80ms);
+    timer.after_a_pause(t0 + 100ms);
+    EXPECT_EQ(timer.due(t0 + 128ms), Due::kNothing);
+    EXPECT_EQ(timer.next_deadline(), t0 + 129ms) << "the first pause counts";
+    timer.at_once(t0 + 110ms);
+    EXPECT_EQ(timer.due(t0 + 110ms), Due::kAtOnce);
+    timer.sent(t0 + 110ms, false);
+    const MonoTime keepalive = timer.next_deadline();
+    timer.after_a_pause(keepalive - 1ms);
+    EXPECT_EQ(timer.next_deadline(), keepalive);
+    EXPECT_EQ(timer.due(keepalive), Due::kKeepalive);
+}
+
 TEST(TransmitTimer, SameSeedSameTimes) {
     TransmitTimer a(1s, 7, t0), b(1s, 7, t0), c(1s, 8, t0);
     const auto times = run(a, t0, 20s);

@@ -36,6 +36,28 @@ TEST(Publication, APromiseForAFirstRowMayWait) {
     EXPECT_FALSE(published(a)->may_wait) << "a start may rest on it";
 }
 
+TEST(Publication, OnlyAStartByAFirstRowAmongManyGroupsLeavesAfterAPause) {
+    const auto pauses = [](int groups, std::uint64_t pred, bool has_other_news) {
+        OwnershipSettings settings = three_nodes();
+        for (int n = 1; n < groups; ++n)
+            settings.groups.push_back({std::to_string(n), kB});
+        Parts a(settings);
+        a.enter({kB, kA});
+        a.g().enter(GroupState::kStopped);
+        published(a);
+        a.g().row = Row{.version = pred + 1, .owner = kA, .pred = pred};
+        a.g().enter(GroupState::kStarting);
+        if (has_other_news) a.groups.at("1").enter(GroupState::kStopped);
+        const ipc::Publish news = published(a).value_or(ipc::Publish{});
+        EXPECT_TRUE(news.report && !news.may_wait);
+        return news.only_starts;
+    };
+    EXPECT_TRUE(pauses(32, 0, false));
+    EXPECT_FALSE(pauses(31, 0, false));
+    EXPECT_FALSE(pauses(32, 1, false));
+    EXPECT_FALSE(pauses(32, 0, true));
+}
+
 TEST(Publication, NothingIsSaidBeforeTheLastLifeIsKnown) {
     Parts a;
     a.membership_there = false;

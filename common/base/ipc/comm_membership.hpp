@@ -40,7 +40,7 @@ struct FrameSeen {
     // The head echoes our present session: the frame is no recording. Without it the frame says
     // only that the peer may be heard: it carries no head, no acknowledgement, no topics.
     bool fresh = false;
-    FrameHead head;
+    FrameHead head;  // without what concerns hb-comm alone: `age`, `has` and `by_link` of a Heard
     // Topics of the peer that hb-membership was not given yet, newest only.
     std::vector<TopicUpdate> topics;
     // Send time of our newest frame that the peer acknowledged with this one, if it did.

@@ -85,10 +85,9 @@ TEST_F(Net, TopicsAreAcknowledgedAtOnceWithoutARepeat) {
     EXPECT_EQ(sent_by(kA).size(), 1U);
     EXPECT_EQ(sent_by(kB).size(), 1U);
     EXPECT_EQ(of<ipc::FrameSeen>(kB).at(0).topics.size(), 1U);
-    const auto seen = of<ipc::FrameSeen>(kA);
-    ASSERT_EQ(seen.size(), 1U);
-    ASSERT_EQ(seen[0].head.heard.size(), 1U);
-    EXPECT_EQ(seen[0].head.heard[0].has, (std::vector<TopicAck>{{Topic::kReport, {{100, 1}, 1}}}));
+    ASSERT_NE(says_of(kB, kA), nullptr);
+    EXPECT_EQ(says_of(kB, kA)->has, (std::vector<TopicAck>{{Topic::kReport, {{100, 1}, 1}}}));
+    EXPECT_EQ(nodes[kA].core->lacking_since(), kNever);
 }
 
 TEST_F(Net, AnUnheardPeerCostsNoRepeats) {
@@ -214,7 +213,8 @@ TEST_F(Net, ADeafPeerStaysFreshAndSaysThatItHearsNothing) {
     const auto seen = of<ipc::FrameSeen>(kA).back();
     EXPECT_TRUE(seen.fresh);
     EXPECT_EQ(seen.head.heard.at(0).links, 0U);
-    EXPECT_GE(seen.head.heard.at(0).age, 2800ms);
+    ASSERT_NE(says_of(kB, kA), nullptr);
+    EXPECT_GE(says_of(kB, kA)->age, 2800ms);
     EXPECT_FALSE(seen.acknowledged_sent);
     EXPECT_EQ(of<ipc::CommGap>(kA).size(), 0U);
 }

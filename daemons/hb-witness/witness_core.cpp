@@ -79,6 +79,12 @@ void WitnessCore::decide(MonoTime now, Out& out) {
     out.emplace_back(KeepBallot{*wanted_});
 }
 
+// A vote that the disk refused may be written at any later moment, and the winner starts at once.
+// So the other node gets no answer, which would be a lease, from the decision on.
+bool WitnessCore::loses_pending_vote(std::size_t node) const {
+    return wanted_ && wanted_->vote && rank(*wanted_->vote) != node && !dropped_.q4_pending;
+}
+
 void WitnessCore::kept(const Ballot& ballot, MonoTime now, Out& out) {
     if (wanted_ != ballot) return;
     wanted_.reset();
@@ -116,12 +122,13 @@ bool WitnessCore::heard(const FrameHeader& header, const WitnessFrame& frame, Mo
         deadtime_ = std::max(nodes_[0].said.deadtime, nodes_[1].said.deadtime);
     }
     decide(now, out);
-    // An old frame may be that of a node with a new disk, which needs an answer to prove itself. It
-    // gets no new one: answers to many recordings would push the leases out of `times_`.
-    if (n.talk.newest() != newest)
-        send(node, now, out);
-    else if (n.last_sent)
+    // Q10. An old frame may be that of a node with a new disk, which needs an answer to prove
+    // itself. It gets no new one: answers to many recordings would push the leases out of `times_`.
+    if (n.talk.newest() != newest || dropped_.q10) {
+        if (!loses_pending_vote(node)) send(node, now, out);
+    } else if (n.last_sent) {
         out.emplace_back(*n.last_sent);
+    }
     wake_at_ = next_deadline();
     return heard.has_value();
 }
@@ -137,7 +144,8 @@ void WitnessCore::send(std::size_t node, MonoTime now, Out& out) {
     nodes_[node].talk.answer(frame, now);
     frame.word = ballot_.round;
     frame.vote = ballot_.vote;
-    frame.hears_both = hears(nodes_[0]) && hears(nodes_[1]);
+    // The nodes do not take back a witness that cannot write.
+    frame.hears_both = hears(nodes_[0]) && hears(nodes_[1]) && !wanted_;
     out.emplace_back(nodes_[node].last_sent.emplace(SendToNode{node_id(node), header, frame}));
 }
 

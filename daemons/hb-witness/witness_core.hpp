@@ -1,5 +1,5 @@
 // WitnessCore: the witness of one cluster of two nodes: which round it is in, and to which node it
-// gives its vote in it (rules Q4 and Q9 of docs/protocol.md).
+// gives its vote in it (rules Q4, Q9 and Q10 of docs/protocol.md).
 //
 // It owns no socket and no clock. Frames handed in are authentic; what does not answer the present
 // session changes nothing but the answer. A ballot is on disk before any node hears of it.
@@ -20,11 +20,13 @@ namespace hb::witness {
 
 // Each drops one rule. For the simulator only.
 struct TestOnlyRulesDropped {
-    bool q4_silent = false;  // a node that was never heard counts as silent
-    bool q4_once = false;    // a vote may follow another in one round
-    bool q4_both = false;    // a round begins on the word of one node
-    bool q9_idle = false;    // the other node may hold something
-    bool q9_fresh = false;   // ... or may have begun after its frame
+    bool q4_silent = false;   // a node that was never heard counts as silent
+    bool q4_once = false;     // a vote may follow another in one round
+    bool q4_both = false;     // a round begins on the word of one node
+    bool q4_pending = false;  // the other node is answered while a vote waits for the disk
+    bool q9_idle = false;     // the other node may hold something
+    bool q9_fresh = false;    // ... or may have begun after its frame
+    bool q10 = false;         // an old frame gets a new answer
 };
 
 struct Ballot {
@@ -81,6 +83,7 @@ class WitnessCore {
     [[nodiscard]] MonoTime silent_at(const Node& n) const;
     [[nodiscard]] bool may_have_vote(std::size_t node, MonoTime now) const;
     [[nodiscard]] bool runs_nothing(const Node& other, const Node& n) const;
+    [[nodiscard]] bool loses_pending_vote(std::size_t node) const;
     void awake(MonoTime now);
     void judge(MonoTime now);
     void decide(MonoTime now, Out& out);

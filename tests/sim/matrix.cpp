@@ -246,6 +246,15 @@ std::vector<Fault> witness_faults() {
          [](Victim& v) { v.cluster.witness()->boot(true); }},
         {"witness cut off from one",
          [](Victim& v) { v.cluster.witness()->cut(v.node.id(), false, false); }, repair},
+        {"witness' disk full, power-off",
+         [](Victim& v) {
+             v.cluster.witness()->fill_disk(true);
+             v.node.power_off();
+         },
+         [repair](Victim& v) {
+             v.node.boot();
+             repair(v);
+         }},
         {"all cables, and to the witness",
          [](Victim& v) {
              v.cluster.set_all_cables(v.node.id(), false);

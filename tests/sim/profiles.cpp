@@ -157,6 +157,14 @@ Profile group_is_back_before_the_word() {
     return p;
 }
 
+Profile vote_is_written_late() {
+    return scripted_with_witness(scripts::vote_is_written_late);
+}
+
+Profile owner_dies_in_a_flood() {
+    return scripted_with_witness(scripts::owner_dies_in_a_flood);
+}
+
 Profile standby_stay() {
     return base(2, 3, {{F::kStandbyStay, 8}, {F::kStandby, 4}, {F::kActive, 2}});
 }

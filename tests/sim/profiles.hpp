@@ -16,6 +16,8 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile owner_is_slow_to_part();
 [[nodiscard]] Profile voted_node_is_cut_off();
 [[nodiscard]] Profile group_is_back_before_the_word();
+[[nodiscard]] Profile vote_is_written_late();
+[[nodiscard]] Profile owner_dies_in_a_flood();
 [[nodiscard]] Profile starts_as_the_nodes_part();
 [[nodiscard]] Profile standby_stay();
 [[nodiscard]] Profile standby_with_failback();

@@ -225,6 +225,9 @@ const std::vector<Rule>& witness_rules() {
          "S1 one owner", [](C& c) { c.drop_witness.q4_both = true; }, p::witness, 135},
         {"q4-disk", "as `q4-once`, after a restart of the witness", "S1 one owner",
          [](C& c) { c.drop_world.q4_disk = true; }, p::voted_node_is_cut_off},
+        {"q4-pending",
+         "the vote for B waits for a full disk; A starts again; cut A-B; the vote is written",
+         "S1 one owner", [](C& c) { c.drop_witness.q4_pending = true; }, p::vote_is_written_late},
         {"q9-idle", "cut A-B: the witness votes for B, which waits to start what A runs",
          "S1 one owner", [](C& c) { c.drop_witness.q9_idle = true; }, p::witness},
         {"q9-fresh",
@@ -239,6 +242,8 @@ const std::vector<Rule>& witness_rules() {
         {"q7-given", "B has the vote; A is back and owns the group again; cut A-B: both have it",
          "S1 one owner", [](C& c) { c.drop_resource.q7_given = true; },
          p::group_is_back_before_the_word},
+        {"q10", "A dies while recordings flood the witness: B gets no vote", "Q10 vote in a flood",
+         [](C& c) { c.drop_witness.q10 = true; }, p::owner_dies_in_a_flood, 50},
     };
     return all;
 }

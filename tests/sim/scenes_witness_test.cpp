@@ -53,6 +53,19 @@ TEST_F(WitnessScene, TheOwnerDies) {
     EXPECT_EQ(owner(), "b") << "which needs the witness no more";
 }
 
+TEST_F(WitnessScene, AVoteThatIsNotOnDiskIsNotGiven) {
+    witness().fill_disk(true);
+    run_for(5s);
+    nothing_moved();
+    node('a').power_off();
+    run_for(5s);
+    EXPECT_EQ(owner(), "");
+    EXPECT_EQ(gate_reason('b'), "the witness has not given its vote");
+    witness().fill_disk(false);
+    run_for(1500ms);
+    EXPECT_EQ(owner(), "b") << "the witness tries again each second";
+}
+
 TEST_F(WitnessScene, TheNodesLoseEachOther) {
     split();
     run_for(5s);

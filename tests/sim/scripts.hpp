@@ -54,6 +54,8 @@ void owner_is_slow_to_part(Cluster& cluster, Faults& faults);
 void voted_node_is_cut_off(Cluster& cluster, Faults& faults);
 // Q7: B has the vote; A has the group again, and its disk is slow; a cut.
 void group_is_back_before_the_word(Cluster& cluster, Faults& faults);
+void vote_is_written_late(Cluster& cluster, Faults& faults);
+void owner_dies_in_a_flood(Cluster& cluster, Faults& faults);
 void starts_as_the_nodes_part(Cluster& cluster, Faults& faults);
 
 }  // namespace hb::sim::scripts

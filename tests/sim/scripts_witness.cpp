@@ -98,4 +98,33 @@ void group_is_back_before_the_word(Cluster& cluster, Faults&) {
     wait_deadtimes(cluster, 300);
 }
 
+void vote_is_written_late(Cluster& cluster, Faults&) {
+    settle_with_witness(cluster);
+    cluster.witness()->fill_disk(true);
+    cut_nodes(cluster, true);
+    cluster.witness()->cut(kOwner, false, false);
+    wait_deadtimes(cluster, 300);
+    cluster.witness()->cut(kOwner, true, true);
+    wait_deadtimes(cluster, 100);
+    cut_nodes(cluster, false);
+    wait_deadtimes(cluster, 100);
+    cut_nodes(cluster, true);
+    wait_deadtimes(cluster, 200);
+    cluster.witness()->fill_disk(false);
+    cluster.world().run_until(cluster.world().now() + 1s);
+    wait_deadtimes(cluster, 200);
+}
+
+void owner_dies_in_a_flood(Cluster& cluster, Faults&) {
+    settle_with_witness(cluster);
+    cluster.node(kOwner).power_off();
+    World& world = cluster.world();
+    for (int burst = 0; burst < 60; ++burst) {
+        cluster.witness()->replay(300);
+        world.run_until(world.now() + cluster.config().deadtime / 20);
+    }
+    if (cluster.holders(0).empty())
+        cluster.violated("Q10 vote in a flood", "no owner, three deadtimes after a power-off");
+}
+
 }  // namespace hb::sim::scripts

@@ -58,8 +58,27 @@ void SimWitness::cut(NodeId node, bool to_witness, bool to_node) {
     ways_.at(rank(node)) = {to_witness, to_node};
 }
 
+void SimWitness::fill_disk(bool full) {
+    if (full == disk_is_full_) return;
+    cluster_.world().say("witness", "its disk {}", full ? "is FULL" : "has room");
+    cluster_.disturbed();
+    disk_is_full_ = full;
+}
+
+void SimWitness::replay(unsigned copies) {
+    if (!works() || !recording_) return;
+    cluster_.world().say("witness", "gets {} copies of a RECORDING", copies);
+    for (unsigned copy = 0; copy < copies; ++copy)
+        core_->heard(recording_->first, recording_->second, now(), actions_);
+    std::erase_if(actions_, [](const witness::WitnessAction& action) {
+        return std::holds_alternative<witness::SendToNode>(action);
+    });
+    carry_out();
+}
+
 void SimWitness::repair() {
     ways_ = {};
+    fill_disk(false);
     freeze(false);
     boot();
 }
@@ -76,6 +95,7 @@ void SimWitness::hear(NodeId from, const FrameHeader& header, const WitnessFrame
         if (!passes()) return;
         FrameHeader to_core = header;
         to_core.cluster = 0;  // the key tells the cluster
+        if (!recording_) recording_.emplace(to_core, frame);
         core_->heard(to_core,
                      cluster_.config().codecs
                          ? proto::decode<WitnessFrame>(proto::encode(frame)).value()
@@ -99,7 +119,7 @@ void SimWitness::carry_out() {
         if (const auto* keep = std::get_if<witness::KeepBallot>(&action)) {
             world.after(
                 world.prng().between(50us, 2ms), [this, ballot = keep->ballot, run = generation_] {
-                    if (run != generation_ || !core_) return;
+                    if (run != generation_ || !core_ || disk_is_full_) return;
                     disk_ = ballot;
                     cluster_.world().say("witness", "is {}, vote: {}", to_string(ballot.round),
                                          ballot.vote ? rank(*ballot.vote) + 1 : 0);

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <optional>
+#include <utility>
 
 #include "daemons/hb-witness/witness_core.hpp"
 #include "tests/sim/clock.hpp"
@@ -24,6 +25,10 @@ class SimWitness {
     void freeze(bool frozen);
     // Frames of a node to it, and its answers.
     void cut(NodeId node, bool to_witness, bool to_node);
+    // A ballot is not written.
+    void fill_disk(bool full);
+    // Another host sends the first frame that arrived here again, and gets the answers.
+    void replay(unsigned copies);
     void repair();
 
     [[nodiscard]] bool works() const { return core_.has_value() && !frozen_; }
@@ -43,7 +48,9 @@ class SimWitness {
     witness::WitnessCore::Out actions_;
     witness::Ballot disk_;
     std::array<Way, 2> ways_;
+    std::optional<std::pair<FrameHeader, WitnessFrame>> recording_;
     bool frozen_ = false;
+    bool disk_is_full_ = false;
     std::uint64_t generation_ = 0;  // counts its runs
 };
 

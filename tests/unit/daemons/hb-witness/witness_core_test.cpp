@@ -157,6 +157,30 @@ TEST(WitnessCore, TellsNothingThatIsNotOnDisk) {
     EXPECT_EQ(w.ends[1].heard.vote, node_id(1)) << "it is tried again";
 }
 
+TEST(WitnessCore, DoesNotSupportTheLoserOfAVoteThatWaitsForTheDisk) {
+    Witnessed w;
+    w.talk(2s, {0, 1}, kWith1);
+    w.disk_works = false;
+    w.talk(2s, {1}, kWith1, /*alone=*/true);
+    const std::uint64_t answered = w.ends[0].heard.sequence;
+    w.talk(2s, {0, 1}, kWith1, /*alone=*/true);
+    EXPECT_EQ(w.ends[0].heard.sequence, answered);
+    EXPECT_EQ(w.ends[1].heard.sequence, w.ends[1].times.newest()) << "the winner keeps its groups";
+    EXPECT_FALSE(w.ends[1].heard.hears_both);
+    w.disk_works = true;
+    w.talk(2s, {0, 1}, kWith1, /*alone=*/true);
+    EXPECT_EQ(w.ends[0].heard.vote, node_id(1));
+    EXPECT_TRUE(w.ends[0].heard.hears_both);
+}
+
+TEST(WitnessCore, DoesNotOfferItselfWhileItCannotBeginARound) {
+    Witnessed w;
+    w.disk_works = false;
+    w.talk(2s, {0, 1}, kWith1);
+    EXPECT_FALSE(w.ends[0].heard.hears_both);
+    EXPECT_FALSE(w.ends[1].heard.hears_both);
+}
+
 TEST(WitnessCore, JudgesNoNodeByAPauseOfItsOwn) {
     Witnessed w;
     w.talk(2s, {0, 1}, kWith1);

@@ -40,6 +40,8 @@ void choose_times(ClusterConfig& config, Prng& prng, const Profile& profile) {
     config.agents.start = {1ms, std::min<Duration>(longest, 20ms), longest, 100};
     config.agents.stop = config.agents.start;
     config.agents.status = {200us, std::min<Duration>(longest, 5ms), 0ns, 0};
+    // Else a run with a long deadtime is mostly status calls.
+    config.agents.monitor = std::max(config.agents.monitor, d / 5);
     config.agents.timeout = d * 2;
     config.agents.stop_retry = d / 4;
     if (profile.slow_agents && prng.chance(250))

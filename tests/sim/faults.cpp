@@ -30,7 +30,7 @@ Weights all_weights() {
     set(FaultKind::kKillAllForGood, 1);
     for (const FaultKind kind :
          {FaultKind::kWitnessOff, FaultKind::kWitnessCut, FaultKind::kWitnessFrozen,
-          FaultKind::kWitnessLine, FaultKind::kIll, FaultKind::kApply})
+          FaultKind::kWitnessDisk, FaultKind::kWitnessLine, FaultKind::kIll, FaultKind::kApply})
         set(kind, 0);
     return w;
 }
@@ -143,6 +143,7 @@ void Faults::inject(FaultKind kind) {
         case FaultKind::kWitnessOff:
         case FaultKind::kWitnessCut:
         case FaultKind::kWitnessFrozen:
+        case FaultKind::kWitnessDisk:
         case FaultKind::kWitnessLine:
             return witness(kind);
         case FaultKind::kIll:

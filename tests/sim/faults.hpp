@@ -66,6 +66,7 @@ enum class FaultKind : std::uint8_t {
     kWitnessOff,    // and on again, now and then with a new disk
     kWitnessCut,    // from a node or both, some direction
     kWitnessFrozen,
+    kWitnessDisk,  // full for a long while
     kWitnessLine,  // a reload of one node removes it, or brings it back
     kIll,          // the services of one node, or of all, fail for a while, and perhaps again
     kApply,        // an admin gives the files of one node to all

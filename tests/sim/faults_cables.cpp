@@ -145,6 +145,10 @@ void Faults::witness(FaultKind kind) {
         witness->freeze(true);
         return undo(a_while(), [witness] { witness->freeze(false); });
     }
+    if (kind == FaultKind::kWitnessDisk) {
+        witness->fill_disk(true);
+        return undo(4 * a_while(), [witness] { witness->fill_disk(false); });
+    }
     if (kind == FaultKind::kWitnessOff) {
         witness->power_off();
         const bool at_once = prng.chance(300);

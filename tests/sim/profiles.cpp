@@ -84,6 +84,7 @@ Profile witness() {
                      {{F::kWitnessOff, 6},
                       {F::kWitnessCut, 6},
                       {F::kWitnessFrozen, 3},
+                      {F::kWitnessDisk, 3},
                       {F::kWitnessLine, 2},
                       {F::kMaintenance, 2},
                       {F::kUpgrade, 1},

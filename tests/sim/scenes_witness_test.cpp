@@ -33,10 +33,10 @@ class WitnessScene : public Scene {
 
 TEST_F(WitnessScene, WhateverBecomesOfTheWitnessNothingMoves) {
     Faults faults(*cluster_);
-    for (int i = 0; i < 1000; ++i) {
+    for (std::size_t i = 0; i < 1400; ++i) {
         const FaultKind kinds[] = {FaultKind::kWitnessOff, FaultKind::kWitnessCut,
-                                   FaultKind::kWitnessFrozen};
-        faults.inject(kinds[i % 3]);
+                                   FaultKind::kWitnessFrozen, FaultKind::kWitnessDisk};
+        faults.inject(kinds[i % std::size(kinds)]);
         run_for(world_.prng().between(0ms, 4s));
     }
     nothing_moved();

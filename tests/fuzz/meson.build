@@ -32,7 +32,8 @@ foreach name, target : fuzz_targets
     test('fuzz ' + name,
       executable('fuzz_' + name, objects: corpus_test.extract_all_objects(recursive: false),
         dependencies: target['needs'], link_args: '-fsanitize=fuzzer'),
-      args: ['-max_total_time=2', '-create_missing_dirs=1', '-timeout=25', '-max_len=16384',
+      # libFuzzer's own exit code for a crash is 77, which Meson counts as skipped.
+      args: ['-error_exitcode=1', '-seed=1', '-max_total_time=2', '-create_missing_dirs=1', '-timeout=25', '-max_len=16384',
              '-artifact_prefix=' + meson.current_build_dir() / 'broken-by-' + name + '-',
              meson.current_build_dir() / 'found-' + name, corpus],
       suite: 'fuzz', timeout: 120)

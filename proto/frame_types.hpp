@@ -36,6 +36,7 @@ void load(TopicVersion& to, auto from, Reader& in) {
 }
 
 // Topics that the first release does not know, in a field that it skips.
+inline constexpr const char* kWrongField = "in the wrong field";
 inline auto& later_topics(pb::FrameBody& message) {
     return *message.mutable_later_topics();
 }
@@ -68,8 +69,11 @@ void load(std::vector<Of>& to, auto from, Reader& in, Most all, Later) {
                "too many");
     if (in.good()) to.reserve(static_cast<std::size_t>(from.get().size() + later.size()));
     for (const auto* list : {&from.get(), &later})
-        for (const auto& element : *list)
-            if (in.good()) load(to.emplace_back(), Element{element, from.name}, in);
+        for (const auto& element : *list) {
+            if (!in.good()) return;
+            load(to.emplace_back(), Element{element, from.name}, in);
+            in.require(is_later(to.back().topic) == (list == &later), "topic", kWrongField);
+        }
     if (in.good()) in.refuse(fault(to));
 }
 void store(const std::optional<TopicSlice>& from, auto to, Writer& out, Later) {
@@ -81,6 +85,7 @@ void load(std::optional<TopicSlice>& to, auto from, Reader& in, Later) {
         load_fields(to.emplace(), from.message.later_slice(), in);
     else if (from.has())
         load_fields(to.emplace(), from.get(), in);
+    in.require(!to || is_later(to->topic) == from.message.has_later_slice(), "topic", kWrongField);
 }
 
 // The newest incarnation among them is the one around them.

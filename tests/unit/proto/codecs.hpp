@@ -80,6 +80,7 @@ inline std::vector<Codec> all_codecs() {
         codec<PingReport>("PingReport"),
         codec<FilesTopic>("FilesTopic"),
         codec<ChecksTopic>("ChecksTopic"),
+        codec<WitnessFrame>("WitnessFrame"),
     };
 }
 

@@ -119,6 +119,12 @@ TEST(Refusal, FrameBody) {
     EXPECT_EQ(read<FrameBody>(head), "accepted");
     EXPECT_EQ(read<FrameBody>(head + bytes(2, number(2, 1))), "topic: unknown");
     EXPECT_EQ(read<FrameBody>(head + bytes(2, number(1, 7) + number(2, 1))), "topic: unknown");
+    const auto topic = [](Topic t) { return number(1, static_cast<unsigned>(t)) + number(2, 1); };
+    const std::string piece = number(5, 1) + bytes(7, "x");
+    for (const std::string& misplaced :
+         {bytes(2, topic(Topic::kFiles)), bytes(4, topic(Topic::kView)),
+          bytes(3, topic(Topic::kFiles) + piece), bytes(5, topic(Topic::kView) + piece)})
+        EXPECT_EQ(read<FrameBody>(head + misplaced), "topic: in the wrong field");
     // A version that leaves out its incarnation, in a frame that has none.
     EXPECT_EQ(
         read<FrameBody>(bytes(1, number(3, 1'000'000'000) + bytes(4, number(1, 1) + number(2, 1)))),

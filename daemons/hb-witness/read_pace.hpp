@@ -13,7 +13,7 @@ namespace hb::witness {
 class ReadPace {
   public:
     // The fastest cluster since the start sets the pace for all.
-    void note_deadtime(Duration deadtime) { wait_ = std::min(wait_, deadtime / 500); }
+    void note_deadtime(Duration deadtime) { wait_ = std::min(wait_, deadtime / 250); }
     // A node fell silent, or a ballot changes: a takeover may wait for the next frames.
     void hurry(MonoTime now) { hurries_until_ = now + 1s; }
 
@@ -25,7 +25,7 @@ class ReadPace {
   private:
     static constexpr std::size_t kManyClusters = 32;
 
-    Duration wait_ = 20ms;
+    Duration wait_ = 30ms;
     MonoTime hurries_until_ = kNever;
 };
 

@@ -223,12 +223,12 @@ TEST(ReadPace, OnlyAWitnessOfManyClustersAtRestWaits) {
     const MonoTime now = Witnessed::kStart;
     pace.note_deadtime(30s);
     EXPECT_EQ(pace.wait(3, now), 0ms);
-    EXPECT_EQ(pace.wait(100, now), 20ms);
+    EXPECT_EQ(pace.wait(100, now), 30ms);
     pace.note_deadtime(1s);
     pace.note_deadtime(30s);
     pace.hurry(now);
     EXPECT_EQ(pace.wait(100, now + 999ms), 0ms);
-    EXPECT_EQ(pace.wait(100, now + 1s), 2ms);
+    EXPECT_EQ(pace.wait(100, now + 1s), 4ms);
 }
 
 TEST(WitnessCore, BelievesNoRecording) {

@@ -35,8 +35,9 @@ void load(TopicVersion& to, auto from, Reader& in) {
     in.require((to.counter == 0) == (to.incarnation.generation == 0), from.name, "half of one");
 }
 
-// Topics that the first release does not know, in a field that it skips.
 inline constexpr const char* kWrongField = "in the wrong field";
+
+// Topics that the first release does not know, in a field that it skips.
 inline auto& later_topics(pb::FrameBody& message) {
     return *message.mutable_later_topics();
 }

@@ -85,6 +85,7 @@ TEST_F(Net, TopicsAreAcknowledgedAtOnceWithoutARepeat) {
     EXPECT_EQ(sent_by(kA).size(), 1U);
     EXPECT_EQ(sent_by(kB).size(), 1U);
     EXPECT_EQ(of<ipc::FrameSeen>(kB).at(0).topics.size(), 1U);
+    EXPECT_EQ(of<ipc::FrameSeen>(kA).size(), 1U);
     ASSERT_NE(says_of(kB, kA), nullptr);
     EXPECT_EQ(says_of(kB, kA)->has, (std::vector<TopicAck>{{Topic::kReport, {{100, 1}, 1}}}));
     EXPECT_EQ(nodes[kA].core->lacking_since(), kNever);

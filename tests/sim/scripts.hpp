@@ -54,8 +54,11 @@ void owner_is_slow_to_part(Cluster& cluster, Faults& faults);
 void voted_node_is_cut_off(Cluster& cluster, Faults& faults);
 // Q7: B has the vote; A has the group again, and its disk is slow; a cut.
 void group_is_back_before_the_word(Cluster& cluster, Faults& faults);
+// Q4: the vote for B waits for a full disk; A starts again; a cut; the disk has room.
 void vote_is_written_late(Cluster& cluster, Faults& faults);
+// Q10: A dies while recordings flood the witness.
 void owner_dies_in_a_flood(Cluster& cluster, Faults& faults);
+// Q9: A starts as the nodes part, and the witness no longer hears it.
 void starts_as_the_nodes_part(Cluster& cluster, Faults& faults);
 
 }  // namespace hb::sim::scripts

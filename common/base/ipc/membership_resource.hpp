@@ -68,7 +68,7 @@ struct PeerStatus {
 struct PeerReport {
     NodeId peer{};
     Report report;
-    HB_MESSAGE(PeerReport, peer_report, HB_F(peer), HB_F(report))
+    HB_MESSAGE(PeerReport, peer_report, HB_F(peer), HB_F(report, Relayed{}))
 };
 
 struct PeerTable {

@@ -1,5 +1,7 @@
 // What is encoded is decoded to the same value; the same value gives the same bytes; and no prefix,
 // no changed byte crashes a decoder or gives a value that does not survive its own round trip.
+#include "proto/codec.hpp"
+
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -7,6 +9,7 @@
 #include <map>
 #include <regex>
 
+#include "common/base/ipc/membership_resource.hpp"
 #include "tests/unit/proto/codecs.hpp"
 
 namespace hb::proto {
@@ -124,6 +127,31 @@ TEST(Codec, AReportOfManyGroupsSharesItsSentences) {
         report.groups["10.0.0." + std::to_string(i)] = g;
     }
     EXPECT_LE(encode(report).size(), 4500U);
+}
+
+// ---- hb-membership hands on the reports of peers
+
+TEST(Codec, AReportIsRelayedInTheBytesThatItCameIn) {
+    Report report{.incarnation = {1, 1}};
+    report.groups["web"].state = GroupState::kRunning;
+    const std::string unknown_field = "\xf8\x07\x01";
+    const std::string came = encode(report) + unknown_field;
+    ASSERT_EQ(decode<Report>(came), report);
+
+    const ipc::MembershipToResource same = ipc::PeerReport{node_id(1), report};
+    EXPECT_TRUE(encode(same).ends_with(came));
+    EXPECT_EQ(decode<ipc::MembershipToResource>(encode(same)), same);
+
+    report.groups["web"].state = GroupState::kStopped;
+    const ipc::MembershipToResource other = ipc::PeerReport{node_id(1), report};
+    EXPECT_EQ(decode<ipc::MembershipToResource>(encode(other)), other);
+}
+
+TEST(Codec, ARelayedReportIsCheckedLikeAnyOther) {
+    const ipc::MembershipToResource message = ipc::PeerReport{node_id(1), Report{}};
+    const auto read = decode<ipc::MembershipToResource>(encode(message));
+    ASSERT_FALSE(read.has_value());
+    EXPECT_EQ(read.error().text, "incarnation: missing");
 }
 
 // ---- sentences are made fit to be shown, not refused

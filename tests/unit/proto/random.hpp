@@ -8,6 +8,8 @@
 #include "common/base/cluster_status.hpp"
 #include "common/base/fields.hpp"
 #include "common/base/frame.hpp"
+#include "common/base/ipc/comm_membership.hpp"
+#include "common/base/ipc/comm_resource.hpp"
 #include "common/base/ipc/control.hpp"
 #include "common/base/ipc/fence_resource.hpp"
 #include "common/base/ipc/hello.hpp"
@@ -137,6 +139,10 @@ class Random {
     }
     template <HasFields T>
     void fill(T& to, Spread) {
+        fill(to);
+    }
+    template <HasFields T>
+    void fill(T& to, Relayed) {
         fill(to);
     }
     template <HasFields T>

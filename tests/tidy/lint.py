@@ -42,7 +42,8 @@ def added_files():
 
 
 def compile_flags(build):
-    """Include paths and definitions of all targets: a file may be in any of them."""
+    """Include paths and definitions of all targets: a file may be in any of them. The build has checked
+    the format strings."""
     commands = subprocess.run(['ninja', '-C', build, '-t', 'compdb'], capture_output=True, check=True).stdout
     flags = {}
     for entry in json.loads(commands):
@@ -54,7 +55,7 @@ def compile_flags(build):
                 flags[f'{word} {words[at + 1]}'] = [word, words[at + 1]]
             elif word.startswith(('-I', '-D', '-isystem')) and '.p' not in word:
                 flags[word] = [word]
-    return ['-std=c++23', *(word for flag in flags.values() for word in flag)]
+    return ['-std=c++23', '-DFMT_CONSTEVAL=', *(word for flag in flags.values() for word in flag)]
 
 
 def shebang(name):
@@ -64,15 +65,17 @@ def shebang(name):
 
 # clangd lacks this check, and leaves out others that it calls slow until it is told not to.
 ONLY_IN_CLANG_TIDY = 'bugprone-use-after-move'
+MOVES = re.compile(r'\b(move|forward)\b\s*[(<]')  # without one that check has nothing to find
 CLANGD_SETTINGS = 'Diagnostics:\n  ClangTidy:\n    FastCheckFilter: None\n'
 
 
 class Together:
     """Some sources as one file, or the headers among the files to look at."""
 
-    def __init__(self, path, headers, sources):
+    def __init__(self, path, headers, sources, only_moves=False):
         self.path = path
         self.headers = headers
+        self.only_moves = only_moves
         self.begins = []  # (line, source)
         text = ''.join(f'#include "{name}"\n' for name in headers)
         for name in sources:
@@ -83,15 +86,16 @@ class Together:
             text += source.replace('int main(', f'int main_{len(self.begins)}(') + '\n'
         path.write_text(text, encoding='utf-8')
 
-    def calls(self, flags):
-        """The tools, each as a command."""
+    def call(self, flags):
+        """The tool, as a command."""
         tidy = ['clang-tidy-19', '--quiet', str(self.path)]
         flags = ['--', f'-I{ROOT}', *flags]
         if self.headers:
             shown = '|'.join(map(re.escape, self.headers))
-            return [[*tidy, f'--header-filter=/({shown})$', *flags]]
-        return [['clangd-19', '--log=error', '--check-locations=0', f'--check={self.path}'],
-                [*tidy, f'--checks=-*,{ONLY_IN_CLANG_TIDY}', *flags]]
+            return [*tidy, f'--header-filter=/({shown})$', *flags]
+        if self.only_moves:
+            return [*tidy, f'--checks=-*,{ONLY_IN_CLANG_TIDY}', *flags]
+        return ['clangd-19', '--log=error', '--check-locations=0', f'--check={self.path}']
 
     def where(self, found):
         """What a tool says of this file, said of the source."""
@@ -108,8 +112,10 @@ def together(names, build, flags):
     folder = pathlib.Path(build) / 'lint'
     folder.mkdir(exist_ok=True)
     sources = sorted(name for name in names if name.endswith('.cpp'))
-    files = [Together(folder / f'{part}.cpp', [], list(among))
-             for part, among in itertools.groupby(sources, lambda name: name.split('/')[0])]
+    moving = [name for name in sources if MOVES.search((ROOT / name).read_text(encoding='utf-8'))]
+    files = [Together(folder / f'{part}{"-moves" if only_moves else ""}.cpp', [], list(among), only_moves)
+             for only_moves, some in ((False, sources), (True, moving))
+             for part, among in itertools.groupby(some, lambda name: name.split('/')[0])]
     (folder / '.clangd').write_text(CLANGD_SETTINGS, encoding='utf-8')
     compiler = ['clang++-19', '-w', f'-I{ROOT}', *flags]  # the compiler's own warnings are the build's matter
     (folder / 'compile_commands.json').write_text(json.dumps([
@@ -139,8 +145,7 @@ def main():
         print(f'git does not know {RELEASE}, the release: which files are new?')
         return 77
     flags = compile_flags(build) if any(name.endswith(CODE) for name in names) else []
-    todo = [(one.path.stem, call, one.told)
-            for one in together(names, build, flags) for call in one.calls(flags)]
+    todo = [(one.path.stem, one.call(flags), one.told) for one in together(names, build, flags)]
     todo += [(name, call, str) for name in names for call in calls(name)]
     failed = 0
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:

@@ -1,3 +1,5 @@
+common_sources += files('hb-comm/probes/ping_packet.cpp')  # it is fuzzed
+
 # What decides, and the shells around it: no socket, no clock, no libevent. The simulator links it.
 core_sources += files(
   'skeleton/messages.cpp',
@@ -9,7 +11,7 @@ core_sources += files(
   'hb-comm/links/witness_link.cpp',
   'hb-comm/media/interface_table.cpp',
   'hb-comm/probes/address_watch.cpp', 'hb-comm/probes/ignored_answers.cpp',
-  'hb-comm/probes/ndp_seen.cpp', 'hb-comm/probes/ping_packet.cpp', 'hb-comm/probes/ping_watch.cpp',
+  'hb-comm/probes/ndp_seen.cpp', 'hb-comm/probes/ping_watch.cpp',
   'hb-membership/control_desk.cpp', 'hb-membership/control_server.cpp', 'hb-membership/edge.cpp',
   'hb-membership/files_agreement.cpp',
   'hb-membership/facts.cpp', 'hb-membership/group_history.cpp', 'hb-membership/group_news.cpp',
@@ -43,11 +45,6 @@ core_sources += files(
   'hb-resource/ownership/watchdog_rules.cpp', 'hb-resource/ownership/witness_support.cpp',
   'hb-ipfail/ipfail_core.cpp', 'hb-ipfail/ipfail_daemon.cpp',
   'hb-fence/fence_core.cpp', 'hb-fence/fence_core_desk.cpp', 'hb-fence/fence_daemon.cpp',
-  'hb-notify/group_roles.cpp', 'hb-notify/line_queue.cpp', 'hb-notify/notify_line.cpp',
-  'hb-notify/rc_hooks.cpp',
-  'hb-message/delivery.cpp', 'hb-message/message_core.cpp',
-  'hb-role/role_scripts.cpp',
-  'hb-web/http_reply.cpp', 'hb-web/incidents.cpp', 'hb-web/metrics.cpp', 'hb-web/page.cpp',
   'hb-witness/witness_core.cpp',
   'hb-master/reload_core.cpp', 'hb-master/supervisor_core.cpp', 'hb-master/watchdog_core.cpp',
 )
@@ -96,11 +93,13 @@ daemon_sources += files(
   'hb-resource/ownership/memory_file.cpp',
   'hb-ipfail/main.cpp',
   'hb-fence/agent_rules.cpp', 'hb-fence/fence_agents.cpp', 'hb-fence/main.cpp',
-  'hb-notify/hook_runner.cpp', 'hb-notify/main.cpp',
-  'hb-notify/program_feeder.cpp',
-  'hb-message/main.cpp',
-  'hb-role/main.cpp',
-  'hb-web/incident_file.cpp', 'hb-web/main.cpp', 'hb-web/web_server.cpp',
+  'hb-notify/group_roles.cpp', 'hb-notify/hook_runner.cpp', 'hb-notify/line_queue.cpp',
+  'hb-notify/main.cpp', 'hb-notify/notify_line.cpp', 'hb-notify/program_feeder.cpp',
+  'hb-notify/rc_hooks.cpp',
+  'hb-message/delivery.cpp', 'hb-message/main.cpp', 'hb-message/message_core.cpp',
+  'hb-role/main.cpp', 'hb-role/role_scripts.cpp',
+  'hb-web/http_reply.cpp', 'hb-web/incident_file.cpp', 'hb-web/incidents.cpp', 'hb-web/main.cpp',
+  'hb-web/metrics.cpp', 'hb-web/page.cpp', 'hb-web/web_server.cpp',
   'hb-master/call_record.cpp', 'hb-master/daemon_process.cpp', 'hb-master/file_orders.cpp',
   'hb-master/file_store.cpp',
   'hb-master/generation_store.cpp', 'hb-master/log_control.cpp', 'hb-master/log_files.cpp',
@@ -113,23 +112,27 @@ foreach file : hb_agent_files
   daemon_sources += files('hb-resource/agents/@0@.cpp'.format(file))
 endforeach
 
-core_deps = [fmt_dep, dependency('libsodium'), dependency('nettle'), dependency('zlib'), nlohmann_dep]
-# hb-health and hb-witness need little of it: what they do not use is left out, also while developing.
+common_deps = [fmt_dep, dependency('libsodium'), dependency('nettle'), dependency('zlib'), nlohmann_dep]
+# hb-health and hb-witness need little of these: what they do not use is left out, also while developing.
+in_sections = ['-ffunction-sections', '-fdata-sections']
 only_used = ['-Wl,--gc-sections']
 core_lib = static_library('hb_core', core_sources, cpp_pch: pch, include_directories: root_inc,
-  cpp_args: ['-ffunction-sections', '-fdata-sections'],
-  dependencies: core_deps, override_options: core_options)
+  cpp_args: in_sections, dependencies: [common_deps, pch_dep], override_options: core_options)
+common_lib = static_library('hb_common', common_sources, cpp_pch: pch, include_directories: root_inc,
+  cpp_args: in_sections, dependencies: [common_deps, fuzzed_dep])
+common_dep = declare_dependency(link_with: [common_lib, proto_lib, pb_lib],
+  include_directories: root_inc, dependencies: [common_deps, protobuf_dep])
+core_dep = declare_dependency(link_with: core_lib, dependencies: [common_dep, pch_dep])
 # Apart from the other cores, which would come along into the program file hb-health.
 health_lib = static_library('hb_health_core', 'hb-health/dns_question.cpp', 'hb-health/health_core.cpp',
-  'hb-health/health_daemon.cpp', include_directories: root_inc, dependencies: core_deps)
-core_dep = declare_dependency(link_with: [health_lib, core_lib, proto_lib, pb_lib],
-  include_directories: root_inc, dependencies: [core_deps, protobuf_dep])
+  'hb-health/health_daemon.cpp', dependencies: core_dep)
+health_dep = declare_dependency(link_with: health_lib, dependencies: core_dep)
 
 process_deps = [
   core_dep, dependency('libevent_core'), dependency('libsystemd'), dependency('libcap-ng'),
   dependency('libseccomp'),
 ]
-process_lib = static_library('hb_process', process_sources, cpp_args: not_fuzzed, dependencies: process_deps)
+process_lib = static_library('hb_process', process_sources, dependencies: process_deps)
 process_dep = declare_dependency(link_with: process_lib, dependencies: process_deps)
 
 daemon_deps = [
@@ -137,7 +140,7 @@ daemon_deps = [
   dependency('libnl-route-3.0').as_system(), dependency('mount'), dependency('blkid'),
 ]
 daemon_lib = static_library('hb_daemon', daemon_sources, cpp_pch: pch, include_directories: root_inc,
-  cpp_args: not_fuzzed, dependencies: daemon_deps)
+  dependencies: daemon_deps)
 daemon_dep = declare_dependency(link_with: daemon_lib, dependencies: daemon_deps)
 
 # One program file with the names of all daemons (programs.hpp). In the build directory each name is in

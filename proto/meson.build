@@ -1,6 +1,8 @@
 # Generated code stays in this directory: codec.cpp includes it as a system header, nobody else may.
 protoc = find_program('protoc')
-protobuf_dep = dependency('protobuf-lite')
+# Linked in: as a shared library it costs a node at rest a twelfth more CPU time. Much of its parser
+# is in headers and generated code anyway.
+protobuf_dep = dependency('protobuf-lite', static: true)
 
 pb_sources = []
 foreach name : [
@@ -34,9 +36,10 @@ foreach name : [
 endforeach
 
 pb_inc = include_directories('.', is_system: true)
+# It has no use for the precompiled header, and is compiled while that is made.
 pb_lib = static_library('hb_pb', pb_sources,
   include_directories: pb_inc, implicit_include_directories: false,
-  dependencies: protobuf_dep.as_system(), cpp_args: '-w')
+  dependencies: [protobuf_dep.as_system(), get_option('fuzz') ? fuzzed_dep : []], cpp_args: '-w')
 
 pb_headers = []
 foreach target : pb_sources
@@ -48,4 +51,4 @@ proto_lib = static_library('hb_proto',
   'reader.cpp',
   pb_headers,
   include_directories: [root_inc, pb_inc], implicit_include_directories: false,
-  dependencies: [fmt_dep, protobuf_dep.as_system()])
+  dependencies: [fmt_dep, fuzzed_dep, protobuf_dep.as_system()])

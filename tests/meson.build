@@ -1,4 +1,5 @@
 # Suites: unit and golden (seconds), sim (seeds), rules (each dropped rule is seen), netns (real sockets in a namespace, root), lab (real binaries in namespaces, root), fuzz, bench.
+join = [find_program('unit/join.py'), '@OUTPUT@', '@INPUT@']
 subdir('lab')
 if not get_option('tests')
   subdir_done()

@@ -21,7 +21,7 @@ tool_sources += files(
   'heartbeat/standby_words.cpp',
 )
 tool_lib = static_library('hb_tool', tool_sources, cpp_pch: pch, include_directories: root_inc,
-  cpp_args: not_fuzzed, dependencies: [daemon_dep, cli11_dep])
+  dependencies: [daemon_dep, cli11_dep])
 tool_dep = declare_dependency(link_with: tool_lib, dependencies: [daemon_dep, cli11_dep])
 
 subdir('completion')

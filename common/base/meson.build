@@ -1,7 +1,8 @@
-core_sources += files(
-  'cluster_status.cpp', 'fingerprint.cpp', 'group_change.cpp', 'incident.cpp', 'text.cpp', 'to_string.cpp',
+common_sources += files(
+  'cluster_status.cpp', 'fingerprint.cpp', 'group_change.cpp', 'text.cpp', 'to_string.cpp',
   'transition.cpp', 'ip_address.cpp', 'markup.cpp', 'verdict.cpp', 'reload_outcome.cpp',
 )
+daemon_sources += files('incident.cpp')
 
 # Included as "common/base/version.hpp".
 configure_file(input: 'version.hpp.in', output: 'version.hpp', configuration: {

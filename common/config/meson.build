@@ -1,4 +1,4 @@
-core_sources += files(
+common_sources += files(
   'address_spec.cpp', 'authkeys.cpp', 'built_in.cpp', 'canonical_text.cpp', 'check_resources.cpp', 'check_system.cpp',
   'compare.cpp', 'coverage.cpp', 'diagnostic.cpp', 'directives.cpp', 'encoding.cpp', 'fence_types.cpp', 'file_set.cpp', 'find_agent.cpp', 'ha_cf.cpp',
   'ha_cf_fencing.cpp', 'ha_cf_groups.cpp', 'ha_cf_health.cpp', 'ha_cf_lists.cpp', 'ha_cf_media.cpp', 'ha_cf_values.cpp',
@@ -17,7 +17,7 @@ foreach line : import('fs').read('agents/agents.def').split('\n')
     hb_agent_types += row[0]
     if row[1] not in hb_agent_files
       hb_agent_files += row[1]
-      core_sources += files('agents' / row[1] + '.cpp')
+      common_sources += files('agents' / row[1] + '.cpp')
     endif
   endif
 endforeach

@@ -1,4 +1,4 @@
-core_sources += files('kernel_table.cpp')
+common_sources += files('kernel_table.cpp')
 daemon_sources += files(
   'kernel_messages.cpp', 'kernel_watch.cpp', 'link_packet.cpp', 'netlink.cpp',
   'netlink_filter.cpp', 'packet_socket.cpp',

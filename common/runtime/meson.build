@@ -1,4 +1,4 @@
-core_sources += files('clock.cpp')
+common_sources += files('clock.cpp')
 process_sources += files(
   'cgroup.cpp', 'channel.cpp', 'channel_sockets.cpp', 'child_process.cpp', 'command_line.cpp',
   'event_loop.cpp', 'events.cpp', 'exec_child.cpp', 'privileges.cpp', 'realtime.cpp',

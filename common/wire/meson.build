@@ -1,4 +1,4 @@
-core_sources += files(
+common_sources += files(
   'arp_packet.cpp', 'cluster_digest.cpp', 'key_ring.cpp', 'envelope.cpp', 'heartbeat_frame.cpp',
   'line_framing.cpp', 'ndp_packet.cpp', 'peer_order.cpp', 'reassembly.cpp', 'sealed_text.cpp', 'witness_key.cpp',
   'witness_talk.cpp',

@@ -4,7 +4,7 @@
 #include "common/base/assert.hpp"
 #include "common/wire/arp_packet.hpp"
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int fuzz_arp(const std::uint8_t* data, std::size_t size) {
     const auto packet = hb::wire::decode_arp({data, size});
     if (!packet) return 0;
     const auto bytes = hb::wire::encode_arp(*packet);

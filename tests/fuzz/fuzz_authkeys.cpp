@@ -5,9 +5,7 @@
 #include "common/base/limits.hpp"
 #include "common/config/parser.hpp"
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
-
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int fuzz_authkeys(const std::uint8_t* data, std::size_t size) {
     using namespace hb::config;
     const std::string text(data, data + size);
     const ParsedKeys parsed = parse_authkeys(text);

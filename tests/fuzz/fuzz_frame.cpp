@@ -61,7 +61,7 @@ void signed_records(const std::uint8_t* data, std::size_t size) {
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int fuzz_frame(const std::uint8_t* data, std::size_t size) {
     hb::wire::Reassembler reassembler;
     if (auto opened = hb::wire::open(hb::wire::ByteSpan(data, size), keys()))
         take(std::move(*opened), reassembler);

@@ -4,9 +4,7 @@
 #include "common/base/assert.hpp"
 #include "common/config/parser.hpp"
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
-
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int fuzz_ha_cf(const std::uint8_t* data, std::size_t size) {
     using namespace hb::config;
     const std::string text(data, data + size);
     Parsed parsed = parse_ha_cf(text);

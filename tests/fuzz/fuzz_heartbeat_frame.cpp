@@ -12,7 +12,7 @@ namespace {
 
 using hb::config::AuthMethod;
 
-const hb::wire::KeyRing& keys() {
+const hb::wire::KeyRing& heartbeat_keys() {
     static const hb::wire::KeyRing ring = [] {
         hb::config::AuthKeys keys{
             .sign_with = 1,
@@ -23,14 +23,14 @@ const hb::wire::KeyRing& keys() {
 }
 
 void take(std::string_view datagram) {
-    const auto frame = hb::wire::open_heartbeat_frame(datagram, keys());
+    const auto frame = hb::wire::open_heartbeat_frame(datagram, heartbeat_keys());
     if (frame) HB_ASSERT(frame->node.size() <= hb::limits::kNodeNameBytes);
     if (frame) HB_ASSERT(hb::wire::is_heartbeat_frame(datagram));
 }
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int fuzz_heartbeat_frame(const std::uint8_t* data, std::size_t size) {
     const std::string_view bytes(reinterpret_cast<const char*>(data), size);
     take(bytes);
     const std::string covered = "###\n" + std::string(bytes) + "%%%\n";

@@ -4,7 +4,7 @@
 #include "common/base/assert.hpp"
 #include "common/wire/line_framing.hpp"
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int fuzz_line(const std::uint8_t* data, std::size_t size) {
     using namespace hb::wire;
     const std::string_view bytes(reinterpret_cast<const char*>(data), size);
     LineDecoder decoder;

@@ -4,7 +4,7 @@
 #include "common/base/assert.hpp"
 #include "tests/unit/proto/codecs.hpp"
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int fuzz_messages(const std::uint8_t* data, std::size_t size) {
     static const std::vector<hb::test::Codec> codecs = hb::test::all_codecs();
     if (size < 2 || (data[1] % 2 != 0 && size < 4)) return 0;
     const hb::test::Codec& codec = codecs[data[0] % codecs.size()];

@@ -29,7 +29,7 @@ void mend_checksum(std::vector<std::uint8_t>& bytes) {
 
 }  // namespace
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int fuzz_ndp(const std::uint8_t* data, std::size_t size) {
     try_one({data, size});
     if (size < hb::wire::kIpv6HeaderBytes + 4) return 0;
     std::vector<std::uint8_t> bytes(data, data + size);

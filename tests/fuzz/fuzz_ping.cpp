@@ -3,7 +3,7 @@
 #include "common/base/assert.hpp"
 #include "daemons/hb-comm/probes/ping_packet.hpp"
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int fuzz_ping(const std::uint8_t* data, std::size_t size) {
     static const hb::comm::PingSecret secret;
     const auto icmp = hb::comm::behind_ip_header({data, size});
     HB_ASSERT(!secret.open(hb::IpAddress::v4(0x0a000001), icmp));

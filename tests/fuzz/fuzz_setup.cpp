@@ -7,9 +7,7 @@
 #include "common/config/parser.hpp"
 #include "proto/codec.hpp"
 
-extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);
-
-int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+int fuzz_setup(const std::uint8_t* data, std::size_t size) {
     using namespace hb::config;
     const std::string text(data, data + size);
     hb::ipc::Setup setup;

@@ -5,10 +5,10 @@
 threads_dep = dependency('threads')
 
 lab_os_lib = static_library('lab_os', 'os.cpp',
-  include_directories: root_inc, dependencies: [fmt_dep, threads_dep])
+  include_directories: root_inc, dependencies: [fmt_dep, pch_dep, threads_dep])
 
 lab_init = executable('hb-lab-init', 'node_init.cpp',
-  include_directories: root_inc, link_with: lab_os_lib, dependencies: [fmt_dep, nlohmann_dep])
+  include_directories: root_inc, link_with: lab_os_lib, dependencies: [fmt_dep, pch_dep, nlohmann_dep])
 
 # Stands in for the ioctls of a watchdog device, inside hb-master.
 # Loaded before everything else, so no sanitizer's.
@@ -35,12 +35,6 @@ scenario_files = files('narrator.cpp', 'scenario_needs.cpp', 'scenarios.cpp', 's
 if not get_option('tests')
   subdir_done()
 endif
-
-# The lab itself, with nothing of the suite.
-test('self',
-  executable('lab_self_test', 'lab_main.cpp', 'disk_self_test.cpp', 'self_test.cpp',
-    dependencies: [lab_dep, gtest_dep], link_depends: lab_init),
-  suite: ['lab', 'alone'], protocol: 'gtest', is_parallel: false, priority: -1, timeout: 120)
 
 # One file per story with the real programs, one program for all of them. The plain stories are told by
 # ha-lab (scenarios.cpp).
@@ -93,6 +87,7 @@ lab_stories = {
   'replace keepalived': {'file': 'replace_keepalived_test.cpp', 'cases': 'ReplaceKeepalived.*'},
   'reload': {'file': 'reload_test.cpp', 'cases': 'Reload*.*', 'timeout': 300, 'parts': 2, 'long': true, 'alone': 'Reload.changes*:Reload.that*:Reload.adds*:ReloadResources.touches*', 'beside': [2]},
   'scripts': {'file': 'scripts_test.cpp', 'cases': 'Scripts.*', 'timeout': 300, 'alone': '*', 'beside': [1]},
+  'self': {'file': ['self_test.cpp', 'disk_self_test.cpp'], 'cases': 'Lab*.*', 'alone': '*'},  # the lab itself
   'serial': {'file': 'serial_test.cpp', 'cases': 'Serial.*', 'timeout': 300, 'parts': 3, 'long': true, 'alone': 'Serial.carries_large_state*'},
   'source address': {'file': 'source_address_test.cpp', 'cases': 'SourceAddress.*'},
   'split heal': {'file': 'split_heal_test.cpp', 'cases': 'Split.*'},
@@ -110,8 +105,7 @@ lab_files = []
 foreach name, story : lab_stories
   lab_files += story['file']
 endforeach
-joined_stories = custom_target(output: 'stories.cpp', input: lab_files,
-  command: [find_program('../unit/join.py'), '@OUTPUT@', '@INPUT@'])
+joined_stories = custom_target(output: 'stories.cpp', input: lab_files, command: join)
 lab_test = executable('lab_test', 'lab_main.cpp', 'database_test.cpp', 'nats_client.cpp', 'recipe.cpp', 'row_writer.cpp', '../../tools/ha-lab/keepalived.cpp',
   get_option('unity') == 'on' ? joined_stories : lab_files,
   dependencies: [lab_dep, gtest_dep, gmock_dep, dependency('libpq'), core_dep],

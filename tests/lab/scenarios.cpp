@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/probe_window.hpp"
+#include "common/config/parser.hpp"
 #include "tests/lab/witness_host.hpp"
 
 namespace hb::lab {
@@ -380,9 +381,11 @@ const std::vector<std::string> kWithIpfail = {"ping 10.77.0.254",
 const std::vector<std::string> kWithWatchdog = {std::string("watchdog ") + WatchdogStandIn::kPath};
 
 // Says what is missing, and how to get it.
-bool has_programs(const Scenario& scenario) {
+bool has_programs(const Scenario& scenario, const ClusterConfig& config) {
     std::string programs = LAB_SCENARIO_PROGRAMS;
     if (scenario.needs.contains(Need::kWatchdog)) programs += ":" LAB_WATCHDOG_SHIM;
+    if (scenario.tell == witness) programs += ":" LAB_WITNESS;
+    if (!config::parse_ha_cf(config.ha_cf()).settings.health.empty()) programs += ":" LAB_HEALTH;
     const std::vector<std::string> missing = find_missing(programs);
     if (missing.empty()) return true;
     fmt::print(stderr, "ha-lab: {} needs {}, which is not built: ninja -C {} demo\n", scenario.name,
@@ -511,9 +514,10 @@ int tell_scenario(const std::string& name, const std::string& config_dir) {
                                     [&](const Scenario& s) { return s.name == name; });
     if (found == scenarios().end())
         throw LabError(name + ": no such scenario (ha-lab scenario lists them)");
-    if (!has_programs(*found) || !has_files(*found, config_dir)) return kLacking;
+    if (!has_files(*found, config_dir)) return kLacking;
     const ClusterConfig config =
         config_dir.empty() ? ClusterConfig{} : ClusterConfig::from_directory(config_dir);
+    if (!has_programs(*found, config)) return kLacking;
     constexpr int kTries = 3;
     for (int i = 1;; ++i) {
         const Narrator::Verdict verdict = tell_once(*found, config);

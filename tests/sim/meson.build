@@ -7,12 +7,12 @@ sim_lib = static_library(
   'node.cpp', 'node_master.cpp', 'node_reload.cpp', 'old_heartbeat.cpp', 'process.cpp', 'profiles.cpp', 'resource_process.cpp', 'rules.cpp', 'scenario.cpp', 'scripts.cpp', 'scripts_witness.cpp',
   'service_net.cpp', 'sim_kernel.cpp', 'sim_network.cpp', 'sim_witness.cpp', 'world.cpp',
   include_directories: root_inc,
-  dependencies: core_dep,
+  dependencies: health_dep,
   override_options: core_options,
 )
 sim_dep = declare_dependency(
   link_with: sim_lib, include_directories: root_inc,
-  dependencies: core_dep,
+  dependencies: health_dep,
 )
 
 ha_sim = executable(
@@ -20,29 +20,21 @@ ha_sim = executable(
   include_directories: root_inc, dependencies: [sim_dep, cli11_dep], install: false,
 )
 
+sim_test = executable('sim_test', 'rules_test.cpp', 'scenes_connectivity_test.cpp', 'scenes_fencing_test.cpp',
+  'scenes_many_nodes_test.cpp', 'scenes_old_heartbeat_test.cpp', 'scenes_slow_line_test.cpp', 'scenes_test.cpp',
+  'scenes_witness_test.cpp', 'world_test.cpp',
+  dependencies: [sim_dep, gtest_main_dep])
+rule_cases = 'Protocol/Rules.*'
 # The longest begins first, and each takes one processor: Meson runs them side by side.
-sim_tests = {
-  'scenes': ['scenes_connectivity_test.cpp', 'scenes_fencing_test.cpp', 'scenes_many_nodes_test.cpp',
-             'scenes_old_heartbeat_test.cpp', 'scenes_slow_line_test.cpp', 'scenes_test.cpp', 'scenes_witness_test.cpp'],
-  'world': 'world_test.cpp',
-}
-foreach name, files : sim_tests
-  test(
-    'sim_' + name,
-    executable('sim_@0@_test'.format(name), files, include_directories: root_inc,
-               dependencies: [sim_dep, gtest_main_dep]),
-    suite: 'sim', protocol: 'gtest', timeout: 300, priority: 8,
-  )
-endforeach
+test('sim_scenes', sim_test, args: '--gtest_filter=-' + rule_cases, suite: 'sim', protocol: 'gtest',
+  timeout: 300, priority: 12)
 
 # Thousands of runs that must find what was left out; the sanitizers see the same code in the other
 # tests. In parts, so that no processor waits for the last of the rules.
-sim_rules_test = executable('sim_rules_test', 'rules_test.cpp', include_directories: root_inc,
-  dependencies: [sim_dep, gtest_main_dep])
 rule_parts = 6
 foreach part : range(rule_parts)
   test(
-    'sim_rules_@0@'.format(part + 1), sim_rules_test,
+    'sim_rules_@0@'.format(part + 1), sim_test, args: '--gtest_filter=' + rule_cases,
     env: {'GTEST_TOTAL_SHARDS': rule_parts.to_string(), 'GTEST_SHARD_INDEX': part.to_string()},
     suite: 'rules', protocol: 'gtest', timeout: 300, priority: 10,
   )

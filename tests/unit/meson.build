@@ -79,27 +79,32 @@ joined_tests = []
 together = []
 foreach test : pure_tests
   together += test
-  if together.length() * 3 >= get_option('unity_size') + 8 or test == pure_tests[-1]
+  if together.length() * 7 >= get_option('unity_size') * 3 or test == pure_tests[-1]
     joined_tests += custom_target(output: 'joined-@0@.cpp'.format(joined_tests.length()), input: together,
-      command: [find_program('join.py'), '@OUTPUT@', '@INPUT@'])
+      command: join)
     together = []
   endif
 endforeach
+# Random values of every message take long to compile: once, for these tests and for the fuzzer.
+codecs_dep = declare_dependency(dependencies: common_dep,
+  link_with: static_library('codecs', 'proto/codecs.cpp', dependencies: [common_dep, pch_dep],
+    build_by_default: false))
 unit_test = executable('unit_test', joined_tests,
   '../sim/sim_network.cpp', '../sim/world.cpp',
   catalog_source, cpp_pch: '../pch/gtest.h', include_directories: root_inc,
   override_options: 'unity=off',
   build_by_default: false,  # tools/check builds it for the sanitizers
-  cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root())] + not_fuzzed,
-  dependencies: [tool_dep, gtest_main_dep, gmock_dep],
+  cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root())],
+  dependencies: [tool_dep, health_dep, codecs_dep, gtest_main_dep, gmock_dep],
 )
 foreach part : range(4)
   test('unit @0@'.format(part + 1), unit_test, suite: 'unit', protocol: 'gtest', timeout: 120,
     env: {'GTEST_TOTAL_SHARDS': '4', 'GTEST_SHARD_INDEX': part.to_string()})
 endforeach
 
-# These make sockets, processes and timers of their own.
-runtime_test = executable('runtime_test',
+# These make sockets, processes and timers of their own, or read files.
+dummy_daemon = executable('dummy_daemon', 'daemons/hb-master/dummy_daemon.cpp', dependencies: daemon_dep)
+runtime_tests = files(
   'common/log/backlog_test.cpp', 'common/net/kernel_messages_test.cpp',
   'common/net/kernel_watch_test.cpp',
   'common/runtime/cgroup_test.cpp',
@@ -108,17 +113,20 @@ runtime_test = executable('runtime_test',
   'common/runtime/loop_test.cpp', 'common/runtime/ordinary_child_test.cpp',
   'common/runtime/privileges_test.cpp', 'common/runtime/resolver_test.cpp',
   'common/runtime/socket_address_test.cpp', 'daemons/hb-comm/own_echo_filter_test.cpp',
+  'daemons/hb-master/master_run_test.cpp',
   'daemons/hb-resource/unit_agent_test.cpp', 'tools/control/private_line_test.cpp',
-  'daemons/hb-witness/witness_store_test.cpp', '../../daemons/hb-witness/witness_store.cpp',
-  cpp_pch: '../pch/gtest.h', include_directories: root_inc,
-  dependencies: [tool_dep, gtest_main_dep, gmock_dep, dependency('threads')],
+  'daemons/hb-witness/witness_store_test.cpp', '../lab/scenario_needs_test.cpp',
 )
-test('runtime', runtime_test, suite: 'runtime', protocol: 'gtest')
-
-# The real hb-master with daemons that do nothing; root.
-dummy_daemon = executable('dummy_daemon', 'daemons/hb-master/dummy_daemon.cpp', dependencies: daemon_dep)
-test('hb-master-run', executable('hb_master_run_test', 'daemons/hb-master/master_run_test.cpp',
+runtime_test = executable('runtime_test',
+  custom_target(output: 'runtime-tests.cpp', input: runtime_tests, command: join),
+  '../../daemons/hb-witness/witness_store.cpp', '../lab/scenario_needs.cpp',
+  cpp_pch: '../pch/gtest.h',
   cpp_args: ['-DHB_MASTER="@0@"'.format(hb_master.full_path()),
-             '-DDUMMY_DAEMON="@0@"'.format(dummy_daemon.full_path())],
-  dependencies: [daemon_dep, gtest_main_dep]), suite: 'runtime', protocol: 'gtest',
+             '-DDUMMY_DAEMON="@0@"'.format(dummy_daemon.full_path()),
+             '-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root())],
+  dependencies: [lab_dep, gtest_main_dep, gmock_dep],
+)
+test('runtime', runtime_test, args: '--gtest_filter=-MasterRun.*', suite: 'runtime', protocol: 'gtest')
+# The real hb-master with daemons that do nothing; root.
+test('hb-master-run', runtime_test, args: '--gtest_filter=MasterRun.*', suite: 'runtime', protocol: 'gtest',
   depends: [hb_master, dummy_daemon], is_parallel: false, priority: -1, timeout: 180)

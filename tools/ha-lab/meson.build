@@ -1,5 +1,6 @@
-# What `ha-lab scenario` plays with: ninja's target `demo`. It looks for them before it begins.
-scenario_programs = [lab_init, hb_agent, hb_master, hb_comm, hb_fence, hb_health, hb_ipfail, hb_membership, hb_notify, hb_resource, hb_message, hb_web, hb_witness, hactl]
+# What every `ha-lab scenario` plays with, and what only some do. It looks for them before it begins.
+scenario_programs = [lab_init, hb_agent, hb_master, hb_comm, hb_fence, hb_ipfail, hb_membership, hb_notify, hb_resource, hb_message, hb_web, hactl]
+rare_programs = [hb_health, hb_witness, watchdog_shim]
 scenario_paths = []
 foreach program : scenario_programs
   scenario_paths += program.full_path()
@@ -11,10 +12,13 @@ ha_lab = executable('ha-lab',
   cpp_args: [
     '-DLAB_BUILD_ROOT="@0@"'.format(meson.project_build_root()),
     '-DLAB_SCENARIO_PROGRAMS="@0@"'.format(':'.join(scenario_paths)),
+    '-DLAB_HEALTH="@0@"'.format(hb_health.full_path()),
+    '-DLAB_WITNESS="@0@"'.format(hb_witness.full_path()),
     '-DLAB_WATCHDOG_SHIM="@0@"'.format(watchdog_shim.full_path()),
   ],
   dependencies: [lab_dep, core_dep, cli11_dep], link_depends: lab_init)
-alias_target('demo', ha_lab, scenario_programs, watchdog_shim)
+alias_target('first-story', ha_lab, scenario_programs)
+alias_target('demo', ha_lab, scenario_programs, rare_programs)
 
 # Every story is judged: two owners, outages, the lines that tell why.
 scenarios = [
@@ -23,13 +27,6 @@ scenarios = [
 ]
 foreach name : get_option('tests') ? scenarios : []
   test('scenario ' + name, ha_lab, args: ['scenario', name],
-    depends: [scenario_programs, watchdog_shim],
+    depends: [scenario_programs, rare_programs],
     suite: ['lab', 'beside', 'beside-3'], is_parallel: false, priority: -1, timeout: 180)
 endforeach
-
-# What it says of files and programs that are missing needs no lab.
-test('ha-lab needs',
-  executable('scenario_needs_test', '../../tests/lab/scenario_needs.cpp', '../../tests/lab/scenario_needs_test.cpp',
-    cpp_args: '-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
-    dependencies: [lab_dep, core_dep, gtest_main_dep]),
-  suite: 'runtime', protocol: 'gtest')

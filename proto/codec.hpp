@@ -4,6 +4,9 @@
 // decode() refuses what is out of bounds, and says which field and why: a length, an index, an
 // unknown enumerator, a name with control characters. The caller logs that at a bounded rate.
 // What it accepts survives its own round trip.
+//
+// The codec keeps the Report that it decoded last. A PeerReport of that value is encoded with the
+// bytes that the peer sent, unknown fields included.
 #pragma once
 
 #include <string>

@@ -1,7 +1,7 @@
 # Generated code stays in this directory: codec.cpp includes it as a system header, nobody else may.
 protoc = find_program('protoc')
-# Linked in: as a shared library it costs a node at rest a twelfth more CPU time. Much of its parser
-# is in headers and generated code anyway.
+# Linked in, which saves CPU time at rest (docs/hacking.md). Much of the parser is in headers and
+# generated code anyway.
 protobuf_dep = dependency('protobuf-lite', static: true)
 
 pb_sources = []

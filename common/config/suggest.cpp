@@ -16,7 +16,7 @@ char lower(char c) {
 }
 
 // Optimal string alignment distance, three rows of the table at a time. Neither word is longer than
-// kLongestWord. Of words that are `too_far` apart or more it may say only that.
+// kLongestWord. A distance above `too_far` may be returned as `too_far`.
 std::size_t distance(std::string_view a, std::string_view b, std::size_t too_far) {
     using TableRow = std::array<std::size_t, kLongestWord + 1>;
     TableRow before_last{};

@@ -89,13 +89,45 @@ endforeach
 codecs_dep = declare_dependency(dependencies: common_dep,
   link_with: static_library('codecs', 'proto/codecs.cpp', dependencies: [common_dep, pch_dep],
     build_by_default: false))
+# What these tests and the golden ones use of hb_process, hb_daemon and hb_tool. The sanitizers' build
+# compiles only that third of the three libraries.
+tested_sources = []
+foreach folder, names : {
+  'common': ['base/incident', 'log/format', 'net/link_packet'],
+  'common/runtime': ['cgroup', 'child_process', 'interface_names', 'state_file', 'system_clock'],
+  'daemons/hb-fence': ['agent_rules'],
+  'daemons/hb-master': ['call_record', 'generation_store'],
+  'daemons/hb-message': ['delivery', 'message_core'],
+  'daemons/hb-notify': ['group_roles', 'line_queue', 'notify_line', 'rc_hooks'],
+  'daemons/hb-resource': ['addresses/announcer', 'agents/filesystem_core',
+    'agents/mount_table', 'agents/mount_tree', 'agents/run', 'agents/source_core', 'groups/groups_file',
+    'groups/started_here', 'ownership/memory_file'],
+  'daemons/hb-role': ['role_scripts'],
+  'daemons/hb-web': ['http_reply', 'incidents', 'metrics', 'page'],
+  'tools/control': ['local_interfaces', 'names', 'wish'],
+  'tools/hactl': ['first_files', 'journal', 'json', 'nagios', 'net_filter', 'net_packets', 'net_report', 'show',
+    'timeline', 'usage', 'why', 'why_json'],
+  'tools/heartbeat': ['cl_status', 'cl_status_question', 'send_arp', 'standby_words'],
+  'tools/keepalived': ['check_command', 'conf_tree', 'health_lines', 'import', 'instances', 'notify_lines',
+    'remarks', 'routing_words'],
+}
+  foreach name : names
+    tested_sources += files('../..' / folder / name + '.cpp')
+  endforeach
+endforeach
+tested_dep = tool_dep
+if get_option('fuzz')
+  tested_deps = [core_dep, cli11_dep, dependency('libsystemd'), dependency('libevent_core'), dependency('mount')]
+  tested_dep = declare_dependency(dependencies: tested_deps, link_args: only_used,
+    link_with: static_library('hb_tested', tested_sources, cpp_args: in_sections, dependencies: tested_deps))
+endif
 unit_test = executable('unit_test', joined_tests,
   '../sim/sim_network.cpp', '../sim/world.cpp',
   catalog_source, cpp_pch: '../pch/gtest.h', include_directories: root_inc,
   override_options: 'unity=off',
   build_by_default: false,  # tools/check builds it for the sanitizers
   cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root())],
-  dependencies: [tool_dep, health_dep, codecs_dep, gtest_main_dep, gmock_dep],
+  dependencies: [tested_dep, health_dep, codecs_dep, gtest_main_dep, gmock_dep],
 )
 foreach part : range(4)
   test('unit @0@'.format(part + 1), unit_test, suite: 'unit', protocol: 'gtest', timeout: 120,

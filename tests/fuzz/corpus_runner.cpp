@@ -57,7 +57,12 @@ int main(int argc, char** argv) {
         std::clamp<std::size_t>(kManyChanges / std::max<std::size_t>(files.size(), 1), 2, kChanges);
     for (const fs::path& file : files) {
         std::ifstream in(file, std::ios::binary);
-        run_variants({std::istreambuf_iterator<char>(in), {}}, changes);
+        const Bytes input{std::istreambuf_iterator<char>(in), {}};
+        // What a golden test expects is no input of a parser: a changed byte makes it no stranger.
+        if (file.filename() == "expect.txt")
+            run(input);
+        else
+            run_variants(input, changes);
     }
     run({});
     std::printf("%zu files\n", files.size());

@@ -24,7 +24,7 @@ sim_test = executable('sim_test', 'rules_test.cpp', 'scenes_connectivity_test.cp
   'scenes_many_nodes_test.cpp', 'scenes_old_heartbeat_test.cpp', 'scenes_slow_line_test.cpp', 'scenes_test.cpp',
   'scenes_witness_test.cpp', 'world_test.cpp',
   dependencies: [sim_dep, gtest_main_dep])
-rule_cases = 'Protocol/Rules.*'
+rule_cases = 'Protocol/*'
 # The longest begins first, and each takes one processor: Meson runs them side by side.
 test('sim_scenes', sim_test, args: '--gtest_filter=-' + rule_cases, suite: 'sim', protocol: 'gtest',
   timeout: 300, priority: 12)

@@ -5,6 +5,8 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 namespace hb::sim {
 namespace {
 
@@ -33,16 +35,31 @@ TEST_P(Rules, DroppedIsSeen) {
         << " seeds from " << rule.from;
 }
 
-TEST_P(Rules, KeptIsQuiet) {
+// Many rules share a profile, and without a drop they play the same runs.
+std::vector<Rule> one_rule_of_each_profile() {
+    std::vector<Rule> some;
+    for (const Rule& rule : rules())
+        if (std::ranges::find(some, rule.profile, &Rule::profile) == some.end())
+            some.push_back(rule);
+    return some;
+}
+
+class Profiles : public Rules {};
+
+TEST_P(Profiles, KeptIsQuiet) {
     const auto violation = first_violation(GetParam(), false, 1, 60);
     EXPECT_FALSE(violation) << violation->property << ": " << violation->detail;
 }
 
-INSTANTIATE_TEST_SUITE_P(Protocol, Rules, testing::ValuesIn(rules()), [](const auto& rule) {
+std::string case_name(const testing::TestParamInfo<Rule>& rule) {
     std::string name = rule.param.name;
     std::erase(name, '-');
     return name;
-});
+}
+
+INSTANTIATE_TEST_SUITE_P(Protocol, Rules, testing::ValuesIn(rules()), case_name);
+INSTANTIATE_TEST_SUITE_P(Protocol, Profiles, testing::ValuesIn(one_rule_of_each_profile()),
+                         case_name);
 
 }  // namespace
 }  // namespace hb::sim

@@ -85,8 +85,12 @@ void note_fields(const std::string& message, std::string_view bytes, ProtoMessag
 TEST(Codec, EveryFieldOfTheProtoFilesIsCarried) {
     ProtoMessages all = proto_messages();
     ASSERT_GT(all.size(), 100U);
-    for (const test::Codec& codec : test::all_codecs())
-        for (std::uint64_t seed = 0; seed < 200; ++seed) {
+    const auto is_carried = [](const auto& message) {
+        return std::ranges::all_of(message.second,
+                                   [](const auto& field) { return field.second.is_written; });
+    };
+    for (std::uint64_t seed = 0; seed < 200 && !std::ranges::all_of(all, is_carried); ++seed)
+        for (const test::Codec& codec : test::all_codecs()) {
             test::Random random(seed);
             note_fields(codec.message, codec.make(random).value(), all);
         }

@@ -28,8 +28,7 @@ EventLoop::EventLoop() : clock_(::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | T
     event_config_set_flag(config, EVENT_BASE_FLAG_NOLOCK);
     base_.reset(event_base_new_with_config(config));
     event_config_free(config);
-    if (!base_ || event_base_priority_init(base_.get(), kPriorities) != 0)
-        throw std::runtime_error("event loop: no event base");
+    if (!base_) throw std::runtime_error("event loop: no event base");
 }
 
 EventLoop::~EventLoop() {
@@ -55,18 +54,33 @@ void EventLoop::stop() noexcept {
 }
 
 void EventLoop::poll() {
-    turn(EVLOOP_ONCE | EVLOOP_NONBLOCK);
+    do {
+        turn(EVLOOP_ONCE | EVLOOP_NONBLOCK);
+    } while (!idle_.empty());
 }
 
 void EventLoop::wait() {
     turn(EVLOOP_ONCE);
 }
 
+// Idle work is no event of a low priority: libevent would not return while it waits, and timers
+// that are armed meanwhile would wait with it.
 int EventLoop::turn(int flags) {
     set_clock();
-    const int rc = event_base_loop(base_.get(), flags);
+    const bool has_idle_work = !idle_.empty();
+    was_busy_ = false;
+    int rc = event_base_loop(base_.get(), has_idle_work ? flags | EVLOOP_NONBLOCK : flags);
+    if (has_idle_work && !was_busy_ && now() < next_deadline()) {
+        event_active(idle_.front(), EV_TIMEOUT, 0);
+        idle_.erase(idle_.begin());
+        rc = event_base_loop(base_.get(), flags);
+    }
     dying_.clear();
-    return rc;
+    return idle_.empty() ? rc : std::min(rc, 0);
+}
+
+void EventLoop::activate_when_idle(event* work) {
+    if (std::ranges::find(idle_, work) == idle_.end()) idle_.push_back(work);
 }
 
 // ---- timers
@@ -93,12 +107,10 @@ void EventLoop::set_clock() {
     HB_ASSERT(rc == 0);
 }
 
-// To set the clock again makes it unreadable: it need not be read. While it is readable nothing of
-// a lower priority gets its turn, and libevent does not return before that is done.
+// The next turn sets the clock again, which makes it unreadable: it need not be read.
 void EventLoop::fire_timers() noexcept {
     fire_what_is_due();
     clock_set_to_ = kNever;
-    set_clock();
 }
 
 void EventLoop::fire_what_is_due() noexcept {
@@ -121,6 +133,7 @@ void EventLoop::set_gap_threshold(Duration threshold) {
 }
 
 void EventLoop::entering_callback() noexcept {
+    was_busy_ = true;
     if (gaps_.watches()) gaps_.entering(now());
 }
 

@@ -20,6 +20,7 @@
 #include "common/runtime/gap_watch.hpp"
 #include "common/runtime/unique_fd.hpp"
 
+struct event;
 struct event_base;
 
 namespace hb::runtime {
@@ -62,12 +63,11 @@ class EventLoop : public Clock {
     void keep(std::shared_ptr<void> object);
     void release(const void* object);  // deferred: safe inside a callback of the object
 
-    // For the event classes of this directory. All events but idle ones have the middle priority,
-    // which is libevent's own choice.
-    static constexpr int kPriorities = 3;
-    static constexpr int kIdlePriority = 2;
+    // For the event classes of this directory.
     [[nodiscard]] event_base* base() { return base_.get(); }
     void entering_callback() noexcept;
+    void activate_when_idle(event* work);
+    void cancel_idle(event* work) noexcept { std::erase(idle_, work); }
 
   private:
     struct FreeBase {
@@ -80,6 +80,8 @@ class EventLoop : public Clock {
 
     std::unique_ptr<event_base, FreeBase> base_;
     bool stopped_ = false;
+    bool was_busy_ = false;  // in this turn
+    std::vector<event*> idle_;
     UniqueFd clock_;
     MonoTime clock_set_to_ = kForever;
     std::unique_ptr<FdEvent> clock_event_;  // once there was a timer

@@ -68,19 +68,18 @@ void SignalEvent::trampoline(int, short, void* self) noexcept {
 Defer::Defer(EventLoop& loop, Callback callback, When when)
     : loop_(loop),
       callback_(std::move(callback)),
+      when_(when),
       event_(event_new(loop.base(), -1, 0, &Defer::trampoline, this)) {
     HB_ASSERT(event_);
-    if (when == When::kIdle) {
-        const int rc = event_priority_set(event_.get(), EventLoop::kIdlePriority);
-        HB_ASSERT(rc == 0);
-    }
 }
 
 void Defer::schedule() noexcept {
+    if (when_ == When::kIdle) return loop_.activate_when_idle(event_.get());
     event_active(event_.get(), EV_TIMEOUT, 0);
 }
 
 void Defer::cancel() noexcept {
+    loop_.cancel_idle(event_.get());
     event_del(event_.get());
 }
 

@@ -67,6 +67,7 @@ class Defer {
     using Callback = std::move_only_function<void() noexcept>;
     enum class When : std::uint8_t { kSoon, kIdle };
     Defer(EventLoop& loop, Callback callback, When when = When::kSoon);
+    ~Defer() { cancel(); }
     Defer(const Defer&) = delete;
     Defer& operator=(const Defer&) = delete;
 
@@ -77,6 +78,7 @@ class Defer {
     static void trampoline(int fd, short what, void* self) noexcept;
     EventLoop& loop_;
     Callback callback_;
+    When when_;
     EventHandle event_;
 };
 

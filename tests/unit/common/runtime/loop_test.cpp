@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <array>
 #include <memory>
 #include <optional>
 #include <string>
@@ -118,6 +119,61 @@ TEST(Defer, IdleWorkHasItsTurnAfterATimer) {
     never.arm(now() + 5s);
     loop.run();
     EXPECT_TRUE(had_its_turn);
+}
+
+TEST(Defer, ATimerDoesNotWaitForIdleWork) {
+    EventLoop loop;
+    std::string order;
+    Timer timer(loop, [&]() noexcept { order += 't'; });
+    Defer idle(
+        loop,
+        [&]() noexcept {
+            order += 'i';
+            if (order.size() >= 5) return loop.stop();
+            timer.arm(now());
+            idle.schedule();
+        },
+        Defer::When::kIdle);
+    idle.schedule();
+    loop.run();
+    EXPECT_EQ(order, "ititi");
+}
+
+TEST(Defer, IdleWorkLetsTheLoopReadInBetween) {
+    std::array<int, 2> ends{};
+    ASSERT_EQ(::pipe2(ends.data(), O_CLOEXEC | O_NONBLOCK), 0);
+    const UniqueFd reader(ends[0]);
+    const UniqueFd writer(ends[1]);
+    EventLoop loop;
+    std::string order;
+    FdEvent event(loop, [&](Readiness) noexcept {
+        char letter = 0;
+        if (::read(reader.get(), &letter, 1) == 1) order += letter;
+    });
+    event.watch(reader.get(), Interest::kRead);
+    Defer idle(
+        loop,
+        [&]() noexcept {
+            order += 'i';
+            if (order.size() >= 5) return loop.stop();
+            EXPECT_EQ(::write(writer.get(), "r", 1), 1);
+            idle.schedule();
+        },
+        Defer::When::kIdle);
+    idle.schedule();
+    loop.run();
+    EXPECT_EQ(order, "iriri");
+}
+
+TEST(Defer, IdleWorkEndsWithItsOwner) {
+    EventLoop loop;
+    bool ran = false;
+    {
+        Defer idle(loop, [&]() noexcept { ran = true; }, Defer::When::kIdle);
+        idle.schedule();
+    }
+    loop.poll();
+    EXPECT_FALSE(ran);
 }
 
 TEST(SignalEvent, ArrivesInTheLoop) {

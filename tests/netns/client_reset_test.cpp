@@ -65,17 +65,25 @@ class Service {
     UniqueFd server_;
 };
 
-class ClientReset : public testing::Test {
+class Clients : public testing::Test {
   protected:
-    ClientReset() {
+    Clients() {
         // nodad: the kernel refuses to bind an address that it still checks for duplicates.
         netns::new_network(
             "ip addr add 10.0.0.5/32 dev lo; ip addr add 10.0.0.6/32 dev lo; "
             "ip addr add 2001:db8::5 dev lo nodad; ip addr add 2001:db8::9 dev lo nodad");
     }
+    // Long after the call before.
+    auto reset_clients(const std::set<IpAddress>& leaving) {
+        now_ += 1s;
+        return clients_.reset(leaving, now_);
+    }
+
+    ClientReset clients_;
+    MonoTime now_{};
 };
 
-TEST_F(ClientReset, OnlyClientsOfTheAddressThatLeavesAreTold) {
+TEST_F(Clients, OnlyClientsOfTheAddressThatLeavesAreTold) {
     const Service leaves("::ffff:10.0.0.5", 80);
     const Service stays("::ffff:10.0.0.6", 80);
     const Service leaves_too("2001:db8::5", 80);
@@ -92,7 +100,26 @@ TEST_F(ClientReset, OnlyClientsOfTheAddressThatLeavesAreTold) {
     EXPECT_TRUE(reset_clients({v4, v6}).empty());
 }
 
-TEST_F(ClientReset, NothingLeavesNothingHappens) {
+TEST_F(Clients, OfALaterBatchAreToldToo) {
+    const Service first("::ffff:10.0.0.5", 80);
+    const Service second("::ffff:10.0.0.6", 80);
+    if (reset_clients({*IpAddress::parse("10.0.0.5")}).empty())
+        GTEST_SKIP() << "this kernel cannot close sockets";
+    EXPECT_EQ(clients_.reset({*IpAddress::parse("10.0.0.6")}, now_).size(), 1U);
+    EXPECT_EQ(second.client_hears(), ECONNRESET);
+}
+
+TEST_F(Clients, AnAddressWithoutAnyIsLookedAtAgainAMomentLater) {
+    const Service first("::ffff:10.0.0.5", 80);
+    if (reset_clients({*IpAddress::parse("10.0.0.5")}).empty())
+        GTEST_SKIP() << "this kernel cannot close sockets";
+    const Service late("::ffff:10.0.0.6", 80);
+    const IpAddress address = *IpAddress::parse("10.0.0.6");
+    EXPECT_TRUE(clients_.reset({address}, now_ + ClientReset::kLookHolds - 1ns).empty());
+    EXPECT_EQ(clients_.reset({address}, now_ + ClientReset::kLookHolds).size(), 1U);
+}
+
+TEST_F(Clients, NothingLeavesNothingHappens) {
     const Service stays("::ffff:10.0.0.5", 80);
     EXPECT_TRUE(reset_clients({}).empty());
     EXPECT_TRUE(reset_clients({*IpAddress::parse("10.0.0.7")}).empty());

@@ -6,7 +6,7 @@ netns_stories = {
   'hb-agent routing': {'file': 'routing_test.cpp', 'cases': 'Routing.*'},
   'hb-comm witness': {'file': 'witness_socket_test.cpp', 'cases': 'WitnessSocketTest.*'},
   'hb-resource addresses': {'file': 'address_service_test.cpp', 'cases': 'AddressServiceTest.*'},
-  'hb-resource clients': {'file': 'client_reset_test.cpp', 'cases': 'ClientReset.*'},
+  'hb-resource clients': {'file': 'client_reset_test.cpp', 'cases': 'Clients.*'},
   'hb-resource groups': {'file': 'group_agents_test.cpp', 'cases': 'GroupAgentsTest.*', 'priority': -1},  # calls of 300 ms: alone
   'hb-resource mounts': {'file': 'mount_watch_test.cpp', 'cases': 'MountWatchTest.*'},
   'hb-resource shell': {'file': 'resource_daemon_test.cpp', 'cases': 'ResourceDaemonTest.*'},

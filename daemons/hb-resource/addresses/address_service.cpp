@@ -8,7 +8,6 @@
 #include <utility>
 
 #include "common/runtime/system_clock.hpp"
-#include "daemons/hb-resource/addresses/client_reset.hpp"
 
 namespace hb::resource {
 
@@ -132,7 +131,7 @@ void AddressService::reset_clients_of(const std::vector<AddressRequest>& batch) 
     for (const auto& [address, change] : changes)
         if (change < 0 && std::ssize(agent_.kernel().find(address)) + change <= 0)
             leaving.insert(address);
-    for (const auto& [address, count] : reset_clients(leaving))
+    for (const auto& [address, count] : clients_.reset(leaving, runtime::now()))
         callbacks_.on_event({"clients-reset",
                              Level::kInfo,
                              fmt::format("Closed {} TCP connection{} of {}, which leaves: their "

@@ -16,6 +16,7 @@
 #include "daemons/hb-resource/addresses/address_agent.hpp"
 #include "daemons/hb-resource/addresses/address_batches.hpp"
 #include "daemons/hb-resource/addresses/announcer.hpp"
+#include "daemons/hb-resource/addresses/client_reset.hpp"
 #include "daemons/hb-resource/addresses/netlink_socket.hpp"
 
 namespace hb::resource {
@@ -70,6 +71,7 @@ class AddressService {
     bool acting_ = false;
     bool looked_ = false;  // at the kernel's reports, in this turn
     AddressBatches batches_;
+    ClientReset clients_;
     std::unique_ptr<NetlinkSocket> netlink_;
     std::unique_ptr<Announcer> announcer_;
     runtime::Defer turn_end_;

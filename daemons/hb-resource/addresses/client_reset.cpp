@@ -93,7 +93,9 @@ IpAddress source_of(const inet_diag_msg& socket) {
     return address;
 }
 
-std::vector<TcpConnection> connections_of(const std::set<IpAddress>& addresses, int socket) {
+// `connected` gets every address that has one.
+std::vector<TcpConnection> connections_of(const std::set<IpAddress>& addresses, int socket,
+                                          std::set<IpAddress>& connected) {
     std::vector<TcpConnection> found;
     WhichQuestion all;
     all.wanted.idiag_states = kConnected;
@@ -104,6 +106,7 @@ std::vector<TcpConnection> connections_of(const std::set<IpAddress>& addresses, 
             return;
         const auto& seen = content<inet_diag_msg>(message);
         const IpAddress address = source_of(seen);
+        connected.insert(address);
         if (addresses.contains(address)) found.push_back({address, seen.idiag_family, seen.id});
     });
     return found;
@@ -124,13 +127,19 @@ bool close_connection(const TcpConnection& connection, int socket) {
 
 }  // namespace
 
-std::map<IpAddress, std::size_t> reset_clients(const std::set<IpAddress>& leaving) {
+std::map<IpAddress, std::size_t> ClientReset::reset(const std::set<IpAddress>& leaving,
+                                                    MonoTime now) {
     std::map<IpAddress, std::size_t> closed;
-    if (leaving.empty()) return closed;
+    const auto may_have_clients = [&](const IpAddress& address) {
+        return now >= looked_ + kLookHolds || connected_.contains(address);
+    };
+    if (std::ranges::none_of(leaving, may_have_clients)) return closed;
     const runtime::UniqueFd socket(
         ::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG));
     if (!socket) return closed;
-    for (const TcpConnection& connection : connections_of(leaving, socket.get()))
+    looked_ = now;
+    connected_.clear();
+    for (const TcpConnection& connection : connections_of(leaving, socket.get(), connected_))
         if (close_connection(connection, socket.get())) ++closed[connection.address];
     return closed;
 }

@@ -12,10 +12,22 @@
 #include <set>
 
 #include "common/base/ip_address.hpp"
+#include "common/base/time.hpp"
 
 namespace hb::resource {
 
-// Returns how many were closed of each address that had any.
-std::map<IpAddress, std::size_t> reset_clients(const std::set<IpAddress>& leaving);
+class ClientReset {
+  public:
+    // Many addresses leave in batches, and each look walks through the kernel's whole table. An
+    // address that had no connection so short a time ago is taken to have none.
+    static constexpr Duration kLookHolds = 10ms;
+
+    // Returns how many were closed of each address that had any.
+    std::map<IpAddress, std::size_t> reset(const std::set<IpAddress>& leaving, MonoTime now);
+
+  private:
+    MonoTime looked_ = kNever;
+    std::set<IpAddress> connected_;  // then
+};
 
 }  // namespace hb::resource

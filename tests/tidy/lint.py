@@ -4,8 +4,8 @@
     lint.py BUILD_DIRECTORY [FILE]...
 
 clang-format and the checks of clang-tidy for C++, shellcheck for shell scripts, flake8 for Python. Several
-files are read as one, since most of the time goes into headers. clangd makes the checks of sources: unlike
-clang-tidy it leaves out what they include, and needs a quarter of the time. The build directory says with which
+files are read as one, since most of the time goes into headers. clangd makes these checks: unlike
+clang-tidy it leaves out what a file includes, and needs a quarter of the time. The build directory says with which
 flags a file is compiled. The last line is "N passed, N failed": a file and a tool each. Exit code 77, with the
 reason, where git does not know the release.
 """
@@ -69,32 +69,56 @@ MOVES = re.compile(r'\b(move|forward)\b\s*[(<]')  # without one that check has n
 CLANGD_SETTINGS = 'Diagnostics:\n  ClangTidy:\n    FastCheckFilter: None\n'
 
 
-class Together:
-    """Some sources as one file, or the headers among the files to look at."""
+OUR_HEADER = re.compile(r'^#include "(.+\.hpp)".*$', re.MULTILINE)
+OTHER_HEADER = re.compile(r'^#include (?:<.+>|".+\.pb\.h").*$', re.MULTILINE)
 
-    def __init__(self, path, headers, sources, only_moves=False):
+
+def source_texts(names):
+    """(name, text) of each, so that they can stand in one file. One program has one main."""
+    for place, name in enumerate(names):
+        text = (joined(ROOT / name).partition('\n')[2] if name.endswith('_test.cpp') else
+                (ROOT / name).read_text(encoding='utf-8'))
+        yield name, text.replace('int main(', f'int main_{place}(')
+
+
+def header_texts(names):
+    """The same of headers: first what they need of libraries, then each behind those that it includes."""
+    texts = {}
+
+    def add(name):
+        if name not in texts and (ROOT / name).exists():  # else the build makes it
+            text = (ROOT / name).read_text(encoding='utf-8')
+            for included in OUR_HEADER.findall(text):
+                add(included)
+            texts[name] = text
+
+    for name in names:
+        add(name)
+    yield '', '\n'.join(dict.fromkeys(OTHER_HEADER.findall(''.join(texts.values()))))
+    for name, text in texts.items():
+        text = OUR_HEADER.sub(lambda line: '' if line[1] in texts else line[0], text)
+        text = text.replace('#pragma once', '')
+        yield name, text if name in names else f'/* NOLINTBEGIN */ {text}// NOLINTEND'
+
+
+class Together:
+    """Some sources or headers as one file."""
+
+    def __init__(self, path, texts, only_moves=False):
         self.path = path
-        self.headers = headers
         self.only_moves = only_moves
-        self.begins = []  # (line, source)
-        text = ''.join(f'#include "{name}"\n' for name in headers)
-        for name in sources:
-            self.begins.append((text.count('\n'), name))
-            source = (joined(ROOT / name).partition('\n')[2] if name.endswith('_test.cpp') else
-                      (ROOT / name).read_text(encoding='utf-8'))
-            # One program has one main.
-            text += source.replace('int main(', f'int main_{len(self.begins)}(') + '\n'
-        path.write_text(text, encoding='utf-8')
+        self.begins = []  # (line, name)
+        whole = ''
+        for name, text in texts:
+            self.begins.append((whole.count('\n'), name))
+            whole += text + '\n'
+        path.write_text(whole, encoding='utf-8')
 
     def call(self, flags):
         """The tool, as a command."""
-        tidy = ['clang-tidy-19', '--quiet', str(self.path)]
-        flags = ['--', f'-I{ROOT}', *flags]
-        if self.headers:
-            shown = '|'.join(map(re.escape, self.headers))
-            return [*tidy, f'--header-filter=/({shown})$', *flags]
         if self.only_moves:
-            return [*tidy, f'--checks=-*,{ONLY_IN_CLANG_TIDY}', *flags]
+            return ['clang-tidy-19', '--quiet', str(self.path), f'--checks=-*,{ONLY_IN_CLANG_TIDY}',
+                    '--', f'-I{ROOT}', *flags]
         return ['clangd-19', '--log=error', '--check-locations=0', f'--check={self.path}']
 
     def where(self, found):
@@ -113,29 +137,46 @@ def together(names, build, flags):
     folder.mkdir(exist_ok=True)
     sources = sorted(name for name in names if name.endswith('.cpp'))
     moving = [name for name in sources if MOVES.search((ROOT / name).read_text(encoding='utf-8'))]
-    files = [Together(folder / f'{part}{"-moves" if only_moves else ""}.cpp', [], list(among), only_moves)
+    files = [Together(folder / f'{part}{"-moves" if only_moves else ""}.cpp', source_texts(among), only_moves)
              for only_moves, some in ((False, sources), (True, moving))
              for part, among in itertools.groupby(some, lambda name: name.split('/')[0])]
+    if headers := [name for name in names if name.endswith('.hpp')]:
+        files.append(Together(folder / 'headers.hpp', header_texts(headers)))
     (folder / '.clangd').write_text(CLANGD_SETTINGS, encoding='utf-8')
     compiler = ['clang++-19', '-w', f'-I{ROOT}', *flags]  # the compiler's own warnings are the build's matter
     (folder / 'compile_commands.json').write_text(json.dumps([
         {'directory': build, 'file': str(one.path), 'arguments': [*compiler, str(one.path)]} for one in files
     ]), encoding='utf-8')
     files.sort(key=lambda one: -one.path.stat().st_size)  # so that no processor waits for the last one
-    if headers := [name for name in names if name.endswith('.hpp')]:
-        files.insert(0, Together(folder / 'headers.cpp', headers, []))
     return files
 
 
-def calls(name):
-    """The tools for a file, each as a command."""
-    path = str(ROOT / name)
+def tool_for(name):
+    """As a command, or None."""
     if name.endswith(CODE):
-        yield ['clang-format-19', '--dry-run', '--Werror', path]
-    elif name.endswith('.py') or 'python' in shebang(name):
-        yield ['flake8', path]
-    elif name.endswith('.sh') or shebang(name).startswith(('#!/bin/sh', '#!/bin/bash')):
-        yield ['shellcheck', path]
+        return ('clang-format-19', '--dry-run', '--Werror')
+    if name.endswith('.py') or 'python' in shebang(name):
+        return ('flake8',)
+    if name.endswith('.sh') or shebang(name).startswith(('#!/bin/sh', '#!/bin/bash')):
+        return ('shellcheck',)
+    return None
+
+
+def run(command, folder):
+    return subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+
+
+def one_by_one(names, build):
+    """How many are clean, and the jobs for the others. A tool first gets all its files at once, since
+    most of its time goes into starting."""
+    clean, todo = 0, []
+    for tool in sorted(set(map(tool_for, names)) - {None}):
+        its = [name for name in names if tool_for(name) == tool]
+        if run([*tool, *(ROOT / name for name in its)], build).returncode == 0:
+            clean += len(its)
+        else:
+            todo += [(name, [*tool, ROOT / name], str) for name in its]
+    return clean, todo
 
 
 def main():
@@ -145,17 +186,15 @@ def main():
         print(f'git does not know {RELEASE}, the release: which files are new?')
         return 77
     flags = compile_flags(build) if any(name.endswith(CODE) for name in names) else []
-    todo = [(one.path.stem, one.call(flags), one.told) for one in together(names, build, flags)]
-    todo += [(name, call, str) for name in names for call in calls(name)]
+    clean, todo = one_by_one(names, build)
+    todo += [(one.path.stem, one.call(flags), one.told) for one in together(names, build, flags)]
     failed = 0
     with concurrent.futures.ThreadPoolExecutor(len(os.sched_getaffinity(0))) as pool:
-        runs = pool.map(lambda job: subprocess.run(job[1], cwd=build, capture_output=True, text=True,
-                                                   check=False), todo)
-        for (name, call, told), run in zip(todo, runs):
-            if run.returncode != 0:
+        for (name, call, told), done in zip(todo, pool.map(lambda job: run(job[1], build), todo)):
+            if done.returncode != 0:
                 failed += 1
-                print(f'--- {call[0]}: {name}\n{told(run.stdout + run.stderr)}')
-    print(f'{len(todo) - failed} passed, {failed} failed')
+                print(f'--- {call[0]}: {name}\n{told(done.stdout + done.stderr)}')
+    print(f'{clean + len(todo) - failed} passed, {failed} failed')
     return 1 if failed else 0
 
 

@@ -67,8 +67,6 @@ def shebang(name):
 ONLY_IN_CLANG_TIDY = 'bugprone-use-after-move'
 MOVES = re.compile(r'\b(move|forward)\b\s*[(<]')  # without one that check has nothing to find
 CLANGD_SETTINGS = 'Diagnostics:\n  ClangTidy:\n    FastCheckFilter: None\n'
-
-
 OUR_HEADER = re.compile(r'^#include "(.+\.hpp)".*$', re.MULTILINE)
 OTHER_HEADER = re.compile(r'^#include (?:<.+>|".+\.pb\.h").*$', re.MULTILINE)
 

@@ -138,8 +138,10 @@ void Node::connect() {
 
 LabTime Node::power_off() {
     init();
-    lab_.rtnl().set_port_states({ports_.at(Cable::kHeartbeat), ports_.at(Cable::kService)},
-                                PortState::kDisabled);
+    std::vector<int> plugged;  // the kernel refuses a state for a port that is down
+    for (const Cable cable : {Cable::kHeartbeat, Cable::kService})
+        if (!is_pulled(cable)) plugged.push_back(ports_.at(cable));
+    if (!plugged.empty()) lab_.rtnl().set_port_states(plugged, PortState::kDisabled);
     const LabTime dead_at = LabClock::now();
     for (const auto& disk : lab_.shared_disks())
         disk->cut(*this);

@@ -160,6 +160,16 @@ TEST(LabCable, pulled_with_loss_of_carrier) {
     EXPECT_TRUE(lab.wakeup().wait(5s, [&] { return pings(lab.node(1), "10.77.0.2"); }));
 }
 
+TEST(LabCable, may_be_out_when_the_power_goes) {
+    Lab lab;
+    lab.boot_all();
+    lab.node(1).pull(Cable::kService, Carrier::kLost);
+    lab.node(1).power_off();
+    EXPECT_FALSE(pings(lab.node(2), "10.77.1.1"));
+    lab.node(1).boot();
+    EXPECT_TRUE(lab.wakeup().wait(5s, [&] { return pings(lab.node(1), "10.77.0.2"); }));
+}
+
 TEST(LabCable, pulled_while_the_carrier_stays) {
     Lab lab;
     lab.boot_all();

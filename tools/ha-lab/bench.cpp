@@ -103,26 +103,29 @@ class Bench {
         table_.keep(std::move(row));
     }
 
-    // Not an outage: from the loss of the carrier to the line in the log of that node.
+    // Not an outage: from the loss of the carrier to the line in the log of that node. A cluster of
+    // its own for each run: the third death of a link is logged as flapping, and later ones not.
     void carrier_lost() {
         Measurement row{"public cable without carrier, reported", 20, {}, 0, {}};
+        if (!table_.wanted(row.name)) return;
         ClusterConfig config;
         config.media = {"bcast eth0 eth1"};
-        series({&row}, config, [&](Cluster& cluster) {
-            Lab& lab = cluster.lab();
+        table_.repeat({&row}, [&] {
+            Lab lab;
+            Cluster cluster(lab, config);
+            cluster.run();
             const std::size_t events = lab.addresses().mark();
             const std::size_t mark = lab.log().mark();
             cluster.node(1).pull(Cable::kService, Carrier::kLost);
             const LogLine reported = cluster.wait_log(1, "eth0 dead", mark);
-            for (const AddressEvent& e : lab.addresses().events(events))
-                if (e.what == AddressEvent::What::kCarrierLost && e.node == 1) {
-                    row.values.push_back(to_ms(reported.at - e.at));
-                    break;
-                }
-            const std::size_t plugged = lab.log().mark();
-            cluster.node(1).plug(Cable::kService);
-            cluster.wait_log(1, "eth0 up", plugged);
-            cluster.wait_settled();
+            std::optional<LabTime> lost;
+            cluster.wait("the lab sees that node1 has no carrier", [&] {
+                for (const AddressEvent& e : lab.addresses().events(events))
+                    if (!lost && e.what == AddressEvent::What::kCarrierLost && e.node == 1)
+                        lost = e.at;
+                return lost.has_value();
+            });
+            row.values.push_back(std::max(0.0, to_ms(reported.at - *lost)));  // it may be first
         });
         table_.keep(std::move(row));
     }

@@ -37,7 +37,7 @@ TEST_F(LogLevel, is_set_by_command_and_kept_by_who_is_respawned) {
     run_cluster();
     const std::string set = hactl(1, {"loglevel", "2"});
     EXPECT_EQ(set, "debug level 2: lines for debugging are logged\n");
-    EXPECT_TRUE(lab().log().find("node1", "debug level is 2 now (root", log_));
+    says(1, "debug level is 2 now (root");
     node(1).run({"sh", "-c", "kill -9 $(pidof hb-membership)"});
     cluster().wait_all_active();
     cluster().wait("the newcomer says what is for debugging", [&] {

@@ -77,9 +77,11 @@ pure_tests = files(
 )
 joined_tests = []
 together = []
+# Each of the joined files pays for GoogleTest's templates: never fewer than 11 tests in one.
+tests_in_one = get_option('unity_size') > 24 ? (get_option('unity_size') * 3 + 6) / 7 : 11
 foreach test : pure_tests
   together += test
-  if together.length() * 7 >= get_option('unity_size') * 3 or test == pure_tests[-1]
+  if together.length() == tests_in_one or test == pure_tests[-1]
     joined_tests += custom_target(output: 'joined-@0@.cpp'.format(joined_tests.length()), input: together,
       command: join)
     together = []

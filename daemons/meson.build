@@ -57,7 +57,8 @@ process_sources += files(
 daemon_sources += files(
   'skeleton/control_watch.cpp', 'skeleton/line_input.cpp',
   'hb-comm/host_network.cpp', 'hb-comm/main.cpp',
-  'hb-comm/media/datagrams.cpp', 'hb-comm/media/interface_watch.cpp', 'hb-comm/media/media.cpp',
+  'hb-comm/media/connected_sender.cpp', 'hb-comm/media/datagrams.cpp',
+  'hb-comm/media/interface_watch.cpp', 'hb-comm/media/media.cpp',
   'hb-comm/media/own_echo_filter.cpp', 'hb-comm/media/udp_medium.cpp',
   'hb-comm/media/witness_socket.cpp',
 )

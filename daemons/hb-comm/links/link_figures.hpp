@@ -20,12 +20,12 @@
 #include <array>
 #include <bitset>
 #include <cstdint>
-#include <map>
 #include <optional>
 #include <vector>
 
 #include "common/base/frame.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/node_map.hpp"
 #include "common/base/time.hpp"
 
 namespace hb::comm {
@@ -77,8 +77,8 @@ class LinkFigures {
     struct Peer {
         std::uint64_t first = 0;  // of this life that was seen; 0: none yet
         std::uint64_t newest = 0;
-        std::array<std::optional<MonoTime>, kWindow> first_came{};
         std::vector<Link> links;
+        std::array<std::optional<MonoTime>, kWindow> first_came{};
     };
     [[nodiscard]] bool is_paced(LinkId link) const {
         return index(link) < paced_.size() && paced_[index(link)];
@@ -87,7 +87,7 @@ class LinkFigures {
 
     std::vector<bool> paced_;
     Duration copies_in_;  // a copy that is later than this is as good as lost
-    std::map<NodeId, Peer> peers_;
+    NodeMap<Peer> peers_;
 };
 
 }  // namespace hb::comm

@@ -18,10 +18,10 @@ std::optional<Event> LinkLosses::see(NodeId peer, LinkId link, const std::string
     const std::uint32_t most = std::max(here, there), least = std::min(here, there);
     l.bad = l.bad ? most > kGood : most >= kBad;
     l.detail.clear();
+    if (!l.bad && !l.named) return std::nullopt;
     const std::vector<std::pair<std::string, std::string>> fields = {{"HB_NODE", peer_name},
                                                                      {"HB_LINK", interface}};
     if (!l.bad) {
-        if (!l.named) return std::nullopt;
         l.named = false;
         return Event{
             "link-good", Level::kInfo,

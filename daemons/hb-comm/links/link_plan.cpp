@@ -29,11 +29,18 @@ std::vector<LinkPlan> plan_links(const std::vector<config::Medium>& media) {
         links.push_back({m, {}});
         if (is_ucast(m.kind)) links.back().peers = {m.peer};
     }
+    for (LinkPlan& link : links) {
+        const auto has_its_port = [&](const LinkPlan& l) {
+            return l.interface == link.interface && l.port == link.port;
+        };
+        link.shares_port = std::ranges::count_if(links, has_its_port) > 1;
+    }
     return links;
 }
 
 bool is_others_copy(const std::vector<LinkPlan>& links, SentTo to, LinkId& link) {
     const LinkPlan& by = links[index(link)];
+    if (!by.shares_port) return false;
     const auto of_kind = [&](MediumKind kind) {
         const auto it = std::find_if(links.begin(), links.end(), [&](const LinkPlan& l) {
             return l.kind == kind && l.interface == by.interface && l.port == by.port;

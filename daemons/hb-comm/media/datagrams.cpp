@@ -34,27 +34,31 @@ DatagramReader::DatagramReader() : buffers_(limits::kFramesPerWakeup * kBuffer) 
         headers_[i].msg_hdr.msg_iov = &iov_[i];
         headers_[i].msg_hdr.msg_iovlen = 1;
         headers_[i].msg_hdr.msg_control = control_[i].bytes.data();
+        offer_room(i);
     }
 }
 
+// The kernel overwrites these with what it has used.
+void DatagramReader::offer_room(std::size_t i) {
+    headers_[i].msg_hdr.msg_namelen = sizeof(runtime::SocketAddress);
+    headers_[i].msg_hdr.msg_controllen = kControl;
+}
+
 std::span<const Datagram> DatagramReader::receive(int socket) {
-    for (mmsghdr& h : headers_) {
-        h.msg_hdr.msg_namelen = sizeof(runtime::SocketAddress);
-        h.msg_hdr.msg_controllen = kControl;
-    }
-    errno = 0;
     const int n =
         ::recvmmsg(socket, headers_.data(), limits::kFramesPerWakeup, MSG_DONTWAIT, nullptr);
     if (n <= 0) {
-        if (errno == EAGAIN || errno == EINTR) errno = 0;
+        if (n == 0 || errno == EAGAIN || errno == EINTR) errno = 0;
         return {};
     }
     const auto count = static_cast<std::size_t>(n);
-    for (std::size_t i = 0; i < count; ++i)
+    for (std::size_t i = 0; i < count; ++i) {
         datagrams_[i] = {
             .bytes = {reinterpret_cast<const char*>(&buffers_[i * kBuffer]), headers_[i].msg_len},
             .from = ip_address(from_[i]),
             .to = sent_to(headers_[i].msg_hdr)};
+        offer_room(i);
+    }
     return std::span(datagrams_).first(count);
 }
 

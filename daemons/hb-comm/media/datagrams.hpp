@@ -32,8 +32,8 @@ class DatagramReader {
     DatagramReader(const DatagramReader&) = delete;
     DatagramReader& operator=(const DatagramReader&) = delete;
 
-    // Empty: nothing there, or an error (errno; 0: nothing). The socket has IP_PKTINFO or
-    // IPV6_RECVPKTINFO set.
+    // Empty: nothing there, or an error (errno; 0: nothing). Without IP_PKTINFO or
+    // IPV6_RECVPKTINFO on the socket, every datagram counts as a unicast.
     [[nodiscard]] std::span<const Datagram> receive(int socket);
 
   private:
@@ -43,6 +43,8 @@ class DatagramReader {
     struct alignas(cmsghdr) Control {
         std::array<std::uint8_t, kControl> bytes;
     };
+
+    void offer_room(std::size_t i);
 
     std::vector<std::uint8_t> buffers_;
     std::array<Control, limits::kFramesPerWakeup> control_{};

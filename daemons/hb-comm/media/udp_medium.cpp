@@ -72,7 +72,6 @@ Result<runtime::UniqueFd> UdpMedium::open_socket() {
         if (!done) return std::unexpected(done.error());
     // Best effort: the kernel's limits may be lower. The master is asked for more.
     ::setsockopt(s, SOL_SOCKET, SO_RCVBUF, &kMediumBytes, sizeof kMediumBytes);
-    context().on_socket(s);
     ::setsockopt(s, SOL_SOCKET, SO_SNDBUF, &kMediumBytes, sizeof kMediumBytes);
     if (::bind(s, &any.any, size_of(any)) != 0)
         return failure(fmt::format("bind to port {}: {}", plan().port, std::strerror(errno)));
@@ -84,7 +83,7 @@ Result<runtime::UniqueFd> UdpMedium::open_socket() {
 Result<void> UdpMedium::set_options_v4(int s) const {
     for (const Result<void>& done :
          {set(s, SOL_SOCKET, SO_BROADCAST, 1, "SO_BROADCAST"),
-          set(s, IPPROTO_IP, IP_PKTINFO, 1, "IP_PKTINFO"),
+          set(s, IPPROTO_IP, IP_PKTINFO, plan().shares_port ? 1 : 0, "IP_PKTINFO"),
           set(s, IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_DONT, "IP_MTU_DISCOVER"),
           set(s, IPPROTO_IP, IP_MULTICAST_ALL, 0, "IP_MULTICAST_ALL"),
           set(s, IPPROTO_IP, IP_TOS, IPTOS_LOWDELAY, "IP_TOS")})
@@ -98,7 +97,7 @@ Result<void> UdpMedium::set_options_v6(int s) const {
     for (const Result<void>& done :
          {set(s, IPPROTO_IPV6, IPV6_V6ONLY, 1, "IPV6_V6ONLY"),
           set(s, IPPROTO_IPV6, IPV6_MTU, kLeastMtuV6, "IPV6_MTU"),
-          set(s, IPPROTO_IPV6, IPV6_RECVPKTINFO, 1, "IPV6_RECVPKTINFO"),
+          set(s, IPPROTO_IPV6, IPV6_RECVPKTINFO, plan().shares_port ? 1 : 0, "IPV6_RECVPKTINFO"),
           set(s, IPPROTO_IPV6, IPV6_MULTICAST_ALL, 0, "IPV6_MULTICAST_ALL"),
           set(s, IPPROTO_IPV6, IPV6_TCLASS, IPTOS_LOWDELAY, "IPV6_TCLASS")})
         if (!done) return done;
@@ -117,7 +116,7 @@ void UdpMedium::interface_changed(const InterfaceState& state) {
     }
     // A socket stays bound to the interface that it was opened for, also when another comes with
     // the same name.
-    if (socket_ && bound_index_ == state.index) return;
+    if (socket_ && bound_index_ == state.index) return connect_sender();
     close();
     try_open();
 }
@@ -135,11 +134,21 @@ void UdpMedium::try_open() {
         return retry_.arm(runtime::now() + kOpenAgain);
     }
     socket_ = std::move(*fd);
+    context().on_socket(socket_.get());
     bound_index_ = interface_.index;
     event_.watch(socket_.get(), Interest::kRead);
+    connect_sender();
+}
+
+// For broadcasts only: nothing comes from that address, so this socket takes no datagram away.
+void UdpMedium::connect_sender() {
+    sender_.close();
+    if (plan().kind != config::MediumKind::kBcast || !interface_.broadcast) return;
+    if (auto fd = open_socket()) sender_.connect(std::move(*fd), destinations().front());
 }
 
 void UdpMedium::close() {
+    sender_.close();
     retry_.disarm();
     event_.cancel();
     waiting_ = {};
@@ -164,6 +173,7 @@ void UdpMedium::drain() {
 
 void UdpMedium::send(const FrameHeader&, const FrameBody&, const SealedFrame& frame) {
     if (!socket_ || !frame) return;
+    if (frame->size() == 1 && sender_.send(frame->front())) return;
     // A heartbeat does not wait behind a large frame, which goes on when it has left.
     if (waiting_.frame && frame->size() == 1) {
         const Waiting before = std::exchange(waiting_, {frame, destinations(), 0});

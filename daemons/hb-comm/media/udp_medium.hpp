@@ -10,6 +10,7 @@
 #include "common/log/rate_limiter.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/socket_address.hpp"
+#include "daemons/hb-comm/media/connected_sender.hpp"
 #include "daemons/hb-comm/media/medium.hpp"
 
 namespace hb::comm {
@@ -45,6 +46,7 @@ class UdpMedium : public Medium {
     [[nodiscard]] Result<void> set_options_v4(int socket) const;
     [[nodiscard]] Result<void> set_options_v6(int socket) const;
     void try_open();
+    void connect_sender();
     void close();
     bool read_batch();
     void write();
@@ -54,6 +56,7 @@ class UdpMedium : public Medium {
     const char* kind_;
     InterfaceState interface_;
     runtime::UniqueFd socket_;
+    ConnectedSender sender_;
     int bound_index_ = 0;
     MonoTime addresses_by_{};  // IPv6: that there is none yet is no news before
     Waiting waiting_;

@@ -55,6 +55,14 @@ TEST(LinkPlan, Ucast6LinesOfOneInterfaceAreOneLinkBesideUcast) {
     EXPECT_EQ(links[2].ttl, 3);
 }
 
+TEST(LinkPlan, OnlyLinksOfOneInterfaceShareAPort) {
+    const auto links = plan_links({kBcast0, kUcastA, kBcast1});
+    ASSERT_EQ(links.size(), 3U);
+    EXPECT_TRUE(links[0].shares_port);
+    EXPECT_TRUE(links[1].shares_port);
+    EXPECT_FALSE(links[2].shares_port);
+}
+
 TEST(LinkPlan, WhoseDatagramIsIt) {
     struct Case {
         std::vector<Medium> media;

@@ -1,0 +1,28 @@
+// ConnectedSender: a second UDP socket of a medium, connected to its one destination. The kernel
+// looks up and allocates the route of a broadcast for each datagram, unless the socket is
+// connected; and the medium's own socket cannot be, since it would hear nobody else then.
+//
+// Only a shortcut: what it does not take leaves by the medium's own socket.
+#pragma once
+
+#include <string_view>
+
+#include "common/runtime/socket_address.hpp"
+#include "common/runtime/unique_fd.hpp"
+
+namespace hb::comm {
+
+class ConnectedSender {
+  public:
+    // `socket` is bound like the medium's own. The kernel chooses its source address now.
+    void connect(runtime::UniqueFd socket, const runtime::SocketAddress& to);
+    void close() { socket_.reset(); }
+
+    // False: the caller has to send it.
+    [[nodiscard]] bool send(std::string_view datagram);
+
+  private:
+    runtime::UniqueFd socket_;
+};
+
+}  // namespace hb::comm

@@ -132,8 +132,12 @@ void Node::connect() {
     in_node += fmt::format("route add default via {}\n", Lab::kRouterAddress);
     lab_.switch_network().ip(in_switch);
     network().ip(in_node);
-    for (const Cable cable : {Cable::kService, Cable::kHeartbeat})
+    for (const Cable cable : {Cable::kService, Cable::kHeartbeat}) {
         ports_[cable] = lab_.rtnl().index_of(port(cable));
+        // A late carrier would plug in a cable that was pulled meanwhile.
+        const auto is_running = [&] { return lab_.rtnl().is_running(port(cable)); };
+        if (!lab_.wakeup().wait(10s, is_running, 1ms)) throw LabError(port(cable) + ": no carrier");
+    }
 }
 
 LabTime Node::power_off() {

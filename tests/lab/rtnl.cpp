@@ -5,6 +5,7 @@
 #include <linux/net_namespace.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 
 #include <cerrno>
@@ -79,6 +80,13 @@ int Rtnl::index_of(const std::string& interface) const {
     netns_.inside([&] { index = ::if_nametoindex(interface.c_str()); });
     if (index == 0) throw LabError(interface + ": no such interface");
     return static_cast<int>(index);
+}
+
+bool Rtnl::is_running(const std::string& interface) const {
+    ifreq request{};
+    interface.copy(request.ifr_name, sizeof request.ifr_name - 1);
+    must(::ioctl(socket_.get(), SIOCGIFFLAGS, &request), "flags of an interface");
+    return (request.ifr_flags & IFF_RUNNING) != 0;
 }
 
 void Rtnl::set_up(int interface, bool up) {

@@ -19,6 +19,8 @@ class Rtnl {
     explicit Rtnl(const NetNamespace& netns);
 
     [[nodiscard]] int index_of(const std::string& interface) const;
+    // The kernel has told the bridge of its carrier, which it does a moment late.
+    [[nodiscard]] bool is_running(const std::string& interface) const;
 
     // Up or down. The peer of a veth that goes down loses its carrier.
     void set_up(int interface, bool up);

@@ -6,11 +6,13 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <iostream>
 
 namespace hb::sim {
 namespace {
 
 constexpr std::uint64_t kSeeds = 5000;  // most are found within 30
+constexpr std::uint64_t kLongSearch = 40;
 
 std::optional<Violation> first_violation(const Rule& rule, bool drop, std::uint64_t from,
                                          std::uint64_t seeds, const std::string& property = {}) {
@@ -21,7 +23,10 @@ std::optional<Violation> first_violation(const Rule& rule, bool drop, std::uint6
         if (drop) options.drop = rule.drop;
         RunResult result = run_seed(options);
         if (!result.violation) continue;
-        if (property.empty() || result.violation->property == property) return result.violation;
+        if (!property.empty() && result.violation->property != property) continue;
+        if (drop && seed > from + kLongSearch)
+            std::cout << rule.name << ": to save time, begin at seed " << seed << " (rules.cpp)\n";
+        return result.violation;
     }
     return std::nullopt;
 }

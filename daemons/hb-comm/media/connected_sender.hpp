@@ -1,8 +1,8 @@
 // ConnectedSender: a second UDP socket of a medium, connected to its one destination. The kernel
 // looks up and allocates the route of a broadcast for each datagram, unless the socket is
-// connected; and the medium's own socket cannot be, since it would hear nobody else then.
+// connected. The medium's own socket stays unconnected, because it has to receive from every peer.
 //
-// Only a shortcut: what it does not take leaves by the medium's own socket.
+// The medium sends a datagram by its own socket when this one fails.
 #pragma once
 
 #include <string_view>

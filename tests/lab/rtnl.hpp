@@ -19,7 +19,7 @@ class Rtnl {
     explicit Rtnl(const NetNamespace& netns);
 
     [[nodiscard]] int index_of(const std::string& interface) const;
-    // The kernel has told the bridge of its carrier, which it does a moment late.
+    // True once the bridge knows that this port has a carrier. The kernel tells it a moment late.
     [[nodiscard]] bool is_running(const std::string& interface) const;
 
     // Up or down. The peer of a veth that goes down loses its carrier.

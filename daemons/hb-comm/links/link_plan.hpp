@@ -18,7 +18,7 @@ namespace hb::comm {
 
 struct LinkPlan : config::Medium {   // the first of its lines
     std::vector<std::string> peers;  // kUcast, kUcast6: addresses or names
-    // With another link of its interface. Only then does it matter where a datagram was sent to.
+    // Another link has the same interface and port. Only then does a datagram's destination matter.
     bool shares_port = false;
     // It is slow: it leaves frames out, and makes its own.
     [[nodiscard]] bool is_paced() const { return kind == config::MediumKind::kSerial; }

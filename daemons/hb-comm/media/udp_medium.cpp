@@ -140,7 +140,8 @@ void UdpMedium::try_open() {
     connect_sender();
 }
 
-// For broadcasts only: nothing comes from that address, so this socket takes no datagram away.
+// For broadcasts only: a socket that is connected to a peer would receive its frames in place of
+// the main socket.
 void UdpMedium::connect_sender() {
     sender_.close();
     if (plan().kind != config::MediumKind::kBcast || !interface_.broadcast) return;

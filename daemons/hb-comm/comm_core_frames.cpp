@@ -388,10 +388,9 @@ NodeSet CommCore::Impl::heard_peers(MonoTime now) const {
     return heard;
 }
 
-void CommCore::Impl::update_lacking(MonoTime now) {
+void CommCore::Impl::update_lacking(const NodeSet& heard, MonoTime now) {
     bool lacking = false;
     Duration round_trip{};
-    const NodeSet heard = heard_peers(now);
     timer.set_peers(heard.size());
     for (auto& [node, peer] : peers) {
         const bool lacks = heard.contains(node) && own.lacks(node);
@@ -404,14 +403,19 @@ void CommCore::Impl::update_lacking(MonoTime now) {
 }
 
 void CommCore::Impl::transmit(MonoTime now, Out& out) {
-    update_lacking(now);
+    const NodeSet heard = heard_peers(now);
+    update_lacking(heard, now);
+    for (const auto& [node, peer] : peers)
+        if (peer.named_as_heard && !heard.contains(node) && !heard.empty())
+            timer.peer_lost(peer.received, now);
     const auto due = timer.due(now);
     if (due == TransmitTimer::Due::kNothing) return;
 
-    const NodeSet heard = heard_peers(now);
     NodeSet unheard;
-    for (const auto& [node, peer] : peers)
-        if (!heard.contains(node)) unheard.insert(node);
+    for (auto& [node, peer] : peers) {
+        peer.named_as_heard = heard.contains(node);
+        if (!peer.named_as_heard) unheard.insert(node);
+    }
 
     own.forget_empty(heard);
     SendFrame frame;

@@ -42,7 +42,8 @@ struct Peer {
     PeerOrder order;
     PeerTopics topics;
     FrameNews news;
-    MonoTime received = kNever;  // newest good frame
+    MonoTime received = kNever;   // newest good frame
+    bool named_as_heard = false;  // in our newest frame
     // The first of its present life that came when we had been here for a while; 0: none yet.
     std::uint64_t heard_by_us_alone = 0;
     // Since when good frames come without ever echoing our session: a recording, or a peer that
@@ -117,7 +118,7 @@ struct CommCore::Impl {
     void transmit(MonoTime now, Out& out);
     [[nodiscard]] FrameHead head(MonoTime now) const;
     [[nodiscard]] NodeSet heard_peers(MonoTime now) const;
-    void update_lacking(MonoTime now);
+    void update_lacking(const NodeSet& heard, MonoTime now);
 
     // ---- frames of Heartbeat itself (G11)
 
@@ -146,9 +147,7 @@ struct CommCore::Impl {
         if (const auto missed = gap.woken(now)) stood_still(*missed, false, now, out);
         tell_what_waited(now, out);
     }
-    void sleep(MonoTime now) {
-        gap.sleeps(now, next_deadline());
-    }
+    void sleep(MonoTime now) { gap.sleeps(now, next_deadline()); }
     [[nodiscard]] MonoTime next_deadline() const {
         MonoTime next = std::min({timer.next_deadline(), silence_due(), say_due()});
         const FrameNews::Pace pace = this->pace();

@@ -90,6 +90,27 @@ TEST_F(Scene, PowerOffOfOneOfThree) {
     EXPECT_LE(diary_->started.at(id(owner()[0])) - off, 1s + 5 * kHop + 20ms);
 }
 
+// So many milliseconds before its power is lost.
+class CoordinatorLosesANodeFirst : public Scene, public testing::WithParamInterface<int> {};
+
+// Node b accepts a view without c while it still hears c. The gate waits until b has lost c too
+// (G3), but not for the next heartbeat of b.
+TEST_P(CoordinatorLosesANodeFirst, TheTakeoverWaitsForNoHeartbeat) {
+    // Without an address: c would answer for it while it lives, and G8 would wait for that.
+    settled(3, [](ClusterConfig& c) {
+        c.groups = {{.name = "g", .preferred = id('c'), .has_address = false, .address = {}}};
+    });
+    cluster_->network().cut_both(id('c'), id('a'));
+    run_for(GetParam() * 1ms);
+    const WorldTime off = world_.now();
+    node('c').power_off();
+    run_for(3s);
+    ASSERT_EQ(owner(), "a");
+    EXPECT_LE(diary_->started.at(id('a')) - off, 1s + 2 * kHop + kStep);
+}
+
+INSTANTIATE_TEST_SUITE_P(Scene, CoordinatorLosesANodeFirst, testing::Range(100, 900, 100));
+
 TEST_F(Scene, KillOfEverythingOnTheOwner) {
     settled(2);
     node('a').kill_all(3s);

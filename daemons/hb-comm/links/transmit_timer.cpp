@@ -20,6 +20,15 @@ void TransmitTimer::set_lacking(bool lacking, Duration round_trip) {
     if (!lacking) repeats_ = 0;
 }
 
+void TransmitTimer::peer_lost(MonoTime its_last_frame, MonoTime now) {
+    // The new view is still to be accepted, and that frame will say it too.
+    if (topics_sent_ <= its_last_frame) return answer(now);
+    // Peers drop a frame that was overtaken, and its topics with it.
+    const MonoTime due = std::max(now, topics_sent_ + round_trip_);
+    at_once_due_ = std::min(at_once_due_, due);
+    paused_until_ = std::min(paused_until_, due);
+}
+
 Duration TransmitTimer::repeat_interval() const {
     const Duration first = std::max({kLeastRepeat, 2 * answer_within(), 2 * round_trip_});
     const auto factor = std::int64_t{1} << (repeats_ == 0 ? 0 : std::min(repeats_ - 1, 30U));

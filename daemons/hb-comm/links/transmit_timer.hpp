@@ -2,9 +2,10 @@
 //
 // Every keepalive (a little less, so that many nodes do not beat in step; of two nodes, the second
 // sends when it has heard the first, which saves each a wake-up); at once when a topic of ours
-// changed or a peer must be answered; again after max(2 ms, 2 x round trip), twice as long each
-// time, while a peer that we hear lacks something, until the keepalives carry it. After a gap of
-// this process (L5) nothing leaves before hb-resource has spoken of it, or d/8 is over.
+// changed, a peer must be answered or a peer is lost; again after max(2 ms, 2 x round trip), twice
+// as long each time, while a peer that we hear lacks something, until the keepalives carry it.
+// After a gap of this process (L5) nothing leaves before hb-resource has spoken of it, or d/8 is
+// over.
 #pragma once
 
 #include <algorithm>
@@ -51,6 +52,10 @@ class TransmitTimer {
         const Duration wait = std::max(answer_within(), 2 * answer_within() - kBeforeRepeat);
         at_once_due_ = std::min(at_once_due_, now + wait);
     }
+
+    // Our newest frame names a peer as heard that is silent now. That keeps the gates of the others
+    // closed (G3).
+    void peer_lost(MonoTime its_last_frame, MonoTime now);
 
     // A heartbeat came, and this process is awake anyway.
     void join(MonoTime now) {

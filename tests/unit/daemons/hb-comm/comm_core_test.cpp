@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "common/base/limits.hpp"
+#include "daemons/hb-comm/links/transmit_timer.hpp"
 #include "tests/unit/daemons/hb-comm/comm_net.hpp"
 
 namespace hb::comm {
@@ -323,6 +324,23 @@ TEST_F(Net, ANewHbMembershipIsGivenLargeTopicsInPieces) {
         topics += seen.topics.size();
     }
     EXPECT_EQ(topics, std::size(kAllTopics));
+}
+
+TEST_F(Net, TheLossOfAPeerIsToldToTheOthersOnce) {
+    for (const NodeId n : {kA, kB, kC})
+        add(settings_of(n, 3));
+    run(1s);
+    const auto is_of_c = [](const auto& frame) { return frame.second.header.sender == kC; };
+    const MonoTime lost = std::find_if(sent.rbegin(), sent.rend(), is_of_c)->first + kDelay + 1s;
+    nodes.at(kC).frozen = true;
+    run(lost - 1us - now);
+    EXPECT_NE(says_of(kA, kC)->links, 0U);
+    clear();
+    run(TransmitTimer::kLeastRepeat);
+    ASSERT_EQ(sent_by(kA).size(), 1U);
+    EXPECT_EQ(says_of(kA, kC)->links, 0U);
+    run(100ms);
+    EXPECT_EQ(sent_by(kA).size(), 1U);
 }
 
 TEST_F(Net, ThreeNodesAcknowledgeEachForItself) {

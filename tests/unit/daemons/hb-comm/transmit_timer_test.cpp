@@ -73,6 +73,20 @@ TEST(TransmitTimer, AnAnswerLeavesBeforeTheAskerRepeats) {
     }
 }
 
+TEST(TransmitTimer, WhenTheLossOfAPeerLeaves) {
+    const auto leaves = [](Duration sent, bool with_topics) {
+        TransmitTimer timer(1s, 1, t0);
+        timer.set_peers(14);
+        timer.sent(t0 + sent, with_topics);
+        timer.set_lacking(with_topics, 5ms);
+        timer.peer_lost(t0, t0 + 1s);
+        return timer.next_deadline() - t0;
+    };
+    EXPECT_EQ(leaves(990ms, false), 1083ms) << "a view is still to be accepted";
+    EXPECT_EQ(leaves(990ms, true), 1000ms);
+    EXPECT_EQ(leaves(999ms, true), 1004ms) << "a round trip behind the topics";
+}
+
 TEST(TransmitTimer, APauseHoldsNeitherKeepalivesNorUrgentNews) {
     TransmitTimer timer(1s, 1, t0);
     timer.set_peers(14);

@@ -90,15 +90,25 @@ TEST_F(ManyNodes, AnOlderOneIsTheNextCoordinator) {
     EXPECT_LE(diary_->started.at(id('b')) - off_, 1s + 100ms);
 }
 
-// The next owner is known before the new view is: no node has to ask for an address once more.
-TEST_F(ManyNodes, ManyGroupsAreTakenOverAtOnce) {
+// Which node dies, and how many milliseconds later: at several places between two heartbeats.
+class ManyGroups : public ManyNodes, public testing::WithParamInterface<std::tuple<char, int>> {};
+
+// The next owner is known before the new view is: no node has to ask for an address once more. A
+// node that accepts the view while it still hears the dead one says at once when that ends (G3).
+TEST_P(ManyGroups, AreTakenOverAtOnce) {
+    const auto [who, later] = GetParam();
     settled_with(4 * kNodes);
-    power_off('a');
+    run_for(later * 1ms);
+    power_off(who);
     EXPECT_EQ(views_->views_accepted(), kLeft);
+    EXPECT_EQ(diary_->started.size(), 4U);
     for (const auto& [node, started] : diary_->started)
-        EXPECT_LE(started - off_, 1s + 50ms) << cluster_->config().node_name(node);
+        EXPECT_LE(started - off_, 1s + 20ms) << cluster_->config().node_name(node);
     EXPECT_LE(reports_, 2 * kMostReports);  // four of them begin something
 }
+
+INSTANTIATE_TEST_SUITE_P(ManyNodes, ManyGroups,
+                         testing::Combine(testing::Values('a', 'h'), testing::Values(0, 350, 725)));
 
 }  // namespace
 }  // namespace hb::sim

@@ -77,6 +77,20 @@ GateVerdict ask_old_heartbeat(const GatePeer& p, const GateInput& in) {
     return {};
 }
 
+bool is_just_lost(const GatePeer& p, const GateInput& in) {
+    return p.status.hearing == ipc::Hearing::kSilent &&
+           in.now - p.status.since < probe_window(in.deadtime);
+}
+
+// G3. No two nodes lose a dead one at the same instant: at first it is no news who is last.
+GateVerdict heard_by_another(const GatePeer& lost, const GatePeer& by, const GateInput& in) {
+    if (!is_just_lost(lost, in))
+        return closed("G3", fmt::format("{} hears {}", by.name, lost.name));
+    GateVerdict moment = closed("G3", fmt::format("asking whether others hear {}", lost.name));
+    moment.a_moment = true;
+    return moment;
+}
+
 GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRulesDropped& drop) {
     if (GateVerdict v = ask_old_heartbeat(p, in); !v.open() && !drop.g11_old_heartbeat) return v;
     if (!p.status.judged) return closed("G1", fmt::format("waiting for {}", p.name));
@@ -95,7 +109,7 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
             if (y.status.peer == p.status.peer || y.status.hearing != ipc::Hearing::kHeard)
                 continue;
             if (!is_heard && y.status.hears.contains(p.status.peer))
-                return closed("G3", fmt::format("{} hears {}", y.name, p.name));
+                return heard_by_another(p, y, in);
         }
     }
     // In maintenance no node has to let go, and an orderly stop stops nothing.
@@ -119,13 +133,11 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
 
 // Q6. The witness hears the same silence, and answers a moment later.
 GateVerdict ask_witness(const GateInput& in) {
-    const bool is_just_lost = std::ranges::any_of(in.peers, [&](const GatePeer& p) {
-        return p.status.hearing == ipc::Hearing::kSilent &&
-               in.now - p.status.since < probe_window(in.deadtime);
-    });
+    const bool a_moment =
+        std::ranges::any_of(in.peers, [&](const GatePeer& p) { return is_just_lost(p, in); });
     GateVerdict verdict =
-        closed("Q6", is_just_lost ? "asking the witness" : "the witness has not given its vote");
-    verdict.a_moment = is_just_lost;
+        closed("Q6", a_moment ? "asking the witness" : "the witness has not given its vote");
+    verdict.a_moment = a_moment;
     return verdict;
 }
 

@@ -78,7 +78,7 @@ struct GateVerdict {
     std::string rule;           // "G8"; empty: open
     std::string reason;         // for people; empty: open
     bool weak = false;          // open, but no control was heard while the address was asked for
-    bool a_moment = false;      // closed only until the network was asked: nothing to tell
+    bool a_moment = false;      // closed only until others have answered: nothing to tell
     std::vector<NodeId> fence;  // closed by G5, and this node may have them switched off
     [[nodiscard]] bool open() const { return rule.empty(); }
 };

@@ -75,6 +75,21 @@ struct Case {
     const char* rule;  // "": open
 };
 
+TEST(Gate, WhoStillHearsALostNodeIsNamedOnlyAfterAMoment) {
+    GateInput in = open_gate();
+    in.view.members.push_back({kC, {7, 1}});
+    be_heard(c(in));
+    c(in).status.hears = {kB};
+    b(in).status.since = in.now - 199ms;
+    const GateVerdict at_first = ask_gate(in, {});
+    EXPECT_EQ(at_first.rule, "G3");
+    EXPECT_TRUE(at_first.a_moment);
+    in.now += 1ms;
+    const GateVerdict later = ask_gate(in, {});
+    EXPECT_EQ(later.reason, "nodec hears nodeb");
+    EXPECT_FALSE(later.a_moment);
+}
+
 TEST(Gate, Table) {
     const std::vector<Case> cases = {
         {"open", [](GateInput&) {}, ""},

@@ -147,6 +147,7 @@ runtime_tests = files(
   'common/runtime/loop_test.cpp', 'common/runtime/ordinary_child_test.cpp',
   'common/runtime/privileges_test.cpp', 'common/runtime/resolver_test.cpp',
   'common/runtime/socket_address_test.cpp', 'daemons/hb-comm/own_echo_filter_test.cpp',
+  'daemons/hb-comm/connected_sender_test.cpp',
   'daemons/hb-master/master_run_test.cpp',
   'daemons/hb-resource/unit_agent_test.cpp', 'tools/control/private_line_test.cpp',
   'daemons/hb-witness/witness_store_test.cpp', '../lab/scenario_needs_test.cpp',

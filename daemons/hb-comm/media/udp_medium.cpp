@@ -141,10 +141,11 @@ void UdpMedium::try_open() {
 }
 
 // For broadcasts only: a socket that is connected to a peer would receive its frames in place of
-// the main socket.
+// the main socket. Until it is connected, it could also take a unicast of a link on the same port.
 void UdpMedium::connect_sender() {
     sender_.close();
-    if (plan().kind != config::MediumKind::kBcast || !interface_.broadcast) return;
+    if (plan().kind != config::MediumKind::kBcast || plan().shares_port || !interface_.broadcast)
+        return;
     if (auto fd = open_socket()) sender_.connect(std::move(*fd), destinations().front());
 }
 

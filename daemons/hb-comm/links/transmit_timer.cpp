@@ -9,8 +9,9 @@ Duration TransmitTimer::jitter() {
     z = (z ^ (z >> 30)) * 0xbf58476d1ce4e5b9;
     z = (z ^ (z >> 27)) * 0x94d049bb133111eb;
     z ^= z >> 31;
-    // Two nodes beat in step anyway (join()): more jitter would only make more heartbeats.
-    const auto most = static_cast<std::uint64_t>((keepalive_ / (crowd_ == 1 ? 64 : 8)).count());
+    // Two nodes that hear each other beat in step anyway (join()): more jitter would only make more
+    // heartbeats. In a split, the first heartbeat of either node after the repair ends it.
+    const auto most = static_cast<std::uint64_t>((keepalive_ / (peers_ == 1 ? 64 : 8)).count());
     return Duration(static_cast<Duration::rep>(most == 0 ? 0 : z % (most + 1)));
 }
 

@@ -60,14 +60,12 @@ class TransmitTimer {
     // A heartbeat came, and this process is awake anyway.
     void join(MonoTime now) {
         const bool is_soon = keepalive_due_ <= now + keepalive_ / 4;
-        if (crowd_ == 1 && is_soon) keepalive_due_ = std::min(keepalive_due_, now);
+        if (peers_ <= 1 && is_soon) keepalive_due_ = std::min(keepalive_due_, now);
     }
 
     // So many are heard. An answer is a frame that all of them read, and all of them answer: the
     // more there are, the longer one waits for more to answer, and for answers.
-    void set_peers(std::size_t heard) {
-        crowd_ = std::max<std::int64_t>(1, static_cast<std::int64_t>(heard * heard / 2));
-    }
+    void set_peers(std::size_t heard) { peers_ = static_cast<std::int64_t>(heard); }
 
     // `lacking`: a peer that we hear lacks a topic of ours.
     void set_lacking(bool lacking, Duration round_trip);
@@ -84,7 +82,9 @@ class TransmitTimer {
 
   private:
     Duration jitter();
-    [[nodiscard]] Duration answer_within() const { return kAnswerWithin * crowd_; }
+    [[nodiscard]] Duration answer_within() const {
+        return kAnswerWithin * std::max<std::int64_t>(1, peers_ * peers_ / 2);
+    }
     [[nodiscard]] Duration shortest_keepalive() const { return keepalive_ - keepalive_ / 8; }
     [[nodiscard]] MonoTime repeat_due() const;
 
@@ -98,7 +98,7 @@ class TransmitTimer {
     bool lacking_ = false;
     Duration round_trip_{};
     unsigned repeats_ = 0;
-    std::int64_t crowd_ = 1;
+    std::int64_t peers_ = 1;  // that are heard
 };
 
 }  // namespace hb::comm

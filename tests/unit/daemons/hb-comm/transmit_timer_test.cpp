@@ -57,8 +57,10 @@ TEST(TransmitTimer, TheSecondOfTwoJoinsTheFirst) {
 }
 
 TEST(TransmitTimer, APairSendsHardlyMoreOftenThanAsked) {
-    TransmitTimer pair(1s, 1, t0), three(1s, 1, t0);
+    TransmitTimer alone(1s, 1, t0), pair(1s, 1, t0), three(1s, 1, t0);
+    alone.set_peers(0);
     three.set_peers(2);
+    EXPECT_GE(run(alone, t0, 100s).size(), 104U);
     EXPECT_LE(run(pair, t0, 100s).size(), 102U);
     EXPECT_GE(run(three, t0, 100s).size(), 104U);
 }

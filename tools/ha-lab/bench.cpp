@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <thread>
 
 #include "tests/lab/arp_watch.hpp"
 #include "tests/lab/cluster.hpp"
@@ -153,7 +154,8 @@ class Bench {
     // Not an outage: from the healing of all networks, both nodes having the address, until one has
     // it alone and has announced that. By docs/protocol.md, 13: at most a keepalive until a frame
     // comes through, then heard, propose, accept, the table, and a stop: a few frames, for which
-    // there is a keepalive more.
+    // there is a keepalive more. The runs are spread over the second after the takeover: what one
+    // takes depends on how soon the next heartbeat or announcement is due.
     void split_healed() {
         Measurement row{"split of all networks healed: one owner", 520, {}, 0, {}};
         series({&row}, {}, [&](Cluster& cluster) {
@@ -162,7 +164,9 @@ class Bench {
             cluster.wait("both have the address", [&] {
                 return lab.addresses().holders(kVip) == std::set<unsigned>{1, 2};
             });
-            ArpWatch arp(lab.client(), {kVip});
+            std::this_thread::sleep_for(1000ms * row.values.size() / table_.runs());
+            // It asks nothing: the bridge would flood the answers, and show each node the other.
+            ArpWatch arp(lab.client(), {});
             const LabTime asked_to_heal = LabClock::now();  // a few ms before it is done
             lab.heal();
             cluster.wait_owner(1);

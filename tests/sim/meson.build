@@ -40,7 +40,7 @@ foreach part : range(rule_parts)
   )
 endforeach
 
-# The fast loop; tools/check goes on from 301 to 2,000. The sanitizers need fewer to see all of the code.
+# The fast loop; tools/check runs 2,000. The sanitizers need fewer to see all of the code.
 many = get_option('fuzz') ? {'seeds': '1..100', 'cells': '1..200'} : {'seeds': '1..300', 'cells': '1..800'}
 test('sim_seeds', ha_sim, args: ['--jobs', '1', '--seeds', many['seeds']], suite: 'sim', timeout: 120)
 # Each cell of the matrix with two nodes twice; tools/check --full runs 20,000.

@@ -44,13 +44,16 @@ def dropped_in(node, text):
 @case
 def boots_after_the_network_and_is_ready_when_it_is_up(cluster):
     for name, node in cluster.nodes.items():
-        up = cluster.journal(name, 'local-status', 0, HB_STATUS='up')
+        # hb-comm's own lines count: hb-membership hears of the media, and logs 'up', in its own time.
+        media = [cluster.journal(name, 'medium-started', 0, HB_LINK=link) for link in ('eth0', 'eth1')]
+        opened = max(medium.at for medium in media)
+        cluster.journal(name, 'local-status', 0, HB_STATUS='up')
         cluster.wait_active(node)
         ready = monotonic(node, c.UNIT, 'ActiveEnterTimestampMonotonic')
         began = monotonic(node, c.UNIT, 'ExecMainStartTimestampMonotonic')
         network = monotonic(node, 'network-online.target', 'ActiveEnterTimestampMonotonic')
         check(network <= began, f'{name}: started {network - began} s before the network was there')
-        check(up.at <= ready, f'{name}: READY {up.at - ready} s before its media were open')
+        check(opened <= ready, f'{name}: READY {opened - ready} s before its media were open')
         check(node.show(c.UNIT, 'NRestarts') == '0', f'{name}: it was restarted')
         node.run('systemctl', 'is-active', 'heartbeat.service')  # as Heartbeat's users call it
         complaints = node.run('systemd-analyze', 'verify', c.UNIT)

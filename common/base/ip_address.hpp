@@ -1,7 +1,10 @@
 // Addresses as values: parsed once, compared and printed without the system's help.
 #pragma once
 
+#include <endian.h>
+
 #include <array>
+#include <bit>
 #include <compare>
 #include <cstdint>
 #include <optional>
@@ -23,7 +26,20 @@ struct IpAddress {
     [[nodiscard]] std::uint32_t v4_host_order() const;  // only for kV4
     [[nodiscard]] bool is_v4() const { return family == Family::kV4; }
     [[nodiscard]] std::string to_string() const;
-    auto operator<=>(const IpAddress&) const = default;
+
+    bool operator==(const IpAddress&) const = default;
+    // By family, then by bytes. Addresses are the keys of large maps, and the default comparison
+    // calls memcmp.
+    std::strong_ordering operator<=>(const IpAddress& other) const {
+        if (family != other.family) return family <=> other.family;
+        const auto ours = std::bit_cast<Halves>(bytes);
+        const auto theirs = std::bit_cast<Halves>(other.bytes);
+        const std::size_t half = ours[0] == theirs[0] ? 1 : 0;
+        return be64toh(ours[half]) <=> be64toh(theirs[half]);
+    }
+
+  private:
+    using Halves = std::array<std::uint64_t, 2>;
 };
 
 struct MacAddress {

@@ -1,7 +1,7 @@
 # Pure: no socket, no process, no clock. join.py makes one file of several: most of the time goes into
 # headers and templates.
 pure_tests = files(
-  'common/base/cluster_status_test.cpp', 'common/base/fingerprint_test.cpp',
+  'common/base/cluster_status_test.cpp', 'common/base/fingerprint_test.cpp', 'common/base/ip_address_test.cpp',
   'common/base/node_map_test.cpp', 'common/base/verdict_test.cpp', 'daemons/hb-membership/outages_test.cpp',
   'tools/control/names_test.cpp', 'tools/hactl/first_files_test.cpp',
   'daemons/hb-health/dns_question_test.cpp', 'daemons/hb-health/health_core_test.cpp', 'daemons/hb-message/message_test.cpp', 'daemons/hb-web/http_reply_test.cpp', 'daemons/hb-web/page_test.cpp', 'daemons/hb-comm/peer_keys_test.cpp',

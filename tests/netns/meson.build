@@ -9,6 +9,7 @@ netns_stories = {
   'hb-resource clients': {'file': 'client_reset_test.cpp', 'cases': 'Clients.*'},
   'hb-resource groups': {'file': 'group_agents_test.cpp', 'cases': 'GroupAgentsTest.*', 'priority': -1},  # calls of 300 ms: alone
   'hb-resource mounts': {'file': 'mount_watch_test.cpp', 'cases': 'MountWatchTest.*'},
+  'hb-resource netlink': {'file': 'netlink_socket_test.cpp', 'cases': 'NetlinkSocketTest.*'},
   'hb-resource shell': {'file': 'resource_daemon_test.cpp', 'cases': 'ResourceDaemonTest.*'},
   'hb-witness': {'file': 'witness_daemon_test.cpp', 'cases': 'RunningWitness.*'},
   'netlink filter': {'file': 'netlink_filter_test.cpp', 'cases': 'NetlinkFilterTest.*'},

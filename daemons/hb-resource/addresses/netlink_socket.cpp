@@ -4,7 +4,6 @@
 #include <linux/netlink.h>
 #include <netlink/addr.h>
 #include <netlink/errno.h>
-#include <netlink/handlers.h>
 #include <netlink/msg.h>
 #include <netlink/netlink.h>
 #include <netlink/route/addr.h>
@@ -15,6 +14,7 @@
 #include <sys/uio.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 
 #include "common/base/assert.hpp"
@@ -23,7 +23,8 @@ namespace hb::resource {
 
 namespace {
 
-constexpr std::size_t kRequestsPerSend = 256;   // 70 bytes each: far below the send buffer
+constexpr std::size_t kRequestsPerSend = 256;  // 70 bytes each: far below the send buffer
+constexpr unsigned kAnswersPerRead = 64;
 constexpr unsigned kReadsPerWakeup = 10000;     // a storm of routes does not stop us
 constexpr std::uint32_t kForEver = 0xffffffff;  // as a lifetime
 
@@ -109,6 +110,41 @@ Result<NetlinkMessage> message_of(const AddressRequest& request) {
     return numbered(message, request.request);
 }
 
+struct Answers {
+    std::vector<std::pair<std::uint32_t, int>> errors;  // of each request: 0 or an errno
+    bool some_lost = false;
+};
+
+// Each answer is a datagram. libnl would spend a system call and a large buffer on each.
+Answers receive_answers(int socket) {
+    struct Answer {
+        nlmsghdr header;
+        nlmsgerr content;
+    };
+    std::array<Answer, kAnswersPerRead> received{};
+    std::array<iovec, kAnswersPerRead> parts{};
+    std::array<mmsghdr, kAnswersPerRead> datagrams{};
+    for (std::size_t i = 0; i < kAnswersPerRead; i++) {
+        parts[i] = {&received[i], sizeof(Answer)};
+        datagrams[i].msg_hdr.msg_iov = &parts[i];
+        datagrams[i].msg_hdr.msg_iovlen = 1;
+    }
+    Answers answers;
+    while (true) {
+        const int count =
+            recvmmsg(socket, datagrams.data(), kAnswersPerRead, MSG_DONTWAIT, nullptr);
+        if (count < 0 && errno == ENOBUFS)
+            answers.some_lost = true;
+        else if (count <= 0)
+            return answers;
+        for (std::size_t i = 0; std::cmp_less(i, count); i++)
+            if (datagrams[i].msg_len == sizeof(Answer) &&
+                received[i].header.nlmsg_type == NLMSG_ERROR)
+                answers.errors.emplace_back(received[i].header.nlmsg_seq,
+                                            -received[i].content.error);
+    }
+}
+
 }  // namespace
 
 NetlinkSocket::NetlinkSocket(runtime::EventLoop& loop, NetlinkConnection socket,
@@ -116,8 +152,6 @@ NetlinkSocket::NetlinkSocket(runtime::EventLoop& loop, NetlinkConnection socket,
     : callbacks_(std::move(callbacks)),
       socket_(std::move(socket)),
       event_(loop, [this](runtime::Readiness) noexcept { read_answers(); }) {
-    nl_socket_modify_cb(socket_.get(), NL_CB_ACK, NL_CB_CUSTOM, &on_ack, this);
-    nl_socket_modify_err_cb(socket_.get(), NL_CB_CUSTOM, &on_request_error, this);
     // Answers without a copy of what was asked: a batch's fit the buffer.
     const int on = 1;
     (void)setsockopt(nl_socket_get_fd(socket_.get()), SOL_NETLINK, NETLINK_CAP_ACK, &on, sizeof on);
@@ -178,28 +212,13 @@ int NetlinkSocket::send_chunk(std::span<const AddressRequest> chunk) {
 }
 
 void NetlinkSocket::read_answers() noexcept {
-    bool lost = false;
-    for (unsigned i = 0; i < kReadsPerWakeup; i++) {
-        const int error = nl_recvmsgs_default(socket_.get());
-        if (error == -NLE_AGAIN) break;
-        if (error == -NLE_NOMEM) lost = true;  // ENOBUFS
-    }
+    const Answers answers = receive_answers(nl_socket_get_fd(socket_.get()));
     kernel_->read();
-    for (const auto& [request, error] : std::exchange(answers_, {}))
+    for (const auto& [request, error] : answers.errors)
         callbacks_.on_answer(request, error);
-    if (!lost) return;
+    if (!answers.some_lost) return;
     kernel_->overrun();
     callbacks_.on_answers_lost();
-}
-
-int NetlinkSocket::on_ack(nl_msg* message, void* self) noexcept {
-    static_cast<NetlinkSocket*>(self)->answers_.emplace_back(nlmsg_hdr(message)->nlmsg_seq, 0);
-    return NL_SKIP;
-}
-
-int NetlinkSocket::on_request_error(sockaddr_nl*, nlmsgerr* error, void* self) noexcept {
-    static_cast<NetlinkSocket*>(self)->answers_.emplace_back(error->msg.nlmsg_seq, -error->error);
-    return NL_SKIP;
 }
 
 }  // namespace hb::resource

@@ -49,13 +49,9 @@ class NetlinkSocket {
     [[nodiscard]] int send_chunk(std::span<const AddressRequest> chunk);
     void read_answers() noexcept;
 
-    static int on_ack(nl_msg* message, void* self) noexcept;
-    static int on_request_error(sockaddr_nl* from, nlmsgerr* error, void* self) noexcept;
-
     Callbacks callbacks_;
     std::unique_ptr<KernelWatch> kernel_;
     NetlinkConnection socket_;
-    std::vector<std::pair<std::uint32_t, int>> answers_;  // read, not handed on yet
     runtime::FdEvent event_;  // after the socket: cancelled before it closes
 };
 

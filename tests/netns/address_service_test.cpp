@@ -33,7 +33,11 @@ class AddressServiceTest : public testing::Test {
     void open() {
         service_.reset();
         auto opened = AddressService::open(
-            loop_, {.on_done = [this](const AddressDone& done) noexcept { done_[done.id] = done; },
+            loop_, {.on_done =
+                        [this](const AddressDone& done) noexcept {
+                            done_[done.id] = done;
+                            follow_up_.schedule();
+                        },
                     .on_event = [this](const Event& event) noexcept { events_.push_back(event); },
                     .on_change = []() noexcept {},
                     .on_synced = []() noexcept {}});
@@ -70,6 +74,11 @@ class AddressServiceTest : public testing::Test {
     std::map<std::uint64_t, AddressDone> done_;
     std::vector<Event> events_;
     std::uint64_t next_id_ = 1;
+    // Stands for the work that follows an answer; notes how many packets had been sent by then.
+    std::vector<std::uint64_t> sent_before_follow_up_;
+    runtime::Defer follow_up_{loop_, [this]() noexcept {
+                                  sent_before_follow_up_.push_back(service_->announcer().sent());
+                              }};
 };
 
 TEST_F(AddressServiceTest, AnAddressLooksAsHeartbeatUsersExpect) {
@@ -96,6 +105,16 @@ TEST_F(AddressServiceTest, IsAnnouncedByRequestAndReplyAndAgain) {
         return cable.seen("10.0.0.5", false) >= 3 && cable.seen("10.0.0.5", true) >= 3;
     });
     EXPECT_EQ(service_->announcer().failed(), 0U);
+}
+
+TEST_F(AddressServiceTest, IsAnnouncedBeforeTheWorkThatFollowsItsStart) {
+    for (const char* address : {"10.0.0.5", "2001:db8::5/64/eth0"}) {
+        open();
+        sent_before_follow_up_.clear();
+        EXPECT_EQ(run(Operation::kStart, address).outcome, Outcome::kOk);
+        until([&] { return !sent_before_follow_up_.empty(); });
+        EXPECT_GT(sent_before_follow_up_.front(), 0U) << address;
+    }
 }
 
 TEST_F(AddressServiceTest, ThousandAddressesComeAnnouncedAndGo) {

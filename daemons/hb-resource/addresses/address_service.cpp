@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <cstring>
 #include <map>
 #include <set>
@@ -10,6 +11,14 @@
 #include "common/runtime/system_clock.hpp"
 
 namespace hb::resource {
+
+namespace {
+
+// Finding the next deadline means going through all addresses. While batches follow each other,
+// deadlines are checked this often instead.
+constexpr Duration kBusyDeadlineCheck = 50ms;
+
+}  // namespace
 
 AddressService::AddressService(runtime::EventLoop& loop, Callbacks callbacks)
     : callbacks_(std::move(callbacks)),
@@ -94,11 +103,11 @@ void AddressService::look() {
 void AddressService::act() noexcept {
     if (acting_) return;
     acting_ = true;
+    turn_end_.schedule();  // before what the callbacks schedule
     while (!actions_.empty())
         for (const AddressAction& action : std::exchange(actions_, {}))
             carry_out(action);
     acting_ = false;
-    turn_end_.schedule();
 }
 
 void AddressService::carry_out(const AddressAction& action) {
@@ -122,6 +131,8 @@ void AddressService::answered(std::uint32_t request, int error) {
 
 // Of addresses that this batch removes from their last place.
 void AddressService::reset_clients_of(const std::vector<AddressRequest>& batch) {
+    if (std::ranges::count(batch, AddressRequest::What::kDelete, &AddressRequest::what) == 0)
+        return;
     std::map<IpAddress, std::ptrdiff_t> changes;
     for (const AddressRequest& request : batch) {
         if (request.what == AddressRequest::What::kAdd) ++changes[request.address.address];
@@ -142,6 +153,10 @@ void AddressService::reset_clients_of(const std::vector<AddressRequest>& batch) 
 
 void AddressService::end_turn() noexcept {
     looked_ = false;
+    // Clients wait for the announcement: it goes before the next batch, and before the work that
+    // follows the start of a group.
+    announcer_->more_to_come(!batches_.idle());
+    announcer_->send_due();
     for (auto batch = batches_.take(); !batch.empty(); batch = batches_.take()) {
         reset_clients_of(batch);
         for (const auto& [request, error] : netlink_->send(batch))
@@ -149,7 +164,8 @@ void AddressService::end_turn() noexcept {
         if (!actions_.empty()) act();
     }
     announcer_->more_to_come(!batches_.idle());
-    timer_.arm(agent_.next_deadline());
+    timer_.arm(batches_.idle() ? agent_.next_deadline()
+                               : std::min(timer_.armed(), runtime::now() + kBusyDeadlineCheck));
 }
 
 }  // namespace hb::resource

@@ -114,6 +114,10 @@ void Announcer::more_to_come(bool more) {
     timer_.arm(schedule_.next_deadline());
 }
 
+void Announcer::send_due() noexcept {
+    if (schedule_.next_deadline() <= runtime::now()) turn();
+}
+
 void Announcer::turn() noexcept {
     int first_error = 0;
     Announce first_failed;

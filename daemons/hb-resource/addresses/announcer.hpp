@@ -42,6 +42,8 @@ class Announcer {
     void stop(const IpAddress& address);
     // Other addresses are on their way, to be announced before these are in their second form.
     void more_to_come(bool more);
+    // Sends what is due now, without waiting for the loop to run the timer.
+    void send_due() noexcept;
 
     // Nothing is left to be announced.
     [[nodiscard]] bool idle() const { return schedule_.next_deadline() == kForever; }

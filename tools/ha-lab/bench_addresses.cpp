@@ -97,8 +97,10 @@ struct Promise {
 void power_off_and_move(BenchTable& table, const std::string& what, const Addresses& all,
                         unsigned per_group, Promise promise) {
     Measurement lost{what + ", power-off, deadtime 1 s", promise.power_off_ms, {}, 0, {}};
+    // The row above also depends on how long before the power-off the last frame left.
+    Measurement taken{what + ", power-off: after 'is dead'", 0, {}, 0, {}};
     Measurement moved{what + ", orderly move", promise.move_ms, {}, 0, {}};
-    if (!table.wanted(lost.name) && !table.wanted(moved.name)) return;
+    if (!table.wanted(lost.name) && !table.wanted(taken.name) && !table.wanted(moved.name)) return;
     Lab lab;
     Cluster cluster(lab, configuration(all, per_group));
     cluster.start_all();
@@ -106,7 +108,7 @@ void power_off_and_move(BenchTable& table, const std::string& what, const Addres
     wait_all_at(cluster, 1, all);
     ArpWatch arp(lab.client(), {});
     const std::string taker = cluster.node(2).mac(Cable::kService);
-    table.repeat({&moved, &lost}, [&] {
+    table.repeat({&moved, &lost, &taken}, [&] {
         const std::size_t mark = lab.addresses().mark();
         LabTime begin = LabClock::now();
         cluster.ask(1, {"standby"});
@@ -116,15 +118,18 @@ void power_off_and_move(BenchTable& table, const std::string& what, const Addres
         wait_all_at(cluster, 1, all);
         arp.restart();
 
+        const std::size_t log = lab.log().mark();
         begin = cluster.node(1).power_off();
         last = last_announced(arp, all, taker, begin);
         lost.values.push_back(to_ms(last - begin));
+        taken.values.push_back(to_ms(last - cluster.wait_log(2, "node1: is dead", log).at));
         cluster.boot(1);
         cluster.wait_all_active();
         wait_all_at(cluster, 1, all);
         arp.restart();
     });
     table.keep(std::move(lost));
+    table.keep(std::move(taken));
     table.keep(std::move(moved));
 }
 

@@ -28,8 +28,8 @@ namespace hb::resource {
 inline constexpr Duration kAnnounceTimes[] = {0ms, 200ms, 1200ms, 2s, 5s, 15s, 35s, 60s};
 inline constexpr std::size_t kPacketsPerTurn = 256;
 inline constexpr Duration kAnnounceTurn = 1ms;
-// At most so long does a second form wait for other addresses: longer than a slow machine needs to
-// add a thousand, or second forms would delay the first forms of the last ones.
+// At most so long does a second form wait for other addresses: about twice what adding a thousand
+// takes. With less, second forms would delay the first forms of the last addresses.
 inline constexpr Duration kSecondFormWaits = 100ms;
 
 enum class AnnounceForm : std::uint8_t { kFirst, kSecond, kBoth };  // IPv6 has but one: kFirst

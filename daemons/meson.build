@@ -126,7 +126,7 @@ common_dep = declare_dependency(link_with: [common_lib, proto_lib, pb_lib],
 core_dep = declare_dependency(link_with: core_lib, dependencies: [common_dep, pch_dep])
 # Apart from the other cores, which would come along into the program file hb-health.
 health_lib = static_library('hb_health_core', 'hb-health/dns_question.cpp', 'hb-health/health_core.cpp',
-  'hb-health/health_daemon.cpp', dependencies: core_dep)
+  'hb-health/health_daemon.cpp', 'hb-health/http_answer.cpp', dependencies: core_dep)
 health_dep = declare_dependency(link_with: health_lib, dependencies: core_dep)
 
 process_deps = [

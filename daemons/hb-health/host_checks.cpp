@@ -8,7 +8,6 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <charconv>
 #include <cstring>
 #include <filesystem>
 #include <fstream>
@@ -21,6 +20,7 @@
 #include "common/runtime/system_clock.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/hb-health/dns_question.hpp"
+#include "daemons/hb-health/http_answer.hpp"
 #include "daemons/hb-health/tls_talk.hpp"
 
 namespace hb::health {
@@ -30,7 +30,6 @@ namespace {
 using Ended = std::function<void(std::string problem)>;
 using Made = std::function<void(CheckResult result)>;
 
-constexpr int kHttpGood = 200, kHttpBad = 400;  // from the one to before the other
 constexpr int kNagiosWarning = 1;
 
 struct Url {
@@ -45,17 +44,6 @@ Url url_of(std::string_view text) {
     const bool has_port = endpoint.rfind(':') != std::string::npos && !endpoint.ends_with(']');
     if (!has_port) endpoint += is_https ? ":443" : ":80";
     return {endpoint, slash == std::string_view::npos ? "/" : std::string(text.substr(slash))};
-}
-
-// What is wrong with an answer; empty: nothing.
-std::string judge_http(const std::string& answer, const std::string& word) {
-    int status = 0;
-    if (!answer.starts_with("HTTP/") || answer.size() < 12) return "no answer of HTTP";
-    std::from_chars(answer.data() + 9, answer.data() + 12, status);
-    if (status < kHttpGood || status >= kHttpBad) return fmt::format("HTTP status {}", status);
-    if (!word.empty() && !answer.contains(word))
-        return fmt::format("the answer does not have '{}'", word);
-    return {};
 }
 
 // A connection, and for HTTP a question and its answer.

@@ -7,7 +7,9 @@
 
 #include <cerrno>
 #include <cstdio>
+#include <filesystem>
 
+#include "common/runtime/file_access.hpp"
 #include "common/runtime/unique_fd.hpp"
 
 namespace hb::runtime {
@@ -23,6 +25,53 @@ bool write_all(int fd, std::string_view text) {
         if (n > 0) text.remove_prefix(static_cast<std::size_t>(n));
     }
     return true;
+}
+
+Result<void> write_durably(const std::string& path, std::string_view text,
+                           const FileAccess& access) {
+    const std::string fresh = path + ".new";
+    // One that was left behind may be open to others, or held open by them.
+    ::unlink(fresh.c_str());
+    UniqueFd fd(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, kClosedFile));
+    if (!fd) return errno_failure(fresh);
+    if (!write_all(fd.get(), text) || !give_access(fd.get(), access) || ::fsync(fd.get()) != 0) {
+        const auto why = errno_failure(fresh);
+        ::unlink(fresh.c_str());
+        return why;
+    }
+    fd.reset();
+    if (::rename(fresh.c_str(), path.c_str()) != 0) {
+        const auto why = errno_failure(path);
+        ::unlink(fresh.c_str());
+        return why;
+    }
+    // The rename is on disk only when the directory is.
+    const std::string directory = path.substr(0, path.rfind('/') + 1);
+    const UniqueFd folder(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (!folder || ::fsync(folder.get()) != 0) return errno_failure(directory);
+    return {};
+}
+
+// The file that a name means, and who may read the one that takes its place.
+struct RewriteTarget {
+    std::string path;
+    FileAccess access;
+    bool is_too_open = false;  // more may read it now
+};
+
+Result<RewriteTarget> target_of(const std::string& name, mode_t most) {
+    std::error_code error;
+    std::string path = name;
+    if (std::filesystem::is_symlink(name, error)) {
+        path = std::filesystem::canonical(name, error).string();
+        if (error) return failure(name + ": this link has to lead to a file: " + error.message());
+    }
+    const auto found = access_of(path);
+    if (!found) return std::unexpected(found.error());
+    const std::optional<FileAccess>& access = *found;
+    if (!access) return RewriteTarget{path, {.mode = most}};
+    return RewriteTarget{path, narrowed(*access, most),
+                         (access->mode & ~most & (S_IRGRP | S_IROTH)) != 0};
 }
 
 }  // namespace
@@ -56,34 +105,36 @@ Result<void> replace_state_file(const std::string& path, std::string_view text) 
     return {};
 }
 
-Result<void> replace_keeping(const std::string& path, std::string_view text,
-                             std::string_view suffix, mode_t mode) {
-    const auto before = read_state_file(path);
-    if (!before) return std::unexpected(before.error());
-    if (*before && **before == text) return {};
-    if (*before) {
-        const std::string kept = path + std::string(suffix);
-        if (auto done = replace_durably(kept, **before, mode); !done) return done;
-    }
-    return replace_durably(path, text, mode);
+Result<void> replace_durably(const std::string& path, std::string_view text, mode_t mode) {
+    return write_durably(path, text, {.mode = mode});
 }
 
-Result<void> replace_durably(const std::string& path, std::string_view text, mode_t mode) {
-    const std::string fresh = path + ".new";
-    UniqueFd fd(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
-    if (!fd) return errno_failure(fresh);
-    if (!write_all(fd.get(), text) || ::fchmod(fd.get(), mode) != 0 || ::fsync(fd.get()) != 0) {
-        const auto why = errno_failure(fresh);
-        ::unlink(fresh.c_str());
-        return why;
+Result<void> rewrite_file(const std::string& path, std::string_view text, mode_t mode) {
+    const auto target = target_of(path, mode);
+    if (!target) return std::unexpected(target.error());
+    return write_durably(target->path, text, target->access);
+}
+
+Result<void> replace_keeping(const std::string& path, std::string_view text,
+                             std::string_view suffix, mode_t mode) {
+    const auto target = target_of(path, mode);
+    if (!target) return std::unexpected(target.error());
+    const auto before = read_state_file(target->path);
+    if (!before) return std::unexpected(before.error());
+    const std::optional<std::string>& old_text = *before;
+    if (old_text == text && !target->is_too_open) return {};
+    if (old_text && *old_text != text) {
+        const std::string kept = path + std::string(suffix);
+        // The directory behind a link may be all that protects the file, and the backup is not in
+        // it.
+        const bool is_hidden = target->path != path && !all_can_reach(target->path);
+        const bool was_closed =
+            ::access(kept.c_str(), F_OK) == 0 && mode_for_copy(kept) == kClosedFile;
+        const FileAccess access =
+            is_hidden || was_closed ? narrowed(target->access, kClosedFile) : target->access;
+        if (auto done = write_durably(kept, *old_text, access); !done) return done;
     }
-    fd.reset();
-    if (::rename(fresh.c_str(), path.c_str()) != 0) return errno_failure(path);
-    // The rename is on disk only when the directory is.
-    const std::string directory = path.substr(0, path.rfind('/') + 1);
-    const UniqueFd folder(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (!folder || ::fsync(folder.get()) != 0) return errno_failure(directory);
-    return {};
+    return write_durably(target->path, text, target->access);
 }
 
 }  // namespace hb::runtime

@@ -21,8 +21,13 @@ namespace hb::runtime {
 [[nodiscard]] Result<void> replace_durably(const std::string& path, std::string_view text,
                                            mode_t mode = 0600);
 
-// The same for a file that people write, too: what it said before stays beside it, under its name
-// and `suffix`. Nothing happens when it says this already.
+// The same for a file that people write, too. `mode` is the most that it gets: nobody can read it
+// who could not read the file before. Its group stays (file_access.hpp), and a link stays a link.
+[[nodiscard]] Result<void> rewrite_file(const std::string& path, std::string_view text,
+                                        mode_t mode);
+
+// The same, and what it said before stays beside it, under its name and `suffix`, and no more
+// readable. A file that says this already is only closed to those whom `mode` does not let read.
 [[nodiscard]] Result<void> replace_keeping(const std::string& path, std::string_view text,
                                            std::string_view suffix, mode_t mode);
 

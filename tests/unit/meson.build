@@ -96,7 +96,7 @@ codecs_dep = declare_dependency(dependencies: common_dep,
 tested_sources = []
 foreach folder, names : {
   'common': ['base/incident', 'log/format', 'net/link_packet'],
-  'common/runtime': ['cgroup', 'child_process', 'interface_names', 'state_file', 'system_clock'],
+  'common/runtime': ['cgroup', 'child_process', 'file_access', 'interface_names', 'state_file', 'system_clock'],
   'daemons/hb-fence': ['agent_rules'],
   'daemons/hb-master': ['call_record', 'generation_store'],
   'daemons/hb-message': ['delivery', 'message_core'],
@@ -143,7 +143,7 @@ runtime_tests = files(
   'common/net/kernel_watch_test.cpp',
   'common/runtime/cgroup_test.cpp',
   'common/runtime/channel_test.cpp', 'common/runtime/child_process_test.cpp',
-  'common/runtime/command_line_test.cpp',
+  'common/runtime/command_line_test.cpp', 'common/runtime/file_access_test.cpp',
   'common/runtime/loop_test.cpp', 'common/runtime/ordinary_child_test.cpp',
   'common/runtime/privileges_test.cpp', 'common/runtime/resolver_test.cpp',
   'common/runtime/socket_address_test.cpp', 'daemons/hb-comm/own_echo_filter_test.cpp',

@@ -3,6 +3,7 @@
 #include <cstdio>
 #include <string_view>
 
+#include "common/base/version_option.hpp"
 #include "common/runtime/command_line.hpp"
 
 int main(int argc, char** argv) {
@@ -20,6 +21,7 @@ int main(int argc, char** argv) {
     const std::string_view name = hb::runtime::program_name(argc, argv);
     for (const Program& program : kPrograms)
         if (name == program.name) return program.main(argc, argv);
+    if (hb::answers_version(name, argc, argv)) return 0;
     if (name != "hb-suite") return hb::agent_main(argc, argv);
     std::fputs("hb-suite is several programs: start it by the name of one of them:\n", stderr);
     for (const Program& program : kPrograms)

@@ -20,6 +20,7 @@
 #include "common/base/group_map.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
+#include "common/base/release.hpp"
 #include "common/base/time.hpp"
 #include "common/base/witness.hpp"
 
@@ -103,9 +104,10 @@ struct ViewTopic {
     ConfigDigests config;
     WitnessWord witness;  // Q2
     FilesNumber files;    // in force here
+    Release release;
     HB_FIELDS(ViewTopic, HB_F(incarnation), HB_F(follows), HB_F(accepted), HB_F(installed),
               HB_F(deadtime, Deadtime{}), HB_F(status), HB_F(config, Spread{}),
-              HB_F(witness, Spread{}), HB_F(files, OrNone{}))
+              HB_F(witness, Spread{}), HB_F(files, OrNone{}), HB_F(release, Spread{}))
 };
 inline std::string_view fault(const ViewTopic& topic) {
     return topic.installed && !topic.accepted ? "installed: without a view" : "";

@@ -351,6 +351,7 @@ NodeSummary compose_node(const NodeView& from, const StatusView& view, MonoTime 
     if (self != view.nodes.end() && from.status != NodeStatus::kDead)
         to.config_differs = difference(self->config, from.config);
     to.checks = from.checks;
+    if (from.status != NodeStatus::kDead) to.release = from.release;
     if (from.node != view.self) to.heard_ago = ago(from.last_heard, now);
     for (std::size_t i = 0; i < from.links.size(); ++i) {
         const PeerLink& l = from.links[i];
@@ -412,6 +413,11 @@ QuorumSummary quorum_in(const StatusView& view) {
     for (const NodeView& node : view.nodes)
         if (node.node == view.self && node.report) quorum.ignored = node.report->quorum_ignored;
     return quorum;
+}
+
+void note_older_daemons(ClusterStatus& status) {
+    Release& own = status.nodes.at(rank(status.self)).release;
+    if (own.version.empty()) own = {.version = kUntoldVersion, .restart_due = true};
 }
 
 bool differ(const ClusterStatus& a, const ClusterStatus& b) {

@@ -44,10 +44,12 @@ struct NodeSummary {
     std::string fence_trouble;        // what is wrong with the fence devices that it uses
     ConfigDifference config_differs;  // from that of the node that was asked
     std::vector<CheckState> checks;   // of health; none of a node that is not heard
+    Release release;                  // not known of a node that is dead
     HB_FIELDS(NodeSummary, HB_F(name, Name{limits::kNodeNameBytes}), HB_F(status), HB_F(in_view),
               HB_F(standby), HB_F(leaving), HB_F(isolated), HB_F(heard_ago),
               HB_F(links, Most{limits::kMedia}), HB_F(fence_trouble),
-              HB_F(config_differs, Spread{}), HB_F(checks, Most{limits::kHealthChecks}))
+              HB_F(config_differs, Spread{}), HB_F(checks, Most{limits::kHealthChecks}),
+              HB_F(release, Spread{}))
 };
 
 // A ping node, as the node that was asked sees it.
@@ -145,6 +147,10 @@ struct ConfiguredGroup {
 [[nodiscard]] ClusterStatus compose_status(const StatusView& view,
                                            const std::vector<ConfiguredGroup>& groups,
                                            MonoTime now);
+
+// For a tool that asked the daemons of its own host. If they do not tell their version, they are
+// older than the tool, which was installed over them.
+void note_older_daemons(ClusterStatus& status);
 
 // For clusters to which the rule applies.
 [[nodiscard]] QuorumSummary quorum_in(const StatusView& view);

@@ -34,6 +34,7 @@ struct NodeView {
     std::optional<Report> report;
     std::optional<Table> table;
     std::vector<CheckState> checks;
+    Release release;
 };
 struct WitnessView {
     bool is_heard = false;

@@ -228,6 +228,7 @@ void MasterDaemon::carry_out(const StartProgram& action) {
         std::vector<runtime::UniqueFd> fds;
         fds.emplace_back(::fcntl(control_.get(), F_DUPFD_CLOEXEC, 3));
         daemon.send(ipc::ControlSocket{}, std::move(fds));
+        upgrades_.tell_newcomer();
     }
 }
 

@@ -21,6 +21,7 @@
 #include "daemons/hb-master/log_control.hpp"
 #include "daemons/hb-master/reload.hpp"
 #include "daemons/hb-master/suite.hpp"
+#include "daemons/hb-master/upgrade_watch.hpp"
 #include "daemons/hb-master/watchdog_shell.hpp"
 
 namespace hb::master {
@@ -74,6 +75,7 @@ class MasterDaemon {
 
     Suite suite_;
     LogControl logs_;
+    UpgradeWatch upgrades_{suite_};
     Reload reload_;
     CallRecord calls_;
     runtime::BackgroundWriter keeper_;  // of generations

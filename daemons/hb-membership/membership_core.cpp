@@ -86,6 +86,10 @@ struct MembershipCore::Impl {
         flush(out);
     }
     void on(const HealthGone&, MonoTime now, Actions& out) { on(ChecksTopic{}, now, out); }
+    void on(const ipc::ProgramsOnDisk& programs, MonoTime now, Actions& out) {
+        settings.release.restart_due = programs.are_replaced;
+        settle(now, out);
+    }
     void on(const NewConfig& c, MonoTime now, Actions& out);
     void on(const NewTimings& timings, MonoTime now, Actions& out);
     void on(const ipc::WitnessSeen& seen, MonoTime now, Actions& out);
@@ -208,7 +212,8 @@ void MembershipCore::Impl::settle(MonoTime now, Actions& out) {
     if (judging.local_status() != NodeStatus::kInit) {
         ViewTopic view{settings.incarnation, views.says_follows(), views.accepted(),
                        views.installed(),    settings.deadtime,    judging.local_status(),
-                       settings.config,      witness.word(),       files.in_force()};
+                       settings.config,      witness.word(),       files.in_force(),
+                       settings.release};
         const bool may_wait = comes_with_more(view);
         own.publish_view(std::move(view), may_wait);
         own.publish_files(files.topic());

@@ -68,6 +68,7 @@ struct MembershipSettings {
     bool witness = false;      // ha.cf names one
     WitnessWord witness_word;  // on disk
     ipc::FilesMemory files;    // the same
+    Release release;
     TestOnlyRulesDropped dropped;
 };
 
@@ -105,7 +106,7 @@ using MembershipInput =
     std::variant<ipc::CommHello, PeerFrame, ipc::LinkChanged, ipc::LinkMeasured, ipc::CommGap,
                  ipc::CommListens, CommGone, ipc::ResourceHello, ipc::Publish, ResourceGone,
                  IpfailSays, IpfailGone, NewConfig, NewTimings, ipc::WitnessSeen, WitnessWordKept,
-                 FilesRequest, ipc::FilesDone, ChecksTopic, HealthGone>;
+                 FilesRequest, ipc::FilesDone, ChecksTopic, HealthGone, ipc::ProgramsOnDisk>;
 
 // ---- actions
 

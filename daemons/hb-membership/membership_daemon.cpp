@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/overloaded.hpp"
+#include "common/base/version.hpp"
 #include "common/config/check_resources.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/coverage.hpp"
@@ -34,6 +35,7 @@ MembershipSettings core_settings(const ipc::Setup& setup, const TestOnlyRulesDro
             .witness = setup.settings.witness.has_value(),
             .witness_word = setup.witness_word,
             .files = setup.files,
+            .release = {.version = kVersion, .restart_due = false},
             .dropped = dropped};
 }
 
@@ -357,6 +359,10 @@ void MembershipDaemon::on_witness_kept(WitnessWord word) noexcept {
 
 void MembershipDaemon::on_files_done(const ipc::FilesDone& done) noexcept {
     handle(done);
+}
+
+void MembershipDaemon::on_programs_on_disk(const ipc::ProgramsOnDisk& programs) noexcept {
+    handle(programs);
 }
 
 void MembershipDaemon::on_stop(skeleton::Host&) noexcept {

@@ -10,6 +10,7 @@ NodeView of_self(const MembershipSettings& settings, const Judging& judging,
     view.status = judging.local_status();
     view.incarnation = settings.incarnation;
     view.config = settings.config;
+    view.release = settings.release;
     view.report = own.report();
     view.table = own.table();
     view.leaving = view.report && view.report->leaving;
@@ -25,7 +26,11 @@ NodeView of_peer(const Peer& p) {
     if (p.incarnation != Incarnation{}) view.incarnation = p.incarnation;
     if (p.last_heard != kNever) view.last_heard = p.last_heard;
     view.links = p.links;
-    if (p.published.view) view.config = p.published.view->value.config;
+    if (p.published.view) {
+        view.config = p.published.view->value.config;
+        view.release = p.published.view->value.release;
+        if (view.release.version.empty()) view.release.version = kUntoldVersion;
+    }
     if (p.published.report) view.report = p.published.report->value;
     if (p.published.table) view.table = p.published.table->value;
     if (p.published.checks && p.heard()) view.checks = p.published.checks->value.checks;

@@ -69,6 +69,15 @@ void write_nodes(const ClusterStatus& status, Exposition& out) {
          [](const NodeSummary& n) { return n.config_differs.any(); });
     each("node_fence_trouble", "Whether a fence device that the node uses does not answer.",
          [](const NodeSummary& n) { return !n.fence_trouble.empty(); });
+    out.metric("node_info", "gauge", "Version of the ha-suite that runs on the node.");
+    for (const NodeSummary& node : status.nodes)
+        if (!node.release.version.empty())
+            out.value(1, {{"node", node.name}, {"version", node.release.version}});
+    out.metric("node_restart_due", "gauge",
+               "Whether the programs that are installed on the node are not those that run.");
+    for (const NodeSummary& node : status.nodes)
+        if (node.release.restart_due)
+            out.value(*node.release.restart_due ? 1 : 0, {{"node", node.name}});
 }
 
 void write_links(const ClusterStatus& status, Exposition& out) {

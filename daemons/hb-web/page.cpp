@@ -271,6 +271,7 @@ void write_nodes(std::string& page, const ClusterStatus& status) {
         std::string text = to_string(node.status);
         if (node.standby) text += ", on standby";
         if (r == rank(status.self)) text += ", this node";
+        if (node.release.restart_due.value_or(false)) text += ", a restart is due";
         std::vector<std::string> links;
         for (const LinkStatus& link : node.links)
             links.push_back(fmt::format("link {} {}", link.name, link.state.up ? "up" : "dead"));

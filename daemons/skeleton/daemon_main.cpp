@@ -96,6 +96,7 @@ class Skeleton final : public Process {
     void carry_out(ipc::WitnessKept& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::ReloadAnswer& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::FilesDone& message, std::vector<UniqueFd>& fds);
+    void carry_out(ipc::ProgramsOnDisk& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::Stop& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::LineOpened& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::LogLevel& message, std::vector<UniqueFd>& fds);
@@ -311,6 +312,10 @@ void Skeleton::carry_out(ipc::FilesDone& message, std::vector<UniqueFd>&) {
 
 void Skeleton::carry_out(ipc::WitnessKept& message, std::vector<UniqueFd>&) {
     if (daemon_) daemon_->on_witness_kept(message.word);
+}
+
+void Skeleton::carry_out(ipc::ProgramsOnDisk& message, std::vector<UniqueFd>&) {
+    if (daemon_) daemon_->on_programs_on_disk(message);
 }
 
 void Skeleton::report_health() {

@@ -128,6 +128,7 @@ Outcome<std::optional<ipc::MembershipToTool>> Client::receive(MonoTime deadline)
             fmt::format("hb-membership sent what this program does not understand ({}): are "
                         "both of one version?",
                         message.error().text));
+    if (auto* answer = std::get_if<ipc::Status>(&*message)) note_older_daemons(answer->status);
     return std::move(*message);
 }
 

@@ -72,6 +72,8 @@ Json node_json(const NodeSummary& node) {
         {"config_differs", files},
         {"links", links},
         {"checks", checks},
+        {"version", node.release.version.empty() ? Json(nullptr) : Json(node.release.version)},
+        {"restart_due", node.release.restart_due ? Json(*node.release.restart_due) : Json(nullptr)},
     };
 }
 

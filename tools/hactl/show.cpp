@@ -1,6 +1,7 @@
 #include "tools/hactl/show.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <string_view>
@@ -58,6 +59,20 @@ std::string quorum_line(const ClusterStatus& status) {
     return count + ": no majority, nothing is started here.\n";
 }
 
+// No problem of the verdict: the cluster is as safe as before, and an upgrade wakes nobody up.
+std::string restart_line(const ClusterStatus& status, const Look& look) {
+    std::vector<std::string_view> due;
+    for (const NodeSummary& node : status.nodes)
+        if (node.release.restart_due.value_or(false)) due.push_back(node.name);
+    if (due.empty()) return {};
+    return row("",
+               fmt::format("A restart is due on {}: the installed programs are not those that run. "
+                           "{}: systemctl restart ha-suite",
+                           fmt::join(due, ", "),
+                           due.size() == 1 ? "There" : "On one node after the other"),
+               look);
+}
+
 std::string link_text(const LinkStatus& link) {
     std::string text = link.state.up ? "up" : "dead";
     switch (link.state.fault) {
@@ -108,6 +123,7 @@ std::string node_text(const ClusterStatus& status, std::size_t r) {
     if (node.standby) text += ", on standby";
     if (node.leaving) text += ", leaving";
     if (node.isolated) text += ", isolated";
+    if (!node.release.version.empty()) text += ", version " + node.release.version;
     return text;
 }
 
@@ -175,7 +191,7 @@ std::string show(const ClusterStatus& status, const Look& look) {
     width = std::min<std::size_t>(width, 32);  // one long name does not push all others away
 
     std::string text = show_verdict(status, find_problems(status), look) + "\n";
-    text += view_line(status) + quorum_line(status) + "\nNodes\n";
+    text += view_line(status) + quorum_line(status) + restart_line(status, look) + "\nNodes\n";
     const auto add = [&](const std::string& name, const std::string& what) {
         text += row(fmt::format("  {:<{}}  ", name, width), what, look);
     };

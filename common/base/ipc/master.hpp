@@ -138,9 +138,16 @@ struct WitnessKept {
     HB_MESSAGE(WitnessKept, witness_kept, HB_F(word, Spread{}))
 };
 
-using MasterToDaemon = std::variant<SetupPart, NeighbourChannel, ControlSocket, LogFiles, Stop,
-                                    LineOpened, SettingsPart, CommitSettings, AbandonSettings,
-                                    ReloadAnswer, LogLevel, WitnessKept, FilesDone, CheckerChannel>;
+// hb-membership only: whether the installed programs are other ones than those that run.
+struct ProgramsOnDisk {
+    bool are_replaced = false;
+    HB_MESSAGE(ProgramsOnDisk, programs_on_disk, HB_F(are_replaced))
+};
+
+using MasterToDaemon =
+    std::variant<SetupPart, NeighbourChannel, ControlSocket, LogFiles, Stop, LineOpened,
+                 SettingsPart, CommitSettings, AbandonSettings, ReloadAnswer, LogLevel, WitnessKept,
+                 FilesDone, CheckerChannel, ProgramsOnDisk>;
 
 // ---- a daemon to hb-master
 

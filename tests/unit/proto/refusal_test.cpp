@@ -158,6 +158,12 @@ TEST(Refusal, ViewTopic) {
     EXPECT_EQ(read<ViewTopic>(body), "status: unknown");
     EXPECT_EQ(read<ViewTopic>(body + number(7, 5)), "status: unknown");
     EXPECT_EQ(read<ViewTopic>(body + number(7, 4)), "accepted");
+    const auto with_version = [&](const std::string& version) {
+        return read<ViewTopic>(body + number(7, 4) + bytes(44, version));
+    };
+    EXPECT_EQ(with_version(std::string(Release::kVersionBytes, '1')), "accepted");
+    EXPECT_EQ(with_version(std::string(Release::kVersionBytes + 1, '1')), "version: too long");
+    EXPECT_NE(with_version("0.2\033[2J"), "accepted");
 }
 
 TEST(Refusal, Report) {

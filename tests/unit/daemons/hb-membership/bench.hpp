@@ -26,6 +26,7 @@ struct FakePeer {
     Incarnation incarnation{100, 1};
     Duration deadtime = kDeadtime;
     ConfigDigests config;
+    Release release;
     std::map<NodeId, bool> hears;  // whom it hears
     std::uint64_t counter = 0;
     std::map<Topic, std::pair<TopicVersion, TopicValue>> topics;
@@ -35,8 +36,16 @@ struct FakePeer {
         topics[topic] = {TopicVersion{incarnation, ++counter}, std::move(value)};
     }
     void publish_view(NodeId follows, std::optional<View> accepted = {}, bool installed = false) {
-        publish(Topic::kView, ViewTopic{incarnation, follows, std::move(accepted), installed,
-                                        deadtime, NodeStatus::kActive, config});
+        publish(Topic::kView, ViewTopic{incarnation,
+                                        follows,
+                                        std::move(accepted),
+                                        installed,
+                                        deadtime,
+                                        NodeStatus::kActive,
+                                        config,
+                                        {},
+                                        {},
+                                        release});
     }
     // All processes of the node began anew.
     void reboot() {

@@ -138,6 +138,35 @@ TEST(PeerRestart, ChecksOfAnEarlierLifeAreForgotten) {
     EXPECT_TRUE(b.core.status().nodes.at(1).checks.empty());
 }
 
+TEST(Releases, APeerThatTellsNoVersionIsOfTheFirst) {
+    Bench b;
+    b.hello_comm();
+    const auto shown = [&b] { return b.core.status().nodes.at(1).release; };
+    EXPECT_EQ(shown(), Release{});
+    FakePeer peer{.node = kB, .hears = {{kA, true}}};
+    peer.publish_view(kA);
+    b.frame(peer);
+    EXPECT_EQ(shown(), Release{.version = "0.1.0"});
+
+    peer.reboot();
+    peer.release = {.version = "0.3.0", .restart_due = true};
+    peer.publish_view(kA);
+    b.frame(peer);
+    EXPECT_EQ(shown(), peer.release);
+}
+
+TEST(Releases, PeersAreToldThatARestartIsDue) {
+    Bench b;
+    b.hello_comm();
+    for (const bool are_replaced : {true, false}) {
+        b.handle(ipc::ProgramsOnDisk{are_replaced});
+        const auto view = b.published<ViewTopic>();
+        ASSERT_TRUE(view);
+        EXPECT_EQ(view->release.restart_due, are_replaced);
+        EXPECT_EQ(b.core.status().nodes.at(0).release.restart_due, are_replaced);
+    }
+}
+
 TEST(ReplicationAnew, ARespawnedMembershipLearnsFromItsHbResource) {
     Bench t;
     t.hello_comm();

@@ -181,6 +181,16 @@ TEST(Metrics, SayWhyAGroupMovedOrIsNotStarted) {
         EXPECT_THAT(text, HasSubstr(line));
 }
 
+TEST(Metrics, HaveTheReleaseOfEachNodeAsFarAsItIsKnown) {
+    ClusterStatus status = control::two_nodes();
+    status.nodes[0].release = {.version = "0.2.0", .restart_due = true};
+    status.nodes[1].release = {.version = "0.1\"0"};
+    const std::string text = metrics(status, {});
+    EXPECT_THAT(text, HasSubstr("\nha_suite_node_info{node=\"node1\",version=\"0.2.0\"} 1\n"
+                                "ha_suite_node_info{node=\"node2\",version=\"0.1\\\"0\"} 1\n"));
+    EXPECT_THAT(text, HasSubstr("\nha_suite_node_restart_due{node=\"node1\"} 1\n# "));
+}
+
 TEST(Metrics, CountFromZeroSoThatTheFirstOutageIsAnIncrease) {
     const std::string text = metrics(control::two_nodes(), {});
     for (const char* line : {

@@ -12,6 +12,12 @@ using control::kA;
 using control::kB;
 using control::two_nodes;
 
+TEST(StatusJson, HasTheReleaseOfANode) {
+    ClusterStatus status = two_nodes();
+    status.nodes[1].release = {.version = "0.3.0", .restart_due = false};
+    EXPECT_TRUE(status_json(status, -1).contains(R"("version":"0.3.0","restart_due":false})"));
+}
+
 TEST(StatusJson, IsAContract) {
     EXPECT_EQ(status_json(two_nodes(), 2), R"({
   "version": 1,
@@ -39,7 +45,9 @@ TEST(StatusJson, IsAContract) {
       "fence_trouble": "",
       "config_differs": [],
       "links": [],
-      "checks": []
+      "checks": [],
+      "version": null,
+      "restart_due": null
     },
     {
       "name": "node2",
@@ -83,7 +91,9 @@ TEST(StatusJson, IsAContract) {
           "refused": null
         }
       ],
-      "checks": []
+      "checks": [],
+      "version": null,
+      "restart_due": null
     }
   ],
   "witness": null,

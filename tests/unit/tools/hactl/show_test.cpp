@@ -46,6 +46,35 @@ TEST(Show, AHealthyPairWithAFault) {
         "              node2 may not start it: address held by 52:54:00:00:00:01\n");
 }
 
+TEST(Show, VersionsAndWhereARestartIsDue) {
+    ClusterStatus status = two_nodes();
+    const std::size_t problems = find_problems(status).size();
+    status.nodes[0].release = {.version = "0.3.0", .restart_due = false};
+    status.nodes[1].release = {.version = "0.2.0", .restart_due = true};
+    const std::string text = show(status);
+    EXPECT_TRUE(
+        text.contains("  node1       active, this node, version 0.3.0\n"
+                      "  node2       active, version 0.2.0\n"))
+        << text;
+    EXPECT_TRUE(
+        text.contains("\nA restart is due on node2: the installed programs are not those "
+                      "that run. There: systemctl restart ha-suite\n"))
+        << text;
+    EXPECT_EQ(find_problems(status).size(), problems);
+}
+
+TEST(Show, DaemonsThatTellNoVersionAreOlderThanTheTool) {
+    ClusterStatus status = two_nodes();
+    note_older_daemons(status);
+    EXPECT_EQ(status.nodes[0].release, (Release{.version = "0.1.0", .restart_due = true}));
+    EXPECT_EQ(status.nodes[1].release, Release{});
+
+    const Release told{.version = "0.2.0", .restart_due = false};
+    status.nodes[0].release = told;
+    note_older_daemons(status);
+    EXPECT_EQ(status.nodes[0].release, told);
+}
+
 TEST(Show, ANodeWithOtherFiles) {
     ClusterStatus status = two_nodes();
     status.nodes[1].config_differs = {.ha_cf = true, .haresources = true};

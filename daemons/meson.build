@@ -46,7 +46,7 @@ core_sources += files(
   'hb-ipfail/ipfail_core.cpp', 'hb-ipfail/ipfail_daemon.cpp',
   'hb-fence/fence_core.cpp', 'hb-fence/fence_core_desk.cpp', 'hb-fence/fence_daemon.cpp',
   'hb-witness/witness_core.cpp',
-  'hb-master/reload_core.cpp', 'hb-master/supervisor_core.cpp', 'hb-master/watchdog_core.cpp',
+  'hb-master/file_rules.cpp', 'hb-master/reload_core.cpp', 'hb-master/supervisor_core.cpp', 'hb-master/watchdog_core.cpp',
 )
 
 # What carries it out.
@@ -102,7 +102,7 @@ daemon_sources += files(
   'hb-web/http_reply.cpp', 'hb-web/incident_file.cpp', 'hb-web/incidents.cpp', 'hb-web/main.cpp',
   'hb-web/metrics.cpp', 'hb-web/page.cpp', 'hb-web/web_server.cpp',
   'hb-master/call_record.cpp', 'hb-master/daemon_process.cpp', 'hb-master/file_orders.cpp',
-  'hb-master/file_store.cpp',
+  'hb-master/file_store.cpp', 'hb-master/history_store.cpp',
   'hb-master/generation_store.cpp', 'hb-master/log_control.cpp', 'hb-master/log_files.cpp',
   'hb-master/main.cpp', 'hb-master/master_daemon.cpp', 'hb-master/reload.cpp',
   'hb-master/reread.cpp', 'hb-master/run_lock.cpp', 'hb-master/serial_device.cpp',

@@ -22,19 +22,36 @@ struct FilesNumber {
     HB_FIELDS(FilesNumber, HB_F(count, Given{}), HB_F(by))
 };
 
+// Files are sealed for their readers, each named by a public key (common/wire/sealed_text.hpp). An
+// empty key stands for a reader of version 0.1.0, which has none.
+using ReaderKeys = std::vector<std::string>;
+inline constexpr std::size_t kReaderKeyBytes = 32;
+
 // Topic `files`, by hb-membership.
 struct FilesTopic {
     // What this node offers to all; or what is in force, for a node that has older files.
     FilesNumber number;
-    std::string sealed;  // the files, for those who know a key of authkeys; empty: none
+    std::string sealed;  // the files; empty: none
     // The newest offer that this node has looked at, and why it cannot have these files.
     FilesNumber judged;
     std::vector<std::string> problems;
     bool asks = false;  // to see the files of the other nodes (hactl diff)
     std::string shown;  // the answer: its files as they are now, sealed
+
+    // ha-suite 0.1.0 sends none of the following.
+    std::string reader;       // the key of this node's hb-master
+    FilesNumber reader_with;  // the files in force when it was made: new files bring a new key
+    ReaderKeys sealed_for;
+    std::string asks_for;  // the key of the hactl that asks
+    ReaderKeys shown_for;
+    std::string not_shown;  // why not
     HB_FIELDS(FilesTopic, HB_F(number, OrNone{}), HB_F(sealed, Bytes{limits::kFilesBytes}),
               HB_F(judged, OrNone{}), HB_F(problems, Most{limits::kFilesProblems}), HB_F(asks),
-              HB_F(shown, Bytes{limits::kFilesBytes}))
+              HB_F(shown, Bytes{limits::kFilesBytes}), HB_F(reader, Bytes{kReaderKeyBytes}),
+              HB_F(reader_with, OrNone{}),
+              HB_F(sealed_for, Most{limits::kNodes}, Bytes{kReaderKeyBytes}),
+              HB_F(asks_for, Bytes{kReaderKeyBytes}),
+              HB_F(shown_for, Most{limits::kNodes}, Bytes{kReaderKeyBytes}), HB_F(not_shown))
 };
 inline std::string_view fault(const FilesTopic& topic) {
     return !topic.sealed.empty() && !topic.number ? "sealed: without a number" : "";

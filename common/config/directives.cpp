@@ -347,6 +347,15 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .help = "Log frames that are no good, at a bounded rate. They are counted either way."},
 
     // ---- users, processes, scripts
+    {.name = "accept_files",
+     .syntax = "on|off",
+     .form = value<&Settings::accept_files>(),
+     .on_reload = takes_effect(),
+     .per_node = true,
+     .help = "Whether `hactl apply` and `hactl key rotate` may write the configuration files of "
+             "this node. Switch it off where Ansible or a similar tool manages them: then no other "
+             "node can change them, and the key of the heartbeats gives no root access to this "
+             "host (docs/security.md). A directive of this suite, not of Heartbeat."},
     {.name = "apiauth",
      .syntax = "CLIENT [uid=USER,...] [gid=GROUP,...]",
      .form = lines(&HaCfParser::take_apiauth, print_apiauth),

@@ -1,6 +1,7 @@
 #include "common/config/file_set.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <optional>
@@ -27,7 +28,47 @@ bool read_number(std::string_view line, FilesNumber& to) {
     return true;
 }
 
+// False: a known word has a value that it cannot have.
+bool read_file_words(std::string_view line, SharedFile& file) {
+    while (!line.empty()) {
+        std::string_view value = take_until(line, ' ');
+        const std::string_view name = take_until(value, '=');
+        if (name == "closed") file.is_closed = value == "1";
+        if (name == "pending") file.is_pending = value == "1";
+        if (name == "group") file.group = value;
+        if (name == "edited") file.edited_ms = whole_number<std::int64_t>(value).value_or(0);
+        if (name != "history") continue;
+        auto history = parse_text_history(value);
+        if (!history) return false;
+        file.history = std::move(*history);
+    }
+    return true;
+}
+
+// For ha-suite 0.1.0, which copies every file with a greater count.
+std::uint64_t count_in_place(const FileSet& set) {
+    std::uint64_t count = set.in_force.count;
+    for (const SharedFile& file : set.files)
+        if (file.is_pending && file.count > 0) count = std::min(count, file.count - 1);
+    return count;
+}
+
 }  // namespace
+
+std::string to_text(const TextHistory& history) {
+    return fmt::format("{:x}", fmt::join(history, ","));
+}
+
+Result<TextHistory> parse_text_history(std::string_view text) {
+    TextHistory history;
+    while (!text.empty()) {
+        const auto digest = whole_number<std::uint64_t>(take_until(text, ','), 16);
+        if (!digest || history.size() == kMostEarlierTexts)
+            return failure("a history is a short list of hexadecimal numbers");
+        history.push_back(*digest);
+    }
+    return history;
+}
 
 void FileSet::put(SharedFile file) {
     const auto old = std::ranges::find(files, file.name, &SharedFile::name);
@@ -37,18 +78,27 @@ void FileSet::put(SharedFile file) {
         *old = std::move(file);
 }
 
+const SharedFile* FileSet::find(std::string_view name) const {
+    const auto file = std::ranges::find(files, name, &SharedFile::name);
+    return file == files.end() ? nullptr : &*file;
+}
+
 std::string to_text(const FileSet& set) {
-    std::string text =
-        fmt::format("{}\nin-force {} {}\nseen {} {}\nin-place {}\n", kFirstLine, set.in_force.count,
-                    rank(set.in_force.by), set.seen.count, rank(set.seen.by), set.in_place);
+    std::string text = fmt::format("{}\nin-force {} {}\nseen {} {}\nin-place {} forced={:d}\n",
+                                   kFirstLine, set.in_force.count, rank(set.in_force.by),
+                                   set.seen.count, rank(set.seen.by), count_in_place(set),
+                                   set.is_forced);
     for (const SharedFile& file : set.files)
-        text +=
-            fmt::format("file {} {} {}\n{}\n", file.name, file.count, file.text.size(), file.text);
+        text += fmt::format(
+            "file {} {} {} closed={:d} group={} edited={} history={} pending={:d}\n{}\n", file.name,
+            file.count, file.text.size(), file.is_closed, file.group, file.edited_ms,
+            to_text(file.history), file.is_pending, file.text);
     return text;
 }
 
 Result<FileSet> parse_file_set(std::string_view text) {
     FileSet set;
+    std::uint64_t in_place = 0;
     if (take_until(text, '\n') != kFirstLine) return failure("it begins with an unknown line");
     while (!text.empty()) {
         std::string_view line = take_until(text, '\n');
@@ -58,21 +108,28 @@ Result<FileSet> parse_file_set(std::string_view text) {
         if (kind == "in-place") {
             const auto count = next_number(line);
             if (!count) return failure("in-place: no number");
-            set.in_place = *count;
+            in_place = *count;
+            set.is_forced = std::ranges::count(split(line, ' '), "forced=1") > 0;
             continue;
         }
         SharedFile file{.name = std::string(take_until(line, ' '))};
         const auto count = next_number(line), size = next_number(line);
         const bool is_known = std::ranges::find(kSharedFiles, file.name) != kSharedFiles.end();
+        file.is_pending = count > in_place;
         if (kind != "file" || !is_known || !count || !size || *size >= text.size() ||
-            text[*size] != '\n')
-            return failure(fmt::format("'{}' cannot be understood", kind.substr(0, 20)));
+            text[*size] != '\n' || !read_file_words(line, file))
+            return failure(kind == "file" ? "a file cannot be understood"
+                                          : "a line cannot be understood");
         file.count = *count;
         file.text = text.substr(0, *size);
         text.remove_prefix(*size + 1);
         set.put(std::move(file));
     }
     return set;
+}
+
+std::string proposal_path(const std::string& run_dir, std::uint64_t proposal) {
+    return fmt::format("{}/{}{}", run_dir, kProposalPrefix, proposal);
 }
 
 void wipe(FileSet& set) {

@@ -1,5 +1,8 @@
 // The configuration files as `hactl apply` gives them from node to node, and keeps them on disk.
 // One text, which names each file with its length. Pure.
+//
+// Words of the form NAME=VALUE at the end of the lines `in-place` and `file` are optional: ha-suite
+// 0.1.0 writes none and skips them, and so does this version with those that it does not know.
 #pragma once
 
 #include <array>
@@ -13,28 +16,53 @@
 
 namespace hb::config {
 
-inline constexpr std::array<std::string_view, 3> kSharedFiles = {"ha.cf", "haresources",
-                                                                 "authkeys"};
+inline constexpr char kAuthkeysFile[] = "authkeys";
+// Beside the three files, where ha.cf has a `witness`. ha-suite 0.1.0 refuses a set that has it.
+inline constexpr char kWitnessKeyFile[] = "witness.key";
+inline constexpr std::array<std::string_view, 4> kSharedFiles = {"ha.cf", "haresources",
+                                                                 kAuthkeysFile, kWitnessKeyFile};
+
+// A line of authkeys from the first step of `hactl key rotate` to the last. A number follows.
+inline constexpr std::string_view kRotationMark =
+    "# 'hactl key rotate' is not through: the new key is ";
+
+// Digests of the texts that a file has had, the oldest first.
+using TextHistory = std::vector<std::uint64_t>;
+inline constexpr std::size_t kMostEarlierTexts = 32;
+[[nodiscard]] std::string to_text(const TextHistory& history);
+[[nodiscard]] Result<TextHistory> parse_text_history(std::string_view text);
 
 struct SharedFile {
     std::string name;         // one of kSharedFiles
     std::uint64_t count = 0;  // of the apply that changed it last
     std::string text;
+    bool is_closed = false;  // not every user can read the original
+    std::string group = {};  // whose members can read a closed original; empty: none
+    std::int64_t edited_ms = 0;  // when the original was written, by its host's clock
+    TextHistory history = {};    // on the node that sends it; empty: that node keeps none
+    bool is_pending = false;     // on disk: it has yet to be copied to the configuration
     bool operator==(const SharedFile&) const = default;
 };
 
 struct FileSet {
     FilesNumber in_force;
-    FilesNumber seen;            // F1
-    std::uint64_t in_place = 0;  // files up to this count were copied to the configuration
+    FilesNumber seen;        // F1
+    bool is_forced = false;  // root wants the files of this apply to replace newer ones, too
     std::vector<SharedFile> files;
     bool operator==(const FileSet&) const = default;
 
     void put(SharedFile file);  // instead of the one of that name
+    [[nodiscard]] const SharedFile* find(std::string_view name) const;
 };
 
 [[nodiscard]] std::string to_text(const FileSet& set);
 [[nodiscard]] Result<FileSet> parse_file_set(std::string_view text);
 void wipe(FileSet& set);
+
+// What only root may ask of an apply is in a file of the run directory, as a FileSet: texts that
+// take the place of those on disk, and `is_forced`. The request names the file by a number, so
+// hb-membership, which passes it on, can neither see nor invent such a wish.
+inline constexpr std::string_view kProposalPrefix = "proposal-";
+[[nodiscard]] std::string proposal_path(const std::string& run_dir, std::uint64_t proposal);
 
 }  // namespace hb::config

@@ -105,10 +105,11 @@ std::optional<std::string> read_secret(const std::string& path, const Position& 
     return std::nullopt;
 }
 
-ParsedKeys read_keys(const std::string& dir) {
+ParsedKeys read_keys(const std::string& dir, FileSet& texts) {
     ParsedKeys result;
     auto text = read_secret(dir + "/authkeys", {"authkeys", 0, 0}, result.diagnostics);
     if (!text) return result;
+    texts.put({.name = kAuthkeysFile, .text = *text});
     ParsedKeys parsed = parse_authkeys(*text);
     wipe(*text);
     result.keys = std::move(parsed.keys);
@@ -117,7 +118,7 @@ ParsedKeys read_keys(const std::string& dir) {
 }
 
 // The key that the nodes share with their witness.
-std::string read_witness_key(const std::string& dir, const Position& line,
+std::string read_witness_key(const std::string& dir, const Position& line, FileSet& texts,
                              Diagnostics& diagnostics) {
     const std::string path = dir + "/" + kWitnessKeyFile;
     if (::access(path.c_str(), F_OK) != 0) {
@@ -130,6 +131,7 @@ std::string read_witness_key(const std::string& dir, const Position& line,
     const Position whole{kWitnessKeyFile, 0, 0};
     auto text = read_secret(path, whole, diagnostics);
     if (!text) return {};
+    texts.put({.name = kWitnessKeyFile, .text = *text});
     std::string key = text->substr(0, text->find_first_of("\r\n"));
     wipe(*text);
     if (is_witness_key(key)) return key;
@@ -183,6 +185,11 @@ bool Loaded::ok() const {
     return no_errors(diagnostics);
 }
 
+void wipe(Loaded& loaded) {
+    wipe(loaded.keys);
+    wipe(loaded.texts);
+}
+
 bool LoadedKeys::ok() const {
     return no_errors(diagnostics);
 }
@@ -192,6 +199,7 @@ Loaded load_directory(const std::string& dir, std::string_view own_node) {
     result.own_node = own_node.empty() ? find_own_node(dir) : to_lower(own_node);
     Diagnostics diagnostics;
     if (const Result<std::string> text = read_file(dir + "/ha.cf")) {
+        result.texts.put({.name = "ha.cf", .text = *text});
         Parsed parsed = parse_ha_cf(*text);
         warn_of_passwords(parsed.settings, dir + "/ha.cf", parsed.diagnostics);
         if (parsed.places.fence_file)
@@ -206,21 +214,26 @@ Loaded load_directory(const std::string& dir, std::string_view own_node) {
                                                "; a commented sample comes with the "
                                                "suite, in config/");
     }
-    if (const Result<std::string> text = read_file(dir + "/haresources"))
+    if (const Result<std::string> text = read_file(dir + "/haresources")) {
+        result.texts.put({.name = "haresources", .text = *text});
         parse_haresources(*text, result.settings, diagnostics);
-    else
+    } else {
         diagnostics.error({"haresources", 0, 0}, text.error().text);
-    ParsedKeys keys = read_keys(dir);
+    }
+    ParsedKeys keys = read_keys(dir, result.texts);
     diagnostics.append(keys.diagnostics);
     result.keys = std::move(keys.keys);
     if (result.settings.witness)
-        result.keys.witness = read_witness_key(dir, result.settings.witness->position, diagnostics);
+        result.keys.witness =
+            read_witness_key(dir, result.settings.witness->position, result.texts, diagnostics);
     result.diagnostics = diagnostics.sorted();
     return result;
 }
 
 LoadedKeys load_authkeys(const std::string& dir) {
-    ParsedKeys keys = read_keys(dir);
+    FileSet texts;
+    ParsedKeys keys = read_keys(dir, texts);
+    wipe(texts);
     return {std::move(keys.keys), keys.diagnostics.sorted()};
 }
 

@@ -8,22 +8,23 @@
 #include <string>
 #include <vector>
 
+#include "common/config/file_set.hpp"
 #include "common/config/parser.hpp"
 
 namespace hb::config {
-
-// Beside the three files, where ha.cf has a `witness`.
-inline constexpr char kWitnessKeyFile[] = "witness.key";
 
 struct Loaded {
     Settings settings;
     Places places;
     AuthKeys keys;
+    FileSet texts;               // that were read, of those files that `hactl apply` carries
     std::string own_node;        // lower case
     std::optional<NodeId> self;  // its rank; always there when ok()
     std::vector<Diagnostic> diagnostics;
     [[nodiscard]] bool ok() const;
 };
+
+void wipe(Loaded& loaded);  // its keys, and the texts that have them
 
 // `own_node` empty: the first line of `dir`/nodeinfo, or what uname(2) says.
 [[nodiscard]] Loaded load_directory(const std::string& dir, std::string_view own_node = {});

@@ -323,6 +323,7 @@ struct Settings {
     unsigned debug = 0;
     bool log_badpack = true;                 // frames that are no good: a line for each kind
     std::vector<ApiClient> apiauth;          // in file order
+    bool accept_files = true;                // `hactl apply` may write this node's files
     bool realtime = true;                    // of the daemons: scheduling, locked memory
     unsigned rtprio = 1;                     // the least of theirs, 1 to kMostRtprio
     std::map<std::string, std::string> env;  // HA_<name> of scripts and clients
@@ -347,7 +348,8 @@ struct Settings {
               HB_F(witness), HB_F(gate_ignore, Most{kFileLines}), HB_F(logfile, Bytes{kWordBytes}),
               HB_F(debugfile, Bytes{kWordBytes}), HB_F(logfacility, Bytes{kWordBytes}),
               HB_F(classic_log_lines), HB_F(debug), HB_F_AS(log_badpack, quiet_badpack, Inverted{}),
-              HB_F(apiauth, Most{kFileLines}), HB_F_AS(realtime, no_realtime, Inverted{}),
+              HB_F(apiauth, Most{kFileLines}), HB_F_AS(accept_files, refuse_files, Inverted{}),
+              HB_F_AS(realtime, no_realtime, Inverted{}),
               HB_F(rtprio, Within{1, kMostRtprio}),
               HB_F(env, Most{kFileLines}, Bytes{kWordBytes}, Bytes{kFileBytes}),
               HB_F(monitoring, Spread{}), HB_F(call_times, Most{kFileLines}),
@@ -376,21 +378,17 @@ HB_VALUES(AuthMethod, kCrc, kXchacha20Poly1305)
 struct AuthKey {
     AuthMethod method = AuthMethod::kCrc;
     std::string key;  // as written; empty for crc
-    HB_FIELDS(AuthKey, HB_F(method), HB_F_AS(key, secret, Bytes{kWordBytes}))
+    bool operator==(const AuthKey&) const = default;
 };
 
-// authkeys. `sign_with` signs; every listed index verifies with its own key.
+// authkeys. `sign_with` signs; every listed index verifies with its own key. The texts of the keys
+// travel to no daemon (common/wire/frame_keys.hpp).
 struct AuthKeys {
     std::uint8_t sign_with = 0;
     std::map<std::uint8_t, AuthKey> keys;
     // Of the file witness.key: shared with the witness, and no key of the nodes. Empty: none.
     std::string witness;
-    HB_FIELDS(AuthKeys, HB_F(sign_with), HB_F(keys, Most{limits::kAuthKeys}, Within{0, 255}),
-              HB_F(witness, Bytes{kWordBytes}))
+    bool operator==(const AuthKeys&) const = default;
 };
-
-inline std::string_view fault(const AuthKeys& keys) {
-    return keys.keys.contains(keys.sign_with) ? "" : "sign_with: has no key";
-}
 
 }  // namespace hb::config

@@ -36,7 +36,83 @@ void derive(const std::string& key, const char* personal,
     HB_ASSERT(rc == 0);
 }
 
+// Only the chaining values: the buffer of a hash context may still hold the padded key.
+template <typename Hash>
+std::string state_of(const Hash& inner, const Hash& outer) {
+    std::string state(2 * sizeof inner.state, '\0');
+    std::memcpy(state.data(), inner.state, sizeof inner.state);
+    std::memcpy(state.data() + sizeof inner.state, outer.state, sizeof outer.state);
+    return state;
+}
+
+// Both contexts have hashed one block. False: the state is of another method.
+template <typename Hash>
+bool restore(const std::string& state, Hash& inner, Hash& outer) {
+    if (state.size() != 2 * sizeof inner.state) return false;
+    std::memcpy(inner.state, state.data(), sizeof inner.state);
+    std::memcpy(outer.state, state.data() + sizeof inner.state, sizeof outer.state);
+    return true;
+}
+
+template <typename Hmac>
+std::string nettle_state(const std::string& key,
+                         void (*set_key)(Hmac*, std::size_t, const std::uint8_t*)) {
+    Hmac hmac{};
+    set_key(&hmac, key.size(), as_bytes(key.data()));
+    std::string state = state_of(hmac.inner, hmac.outer);
+    sodium_memzero(&hmac, sizeof hmac);
+    return state;
+}
+
+template <typename Hmac>
+bool restore_nettle(const std::string& state, Hmac& hmac,
+                    void (*set_key)(Hmac*, std::size_t, const std::uint8_t*)) {
+    set_key(&hmac, 0, as_bytes(""));
+    if (!restore(state, hmac.inner, hmac.outer)) return false;
+    hmac.state = hmac.inner;
+    return true;
+}
+
+std::string derived_state(const std::string& key, const char* personal) {
+    std::array<std::uint8_t, kDerivedKeyBytes> derived{};
+    derive(key, personal, derived);
+    std::string state(derived.begin(), derived.end());
+    sodium_memzero(derived.data(), derived.size());
+    return state;
+}
+
+std::string state_of(const config::AuthKey& key) {
+    if (key.key.empty() || sodium_init() < 0) return {};
+    switch (key.method) {
+        case AuthMethod::kCrc:
+            break;
+        case AuthMethod::kMd5:
+            return nettle_state(key.key, hmac_md5_set_key);
+        case AuthMethod::kSha1:
+            return nettle_state(key.key, hmac_sha1_set_key);
+        case AuthMethod::kHmacSha256: {
+            crypto_auth_hmacsha256_state hmac{};
+            crypto_auth_hmacsha256_init(&hmac, as_bytes(key.key.data()), key.key.size());
+            std::string state = state_of(hmac.ictx, hmac.octx);
+            sodium_memzero(&hmac, sizeof hmac);
+            return state;
+        }
+        case AuthMethod::kBlake2b:
+            return derived_state(key.key, kBlakePersonal);
+        case AuthMethod::kXchacha20Poly1305:
+            return derived_state(key.key, kXchachaPersonal);
+    }
+    return {};
+}
+
 }  // namespace
+
+FrameKeys frame_keys_of(const config::AuthKeys& keys) {
+    FrameKeys derived{.sign_with = keys.sign_with, .keys = {}, .witness = keys.witness};
+    for (const auto& [key_index, key] : keys.keys)
+        derived.keys[key_index] = {key.method, state_of(key)};
+    return derived;
+}
 
 // One entry per index. HMAC states are kept with the key already mixed in; using one means working
 // on a copy, which is wiped.
@@ -50,6 +126,29 @@ struct KeyRing::Slots {
             crypto_auth_hmacsha256_state sha256;
             std::array<std::uint8_t, kDerivedKeyBytes> derived;
         };
+
+        // False: the state does not fit the method.
+        [[nodiscard]] bool take(const FrameKey& key) {
+            used = true;
+            method = key.method;
+            switch (method) {
+                case AuthMethod::kCrc:
+                    return true;
+                case AuthMethod::kMd5:
+                    return restore_nettle(key.state, md5, hmac_md5_set_key);
+                case AuthMethod::kSha1:
+                    return restore_nettle(key.state, sha1, hmac_sha1_set_key);
+                case AuthMethod::kHmacSha256:
+                    crypto_auth_hmacsha256_init(&sha256, as_bytes(""), 0);
+                    return restore(key.state, sha256.ictx, sha256.octx);
+                case AuthMethod::kBlake2b:
+                case AuthMethod::kXchacha20Poly1305:
+                    if (key.state.size() != derived.size()) return false;
+                    std::memcpy(derived.data(), key.state.data(), derived.size());
+                    return true;
+            }
+            return false;
+        }
     };
     Slot slot[limits::kAuthKeys];
 
@@ -101,46 +200,27 @@ const char* to_string(AuthMethod m) {
 }
 
 Result<KeyRing> KeyRing::make(config::AuthKeys& keys) {
+    FrameKeys derived = frame_keys_of(keys);
+    for (auto& [key_index, key] : keys.keys)
+        config::wipe(key.key);
+    Result<KeyRing> ring = make(derived);
+    wipe(derived);
+    return ring;
+}
+
+Result<KeyRing> KeyRing::make(const FrameKeys& keys) {
     if (sodium_init() < 0) return failure("libsodium cannot be initialised");
     std::unique_ptr<Slots, Unmap> slots(static_cast<Slots*>(sodium_malloc(sizeof(Slots))));
     if (!slots) return failure("no locked memory for the keys");
     std::memset(static_cast<void*>(slots.get()), 0, sizeof(Slots));
 
-    std::string fault;
-    for (auto& [key_index, key] : keys.keys) {
-        if (key_index >= limits::kAuthKeys) {
-            fault = fmt::format("key {}: the index is not below {}", key_index, limits::kAuthKeys);
-        } else if (key.key.empty() && key.method != AuthMethod::kCrc) {
-            fault = fmt::format("key {}: {} needs a key", key_index, to_string(key.method));
-        } else {
-            Slots::Slot& slot = slots->slot[key_index];
-            slot.used = true;
-            slot.method = key.method;
-            const auto* text = as_bytes(key.key.data());
-            switch (key.method) {
-                case AuthMethod::kCrc:
-                    break;
-                case AuthMethod::kMd5:
-                    hmac_md5_set_key(&slot.md5, key.key.size(), text);
-                    break;
-                case AuthMethod::kSha1:
-                    hmac_sha1_set_key(&slot.sha1, key.key.size(), text);
-                    break;
-                case AuthMethod::kHmacSha256:
-                    crypto_auth_hmacsha256_init(&slot.sha256, text, key.key.size());
-                    break;
-                case AuthMethod::kBlake2b:
-                    derive(key.key, kBlakePersonal, slot.derived);
-                    break;
-                case AuthMethod::kXchacha20Poly1305:
-                    derive(key.key, kXchachaPersonal, slot.derived);
-                    break;
-            }
-        }
-        sodium_memzero(key.key.data(), key.key.size());
-        key.key.clear();
+    for (const auto& [key_index, key] : keys.keys) {
+        if (key_index >= limits::kAuthKeys)
+            return failure(
+                fmt::format("key {}: the index is not below {}", key_index, limits::kAuthKeys));
+        if (!slots->slot[key_index].take(key))
+            return failure(fmt::format("key {}: {} needs a key", key_index, to_string(key.method)));
     }
-    if (!fault.empty()) return failure(std::move(fault));
     if (!keys.keys.contains(keys.sign_with))
         return failure(fmt::format("auth {}: there is no such key", keys.sign_with));
     if (sodium_mprotect_readonly(slots.get()) != 0) return failure("cannot protect the keys");

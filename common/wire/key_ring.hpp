@@ -15,6 +15,7 @@
 
 #include "common/base/result.hpp"
 #include "common/config/settings.hpp"
+#include "common/wire/frame_keys.hpp"
 
 namespace hb::wire {
 
@@ -42,6 +43,7 @@ class KeyRing {
     // Wipes the key texts in `keys`. Fails on an index out of range, a missing signing key, an
     // empty key where the method needs one, or when no protected memory is to be had.
     [[nodiscard]] static Result<KeyRing> make(config::AuthKeys& keys);
+    [[nodiscard]] static Result<KeyRing> make(const FrameKeys& keys);
 
     [[nodiscard]] std::uint8_t signing_index() const { return signing_index_; }
     [[nodiscard]] std::optional<AuthMethod> method(std::uint8_t key_index) const;

@@ -2,22 +2,29 @@
 
 #include <sodium.h>
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 
+#include "common/config/public_keys.hpp"
 #include "common/config/secrets.hpp"
 
 namespace hb::wire {
 
 namespace {
 
-// First a byte of the format and one that counts the keys; then the key of the text, once for each
-// of these; then the text.
-constexpr char kFormat = 1;
+// First a byte of the format and one that counts the covers; in format 2 then a public key of the
+// sender's, made for this seal; then the key of the text, once in each cover; then the text.
+constexpr char kFormatOfKeys = 1;
+constexpr char kFormatOfReaders = 2;
+constexpr std::size_t kMostCovers = 255;
 constexpr std::size_t kCover = crypto_secretbox_NONCEBYTES + crypto_secretbox_MACBYTES;
 constexpr std::size_t kKeyBytes = crypto_secretbox_KEYBYTES;
 constexpr std::string_view kPurpose = "ha-suite files";
+
+static_assert(SealReader::kKeyBytes == kKeyBytes && crypto_scalarmult_BYTES == kKeyBytes);
 
 using Key = std::array<std::uint8_t, kKeyBytes>;
 
@@ -59,38 +66,128 @@ std::optional<std::string> uncover(std::string_view covered, const Key& key) {
     return text;
 }
 
+std::string public_key_of(const Key& secret) {
+    std::string key(kKeyBytes, '\0');
+    ::crypto_scalarmult_base(room_of(key), secret.data());
+    return key;
+}
+
+// The two public keys of one cover.
+struct Ends {
+    std::string_view sender;
+    std::string_view reader;
+};
+
+// It takes both authkeys and the secret of one end (X25519). None: `other` is no usable key.
+std::optional<Key> key_between(const config::AuthKey& key, const Ends& ends, const Key& secret,
+                               std::string_view other) {
+    std::string input(kKeyBytes, '\0');
+    input.reserve(3 * kKeyBytes);
+    if (other.size() != kKeyBytes ||
+        ::crypto_scalarmult(room_of(input), secret.data(), data_of(other)) != 0)
+        return std::nullopt;
+    input.append(ends.sender).append(ends.reader);
+    Key shared = key_for_texts(key);
+    Key derived{};
+    ::crypto_generichash(derived.data(), derived.size(), data_of(input), input.size(),
+                         shared.data(), shared.size());
+    ::sodium_memzero(shared.data(), shared.size());
+    config::wipe(input);
+    return derived;
+}
+
+Result<std::string> covers_for_readers(std::string_view key_of_text, const config::AuthKey& key,
+                                       const std::vector<std::string>& readers) {
+    Key secret{};
+    ::randombytes_buf(secret.data(), secret.size());
+    const std::string sender = public_key_of(secret);
+    std::string covers = std::string{kFormatOfReaders, static_cast<char>(readers.size())} + sender;
+    bool are_usable = true;
+    for (const std::string& reader : readers) {
+        std::optional<Key> shared = key_between(key, {sender, reader}, secret, reader);
+        are_usable = are_usable && shared;
+        if (!shared) continue;
+        covers += cover(key_of_text, *shared);
+        ::sodium_memzero(shared->data(), shared->size());
+    }
+    ::sodium_memzero(secret.data(), secret.size());
+    if (!are_usable) return failure("a node has named a public key that is none");
+    return covers;
+}
+
+std::optional<std::string> open_with(std::string_view covers, std::string_view text, Key shared) {
+    constexpr std::size_t kEach = kCover + kKeyBytes;
+    std::optional<std::string> own;
+    for (std::size_t at = 0; !own && at < covers.size(); at += kEach)
+        own = uncover(covers.substr(at, kEach), shared);
+    if (own) std::ranges::copy(*own, shared.begin());
+    std::optional<std::string> opened = own ? uncover(text, shared) : std::nullopt;
+    if (own) config::wipe(*own);
+    ::sodium_memzero(shared.data(), shared.size());
+    return opened;
+}
+
 }  // namespace
 
-std::string seal_text(std::string_view text, const std::vector<config::AuthKey>& keys) {
-    if (::sodium_init() < 0 || keys.empty() || keys.size() > 255) return {};
+SealReader::~SealReader() {
+    ::sodium_memzero(secret_.data(), secret_.size());
+}
+
+void SealReader::renew() {
+    if (::sodium_init() < 0) return;
+    ::randombytes_buf(secret_.data(), secret_.size());
+    public_key_ = public_key_of(secret_);
+}
+
+Result<std::string> SealReader::open(std::string_view sealed, const config::AuthKeys& keys) const {
+    if (std::string why = config::why_no_files_travel(keys); !why.empty())
+        return failure(std::move(why));
+    if (public_key_.empty()) return failure("libsodium does not work");
+    if (sealed.size() < 2 || (sealed[0] != kFormatOfKeys && sealed[0] != kFormatOfReaders))
+        return failure("these files are of another version of ha-suite");
+    const std::size_t sender_bytes = sealed[0] == kFormatOfReaders ? kKeyBytes : 0;
+    const std::size_t cover_bytes = static_cast<std::uint8_t>(sealed[1]) * (kCover + kKeyBytes);
+    sealed.remove_prefix(2);
+    if (sealed.size() < sender_bytes + cover_bytes) return failure("these files are cut off");
+    const std::string_view sender = sealed.substr(0, sender_bytes);
+    for (const auto& [index, key] : keys.keys) {
+        const std::optional<Key> shared =
+            sender.empty() ? key_for_texts(key)
+                           : key_between(key, {sender, public_key_}, secret_, sender);
+        if (!shared) break;
+        if (auto text = open_with(sealed.substr(sender_bytes, cover_bytes),
+                                  sealed.substr(sender_bytes + cover_bytes), *shared))
+            return std::move(*text);
+    }
+    return failure(sender.empty() ? "no key of this node's authkeys opens these files"
+                                  : "these files were sealed under another key, or before this "
+                                    "node was heard: ask again");
+}
+
+bool has_old_reader(const std::vector<std::string>& readers) {
+    return std::ranges::any_of(readers, &std::string::empty);
+}
+
+Result<std::string> seal_text(std::string_view text, const config::AuthKeys& keys,
+                              const std::vector<std::string>& readers) {
+    if (std::string why = config::why_no_files_travel(keys); !why.empty())
+        return failure(std::move(why));
+    if (::sodium_init() < 0) return failure("libsodium does not work");
+    const auto signing = keys.keys.find(keys.sign_with);
+    if (signing == keys.keys.end()) return failure("authkeys has no key that signs");
+    if (readers.empty() || readers.size() > kMostCovers)
+        return failure("a seal has 1 to 255 readers");
     Key own{};
     ::randombytes_buf(own.data(), own.size());
     std::string key_text(own.begin(), own.end());
-    std::string sealed{kFormat, static_cast<char>(keys.size())};
-    for (const config::AuthKey& key : keys)
-        sealed += cover(key_text, key_for_texts(key));
-    sealed += cover(text, own);
+    Result<std::string> sealed =
+        has_old_reader(readers)
+            ? std::string{kFormatOfKeys, 1} + cover(key_text, key_for_texts(signing->second))
+            : covers_for_readers(key_text, signing->second, readers);
+    if (sealed) *sealed += cover(text, own);
     config::wipe(key_text);
     ::sodium_memzero(own.data(), own.size());
     return sealed;
-}
-
-std::optional<std::string> open_text(std::string_view sealed, const config::AuthKeys& keys) {
-    if (::sodium_init() < 0 || sealed.size() < 2 || sealed[0] != kFormat) return std::nullopt;
-    const std::size_t count = static_cast<std::uint8_t>(sealed[1]);
-    constexpr std::size_t kEach = kCover + kKeyBytes;
-    sealed.remove_prefix(2);
-    if (sealed.size() < count * kEach) return std::nullopt;
-    for (std::size_t i = 0; i < count; ++i)
-        for (const auto& [index, key] : keys.keys) {
-            auto own = uncover(sealed.substr(i * kEach, kEach), key_for_texts(key));
-            if (!own) continue;
-            Key key_of_text{};
-            std::copy(own->begin(), own->end(), key_of_text.begin());
-            config::wipe(*own);
-            return uncover(sealed.substr(count * kEach), key_of_text);
-        }
-    return std::nullopt;
 }
 
 }  // namespace hb::wire

@@ -25,9 +25,7 @@ namespace {
 
 Result<wire::KeyRing> ring_of(const ipc::Setup& setup) {
     if (!setup.keys) return failure("no keys");
-    config::AuthKeys keys = *setup.keys;  // the ring wipes what it is given
-    config::wipe(keys.witness);
-    auto ring = wire::KeyRing::make(keys);
+    auto ring = wire::KeyRing::make(*setup.keys);
     if (!ring) return failure(fmt::format("authkeys: {}", ring.error().text));
     return ring;
 }

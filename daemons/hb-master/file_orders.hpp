@@ -1,9 +1,10 @@
 // FileOrders: what hb-membership wants of the configuration files, for `hactl apply` and `hactl
-// diff`. It tries files before it takes them, by a reload that changes nothing, and answers when
-// they are on disk.
+// diff`. It tries files before it takes them, by a reload that changes nothing and by writing as
+// much as they need, and answers when they are on disk.
 //
-// Files of other nodes come sealed with a key of authkeys: nothing else of them is looked at.
-// Another hb-master writes them ("hb-master --keep-files"): the loop waits for no disk.
+// Files of other nodes come sealed: nothing else of them is looked at. hb-membership is not
+// believed; file_rules.hpp decides what may be written. Another hb-master does the writing
+// ("hb-master --keep-files"), so that the loop waits for no disk.
 #pragma once
 
 #include <functional>
@@ -15,6 +16,7 @@
 #include "common/config/file_set.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/events.hpp"
+#include "daemons/hb-master/file_rules.hpp"
 #include "daemons/hb-master/reload.hpp"
 #include "daemons/hb-master/suite.hpp"
 
@@ -31,29 +33,36 @@ class FileOrders {
     void check() noexcept;  // as BackgroundWriter
 
   private:
+    using Step = std::move_only_function<void()>;
+
     void begin();
-    void try_files(const std::string& directory);
+    [[nodiscard]] Result<void> show();
+    [[nodiscard]] Result<void> give();
+    [[nodiscard]] Result<void> offer();
+    [[nodiscard]] Result<void> open_sealed();
+    [[nodiscard]] Result<void> seal(const config::FileSet& set);
+    [[nodiscard]] Result<void> plan(const config::FileSet& offered, const config::FileSet& on_disk);
+    [[nodiscard]] Result<void> stage() const;
+    void reload_staged(bool dry_run, Reload::Then then);
     void tried(const ReloadOutcome& outcome);
-    void store();
-    void stored(const runtime::ExitStatus& status) noexcept;
-    void run_with_files();
+    void remember_number();
+    void take();
+    void write(const char* option, const config::FileSet& set, Step then);
+    void when_possible(Step what);
+    void wait() noexcept;
     void refuse(std::string why);
     void answer(ReloadOutcome outcome);
-    [[nodiscard]] std::string read_own_files(config::FileSet& to, bool all) const;
-    [[nodiscard]] std::string open_sealed();
-    [[nodiscard]] std::string stage() const;
-    void when_possible(std::move_only_function<void()> what);
-    void wait() noexcept;
 
     Suite& suite_;
     Reload& reload_;
     const std::string program_;
     Restart restart_;
-    std::optional<ipc::FilesOrder> order_, next_;
-    config::FileSet wanted_;  // of order_
-    std::string sealed_;      // the same
-    ReloadOutcome outcome_;   // of the trial
-    std::move_only_function<void()> waiting_;
+    std::optional<ipc::FilesOrder> next_;
+    ipc::FilesOrder order_;
+    bool is_busy_ = false;  // with order_
+    FilesPlan plan_;        // of order_
+    ipc::FilesDone done_;   // the answer, as far as it is known
+    Step waiting_;
     MonoTime waits_until_{};
     std::string said_;  // by the process that writes
     std::unique_ptr<runtime::ChildProcess> process_;

@@ -1,5 +1,5 @@
 // hb-master: starts the suite's daemons, gives them their channels, respawns what dies, ends it all
-// in order. Root; reads the configuration, never a byte from a network.
+// in order. Root. It has no socket to a network; the files of `hactl apply` reach it sealed.
 #include <fmt/format.h>
 #include <signal.h>
 #include <sys/prctl.h>
@@ -31,7 +31,9 @@ std::string absolute_directory(const std::string& given) {
 // What to put on disk, and end.
 struct Kept {
     bool generations = false;
+    bool history = false;
     bool files = false;
+    bool trial_of_files = false;
 };
 
 // An exit code when the process is to end.
@@ -56,7 +58,9 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             {"no-realtime", "no real-time priority, no locked memory", &no_realtime},
             // Only for hb-master itself.
             {"keep-generations", "", &keep.generations},
+            {"keep-history", "", &keep.history},
             {"keep-files", "", &keep.files},
+            {"try-files", "", &keep.trial_of_files},
         }};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return end;
     options.log = target == "journal" ? log::Target::kJournal : log::Target::kStderr;
@@ -99,12 +103,17 @@ int keep_generations(const Options& options) {
 }
 
 // See file_orders.hpp.
-int keep_files(const Options& options) {
+int keep_files(const Options& options, bool is_trial) {
     std::string text{std::istreambuf_iterator<char>(std::cin), {}};
     auto set = config::parse_file_set(text);
     config::wipe(text);
     if (!set) return ended(std::unexpected(set.error()));
+    if (is_trial) return ended(try_storing_files(options.state_dir, options.config_dir, *set));
     return ended(store_files(options.state_dir, options.config_dir, std::move(*set)));
+}
+
+int keep_history(const Options& options) {
+    return ended(write_history(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
 }
 
 }  // namespace
@@ -116,9 +125,11 @@ int hb::master_main(int argc, char** argv) {
         master::Options options;
         master::Kept keep;
         if (const auto end = master::parse(argc, argv, options, keep)) return *end;
-        return keep.generations ? master::keep_generations(options)
-               : keep.files     ? master::keep_files(options)
-                                : master::run(options);
+        if (keep.generations) return master::keep_generations(options);
+        if (keep.history) return master::keep_history(options);
+        if (keep.files || keep.trial_of_files)
+            return master::keep_files(options, keep.trial_of_files);
+        return master::run(options);
     } catch (const std::exception& problem) {
         fmt::print(stderr, "hb-master: {}\n", problem.what());
         return master::kExitFailed;

@@ -105,7 +105,7 @@ MasterDaemon::~MasterDaemon() {
     ::unlink((suite_.prepared.options.run_dir + "/control").c_str());
     if (!suite_.prepared.cgroup_tree.empty())
         runtime::tidy_cgroup_tree(suite_.prepared.cgroup_tree);
-    wipe(suite_.prepared.loaded.keys);
+    wipe(suite_.prepared.loaded);
     wipe(suite_.prepared.files);
 }
 
@@ -526,6 +526,7 @@ void MasterDaemon::reap_orphans() noexcept {
             client->check();
         keeper_.check();
         files_.check();
+        suite_.history.check();
         ::waitid(P_PID, static_cast<id_t>(info.si_pid), &info, WEXITED | WNOHANG);
     }
     reap_more_.schedule();

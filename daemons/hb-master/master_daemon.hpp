@@ -1,7 +1,7 @@
 // MasterDaemon: carries out what SupervisorCore decides, and tells it what happened.
 //
 // It owns the processes, the master's ends of their channels, the control socket until it is handed
-// to hb-membership, the files on disk. It reads no byte from a network; from its children it takes
+// to hb-membership, the files on disk. It has no socket to a network; from its children it takes
 // the few messages of proto/master.proto, and kills a child that sends anything else.
 #pragma once
 

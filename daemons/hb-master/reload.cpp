@@ -55,7 +55,7 @@ void Reload::ask(const Wanted& wanted) {
     Reread fresh = reread(suite_.prepared.options, directory, suite_.prepared.loaded,
                           suite_.prepared.hacluster, suite_.log, !wanted.dry_run);
     if (wanted.dry_run && (!fresh.outcome.ok || fresh.outcome.changes.empty())) {
-        wipe(fresh.loaded.keys);
+        wipe(fresh.loaded);
         wanted.then(fresh.outcome);
         return;
     }
@@ -162,7 +162,7 @@ void Reload::adopt_clients() {
 }
 
 void Reload::carry_out(const SettingsInForce&) {
-    wipe(suite_.prepared.loaded.keys);
+    wipe(suite_.prepared.loaded);
     const config::Settings before = std::exchange(suite_.prepared.loaded, fresh_->loaded).settings;
     const config::Settings& now = suite_.prepared.loaded.settings;
     configure_log(now, suite_.log);
@@ -185,9 +185,14 @@ void Reload::carry_out(const ReloadEnded& action) {
 
 void Reload::end() {
     const ReloadOutcome outcome = std::move(fresh_->outcome);
-    wipe(fresh_->loaded.keys);
-    fresh_.reset();
     const bool was_dry_run = std::exchange(is_dry_run_, false);
+    if (outcome.ok && !was_dry_run) {
+        // Also if only a comment has changed, and no setting.
+        std::swap(suite_.prepared.loaded.texts, fresh_->loaded.texts);
+        suite_.history.note(suite_.prepared.loaded.texts);
+    }
+    wipe(fresh_->loaded);
+    fresh_.reset();
     if (!was_dry_run) say(outcome);
     if (!was_dry_run) {
         logs_.look_at_files();

@@ -28,7 +28,6 @@
 #include "common/runtime/cgroup_tree.hpp"
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "common/wire/sealed_text.hpp"
 #include "daemons/hb-master/call_record.hpp"
 #include "daemons/hb-master/file_store.hpp"
 #include "daemons/hb-master/topology.hpp"
@@ -360,7 +359,7 @@ static config::FileSet finish_files(const Options& options, log::Logger& log) {
     if (const auto done = store_files(options.state_dir, options.config_dir, *set); !done)
         cannot(done.error().text);
     else
-        set->in_place = set->in_force.count;
+        mark_in_place(*set);
     return std::move(*set);
 }
 
@@ -429,13 +428,6 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     log.log(Level::kInfo, "generation",
             fmt::format("Heartbeat generation: {}", store.generations().own));
     ipc::Lookers lookers = lookers_of(loaded.settings.apiauth, *hacluster);
-    std::string sealed;
-    if (files_of_all.in_force) {
-        std::vector<config::AuthKey> keys;
-        for (const auto& [index, key] : loaded.keys.keys)
-            keys.push_back(key);
-        sealed = wire::seal_text(to_text(files_of_all), keys);
-    }
     exit_code = 0;
     return Prepared{.options = options,
                     .loaded = std::move(loaded),
@@ -447,8 +439,7 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
                     .cgroup_tree = std::move(cgroups),
                     .lock = std::move(*lock),
                     .store = std::move(store),
-                    .files = std::move(files_of_all),
-                    .sealed_files = std::move(sealed)};
+                    .files = std::move(files_of_all)};
 }
 
 }  // namespace hb::master

@@ -57,8 +57,7 @@ struct Prepared {
     std::string cgroup_tree;  // of resource operations; empty: there is none
     RunLock lock;
     GenerationStore store;
-    config::FileSet files;     // of `hactl apply`, as on disk
-    std::string sealed_files;  // those in force, for other nodes; empty: none
+    config::FileSet files;  // of `hactl apply`, as on disk
 };
 
 // Reads and judges; on failure everything was logged, and `exit_code` says how to end.

@@ -25,7 +25,11 @@ Suite::Suite(Prepared with, log::Logger& to)
       log(to),
       core(settings_of(prepared)),
       service(loop),
-      witness_kept(witness_word(prepared.store.generations())) {}
+      history(loop, log, find_program(prepared.options.libexec_dir, "hb-master"),
+              prepared.options.state_dir, prepared.files),
+      witness_kept(witness_word(prepared.store.generations())) {
+    history.note(prepared.loaded.texts);
+}
 
 DaemonProcess* Suite::find(Program program) const {
     const auto at = daemons.find(program);
@@ -53,7 +57,7 @@ ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
             device.parameters.clear();
     if (program == Program::kMembership) setup.files = files_memory();
     if (program != Program::kComm) return setup;
-    setup.keys = loaded.keys;
+    setup.keys = wire::frame_keys_of(loaded.keys);
     for (const auto& [name, generation] : prepared.store.generations().peers)
         if (const auto node = loaded.settings.find_node(name); node && node != loaded.self)
             setup.known_generations[*node] = generation;

@@ -9,7 +9,9 @@
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/sd_service.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/wire/sealed_text.hpp"
 #include "daemons/hb-master/daemon_process.hpp"
+#include "daemons/hb-master/history_store.hpp"
 #include "daemons/hb-master/start.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"
 
@@ -25,7 +27,7 @@ struct Suite {
 
     // For hb-membership.
     [[nodiscard]] ipc::FilesMemory files_memory() const {
-        return {prepared.files.in_force, prepared.files.seen, prepared.sealed_files};
+        return {prepared.files.in_force, prepared.files.seen, reader.public_key()};
     }
 
     Prepared prepared;
@@ -34,6 +36,8 @@ struct Suite {
     SupervisorCore core;
     runtime::SdService service;
     std::map<Program, std::unique_ptr<DaemonProcess>> daemons;
+    HistoryStore history;
+    wire::SealReader reader;   // of the files that other nodes send
     WitnessWord witness_kept;  // Q2: on disk
     bool is_ready = false;     // all daemons were, once
     MonoTime began = runtime::now();

@@ -94,11 +94,14 @@ void ControlDesk::said(ClientId id, const ipc::ToolToMembership& message, MonoTi
                 .kind = apply->dry_run ? FilesRequest::Kind::kDryRun : FilesRequest::Kind::kApply,
                 .id = ours,
                 .names = apply->names,
-                .who = describe(client.caller)});
+                .who = describe(client.caller),
+                .proposal = apply->proposal});
     } else if (const auto* files = std::get_if<ipc::FilesWanted>(&message)) {
         if (const std::uint64_t ours = admit(id, client, files->id, Of::kFiles, out); ours != 0)
-            out.emplace_back(FilesRequest{
-                .kind = FilesRequest::Kind::kShow, .id = ours, .who = describe(client.caller)});
+            out.emplace_back(FilesRequest{.kind = FilesRequest::Kind::kShow,
+                                          .id = ours,
+                                          .who = describe(client.caller),
+                                          .reader = files->reader});
     } else {
         ask(id, client, std::get<ipc::AdminRequest>(message), now, out);
     }
@@ -187,8 +190,9 @@ void ControlDesk::files_answered(const FilesAnswer& answer, std::vector<DeskActi
         out.emplace_back(ToClient{asked->client, ipc::ReloadDone{asked->id, answer.outcome}});
         return;
     }
-    for (const auto& [node, sealed] : *answer.shown)
-        out.emplace_back(ToClient{asked->client, ipc::FilesShown{asked->id, node, sealed}});
+    for (const auto& [node, sealed, problem] : *answer.shown)
+        out.emplace_back(
+            ToClient{asked->client, ipc::FilesShown{asked->id, node, sealed, problem}});
     out.emplace_back(ToClient{asked->client, ipc::FilesShown{asked->id, std::nullopt, {}}});
 }
 

@@ -26,6 +26,30 @@ FilesNumber offer_of(const Peer& p) {
     return number.by == p.node && number > files_of(p) ? number : FilesNumber{};
 }
 
+// The key for which files are sealed for that peer. None: its present one has not arrived yet.
+std::optional<std::string> reader_of(const Peer& p) {
+    if (p.published.files && !p.published.files->value.reader.empty()) {
+        const FilesTopic& topic = p.published.files->value;
+        return topic.reader_with == files_of(p) ? std::optional(topic.reader) : std::nullopt;
+    }
+    return p.published.view && p.head.complete ? std::optional(std::string()) : std::nullopt;
+}
+
+bool has_own_key(const Peer& p) {
+    return p.published.files && !p.published.files->value.reader.empty();
+}
+
+// ha-suite 0.1.0 names no readers: its seals open for all.
+bool is_for(const ReaderKeys& readers, const std::string& reader) {
+    return readers.empty() || std::ranges::find(readers, reader) != readers.end();
+}
+
+bool includes(const ReaderKeys& readers, const ReaderKeys& wanted) {
+    return std::ranges::all_of(wanted, [&](const std::string& reader) {
+        return std::ranges::find(readers, reader) != readers.end();
+    });
+}
+
 std::vector<std::string> problems_in(const ReloadOutcome& outcome) {
     std::vector<std::string> problems;
     for (const ReloadFinding& f : outcome.findings)
@@ -77,6 +101,7 @@ void FilesAgreement::refuse(std::string why, std::vector<FilesAction>& out) {
 
 void FilesAgreement::order(ipc::FilesOrder order, std::vector<FilesAction>& out) {
     is_working_ = true;
+    order_readers_ = order.readers;
     order.life = settings_.incarnation.respawn;
     out.emplace_back(std::move(order));
 }
@@ -93,7 +118,7 @@ void FilesAgreement::done(const ipc::FilesDone& done, MonoTime now, std::vector<
             // The files of a request that was refused meanwhile are not those of the next one.
             if (!request_ || request_->id != offer_wanted_by_) return;
             if (!done.outcome.ok) return answer(done.outcome, out);
-            offer_ = Offer{.made = done, .since = now};
+            offer_ = Offer{.made = done, .since = now, .readers = order_readers_};
             offer_->made.outcome.findings.clear();  // warnings are for `hactl check`
             return;
         case FilesTask::kCheck:
@@ -104,6 +129,16 @@ void FilesAgreement::done(const ipc::FilesDone& done, MonoTime now, std::vector<
             return taken(done, now, out);
         case FilesTask::kShow:
             topic_.shown = done.sealed;
+            topic_.shown_for = order_readers_;
+            topic_.not_shown = done.outcome.ok ? std::string() : done.outcome.text;
+            return;
+        case FilesTask::kGive:
+            gift_ = {done.number, order_readers_, done.sealed};
+            if (done.outcome.ok) return;
+            out.emplace_back(event("files-not-given", Level::kError,
+                                   "a node has older files, and this node cannot give it those in "
+                                   "force: " +
+                                       done.outcome.text));
             return;
     }
 }
@@ -116,6 +151,7 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
         if (offer_ && offer_->made.number == done.number) {
             offer_->is_taken = true;
             offer_->since = now;
+            gift_ = {done.number, offer_->readers, offer_->made.sealed};
         }
         out.emplace_back(done.outcome.ok
                              ? event("files-taken", Level::kInfo,
@@ -158,22 +194,47 @@ FilesNumber FilesAgreement::next_number() const {
     return {count + 1, settings_.self};
 }
 
+std::vector<std::string_view> FilesAgreement::names_of(bool (*is_meant)(const Peer&)) const {
+    std::vector<std::string_view> names;
+    for (const Peer& p : peers_)
+        if (p.node != settings_.self && is_meant(p))
+            names.emplace_back(settings_.node_names[rank(p.node)]);
+    return names;
+}
+
 std::optional<ipc::FilesOrder> FilesAgreement::next_order(MonoTime now) {
-    // F4
-    if (const Peer* newest = with_newest_files()) {
-        const FilesNumber number = files_of(*newest);
-        const bool waits = failure_ && failure_->number == number && now < failure_->again;
-        for (const Peer& p : peers_)
-            if (!waits && p.connected() && p.published.files &&
-                p.published.files->value.number == number &&
-                !p.published.files->value.sealed.empty())
-                return ipc::FilesOrder{.task = FilesTask::kTake,
-                                       .number = number,
-                                       .sealed = p.published.files->value.sealed,
-                                       .may_restart = takes_files_first(now),
-                                       .who = settings_.node_names.at(rank(number.by))};
+    if (auto next = order_to_take(now)) return next;
+    if (auto next = order_to_check()) return next;
+    if (auto next = order_to_give()) return next;
+    if (auto next = order_to_offer()) return next;
+    return order_to_show();
+}
+
+// F4
+std::optional<ipc::FilesOrder> FilesAgreement::order_to_take(MonoTime now) const {
+    const Peer* newest = with_newest_files();
+    if (newest == nullptr) return std::nullopt;
+    const FilesNumber number = files_of(*newest);
+    if (failure_ && failure_->number == number && now < failure_->again) return std::nullopt;
+    const FilesTopic* given = nullptr;
+    for (const Peer& p : peers_) {
+        if (!p.connected() || !p.published.files) continue;
+        const FilesTopic& topic = p.published.files->value;
+        // The offer itself comes first: only it says whether the apply was forced.
+        if (topic.number == number && !topic.sealed.empty() &&
+            is_for(topic.sealed_for, memory_.reader) && (given == nullptr || p.node == number.by))
+            given = &topic;
     }
-    // F2: one at a time, on every node.
+    if (given == nullptr) return std::nullopt;
+    return ipc::FilesOrder{.task = FilesTask::kTake,
+                           .number = number,
+                           .sealed = given->sealed,
+                           .may_restart = takes_files_first(now),
+                           .who = settings_.node_names.at(rank(number.by))};
+}
+
+// F2: one at a time, on every node.
+std::optional<ipc::FilesOrder> FilesAgreement::order_to_check() {
     const bool has_offer = offer_ && !offer_->is_taken;
     for (const Peer& p : peers_) {
         const FilesNumber number = offer_of(p);
@@ -191,20 +252,66 @@ std::optional<ipc::FilesOrder> FilesAgreement::next_order(MonoTime now) {
                                .sealed = p.published.files->value.sealed,
                                .who = settings_.node_names.at(rank(p.node))};
     }
-    if (request_ && requested_at_ && request_->kind != Kind::kShow && !offer_) {
-        offer_wanted_by_ = request_->id;
-        return ipc::FilesOrder{.task = FilesTask::kOffer,
-                               .number = next_number(),
-                               .names = request_->names,
-                               .who = request_->who};
-    }
-    const bool is_asked = std::ranges::any_of(peers_, [](const Peer& p) {
-        return p.connected() && p.published.files && p.published.files->value.asks;
-    });
-    if (!is_asked) topic_.shown.clear();
-    if (is_asked && topic_.shown.empty())
-        return ipc::FilesOrder{.task = FilesTask::kShow, .number = {}};
     return std::nullopt;
+}
+
+std::optional<ipc::FilesOrder> FilesAgreement::order_to_offer() {
+    if (!request_ || !requested_at_ || request_->kind == Kind::kShow || offer_) return std::nullopt;
+    ReaderKeys readers = {memory_.reader};
+    for (const Peer& p : peers_) {
+        if (p.node == settings_.self || !p.heard()) continue;
+        std::optional<std::string> reader = reader_of(p);
+        if (!reader) return std::nullopt;
+        readers.push_back(std::move(*reader));
+    }
+    offer_wanted_by_ = request_->id;
+    return ipc::FilesOrder{.task = FilesTask::kOffer,
+                           .number = next_number(),
+                           .names = request_->names,
+                           .who = request_->who,
+                           .readers = std::move(readers),
+                           .proposal = request_->proposal};
+}
+
+// A node gives the files to one that lacks them, unless a node before it does.
+ReaderKeys FilesAgreement::readers_that_lack_files() const {
+    ReaderKeys readers;
+    if (!in_force()) return readers;
+    for (const Peer& p : peers_) {
+        if (p.node == settings_.self || !p.connected() || !p.takes_files ||
+            files_of(p) >= in_force())
+            continue;
+        // What a node of 0.1.0 passes on says nothing about which text is the newer one.
+        const bool is_served = std::ranges::any_of(peers_, [&](const Peer& other) {
+            return other.node < settings_.self && other.connected() &&
+                   p.head.hears.contains(other.node) && files_of(other) == in_force() &&
+                   (has_own_key(other) || !has_own_key(p));
+        });
+        if (auto reader = reader_of(p); reader && !is_served) readers.push_back(std::move(*reader));
+    }
+    return readers;
+}
+
+std::optional<ipc::FilesOrder> FilesAgreement::order_to_give() const {
+    ReaderKeys readers = readers_that_lack_files();
+    if (readers.empty() || (gift_.number == in_force() && includes(gift_.readers, readers)))
+        return std::nullopt;
+    return ipc::FilesOrder{
+        .task = FilesTask::kGive, .number = in_force(), .readers = std::move(readers)};
+}
+
+std::optional<ipc::FilesOrder> FilesAgreement::order_to_show() {
+    ReaderKeys readers;
+    for (const Peer& p : peers_)
+        if (p.connected() && p.published.files && p.published.files->value.asks)
+            readers.push_back(p.published.files->value.asks_for);
+    if (readers.empty()) {
+        topic_.shown.clear();
+        topic_.shown_for.clear();
+        topic_.not_shown.clear();
+    }
+    if (includes(topic_.shown_for, readers)) return std::nullopt;
+    return ipc::FilesOrder{.task = FilesTask::kShow, .number = {}, .readers = std::move(readers)};
 }
 
 // Looked at until the offer is made: what others apply meanwhile comes first (F2).
@@ -223,14 +330,19 @@ void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<File
     for (const Peer& p : peers_) {
         if (p.node == settings_.self || !p.heard()) continue;
         const std::string& name = settings_.node_names[rank(p.node)];
-        if (!p.takes_files)
-            return refuse(
-                fmt::format("{} runs an older ha-suite, which has no 'hactl apply'", name), out);
+        if (!p.takes_files && p.head.received)
+            return refuse(fmt::format("{} runs an older ha-suite, which has no 'hactl apply': "
+                                      "upgrade it first",
+                                      name),
+                          out);
         if (offer_of(p) && !settings_.dropped.f2_one)
             return refuse(fmt::format("{} is just applying its files", name), out);
-        if (files_of(p) > in_force())
+        // Files that this node has refused do not keep it from offering its own.
+        if (files_of(p) > in_force() && !(failure_ && failure_->number == files_of(p)))
             return refuse(fmt::format("{} has newer files, which this node is about to take", name),
                           out);
+        if (!reader_of(p) && now >= *requested_at_ + kAnswerWithin)
+            return refuse(fmt::format("{} does not answer", name), out);
     }
 }
 
@@ -245,6 +357,12 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
         if (all_have || now >= offer_->since + kSpreadWithin) answer(spread(), out);
         return;
     }
+    const auto away = names_of([](const Peer& p) { return !p.heard(); });
+    if (offer_->made.needs_all && !away.empty())
+        return refuse(fmt::format("{} would be shut out: it is away, and would come back with "
+                                  "other keys",
+                                  fmt::join(away, " and ")),
+                      out);
     std::vector<std::string_view> silent;
     ReloadOutcome refused = refusal({});
     std::vector<std::string_view> refusing;
@@ -297,6 +415,9 @@ ReloadOutcome FilesAgreement::spread() const {
         outcome.findings.push_back({.severity = Severity::kWarning,
                                     .at = std::string(name),
                                     .text = "does not run with these files yet: its log says why"});
+    for (const std::string_view name : away)
+        outcome.findings.push_back(
+            {.severity = Severity::kNote, .at = std::string(name), .text = "is away"});
     if (!away.empty())
         outcome.text += fmt::format(
             "; {} {} away and will take these files before any group starts "
@@ -308,13 +429,16 @@ ReloadOutcome FilesAgreement::spread() const {
 void FilesAgreement::look_at_shown(MonoTime now, std::vector<FilesAction>& out) {
     const bool is_asking = request_ && request_->kind == Kind::kShow;
     topic_.asks = is_asking;
+    topic_.asks_for = is_asking ? request_->reader : std::string();
     if (!is_asking) return;
-    std::vector<std::pair<NodeId, std::string>> shown;
+    std::vector<ShownFiles> shown;
     bool is_complete = true;
     for (const Peer& p : peers_) {
         if (p.node == settings_.self || !p.heard() || !p.takes_files) continue;
-        if (p.published.files && !p.published.files->value.shown.empty())
-            shown.emplace_back(p.node, p.published.files->value.shown);
+        const FilesTopic* topic = p.published.files ? &p.published.files->value : nullptr;
+        if (topic != nullptr && !(topic->shown.empty() && topic->not_shown.empty()) &&
+            is_for(topic->shown_for, request_->reader))
+            shown.push_back({p.node, topic->shown, topic->not_shown});
         else
             is_complete = false;
     }
@@ -322,26 +446,25 @@ void FilesAgreement::look_at_shown(MonoTime now, std::vector<FilesAction>& out) 
     out.emplace_back(FilesAnswer{request_->id, refusal({}), std::move(shown)});
     request_.reset();
     topic_.asks = false;
+    topic_.asks_for.clear();
 }
 
-// A node gives the files to one that lacks them, unless a node before it does.
 void FilesAgreement::update_topic() {
-    const bool is_offering = offer_ && !offer_->is_taken && request_;
-    const auto needs_us = [&](const Peer& p) {
-        const bool lacks = p.node != settings_.self && p.connected() && p.takes_files &&
-                           p.published.view && files_of(p) < in_force();
-        return lacks && std::ranges::none_of(peers_, [&](const Peer& other) {
-                   return other.node < settings_.self && other.connected() &&
-                          p.head.hears.contains(other.node) && files_of(other) == in_force();
-               });
+    topic_.reader = memory_.reader;
+    topic_.reader_with = memory_.reader.empty() ? FilesNumber{} : in_force();
+    const auto publish = [this](FilesNumber number, const ReaderKeys& readers,
+                                const std::string& sealed) {
+        if (number == topic_.number && readers == topic_.sealed_for) return;
+        topic_.number = number;
+        topic_.sealed_for = readers;
+        topic_.sealed = sealed;
     };
-    const bool is_giving = in_force() && std::ranges::any_of(peers_, needs_us);
-    const FilesNumber number = is_offering ? offer_->made.number
-                               : is_giving ? in_force()
-                                           : FilesNumber{};
-    if (number == topic_.number) return;
-    topic_.number = number;
-    topic_.sealed = is_offering ? offer_->made.sealed : is_giving ? memory_.sealed : std::string();
+    if (offer_ && !offer_->is_taken && request_)
+        return publish(offer_->made.number, offer_->readers, offer_->made.sealed);
+    if (gift_.number &&
+        (gift_.number != in_force() || (!offer_ && readers_that_lack_files().empty())))
+        gift_ = {};
+    publish(gift_.number, gift_.readers, gift_.sealed);
 }
 
 void FilesAgreement::step(bool judged, bool joined, MonoTime now, std::vector<FilesAction>& out) {
@@ -369,8 +492,8 @@ MonoTime FilesAgreement::next_deadline() const {
     const auto consider = [&](MonoTime t) {
         if (t > stepped_at_) next = std::min(next, t);
     };
-    if (request_ && request_->kind == Kind::kShow && requested_at_)
-        consider(*requested_at_ + kShowWithin);
+    if (request_ && requested_at_ && !offer_)
+        consider(*requested_at_ + (request_->kind == Kind::kShow ? kShowWithin : kAnswerWithin));
     if (offer_) consider(offer_->since + (offer_->is_taken ? kSpreadWithin : kAnswerWithin));
     if (failure_ && behind_since_) consider(failure_->again);
     if (behind_since_ && !joined_) consider(*behind_since_ + kTakeFirstWithin);

@@ -27,12 +27,19 @@ struct FilesRequest {
     std::uint64_t id = 0;
     std::vector<std::string> names;  // kApply: which files; none: all three
     std::string who;
+    std::uint64_t proposal = 0;  // as in ipc::ApplyWanted
+    std::string reader = {};     // kShow: the public key of the tool
+};
+struct ShownFiles {
+    NodeId node{};
+    std::string sealed;
+    std::string problem;  // why there are none
 };
 struct FilesAnswer {
     std::uint64_t id = 0;
     ReloadOutcome outcome;
     // kShow: the files of each other node, sealed.
-    std::optional<std::vector<std::pair<NodeId, std::string>>> shown;
+    std::optional<std::vector<ShownFiles>> shown;
 };
 
 using FilesAction = std::variant<ipc::FilesOrder, FilesAnswer, Event>;
@@ -64,7 +71,14 @@ class FilesAgreement {
     struct Offer {
         ipc::FilesDone made;
         MonoTime since{};
+        ReaderKeys readers;
         bool is_taken = false;
+    };
+    // The files in force, sealed for nodes that lack them.
+    struct Gift {
+        FilesNumber number;
+        ReaderKeys readers;
+        std::string sealed;  // empty: hb-master refused
     };
     struct Failure {
         FilesNumber number;
@@ -72,6 +86,13 @@ class FilesAgreement {
         MonoTime again{};
     };
     [[nodiscard]] std::optional<ipc::FilesOrder> next_order(MonoTime now);
+    [[nodiscard]] std::optional<ipc::FilesOrder> order_to_take(MonoTime now) const;
+    [[nodiscard]] std::optional<ipc::FilesOrder> order_to_check();
+    [[nodiscard]] std::optional<ipc::FilesOrder> order_to_offer();
+    [[nodiscard]] std::optional<ipc::FilesOrder> order_to_give() const;
+    [[nodiscard]] std::optional<ipc::FilesOrder> order_to_show();
+    [[nodiscard]] ReaderKeys readers_that_lack_files() const;
+    [[nodiscard]] std::vector<std::string_view> names_of(bool (*is_meant)(const Peer&)) const;
     [[nodiscard]] FilesNumber next_number() const;
     [[nodiscard]] const Peer* with_newest_files() const;
     void order(ipc::FilesOrder order, std::vector<FilesAction>& out);
@@ -94,6 +115,8 @@ class FilesAgreement {
     FilesNumber request_begun_with_;
     std::uint64_t offer_wanted_by_ = 0;  // request
     std::optional<Offer> offer_;
+    ReaderKeys order_readers_;  // of the order that hb-master has
+    Gift gift_;
     std::optional<Failure> failure_;        // of hb-master, with files that are in force elsewhere
     std::optional<MonoTime> behind_since_;  // F5
     bool joined_ = false;

@@ -23,7 +23,7 @@ int fuzz_setup(const std::uint8_t* data, std::size_t size) {
     parse_haresources(text, setup.settings, of_groups);
     if (of_groups.has_errors()) setup.settings.groups.clear();
     ParsedKeys keys = parse_authkeys(text);
-    if (keys.ok()) setup.keys = std::move(keys.keys);
+    if (keys.ok()) setup.keys = hb::wire::frame_keys_of(keys.keys);
 
     const auto received = hb::proto::decode<hb::ipc::Setup>(hb::proto::encode(setup));
     HB_ASSERT(received.has_value());

@@ -338,27 +338,29 @@ void Node::remember_witness(WitnessWord word) {
 
 // Trying files, and running with them, takes a moment of every length.
 void Node::work_on_files(const ipc::FilesOrder& order) {
+    const auto answer = [this, order] {
+        const ipc::FilesDone done{.task = order.task,
+                                  .number = order.number,
+                                  .memory = disk_.files,
+                                  .sealed = fmt::format("files {} of {}", order.number.count, name_),
+                                  .outcome = {.ok = true},
+                                  .life = order.life};
+        post(Kind::kMembership, life(Kind::kMembership), 50us,
+             [done](Process& p) { p.files_done(done); });
+    };
+    if (order.task == ipc::FilesTask::kGive) return answer();  // sealing needs no disk
     const Duration takes = world_.prng().between(1ms, cluster_.config().deadtime / 2);
-    world_.after(takes, [this, order, master = suite_.master] {
+    world_.after(takes, [this, order, answer, master = suite_.master] {
         if (master != suite_.master || !suite_.master_alive) return;
-        keep_on_disk([this, order] {
+        keep_on_disk([this, order, answer] {
             ipc::FilesMemory& kept = disk_.files;
             kept.seen = std::max(kept.seen, order.number);
             if (order.task == ipc::FilesTask::kTake && order.number > kept.in_force) {
                 kept.in_force = order.number;
-                kept.sealed = order.sealed;
                 disk_.files_since = world_.now();
                 world_.say(name_, "runs with files {}", order.number.count);
             }
-            const ipc::FilesDone done{
-                .task = order.task,
-                .number = order.number,
-                .memory = kept,
-                .sealed = fmt::format("files {} of {}", order.number.count, name_),
-                .outcome = {.ok = true},
-                .life = order.life};
-            post(Kind::kMembership, life(Kind::kMembership), 50us,
-                 [done](Process& p) { p.files_done(done); });
+            answer();
         });
     });
 }

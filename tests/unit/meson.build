@@ -31,6 +31,7 @@ pure_tests = files(
   'daemons/hb-comm/transmit_timer_test.cpp', 'daemons/hb-fence/agent_rules_test.cpp',
   'daemons/hb-fence/fence_core_test.cpp', 'daemons/hb-ipfail/ipfail_core_test.cpp',
   'daemons/hb-ipfail/ipfail_daemon_test.cpp', 'daemons/hb-master/call_record_test.cpp',
+  'daemons/hb-master/file_rules_test.cpp',
   'daemons/hb-master/generation_store_test.cpp', 'daemons/hb-master/reload_core_test.cpp',
   'daemons/hb-master/supervisor_core_test.cpp', 'daemons/hb-master/watchdog_core_test.cpp',
   'daemons/hb-membership/control_desk_test.cpp',

@@ -179,16 +179,18 @@ Outcome<ReloadOutcome> Client::reload(bool dry_run) {
     return std::move(answer->outcome);
 }
 
-Outcome<ReloadOutcome> Client::apply(bool dry_run, std::vector<std::string> names) {
-    auto answer =
-        ask<ipc::ReloadDone>(ipc::ApplyWanted{next_id_++, dry_run, std::move(names)}, kApplyTime);
+Outcome<ReloadOutcome> Client::apply(bool dry_run, std::vector<std::string> names,
+                                     std::uint64_t proposal) {
+    auto answer = ask<ipc::ReloadDone>(
+        ipc::ApplyWanted{next_id_++, dry_run, std::move(names), proposal}, kApplyTime);
     if (!answer) return std::unexpected(answer.error());
     return std::move(answer->outcome);
 }
 
-Outcome<std::vector<ipc::FilesShown>> Client::files() {
+Outcome<std::vector<ipc::FilesShown>> Client::files(const std::string& reader) {
     const std::uint64_t id = next_id_++;
-    if (const auto sent = send(ipc::FilesWanted{id}); !sent) return std::unexpected(sent.error());
+    if (const auto sent = send(ipc::FilesWanted{id, reader}); !sent)
+        return std::unexpected(sent.error());
     const MonoTime deadline = runtime::now() + kReloadTime;
     std::vector<ipc::FilesShown> all;
     while (true) {

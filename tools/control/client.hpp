@@ -44,9 +44,10 @@ class Client {
     // The files are read, and all daemons take what is new: that may take a few seconds.
     [[nodiscard]] Outcome<ReloadOutcome> reload(bool dry_run);
     // The files of this node, for all nodes (`names`: of these only).
-    [[nodiscard]] Outcome<ReloadOutcome> apply(bool dry_run, std::vector<std::string> names);
-    // The files of the other nodes that answer, sealed.
-    [[nodiscard]] Outcome<std::vector<ipc::FilesShown>> files();
+    [[nodiscard]] Outcome<ReloadOutcome> apply(bool dry_run, std::vector<std::string> names,
+                                               std::uint64_t proposal = 0);
+    // The files of the other nodes that answer, sealed for that public key.
+    [[nodiscard]] Outcome<std::vector<ipc::FilesShown>> files(const std::string& reader);
     [[nodiscard]] Outcome<void> subscribe(bool status, bool events);
 
   private:

@@ -59,6 +59,7 @@ struct ReloadOptions {
 struct ApplyOptions {
     std::string run_dir;
     std::vector<std::string> names;  // of files; none: all three
+    bool force = false;              // they replace newer files of other nodes, too
     bool dry_run = false;
     bool json = false;
 };

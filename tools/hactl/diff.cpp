@@ -7,6 +7,7 @@
 
 #include "common/config/file_set.hpp"
 #include "common/config/load.hpp"
+#include "common/config/public_keys.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
@@ -71,6 +72,14 @@ bool compare_texts(const std::string& name, const std::string& ours, const std::
     return false;
 }
 
+bool compare_file(const config::SharedFile& theirs, const std::string& ours, const Sides& sides) {
+    if (theirs.name == config::kAuthkeysFile) return compare_keys(ours, theirs.text, sides);
+    if (theirs.name != config::kWitnessKeyFile)
+        return compare_texts(theirs.name, ours, theirs.text, sides);
+    if (ours != theirs.text) fmt::print("{}: it is another one on {}\n", theirs.name, sides.there);
+    return ours == theirs.text;
+}
+
 }  // namespace
 
 ExitCode run_diff(const DiffOptions& options) {
@@ -86,17 +95,22 @@ ExitCode run_diff(const DiffOptions& options) {
         if (!found) return cannot_compare({ExitCode::kRefused, "refused: " + found.error()});
         only = *found;
     }
-    const auto shown = client->files();
-    if (!shown) return cannot_compare(shown.error());
     config::LoadedKeys keys = config::load_authkeys(options.config_dir);
+    if (const std::string why = config::why_no_files_travel(keys.keys); !why.empty())
+        return cannot_compare({ExitCode::kRefused, "refused: " + why});
+    const wire::SealReader reader;
+    const auto shown = client->files(reader.public_key());
+    if (!shown) return cannot_compare(shown.error());
     bool same = true;
+    bool has_compared = false;
     std::set<NodeId> seen = {status->self};
     for (const ipc::FilesShown& one : *shown) {
         seen.insert(*one.node);
         if (only && one.node != only) continue;
         const Sides sides{name_of(*status, status->self), name_of(*status, *one.node)};
-        const auto text = wire::open_text(one.sealed, keys.keys);
-        auto set = text ? config::parse_file_set(*text) : failure("no key here opens its files");
+        const Result<std::string> text =
+            one.problem.empty() ? reader.open(one.sealed, keys.keys) : failure(one.problem);
+        auto set = text ? config::parse_file_set(*text) : std::unexpected(text.error());
         if (!set) {
             fmt::print(stderr, "{}: {}\n", sides.there, set.error().text);
             same = false;
@@ -106,16 +120,17 @@ ExitCode run_diff(const DiffOptions& options) {
             const auto ours =
                 runtime::read_state_file(fmt::format("{}/{}", options.config_dir, file.name));
             const std::string here = ours ? ours->value_or("") : "";
-            same = (file.name == "authkeys" ? compare_keys(here, file.text, sides)
-                                            : compare_texts(file.name, here, file.text, sides)) &&
-                   same;
+            same = compare_file(file, here, sides) && same;
         }
+        has_compared = true;
         wipe(*set);
     }
     wipe(keys.keys);
     for (std::size_t r = 0; r < status->nodes.size(); ++r)
-        if (!seen.contains(node_id(r)) && (!only || only == node_id(r)))
+        if (!seen.contains(node_id(r)) && (!only || only == node_id(r))) {
             fmt::print("{} does not answer: its files were not compared\n", status->nodes[r].name);
+            same = same && has_compared;
+        }
     if (same) fmt::print("the files that were compared are the same\n");
     return same ? ExitCode::kDone : ExitCode::kTrouble;
 }

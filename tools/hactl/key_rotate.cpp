@@ -1,50 +1,57 @@
 // hactl key rotate: a new key for heartbeats on all nodes, without a moment in which two nodes do
 // not understand each other. First all know the new key, then all sign with it, then the old one
-// goes. Each step is a `hactl apply` of authkeys; interrupted, the next run goes on.
+// goes. Each step is a `hactl apply` of authkeys, and is done when every configured node has it.
+//
+// authkeys changes only by these applies. An interrupted run leaves a mark in it; the next one
+// repeats the step that the mark stands for, because other nodes may have missed it.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <optional>
 #include <sstream>
 
+#include "common/base/text.hpp"
 #include "common/config/load.hpp"
+#include "common/config/public_keys.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/state_file.hpp"
 #include "tools/control/client.hpp"
 #include "tools/hactl/files.hpp"
+#include "tools/hactl/proposal.hpp"
 
 namespace hb::hactl {
 
 namespace {
 
-// A comment in authkeys until the old key is gone.
-constexpr std::string_view kNewKey = "# 'hactl key rotate' is not through: the new key is ";
+using config::kRotationMark;
 
 ExitCode cannot_rotate(ExitCode code, const std::string& text) {
     fmt::print(stderr, "hactl key rotate: {}\n", text);
     return code;
 }
 
-// With the comments that the file had.
-std::string text_of(const config::AuthKeys& keys, std::optional<unsigned> fresh,
-                    const std::string& before) {
-    std::string text = fresh ? fmt::format("{}{}\n", kNewKey, *fresh) : std::string();
-    std::istringstream lines(before);
-    for (std::string line; std::getline(lines, line);)
-        if (line.starts_with('#') && !line.starts_with(kNewKey)) text += line + "\n";
-    return text + config::print_authkeys(keys);
+// A comment goes with a key if it quotes that key, as a line does that was commented out.
+std::string comments_in(const std::string& text, const config::AuthKeys& keys) {
+    std::string comments;
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);) {
+        const bool has_key = std::ranges::any_of(
+            keys.keys, [&](const auto& key) { return line.contains(key.second.key); });
+        if (line.starts_with('#') && !line.starts_with(kRotationMark) && !has_key)
+            comments += line + "\n";
+    }
+    return comments;
 }
 
 std::optional<std::uint8_t> fresh_key_in(std::string_view text, const config::AuthKeys& keys) {
-    const std::size_t at = text.find(kNewKey);
+    const std::size_t at = text.find(kRotationMark);
     if (at == std::string_view::npos) return std::nullopt;
-    unsigned value = 0;
-    for (const char c : text.substr(at + kNewKey.size(), 2))
-        if (c >= '0' && c <= '9') value = value * 10 + static_cast<unsigned>(c - '0');
-    const auto index = static_cast<std::uint8_t>(value);
-    return keys.keys.contains(index) ? std::optional(index) : std::nullopt;
+    text.remove_prefix(at + kRotationMark.size());
+    const auto index = whole_number<std::uint8_t>(text.substr(0, text.find_first_of("\r\n")));
+    return index && keys.keys.contains(*index) ? index : std::nullopt;
 }
 
 std::uint8_t free_index(const config::AuthKeys& keys) {
@@ -55,33 +62,56 @@ std::uint8_t free_index(const config::AuthKeys& keys) {
     return keys.sign_with;
 }
 
+// Why the nodes cannot change their key now; empty if they can.
+std::string why_nodes_are_not_ready(const ClusterStatus& status) {
+    if (const auto upgraded = expect_upgraded_daemons(status); !upgraded)
+        return upgraded.error().text;
+    std::vector<std::string_view> away;
+    std::vector<std::string_view> old;
+    for (std::size_t r = 0; r < status.nodes.size(); ++r) {
+        const NodeSummary& node = status.nodes[r];
+        if (node_id(r) != status.self && !node.in_view) away.push_back(node.name);
+        if (node.release.version == kUntoldVersion) old.push_back(node.name);
+    }
+    if (!away.empty())
+        return fmt::format(
+            "{} would be shut out: it is away, and would come back with the old key alone. Do it "
+            "when all nodes are up",
+            fmt::join(away, " and "));
+    if (!old.empty())
+        return fmt::format(
+            "{} runs ha-suite 0.1.0 and needs the upgrade first: a listener who knows the old key "
+            "could read the new one",
+            fmt::join(old, " and "));
+    return {};
+}
+
 class Rotation {
   public:
-    Rotation(const KeyRotateOptions& options, control::Client client)
-        : path_(options.config_dir + "/authkeys"), client_(std::move(client)) {}
+    Rotation(std::string run_dir, control::Client client, std::string comments)
+        : run_dir_(std::move(run_dir)), client_(std::move(client)), comments_(std::move(comments)) {}
 
-    // False: refused, and authkeys says what it said.
+    // False: not every node has these keys.
     bool step(const config::AuthKeys& keys, std::optional<unsigned> fresh,
               const std::string& what) {
-        const auto before = runtime::read_state_file(path_);
-        if (!before || !*before) return no(path_ + ": cannot be read");
-        if (const auto done = runtime::replace_durably(path_, text_of(keys, fresh, **before));
-            !done)
-            return no(done.error().text);
-        const auto outcome = client_.apply(false, {"authkeys"});
+        config::FileSet proposal;
+        proposal.put({.name = config::kAuthkeysFile,
+                      .text = (fresh ? fmt::format("{}{}\n", kRotationMark, *fresh) : "") +
+                              comments_ + config::print_authkeys(keys)});
+        const auto outcome =
+            apply_proposal(client_, run_dir_, proposal, false, {config::kAuthkeysFile});
+        wipe(proposal);
         if (!outcome) return no(outcome.error().text + ": run it again to go on");
-        if (outcome->ok && !outcome->findings.empty())
-            return no(fmt::format("{} {}: run it again to go on", outcome->findings.front().at,
-                                  outcome->findings.front().text));
-        if (outcome->ok) {
+        if (outcome->ok && outcome->findings.empty()) {
             fmt::print("{}\n", what);
             return true;
         }
-        std::string why = outcome->text;
+        std::string why = outcome->ok ? "not every node has this step; all nodes still understand "
+                                        "each other. Run it again when all are up"
+                                      : outcome->text;
         for (const ReloadFinding& f : outcome->findings)
-            why += fmt::format("\n  {}: {}", f.at, f.text);
-        if (const auto back = runtime::replace_durably(path_, **before); !back)
-            why += "\n" + back.error().text;
+            if (outcome->ok || f.severity == Severity::kError)
+                why += fmt::format("\n  {}: {}", f.at, f.text);
         return no(why);
     }
 
@@ -91,9 +121,31 @@ class Rotation {
         return false;
     }
 
-    std::string path_;
+    std::string run_dir_;
     control::Client client_;
+    std::string comments_;
 };
+
+ExitCode rotate(Rotation& rotation, config::AuthKeys& keys, std::optional<std::uint8_t> marked) {
+    const std::uint8_t fresh = marked.value_or(free_index(keys));
+    if (!marked) {
+        if (fresh == keys.sign_with)
+            return cannot_rotate(ExitCode::kRefused, "authkeys has no free number");
+        keys.keys[fresh] = {keys.keys.at(keys.sign_with).method, new_key()};
+        if (keys.keys[fresh].key.empty())
+            return cannot_rotate(ExitCode::kLost, "libsodium does not work");
+    }
+    if (keys.sign_with != fresh &&
+        !rotation.step(keys, fresh, fmt::format("all nodes know key {}, which is new", fresh)))
+        return ExitCode::kRefused;
+    keys.sign_with = fresh;
+    if (!rotation.step(keys, fresh, fmt::format("all nodes sign with key {}", fresh)))
+        return ExitCode::kRefused;
+    config::AuthKeys last{fresh, {{fresh, keys.keys.at(fresh)}}, {}};
+    const bool is_done = rotation.step(last, std::nullopt, "the old key is gone on all nodes");
+    config::wipe(last);
+    return is_done ? ExitCode::kDone : ExitCode::kRefused;
+}
 
 }  // namespace
 
@@ -103,48 +155,22 @@ ExitCode run_key_rotate(const KeyRotateOptions& options) {
     if (!client) return cannot_rotate(client.error().code, client.error().text);
     const auto status = client->status();
     if (!status) return cannot_rotate(status.error().code, status.error().text);
-    std::vector<std::string_view> away;
-    for (std::size_t r = 0; r < status->nodes.size(); ++r)
-        if (node_id(r) != status->self && !status->nodes[r].in_view)
-            away.push_back(status->nodes[r].name);
-    if (!away.empty())
-        return cannot_rotate(
-            ExitCode::kRefused,
-            fmt::format("{} would be shut out: it is away, and would come back with the "
-                        "old key alone. Do it when all nodes are up",
-                        fmt::join(away, " and ")));
     config::LoadedKeys loaded = config::load_authkeys(options.config_dir);
     for (const config::Diagnostic& d : loaded.diagnostics)
         if (d.severity == config::Severity::kError)
             return cannot_rotate(ExitCode::kBadConfig, to_string(d));
-    config::AuthKeys& keys = loaded.keys;
-    const auto text = runtime::read_state_file(options.config_dir + "/authkeys");
-    Rotation rotation(options, std::move(*client));
-
-    std::optional<std::uint8_t> fresh = fresh_key_in(text ? text->value_or("") : "", keys);
-    if (!fresh) {
-        fresh = free_index(keys);
-        if (*fresh == keys.sign_with)
-            return cannot_rotate(ExitCode::kRefused, "authkeys has no free number");
-        config::AuthKey& key = keys.keys[*fresh];
-        key.method = keys.keys.at(keys.sign_with).method;
-        if (key.method == config::AuthMethod::kCrc) key.method = config::AuthMethod::kHmacSha256;
-        key.key = new_key();
-        if (key.key.empty()) return cannot_rotate(ExitCode::kLost, "libsodium does not work");
-        if (!rotation.step(keys, *fresh,
-                           fmt::format("all nodes know key {}, which is new", *fresh)))
-            return ExitCode::kRefused;
-    }
-    if (keys.sign_with != *fresh) {
-        keys.sign_with = *fresh;
-        if (!rotation.step(keys, *fresh, fmt::format("all nodes sign with key {}", *fresh)))
-            return ExitCode::kRefused;
-    }
-    const config::AuthKeys last{*fresh, {{*fresh, keys.keys.at(*fresh)}}, {}};
-    if (!rotation.step(last, std::nullopt, "the old key is gone on all nodes"))
-        return ExitCode::kRefused;
-    config::wipe(keys);
-    return ExitCode::kDone;
+    for (const std::string& why :
+         {config::why_no_files_travel(loaded.keys), why_nodes_are_not_ready(*status)})
+        if (!why.empty()) return cannot_rotate(ExitCode::kRefused, why);
+    std::string text = runtime::read_state_file(options.config_dir + "/authkeys")
+                           .value_or(std::nullopt)
+                           .value_or("");
+    remove_proposals(options.run_dir);
+    Rotation rotation(options.run_dir, std::move(*client), comments_in(text, loaded.keys));
+    const ExitCode code = rotate(rotation, loaded.keys, fresh_key_in(text, loaded.keys));
+    config::wipe(loaded.keys);
+    config::wipe(text);
+    return code;
 }
 
 }  // namespace hb::hactl

@@ -119,6 +119,8 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}));
     apply->add_flag("--dry-run", arguments.apply.dry_run,
                     "ask all nodes whether they could; change nothing");
+    apply->add_flag("--force", arguments.apply.force,
+                    "overwrite files that were changed on the other nodes, too");
     apply->add_flag("--json", arguments.apply.json, "for scripts (docs/hactl-status-json.md)");
     CLI::App* diff =
         app.add_subcommand("diff", "where the files of the other nodes differ from those here");

@@ -6,6 +6,7 @@
 #include "tools/control/client.hpp"
 #include "tools/hactl/commands.hpp"
 #include "tools/hactl/json.hpp"
+#include "tools/hactl/proposal.hpp"
 
 namespace hb::hactl {
 
@@ -24,6 +25,16 @@ ExitCode code_of(const ReloadOutcome& outcome) {
 void print(const std::string& text, bool is_good) {
     std::fputs(text.c_str(), is_good ? stdout : stderr);
     std::fflush(stdout);
+}
+
+control::Outcome<ReloadOutcome> ask_to_apply(control::Client& client, const ApplyOptions& options) {
+    if (!options.force) return client.apply(options.dry_run, options.names);
+    const auto status = client.status();
+    if (!status) return std::unexpected(status.error());
+    if (auto upgraded = expect_upgraded_daemons(*status); !upgraded)
+        return std::unexpected(upgraded.error());
+    return apply_proposal(client, options.run_dir, {.is_forced = true}, options.dry_run,
+                          options.names);
 }
 
 }  // namespace
@@ -66,7 +77,7 @@ ExitCode run_apply(const ApplyOptions& options) {
         fmt::print(stderr, "hactl: {}\n", client.error().text);
         return client.error().code;
     }
-    const auto outcome = client->apply(options.dry_run, options.names);
+    const auto outcome = ask_to_apply(*client, options);
     if (!outcome) {
         fmt::print(stderr, "hactl: {}\n", outcome.error().text);
         return outcome.error().code;

@@ -31,6 +31,7 @@
 #include <variant>
 #include <vector>
 
+#include "common/base/cluster_files.hpp"
 #include "common/base/cluster_status.hpp"
 #include "common/base/event.hpp"
 #include "common/base/fields.hpp"
@@ -82,11 +83,14 @@ struct ApplyWanted {
     std::uint64_t id = 0;
     bool dry_run = false;
     std::vector<std::string> names;  // none: all three
-    HB_MESSAGE(ApplyWanted, apply_wanted, HB_F(id, Given{}), HB_F(dry_run), HB_F(names, Most{3}))
+    std::uint64_t proposal = 0;      // of root (common/config/file_set.hpp); 0: none
+    HB_MESSAGE(ApplyWanted, apply_wanted, HB_F(id, Given{}), HB_F(dry_run), HB_F(names, Most{3}),
+               HB_F(proposal))
 };
 struct FilesWanted {
     std::uint64_t id = 0;
-    HB_MESSAGE(FilesWanted, files_wanted, HB_F(id, Given{}))
+    std::string reader = {};  // the tool's public key
+    HB_MESSAGE(FilesWanted, files_wanted, HB_F(id, Given{}), HB_F(reader, Bytes{kReaderKeyBytes}))
 };
 using ToolToMembership = std::variant<GetStatus, Subscribe, AdminRequest, GetParameter, GetWhy,
                                       ReloadWanted, LogLevelRequest, ApplyWanted, FilesWanted>;
@@ -123,8 +127,9 @@ struct FilesShown {
     std::uint64_t id = 0;
     std::optional<NodeId> node;  // none: that was all
     std::string sealed;
+    std::string problem = {};    // why the node shows none
     HB_MESSAGE(FilesShown, files_shown, HB_F(id, Given{}), HB_F(node),
-               HB_F(sealed, Bytes{limits::kFilesBytes}))
+               HB_F(sealed, Bytes{limits::kFilesBytes}), HB_F(problem))
 };
 using MembershipToTool =
     std::variant<Status, AdminAnswer, EventNote, Parameter, Why, ReloadDone, FilesShown>;

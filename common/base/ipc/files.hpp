@@ -17,8 +17,9 @@ enum class FilesTask : std::uint8_t {
     kCheck,      // could this node run with these?
     kTake,       // run with these from now on
     kShow,       // the files of this node as they are
+    kGive,       // the files in force, for nodes that have older ones
 };
-HB_VALUES(FilesTask, kOffer, kShow)
+HB_VALUES(FilesTask, kOffer, kGive)
 
 // One at a time; the answer is FilesDone.
 struct FilesOrder {
@@ -30,29 +31,34 @@ struct FilesOrder {
     bool may_restart = false;
     std::string who;         // asked for it: "root (pid 812)"
     std::uint32_t life = 0;  // of hb-membership, as in Incarnation
+    ReaderKeys readers = {};     // kOffer, kShow, kGive: those to seal the files for
+    std::uint64_t proposal = 0;  // kOffer: of root (common/config/file_set.hpp); 0: none
     HB_MESSAGE(FilesOrder, files_order, HB_F(task), HB_F(number, OrNone{}),
                HB_F(sealed, Bytes{limits::kFilesBytes}), HB_F(names, Most{3}), HB_F(may_restart),
-               HB_F(who), HB_F(life))
+               HB_F(who), HB_F(life), HB_F(readers, Most{limits::kNodes}, Bytes{kReaderKeyBytes}),
+               HB_F(proposal))
 };
 
-// What hb-master has on disk of it.
+// The state of `hactl apply` that hb-master keeps.
 struct FilesMemory {
     FilesNumber in_force;
     FilesNumber seen;    // the greatest that this node offered or looked at (F1)
-    std::string sealed;  // those in force; empty: none
+    std::string reader;  // the public key for which others seal files
     HB_FIELDS(FilesMemory, HB_F(in_force, OrNone{}), HB_F(seen, OrNone{}),
-              HB_F(sealed, Bytes{limits::kFilesBytes}))
+              HB_F(reader, Bytes{kReaderKeyBytes}))
 };
 
 struct FilesDone {
     FilesTask task{};
     FilesNumber number;
     FilesMemory memory;      // now
-    std::string sealed;      // kOffer, kShow: the files
+    std::string sealed;      // kOffer, kShow, kGive: the files
     ReloadOutcome outcome;   // what the reload did, or would do
     std::uint32_t life = 0;  // of the order
+    bool needs_all = false;  // kOffer: the files would shut out a node that is away
     HB_MESSAGE(FilesDone, files_done, HB_F(task), HB_F(number, OrNone{}), HB_F(memory),
-               HB_F(sealed, Bytes{limits::kFilesBytes}), HB_F(outcome), HB_F(life))
+               HB_F(sealed, Bytes{limits::kFilesBytes}), HB_F(outcome), HB_F(life),
+               HB_F(needs_all))
 };
 
 }  // namespace hb::ipc

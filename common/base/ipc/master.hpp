@@ -21,6 +21,7 @@
 #include "common/base/time.hpp"
 #include "common/base/witness.hpp"
 #include "common/config/settings.hpp"
+#include "common/wire/frame_keys.hpp"
 
 namespace hb::ipc {
 
@@ -50,7 +51,7 @@ struct Setup {
     Lookers lookers;
     // hb-comm only: the highest generation seen of each peer, and the keys.
     std::map<NodeId, std::uint64_t> known_generations;
-    std::optional<config::AuthKeys> keys;
+    std::optional<wire::FrameKeys> keys;
     bool pings_known = false;  // a ping node of the settings has answered this host before
     WitnessWord witness_word;  // hb-membership only: the newest on disk
     FilesMemory files;         // hb-membership only

@@ -291,7 +291,7 @@ class Random {
         fill(s.quorum->present, Within{0, all});
         fill(s.quorum->needed, Within{1, all});
     }
-    void mend(config::AuthKeys& k) { fill(k.keys[k.sign_with]); }
+    void mend(wire::FrameKeys& k) { fill(k.keys[k.sign_with]); }
     void mend(ipc::Setup& s) {
         fill(s.settings.nodes.emplace_back(), Name{limits::kNodeNameBytes});
         s.self = node_id(rank(s.self) % s.settings.nodes.size());

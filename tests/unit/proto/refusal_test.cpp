@@ -428,7 +428,7 @@ TEST(Refusal, Master) {
           {
               C{[](auto& s) { s.self = node_id(s.settings.nodes.size()); },
                 "self: not among the nodes"},
-              C{[](auto& s) { s.keys = config::AuthKeys{.sign_with = 3, .keys = {{1, {}}}}; },
+              C{[](auto& s) { s.keys = wire::FrameKeys{.sign_with = 3, .keys = {{1, {}}}}; },
                 "sign_with: has no key"},
           });
 }

@@ -1,6 +1,7 @@
 // `hactl apply` on three nodes that are killed at any step: a thousand random histories of the real
 // class, and for each of its rules one that goes wrong without it.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -37,6 +38,7 @@ struct FilesNode {
     std::optional<ipc::FilesOrder> order;  // hb-master is at it
     std::optional<ipc::FilesOrder> next;   // of the next hb-membership
     ipc::FilesMemory disk;
+    std::string content;  // of the files in force
     std::string edited;   // by the admin: what it offers next
     std::string offered;  // as hb-master read it for `order`
 };
@@ -104,8 +106,12 @@ class History {
         steps(n);
     }
 
+    // hb-master has a new one in each life, and after it has taken files.
+    void renew_key(std::size_t n) { nodes_[n].disk.reader = fmt::format("<key {}>", ++keys_); }
+
     void boot(std::size_t n) {
         FilesNode& node = nodes_[n];
+        if (!node.agreement) renew_key(n);
         node.settings.files = node.disk;
         node.settings.incarnation.respawn++;
         node.peers = Peers(kNodes);
@@ -139,7 +145,10 @@ class History {
     void hears(std::size_t to, std::size_t from, bool whole) {
         if (to == from || !nodes_[to].agreement || !nodes_[from].agreement) return;
         Peer& peer = nodes_[to].peers[from];
+        // The topics of a node's earlier life are forgotten.
+        if (!peer.heard()) peer.published.files.reset();
         peer.hearing = ipc::Hearing::kHeard;
+        peer.head.complete = whole;
         peer.head.hears_us = peer.takes_files = true;
         peer.published.view.emplace();
         peer.published.view->value.files = nodes_[from].agreement->in_force();
@@ -153,7 +162,7 @@ class History {
             if (r.node == n && r.answered == 0 && r.begun >= nodes_[n].up_since) return;
         nodes_[n].edited = fmt::format("files {}", requests_.size());
         requests_.push_back({.content = nodes_[n].edited,
-                             .based_on = nodes_[n].disk.sealed,
+                             .based_on = nodes_[n].content,
                              .node = n,
                              .up_since = nodes_[n].up_since,
                              .begun = step_});
@@ -215,12 +224,19 @@ class History {
     std::string write(std::size_t n) {
         FilesNode& node = nodes_[n];
         const ipc::FilesOrder& order = *node.order;
-        std::string content = order.task == ipc::FilesTask::kOffer ? node.offered : order.sealed;
-        if (order.task == ipc::FilesTask::kShow || dislikes(n, content)) return {};
+        if (order.task == ipc::FilesTask::kGive) return node.content;
+        if (order.task == ipc::FilesTask::kTake && order.number == node.disk.in_force)
+            return node.content;
+        const bool is_offer = order.task == ipc::FilesTask::kOffer;
+        if (!is_offer && !order.sealed.contains(node.disk.reader)) return {};
+        std::string content =
+            is_offer ? node.offered : order.sealed.substr(0, order.sealed.find(" for "));
+        if (dislikes(n, content) || order.number <= node.disk.in_force) return {};
         node.disk.seen = std::max(node.disk.seen, order.number);
         if (order.task == ipc::FilesTask::kTake) {
             node.disk.in_force = order.number;
-            node.disk.sealed = content;
+            node.content = content;
+            renew_key(n);
         }
         return content;
     }
@@ -231,10 +247,13 @@ class History {
         const ipc::FilesOrder order = *std::exchange(node.order, std::nullopt);
         say(n, "ends task {}: {}", static_cast<int>(order.task),
             content.empty() ? "refused" : content);
+        if (std::ranges::any_of(order.readers, &std::string::empty))
+            wrong_ = "files are sealed as for an older node, and there is none";
         const ipc::FilesDone done{.task = order.task,
                                   .number = order.number,
                                   .memory = node.disk,
-                                  .sealed = content,
+                                  .sealed = fmt::format("{} for {}", content,
+                                                        fmt::join(order.readers, " ")),
                                   .outcome = {.ok = !content.empty()},
                                   .life = order.life};
         if (node.next) begins(n, *std::exchange(node.next, std::nullopt));
@@ -262,11 +281,11 @@ class History {
         for (const FilesNode& node : nodes_)
             if (node.disk.in_force > newest) {
                 newest = node.disk.in_force;
-                content = node.disk.sealed;
+                content = node.content;
             }
         for (std::size_t n = 0; n < kNodes; ++n)
-            if (nodes_[n].disk.sealed != content && !dislikes(n, content))
-                return fmt::format("node {} has '{}', others '{}'", n, nodes_[n].disk.sealed,
+            if (nodes_[n].content != content && !dislikes(n, content))
+                return fmt::format("node {} has '{}', others '{}'", n, nodes_[n].content,
                                    content);
         const std::vector<const Request*> passed = way_to(content);
         for (const Request* request : passed)
@@ -292,6 +311,7 @@ class History {
     std::vector<Request> requests_;
     MonoTime now_{1h};
     int step_ = 0;
+    int keys_ = 0;
     int kills_ = 0;
     int applied_ = 0;
     std::string wrong_;

@@ -1,0 +1,23 @@
+// Keys of authkeys that are no secret. Heartbeats may use them, as they did under Heartbeat.
+// Configuration files never travel while one is listed: a stranger could read them, and send an
+// ha.cf that runs commands as root.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "common/config/settings.hpp"
+
+namespace hb::config {
+
+// Why the key is no secret, as the end of a sentence about it; empty if it is one. The answer never
+// quotes the key.
+[[nodiscard]] std::string_view why_public(const AuthKey& key);
+
+// Why no files can travel under these keys; empty if they can.
+[[nodiscard]] std::string why_no_files_travel(const AuthKeys& keys);
+
+inline constexpr const char* kHowToGetAKey =
+    "copy a key of 'hactl keygen' to all nodes by ssh, as authkeys(5) describes";
+
+}  // namespace hb::config

@@ -1,0 +1,229 @@
+#include "daemons/hb-master/file_rules.hpp"
+
+#include <fmt/format.h>
+#include <sodium.h>
+
+#include <algorithm>
+#include <array>
+#include <utility>
+
+#include "common/base/limits.hpp"
+#include "common/base/text.hpp"
+#include "common/config/parser.hpp"
+#include "common/config/public_keys.hpp"
+#include "common/config/secrets.hpp"
+#include "common/wire/sealed_text.hpp"
+
+namespace hb::master {
+
+namespace {
+
+using config::FileSet;
+using config::SharedFile;
+using config::TextHistory;
+
+constexpr std::string_view kHistoryFirstLine = "ha-suite file history 1";
+
+// Comments in authkeys do not count: they would make a key rotation a conflict.
+std::uint64_t digest_of(const SharedFile& file) {
+    std::string text = file.text;
+    if (file.name == config::kAuthkeysFile) {
+        config::wipe(text);
+        config::ParsedKeys parsed = config::parse_authkeys(file.text);
+        text = config::print_authkeys(parsed.keys);
+        config::wipe(parsed.keys);
+    }
+    std::array<unsigned char, crypto_generichash_BYTES_MIN> hash{};
+    const void* const bytes = text.data();
+    ::crypto_generichash(hash.data(), hash.size(), static_cast<const unsigned char*>(bytes),
+                         text.size(), nullptr, 0);
+    config::wipe(text);
+    std::uint64_t digest = 0;
+    for (std::size_t i = 0; i < sizeof digest; ++i)
+        digest = digest << 8 | hash.at(i);
+    return digest;
+}
+
+bool is_in(const TextHistory& history, std::uint64_t digest) {
+    return std::ranges::find(history, digest) != history.end();
+}
+
+void make_newest(TextHistory& history, std::uint64_t digest) {
+    std::erase(history, digest);
+    history.push_back(digest);
+    if (history.size() > config::kMostEarlierTexts) history.erase(history.begin());
+}
+
+enum class Age : std::uint8_t { kOlderHere, kNewerHere, kDiverged };
+
+// F7
+Age age_of(const SharedFile& here, const SharedFile& offered, const TextHistory& own_history) {
+    const TextHistory& theirs = offered.history;
+    const auto ours_there = std::ranges::find(theirs, digest_of(here));
+    if (ours_there != theirs.end())
+        return ours_there <= std::ranges::find(theirs, digest_of(offered)) ? Age::kOlderHere
+                                                                           : Age::kNewerHere;
+    if (is_in(own_history, digest_of(offered))) return Age::kNewerHere;
+    if (std::ranges::find_first_of(own_history, theirs) != own_history.end()) return Age::kDiverged;
+    // The two nodes never had the same text, so only the clocks are left.
+    return here.edited_ms > offered.edited_ms ? Age::kDiverged : Age::kOlderHere;
+}
+
+enum class Fate : std::uint8_t { kLeftAlone, kThereAlready, kWritten, kConflict };
+
+Fate fate_of(const SharedFile& file, const FileSet& offered, const OwnFiles& own, bool is_trial) {
+    const bool is_asked = file.count == offered.in_force.count;
+    const SharedFile* const taken = own.stored.find(file.name);
+    if (!is_asked && taken != nullptr && taken->count == file.count && taken->text == file.text)
+        return Fate::kLeftAlone;
+    const SharedFile* const here = own.on_disk.find(file.name);
+    if (here != nullptr && here->text == file.text) return Fate::kThereAlready;
+    if (here == nullptr || (is_asked && offered.is_forced)) return Fate::kWritten;
+    const TextHistory history = own.history.of(file.name);
+    // ha-suite 0.1.0 sends no history. Its number counts, as it always did.
+    if (file.history.empty()) return Fate::kWritten;
+    switch (age_of(*here, file, history)) {
+        case Age::kOlderHere:
+            return Fate::kWritten;
+        case Age::kNewerHere:
+            return is_asked && is_trial ? Fate::kConflict : Fate::kLeftAlone;
+        case Age::kDiverged:
+            break;
+    }
+    return Fate::kConflict;
+}
+
+// F8
+std::string why_keys_do_not_fit(const SharedFile& authkeys, const config::AuthKeys& in_effect) {
+    config::ParsedKeys parsed = config::parse_authkeys(authkeys.text);
+    std::string why = config::why_no_files_travel(parsed.keys);
+    const auto signing = parsed.keys.keys.find(parsed.keys.sign_with);
+    if (why.empty() && signing != parsed.keys.keys.end()) {
+        const auto known = in_effect.keys.find(signing->first);
+        if (known == in_effect.keys.end() || known->second != signing->second)
+            why = fmt::format(
+                "authkeys signs with key {}, which this node does not know yet: add the key first "
+                "and sign with it afterwards, as 'hactl key rotate' does",
+                signing->first);
+    }
+    config::wipe(parsed.keys);
+    return why;
+}
+
+}  // namespace
+
+void FileHistory::note(const SharedFile& file) {
+    const std::uint64_t newest = digest_of(file);
+    TextHistory& history = files_[file.name];
+    for (const std::uint64_t digest : file.history) {
+        if (digest == newest) break;
+        make_newest(history, digest);
+    }
+    make_newest(history, newest);
+}
+
+TextHistory FileHistory::of(const std::string& name) const {
+    const auto file = files_.find(name);
+    return file == files_.end() ? TextHistory() : file->second;
+}
+
+std::string FileHistory::text() const {
+    std::string text = fmt::format("{}\n", kHistoryFirstLine);
+    for (const auto& [name, history] : files_)
+        text += fmt::format("{} {}\n", name, config::to_text(history));
+    return text;
+}
+
+Result<FileHistory> FileHistory::parse(std::string_view text) {
+    if (take_until(text, '\n') != kHistoryFirstLine)
+        return failure("it begins with an unknown line");
+    FileHistory all;
+    while (!text.empty()) {
+        std::string_view line = take_until(text, '\n');
+        const std::string name(take_until(line, ' '));
+        auto history = config::parse_text_history(line);
+        if (!history) return std::unexpected(history.error());
+        all.files_[name] = std::move(*history);
+    }
+    return all;
+}
+
+Result<FilesPlan> plan_files(FileSet offered, const OwnFiles& own, bool is_trial) {
+    // F6
+    if (offered.in_force <= own.stored.in_force)
+        return failure("these files are older than those in force on this node");
+    FilesPlan plan;
+    for (SharedFile& file : offered.files) {
+        const Fate fate = fate_of(file, offered, own, is_trial);
+        if (fate == Fate::kConflict)
+            return failure(fmt::format(
+                "{0} was changed on this node, and the change would be lost: see 'hactl diff'; "
+                "'hactl apply --force {1}' on the node with the right file overwrites it",
+                file.name, file.name == config::kWitnessKeyFile ? "ha.cf" : file.name));
+        file.is_pending = fate == Fate::kWritten;
+        if (file.is_pending && !own.accepts_files)
+            return failure(fmt::format(
+                "this node has 'accept_files off': change its {} in the way that it is managed",
+                file.name));
+        if (fate == Fate::kLeftAlone) continue;
+        if (file.name == config::kAuthkeysFile)
+            if (std::string why = why_keys_do_not_fit(file, own.keys); !why.empty())
+                return failure(std::move(why));
+        plan.to_run.put(file);
+    }
+    plan.to_store = std::move(offered);
+    plan.to_store.seen = std::max(own.stored.seen, plan.to_store.in_force);
+    // The wish concerned the nodes that were up. One that was away may have an edit of its own.
+    plan.to_store.is_forced = false;
+    return plan;
+}
+
+FileSet with_history(FileSet set, const FileHistory& history) {
+    for (SharedFile& file : set.files) {
+        file.history = history.of(file.name);
+        if (is_in(file.history, digest_of(file))) continue;
+        // The text is so old that it was forgotten: all that are remembered are newer.
+        if (file.history.size() == config::kMostEarlierTexts)
+            file.history.erase(file.history.begin());
+        file.history.insert(file.history.begin(), digest_of(file));
+    }
+    return set;
+}
+
+bool shuts_out_others(const FileSet& offered, const config::AuthKeys& before) {
+    const SharedFile* const authkeys = offered.find(config::kAuthkeysFile);
+    if (authkeys == nullptr || authkeys->count != offered.in_force.count) return false;
+    config::AuthKeys after = config::parse_authkeys(authkeys->text).keys;
+    const bool keeps_all = std::ranges::all_of(before.keys, [&](const auto& key) {
+        return after.keys.contains(key.first) && after.keys.at(key.first) == key.second;
+    });
+    config::wipe(after);
+    return !keeps_all || after.sign_with != before.sign_with;
+}
+
+Result<std::string> seal_files(FileSet set, const config::AuthKeys& keys,
+                               const ReaderKeys& readers) {
+    if (wire::has_old_reader(readers)) {
+        const SharedFile* const authkeys = set.find(config::kAuthkeysFile);
+        if (authkeys != nullptr && authkeys->text.contains(config::kRotationMark))
+            return failure(
+                "a node runs ha-suite 0.1.0 and needs the upgrade first: a listener who knows the "
+                "old key could read the new one");
+        // Such a seal opens for ever, so it must not be one that overwrites anything.
+        set.is_forced = false;
+        std::erase_if(set.files,
+                      [](const SharedFile& file) { return file.name == config::kWitnessKeyFile; });
+    }
+    std::string text = to_text(set);
+    Result<std::string> sealed = wire::seal_text(text, keys, readers);
+    config::wipe(text);
+    wipe(set);
+    if (sealed && sealed->size() > limits::kFilesBytes)
+        return failure(fmt::format(
+            "the files are larger than {} KiB: copy them to the other nodes, and run 'hactl "
+            "reload' on each",
+            limits::kFilesBytes / 1024));
+    return sealed;
+}
+
+}  // namespace hb::master

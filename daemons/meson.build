@@ -51,7 +51,8 @@ core_sources += files(
 
 # What carries it out.
 process_sources += files(
-  'skeleton/arguments.cpp', 'skeleton/daemon_main.cpp', 'skeleton/privilege_table.cpp',
+  'skeleton/arguments.cpp', 'skeleton/daemon_main.cpp', 'skeleton/line_command.cpp',
+  'skeleton/program_table.cpp',
   'hb-health/checker_link.cpp',
 )
 daemon_sources += files(
@@ -100,8 +101,9 @@ daemon_sources += files(
   'hb-message/delivery.cpp', 'hb-message/main.cpp', 'hb-message/message_core.cpp',
   'hb-role/main.cpp', 'hb-role/role_scripts.cpp',
   'hb-web/http_reply.cpp', 'hb-web/incident_file.cpp', 'hb-web/incidents.cpp', 'hb-web/main.cpp',
-  'hb-web/metrics.cpp', 'hb-web/page.cpp', 'hb-web/web_server.cpp',
-  'hb-master/call_record.cpp', 'hb-master/daemon_process.cpp', 'hb-master/file_orders.cpp',
+  'hb-web/incident_writer.cpp', 'hb-web/metrics.cpp', 'hb-web/page.cpp', 'hb-web/web_server.cpp',
+  'hb-master/call_record.cpp', 'hb-master/clients.cpp', 'hb-master/needed_capabilities.cpp',
+  'hb-master/daemon_process.cpp', 'hb-master/file_orders.cpp',
   'hb-master/file_store.cpp', 'hb-master/history_store.cpp',
   'hb-master/generation_store.cpp', 'hb-master/log_control.cpp', 'hb-master/log_files.cpp',
   'hb-master/main.cpp', 'hb-master/master_daemon.cpp', 'hb-master/reload.cpp',

@@ -1,5 +1,7 @@
 #include "daemons/programs.hpp"
 
+#include <sys/prctl.h>
+
 #include <cstdio>
 #include <string_view>
 
@@ -19,8 +21,11 @@ int main(int argc, char** argv) {
         {"hb-message", hb::message_main},       {"hb-role", hb::role_main},
     };
     const std::string_view name = hb::runtime::program_name(argc, argv);
-    for (const Program& program : kPrograms)
-        if (name == program.name) return program.main(argc, argv);
+    for (const Program& program : kPrograms) {
+        if (name != program.name) continue;
+        ::prctl(PR_SET_NAME, program.name);  // hb-master starts it by a descriptor of its file
+        return program.main(argc, argv);
+    }
     if (hb::answers_version(name, argc, argv)) return 0;
     if (name != "hb-suite") return hb::agent_main(argc, argv);
     std::fputs("hb-suite is several programs: start it by the name of one of them:\n", stderr);

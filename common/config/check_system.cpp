@@ -18,6 +18,7 @@
 
 #include "common/config/address_spec.hpp"
 #include "common/config/built_in.hpp"
+#include "common/config/command_words.hpp"
 #include "common/config/fence_types.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/rc_scripts.hpp"
@@ -96,6 +97,13 @@ void check_health_unit(const HealthCheck& check, const AgentDirectories& directo
                         fmt::format("health: this host has no unit '{}' yet", check.target));
 }
 
+// In "/bin/a; /bin/b" the sign is no part of the name.
+std::string program_of(const std::string& command) {
+    const CommandWords words = split_command(command);
+    const std::string first = words.program();
+    return words.needs_shell() ? first.substr(0, first.find_first_of("&;|<>")) : first;
+}
+
 void check_health(const Settings& settings, const AgentDirectories& directories,
                   Diagnostics& diagnostics) {
     for (const HealthCheck& check : settings.health) {
@@ -103,8 +111,8 @@ void check_health(const Settings& settings, const AgentDirectories& directories,
         if (!check.user.empty() && !has_user(check.user))
             diagnostics.error(check.position,
                               fmt::format("health: there is no user '{}' here", check.user));
-        if (check.kind != CheckKind::kScript && check.kind != CheckKind::kNagios) continue;
-        const std::string program = check.target.substr(0, check.target.find_first_of(" \t"));
+        if (!check.runs_program()) continue;
+        const std::string program = program_of(check.target);
         if (!is_executable_file(program))
             diagnostics.error(check.position,
                               fmt::format("health: [{}] is not executable", program));
@@ -114,7 +122,7 @@ void check_health(const Settings& settings, const AgentDirectories& directories,
 void check_hooks(const Settings& settings, const std::string& rc_directory,
                  Diagnostics& diagnostics) {
     for (const NotifyLine& line : settings.notify) {
-        const std::string program = line.command.substr(0, line.command.find_first_of(" \t"));
+        const std::string program = program_of(line.command);
         if (!line.user.empty() && !has_user(line.user))
             diagnostics.error(line.position,
                               fmt::format("notify: there is no user '{}' here", line.user));

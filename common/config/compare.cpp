@@ -71,6 +71,9 @@ class Comparison {
             else if (d.has_secrets)
                 say(Severity::kWarning, "ha.cf",
                     fmt::format("the fence devices of {} and {} differ", here_.node, there_.node));
+            else if (d.redact != nullptr)
+                say(d.per_node ? Severity::kNote : Severity::kWarning, "ha.cf",
+                    fmt::format("the {} lines of {} and {} differ", name, here_.node, there_.node));
             else
                 say(d.per_node ? Severity::kNote : Severity::kWarning, "ha.cf",
                     fmt::format("{} is {}", name, both(a, b)));

@@ -198,9 +198,11 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .on_reload = kOneProgram,
      .per_node = true,
+     .redact = shown_notify_line,
      .help = "A program that is told what happens in the cluster: JSON, one line an event, on its "
              "standard input (docs/notify-events.md). It runs as USER, or as hacluster. PROGRAM is "
-             "an absolute path. A directive of this suite, not of Heartbeat."},
+             "an absolute path. Quotes keep words together, and `${file:PATH}` stands for the "
+             "secret in that file. A directive of this suite, not of Heartbeat."},
 
     // ---- hosts that run nothing of ours; print_pings prints them all, in their order
     {.name = "ping",
@@ -422,6 +424,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .fallback = "none",
      .on_reload = kHealthAnew,
+     .redact = shown_health_line,
      .help =
          "A check that every node makes all the time, whether it has the group or not. A group "
          "leaves a node where it fails for one where it passes (docs/health.md). KIND and "
@@ -429,8 +432,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
          "`file PATH`, `process NAME`, `script PROGRAM...` and `nagios PROGRAM...`. Options: "
          "`interval` (1s), `timeout` (as long), `fall` (3), `rise` (2), `delay` after the "
          "start of the suite (0), `user` (hacluster); of http and https `word` in the answer "
-         "and `host` name; `verify=no` for any certificate. A directive of this suite, not of "
-         "Heartbeat."},
+         "and `host` name; `verify=no` for any certificate; `name` for the status; `env=NAME=VALUE` "
+         "for a program. Quotes keep words together, and `${file:PATH}` stands for the secret in "
+         "that file. A directive of this suite, not of Heartbeat."},
     {.name = "restarts",
      .syntax = "COUNT [TIME]",
      .form = lines(&HaCfParser::take_restarts, print_restarts),

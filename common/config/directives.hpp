@@ -75,11 +75,16 @@ struct Directive {
     OnReload on_reload;
     bool per_node = false;     // nodes may well have different ones
     bool has_secrets = false;  // its lines are never shown, and no script gets them
+    // A line without those of its words that may be secrets; null: it has none.
+    std::string (*redact)(std::string_view line) = nullptr;
     std::string_view idle;     // accepted without effect: why, or what does its work
     std::string_view help;     // a paragraph for the manual
 
     [[nodiscard]] constexpr bool is_idle() const { return !idle.empty(); }
     [[nodiscard]] constexpr bool is_switch() const { return syntax == "on|off"; }
+    [[nodiscard]] std::string shown(std::string_view line) const {
+        return redact == nullptr ? std::string(line) : redact(line);
+    }
     [[nodiscard]] std::vector<std::string_view> words() const;  // of a choice
     [[nodiscard]] std::string default_text() const;             // for people; empty: none
 };

@@ -83,7 +83,7 @@ void HaCfParser::take_line(Line line) {
         std::string& raw = out_.settings.raw[name];
         if (!adds) raw.clear();
         if (!raw.empty()) raw += '\n';
-        raw += s.rest.text;
+        raw += s.directive->shown(s.rest.text);
     }
     (this->*s.directive->form.read)(s);
     if (s.directive->is_idle()) remember_idle(s);

@@ -6,7 +6,10 @@
 #include <array>
 
 #include "common/base/limits.hpp"
+#include "common/base/text.hpp"
+#include "common/config/command_words.hpp"
 #include "common/config/ha_cf_parser.hpp"
+#include "common/config/redaction.hpp"
 #include "common/config/suggest.hpp"
 #include "common/config/values.hpp"
 
@@ -17,6 +20,7 @@ constexpr std::array<std::string_view, 9> kCheckKinds = {
     "tcp", "http", "file", "process", "script", "nagios", "dns", "https", "unit"};
 constexpr Duration kLeastCheckInterval = 50ms;
 constexpr std::int64_t kMostInARow = 1000;
+constexpr std::size_t kCheckNameBytes = 64;
 
 // 127.0.0.1:80, [::1]:80
 bool is_endpoint(std::string_view text) {
@@ -78,11 +82,11 @@ std::string_view wrong_target(CheckKind kind, std::string_view target) {
         case CheckKind::kTcp:
             return is_endpoint(target) ? "" : "ADDRESS:PORT, such as 127.0.0.1:80";
         case CheckKind::kHttp:
-            return is_url(target, "http://")
+            return is_url(unquoted(target), "http://")
                        ? ""
                        : "a URL with an address, such as http://127.0.0.1/healthz";
         case CheckKind::kHttps:
-            return is_url(target, "https://")
+            return is_url(unquoted(target), "https://")
                        ? ""
                        : "a URL with an address, such as https://127.0.0.1/healthz (the name of "
                          "the server: host=NAME)";
@@ -91,7 +95,8 @@ std::string_view wrong_target(CheckKind kind, std::string_view target) {
         case CheckKind::kFile:
         case CheckKind::kScript:
         case CheckKind::kNagios:
-            return target.starts_with('/') ? "" : "a path that begins with /";
+            return split_command(target).program().starts_with('/') ? ""
+                                                                    : "a path that begins with /";
         case CheckKind::kDns: {
             const std::string_view server = target.substr(0, target.find(' '));
             const std::string_view name = target.substr(std::min(server.size() + 1, target.size()));
@@ -107,11 +112,45 @@ std::string_view wrong_target(CheckKind kind, std::string_view target) {
     return "";
 }
 
+// Names and addresses have no quotes of their own, so their canonical form has none.
+std::string target_of(CheckKind kind, std::string_view written) {
+    if (kind != CheckKind::kTcp && kind != CheckKind::kDns && kind != CheckKind::kUnit &&
+        kind != CheckKind::kProcess)
+        return std::string(written);
+    if (written.find_first_of("\"'") == std::string_view::npos) return std::string(written);
+    const CommandWords split = split_command(written);
+    const std::string plain = fmt::format("{}", fmt::join(split.words, " "));
+    return plain.find_first_of("\"'") == std::string::npos ? plain : std::string(written);
+}
+
+bool is_variable(std::string_view text) {
+    const std::size_t end = text.find_first_not_of(
+        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_0123456789");
+    return end > 0 && end != std::string_view::npos && text[end] == '=';
+}
+
+std::string quoted_if_needed(const std::string& value) {
+    return value.find_first_of(" \t\v\f\"'\\") == std::string::npos ? value : shell_word(value);
+}
+
+std::string_view kind_name(CheckKind kind) {
+    return kCheckKinds.at(static_cast<std::size_t>(kind) - 1);
+}
+
+std::string shown_target(std::string_view kind, std::string_view target) {
+    if (kind == kind_name(CheckKind::kScript) || kind == kind_name(CheckKind::kNagios))
+        return shown_command(target);
+    return shown_url(unquoted(target));
+}
+
 }  // namespace
 
 void HaCfParser::take_health_option(const Statement& s, const Word& word, HealthCheck& check) {
     const std::size_t equals = word.text.find('=');
-    const std::string_view name = word.text.substr(0, equals), value = word.text.substr(equals + 1);
+    const std::string_view name = word.text.substr(0, equals);
+    const std::string_view written = word.text.substr(equals + 1);
+    const std::string value = unquoted(written);
+    explain_words(s, {word.text, word.at}, false);
     const auto time = [&](Duration& to) {
         const auto read = parse_time(value);
         if (!read) return bad_value(s, word.at, read.error().text);
@@ -122,8 +161,9 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
         if (!read) return bad_value(s, word.at, read.error().text);
         to = static_cast<std::uint32_t>(*read);
     };
-    constexpr std::array<std::string_view, 9> kOptions = {
-        "interval", "timeout", "fall", "rise", "word", "host", "verify", "user", "delay"};
+    constexpr std::array<std::string_view, 11> kOptions = {
+        "interval", "timeout", "fall",  "rise", "word", "host",
+        "verify",   "user",    "delay", "name", "env"};
     if (name == "interval")
         time(check.interval);
     else if (name == "timeout")
@@ -133,7 +173,15 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
     else if (name == "rise")
         count(check.rise);
     else if (name == "word")
-        check.word = value;
+        check.word = written;
+    else if (name == "name" && !value.empty() && value.size() <= kCheckNameBytes)
+        check.name = value;
+    else if (name == "name")
+        bad_value(s, word.at, fmt::format("a name has 1 to {} bytes", kCheckNameBytes));
+    else if (name == "env" && is_variable(value))
+        check.environment.emplace_back(written);
+    else if (name == "env")
+        bad_value(s, word.at, "env wants NAME=VALUE, such as env=PGPASSWORD=${file:/etc/ha.d/pg}");
     else if (name == "delay")
         time(check.delay);
     else if (name == "user" && !value.empty())
@@ -159,9 +207,9 @@ void HaCfParser::take_health(const Statement& s) {
     if (groups.text != "all")
         for (const Word& name : split_words({groups.text, groups.at}, ","))
             check.groups.emplace_back(name.text);
-    Word word = take_word(rest, kBlanks);
+    Word word = take_quoted_word(rest);
     bool has_timeout = false;
-    for (; word.text.contains('='); word = take_word(rest, kBlanks)) {
+    for (; word.text.contains('='); word = take_quoted_word(rest)) {
         has_timeout = has_timeout || word.text.starts_with("timeout=");
         take_health_option(s, word, check);
     }
@@ -179,7 +227,15 @@ void HaCfParser::take_health(const Statement& s) {
         return broken(s, word.at,
                       fmt::format("health {} has no option '{}'", word.text,
                                   check.unverified ? "verify" : "host"));
-    check.target = rest.text;
+    if (!check.environment.empty() && !check.runs_program())
+        return broken(s, word.at, fmt::format("health {} has no option 'env'", word.text));
+    const auto namesake = std::ranges::find(out_.settings.health, check.name, &HealthCheck::name);
+    if (!check.name.empty() && namesake != out_.settings.health.end())
+        return broken(s, s.name.at,
+                      fmt::format("health: the check at {} is called '{}' already",
+                                  to_string(namesake->position), printable(check.name)));
+    check.target = target_of(check.kind, rest.text);
+    explain_words(s, rest, check.runs_program());
     if (const std::string_view wanted = wrong_target(check.kind, check.target);
         check.target.empty() || !wanted.empty())
         return broken(s, rest.text.empty() ? word.at : rest.at,
@@ -200,21 +256,36 @@ void HaCfParser::take_health(const Statement& s) {
 }
 
 std::string to_string(const HealthCheck& check) {
-    return fmt::format("{} {}", kCheckKinds.at(static_cast<std::size_t>(check.kind) - 1),
-                       check.target);
+    if (!check.name.empty()) return check.name;
+    return fmt::format("{} {}", kind_name(check.kind),
+                       shown_target(kind_name(check.kind), check.target));
+}
+
+std::string shown_health_line(std::string_view line) {
+    Line rest{line, {}};
+    std::string shown = shown_url(take_word(rest, kBlanks).text);
+    Word word = take_quoted_word(rest);
+    for (; word.text.contains('=') && !word.text.contains("://"); word = take_quoted_word(rest))
+        shown += fmt::format(" {}", word.text.starts_with("env=") ? "env=..." : word.text);
+    if (std::ranges::find(kCheckKinds, word.text) == kCheckKinds.end()) return shown + " ...";
+    return fmt::format("{} {} {}", shown, word.text, shown_target(word.text, rest.text));
 }
 
 std::string line_of(const HealthCheck& check) {
     const auto option = [](const char* name, const std::string& value) {
         return value.empty() ? value : fmt::format(" {}={}", name, value);
     };
+    std::string later = option("name", quoted_if_needed(check.name));
+    for (const std::string& variable : check.environment)
+        later += option("env", variable);
     return fmt::format(
-        "{} interval={} timeout={} fall={} rise={}{}{}{}{}{} {}",
+        "{} interval={} timeout={} fall={} rise={}{}{}{}{}{}{} {} {}",
         check.groups.empty() ? "all" : fmt::format("{}", fmt::join(check.groups, ",")),
         hb::to_string(check.interval), hb::to_string(check.timeout), check.fall, check.rise,
         option("delay", check.delay == Duration{} ? "" : hb::to_string(check.delay)),
-        option("user", check.user), option("word", check.word), option("host", check.host),
-        check.unverified ? " verify=no" : "", to_string(check));
+        option("user", quoted_if_needed(check.user)), option("word", check.word),
+        option("host", quoted_if_needed(check.host)), check.unverified ? " verify=no" : "", later,
+        kind_name(check.kind), check.target);
 }
 
 void print_health(const Settings& s, CanonicalText& text) {

@@ -7,7 +7,9 @@
 
 #include "common/base/limits.hpp"
 #include "common/config/address_spec.hpp"
+#include "common/config/command_words.hpp"
 #include "common/config/ha_cf_parser.hpp"
+#include "common/config/redaction.hpp"
 #include "common/config/values.hpp"
 
 namespace hb::config {
@@ -251,18 +253,57 @@ void print_respawn(const Settings& s, CanonicalText& text) {
 void HaCfParser::take_notify(const Statement& s) {
     Line rest = s.rest;
     NotifyLine line;
-    if (!rest.text.starts_with('/')) {
-        if (!check_command(s)) return;
-        line.user = take_word(rest, kBlanks).text;
+    if (!split_command(rest.text).program().starts_with('/')) {
+        Line command = rest;
+        line.user = take_word(command, kBlanks).text;
+        if (!split_command(command.text).program().starts_with('/') && !check_command(s)) return;
+        rest = command;
     }
     line.command = rest.text;
     line.position = rest.at;
-    if (std::string_view(take_word(rest, kBlanks).text).ends_with('/'))
-        return broken(s, line.position,
-                      fmt::format("notify: [{}] is not a program", printable(line.command)));
+    if (split_command(line.command).program().ends_with('/'))
+        return broken(
+            s, line.position,
+            fmt::format("notify: [{}] is not a program", printable(shown_command(line.command))));
+    explain_words(s, rest, true);
     if (out_.settings.notify.size() == kMostNotify)
         return limit(s, line.position, fmt::format("more than {} notify lines", kMostNotify));
     out_.settings.notify.push_back(std::move(line));
+}
+
+std::string shown_notify_line(std::string_view line) {
+    if (split_command(line).program().starts_with('/')) return shown_command(line);
+    Line rest{line, {}};
+    const std::string user = shown_url(take_word(rest, kBlanks).text);
+    return rest.text.empty() ? user : user + " " + shown_command(rest.text);
+}
+
+// Doubtful words are no error: earlier releases accept such lines, and an error would keep the suite
+// from starting after an upgrade.
+void HaCfParser::explain_words(const Statement& s, const Line& text, bool is_command) {
+    const CommandWords words = split_command(text.text);
+    const std::string_view directive = s.directive->name;
+    for (const std::string& path : words.files)
+        if (!path.starts_with('/'))
+            broken(s, text.at,
+                   fmt::format("{}: ${{file:PATH}} wants a path that begins with /", directive));
+    if (words.has_open_quote)
+        diagnostics_.warning(
+            text.at, fmt::format("{}: a quote is not closed, so it is taken as a letter{}",
+                                 directive,
+                                 text.has_comment ? "; '#' begins a comment in quotes, too: put "
+                                                    "such a word into a file, as ${file:PATH}"
+                                                  : "; write \\ before it to say so"));
+    if (!is_command) return;
+    if (words.needs_shell())
+        diagnostics_.note(text.at, fmt::format("{}: /bin/sh runs this line, because of its '{}'; "
+                                               "put that in single quotes if it is an argument",
+                                               directive, words.shell_sign));
+    else if (words.doubtful_sign != 0)
+        diagnostics_.warning(
+            text.at, fmt::format("{}: '{}' inside a word is passed on as a letter: put the word in "
+                                 "quotes to say so, or blanks around the sign if it is for a shell",
+                                 directive, words.doubtful_sign));
 }
 
 void print_notify(const Settings& s, CanonicalText& text) {

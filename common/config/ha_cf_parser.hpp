@@ -112,6 +112,8 @@ class HaCfParser {
     [[nodiscard]] std::optional<unsigned> number(const Statement& s);
     [[nodiscard]] std::optional<std::size_t> choice(const Statement& s);  // its place in words()
     [[nodiscard]] bool check_command(const Statement& s);
+    // Says how the words of a `health` or `notify` line are read, where that may surprise.
+    void explain_words(const Statement& s, const Line& text, bool is_command);
     void take_health_option(const Statement& s, const Word& word, HealthCheck& check);
     void add_medium(Medium medium);
     void add_ping(PingNode node);
@@ -165,5 +167,8 @@ void print_agent_timeout(const Settings& s, CanonicalText& text);
 void print_restarts(const Settings& s, CanonicalText& text);
 void print_failback_window(const Settings& s, CanonicalText& text);
 void print_stonith_host(const Settings& s, CanonicalText& text);
+
+[[nodiscard]] std::string shown_health_line(std::string_view line);
+[[nodiscard]] std::string shown_notify_line(std::string_view line);
 
 }  // namespace hb::config

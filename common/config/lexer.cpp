@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "common/base/text.hpp"
+#include "common/config/redaction.hpp"
 
 namespace hb::config {
 namespace {
@@ -131,7 +132,8 @@ std::vector<Word> split_words(const Line& line, std::string_view separators) {
     }
 }
 
-std::string printable(std::string_view text) {
+std::string printable(std::string_view quoted) {
+    const std::string text = shown_url(quoted);
     std::string result;
     std::size_t i = 0;
     while (i < text.size() && i < kMostQuoted) {

@@ -53,7 +53,8 @@ inline constexpr std::string_view kBlanksAndCommas = " \t\v\f,";
 // Cuts the first word off `line`; what is left begins at its next word.
 [[nodiscard]] Word take_word(Line& line, std::string_view separators);
 
-// For quoting in a diagnostic: what is no printable UTF-8 becomes '?', what is long is cut.
-[[nodiscard]] std::string printable(std::string_view text);
+// For quoting in a diagnostic: what is no printable UTF-8 becomes '?', what is long is cut, and
+// so is a URL behind its host: diagnostics are logged.
+[[nodiscard]] std::string printable(std::string_view quoted);
 
 }  // namespace hb::config

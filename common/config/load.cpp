@@ -11,6 +11,8 @@
 #include <cerrno>
 
 #include "common/base/result.hpp"
+#include "common/base/text.hpp"
+#include "common/config/command_words.hpp"
 #include "common/config/encoding.hpp"
 #include "common/config/fence_types.hpp"
 #include "common/config/lexer.hpp"
@@ -156,6 +158,43 @@ void read_fence_file(const Places::FenceFile& line, Settings& settings, Diagnost
     wipe(*text);
 }
 
+// The files that a part of a line names as ${file:PATH}.
+void read_secrets_of(std::string_view text, const Position& at, SecretTexts& to,
+                     Diagnostics& diagnostics) {
+    constexpr std::size_t kMostSecretBytes = 4096;
+    for (const std::string& path : split_command(text).files) {
+        if (!path.starts_with('/') || to.contains(path)) continue;
+        Result<std::string> read = read_file(path);
+        if (!read) {
+            diagnostics.error(at, read.error().text);
+            continue;
+        }
+        std::string_view secret = *read;
+        if (secret.starts_with(kByteOrderMark)) secret.remove_prefix(kByteOrderMark.size());
+        secret = secret.substr(0, secret.find_last_not_of("\r\n") + 1);
+        if (secret.empty() || secret.size() > kMostSecretBytes || !is_plain_text(secret))
+            diagnostics.error(at, fmt::format("[{}] has to have one line of UTF-8 text, of 1 to {} "
+                                              "bytes: the secret",
+                                              path, kMostSecretBytes));
+        else
+            to[path] = secret;
+        wipe(*read);
+        struct stat status{};
+        if (::stat(path.c_str(), &status) == 0 && (status.st_mode & S_IROTH) != 0)
+            diagnostics.warning(at, fmt::format("every user may read this secret: chmod 600 {}", path));
+    }
+}
+
+void read_secrets(Settings& settings, Diagnostics& diagnostics) {
+    for (NotifyLine& line : settings.notify)
+        read_secrets_of(line.command, line.position, line.secrets, diagnostics);
+    for (HealthCheck& check : settings.health) {
+        read_secrets_of(check.target, check.position, check.secrets, diagnostics);
+        for (const std::string& variable : check.environment)
+            read_secrets_of(variable, check.position, check.secrets, diagnostics);
+    }
+}
+
 // Passwords of stonith_host lines, in a file that every user may read.
 void warn_of_passwords(const Settings& settings, const std::string& path,
                        Diagnostics& diagnostics) {
@@ -204,6 +243,7 @@ Loaded load_directory(const std::string& dir, std::string_view own_node) {
         warn_of_passwords(parsed.settings, dir + "/ha.cf", parsed.diagnostics);
         if (parsed.places.fence_file)
             read_fence_file(*parsed.places.fence_file, parsed.settings, parsed.diagnostics);
+        read_secrets(parsed.settings, parsed.diagnostics);
         validate(parsed.settings, parsed.places, result.own_node, parsed.diagnostics);
         diagnostics.append(parsed.diagnostics);
         result.settings = std::move(parsed.settings);

@@ -13,7 +13,8 @@ namespace {
 
 // Shown to people, and passed through logs: no passwords.
 std::string shown(std::string_view directive, const std::string& text) {
-    if (!find_directive(directive)->has_secrets) return text;
+    const Directive& d = *find_directive(directive);
+    if (!d.has_secrets) return d.shown(text);
     return text.substr(0, text.find(' ', text.find(' ') + 1)) + " ...";
 }
 
@@ -32,6 +33,8 @@ class Planner {
                               .after = fresh_.own_node,
                               .refused = "a node has one name while it runs"});
         directives();
+        secrets("health", running_.settings.health, fresh_.settings.health);
+        secrets("notify", running_.settings.notify, fresh_.settings.notify);
         groups();
         keys();
         return std::move(found_);
@@ -55,6 +58,22 @@ class Planner {
             found_.push_back(std::move(change));
         order(running_.settings.media, fresh_.settings.media, ipc::Program::kComm, "bcast");
         order(running_.settings.pings, fresh_.settings.pings, ipc::Program::kIpfail, "ping");
+    }
+
+    // The line is the same, and the file that it names has another secret.
+    template <typename Line>
+    void secrets(const char* directive, const std::vector<Line>& before,
+                 const std::vector<Line>& after) {
+        std::map<std::string, std::string> known;
+        for (const Line& line : before)
+            known.insert(line.secrets.begin(), line.secrets.end());
+        Changes changes;
+        for (const Line& line : after)
+            for (const auto& [path, text] : line.secrets)
+                if (known.contains(path) && known.at(path) != text)
+                    add(directive, line.position, "the secret in " + path, "another one", changes);
+        for (auto& [at, change] : changes)
+            found_.push_back(std::move(change));
     }
 
     // Media and ping nodes are numbered as they come, over lines of different directives.

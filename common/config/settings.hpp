@@ -233,10 +233,12 @@ struct Fencing {
 
 struct NotifyLine {       // `notify [USER] PROGRAM [ARGUMENT...]`
     std::string user;     // empty: hacluster
-    std::string command;  // begins with an absolute path
+    std::string command;  // as written (command_words.hpp); begins with an absolute path
     Position position;
+    std::map<std::string, std::string> secrets = {};  // of each ${file:PATH}, by its path
     HB_FIELDS(NotifyLine, HB_F(user, Bytes{kWordBytes}), HB_F(command, Bytes{kWordBytes}),
-              HB_F(position))
+              HB_F(position),
+              HB_F(secrets, Most{kFileLines}, Bytes{kWordBytes}, Bytes{kWordBytes}))
 };
 
 struct StatusPage {  // `status_page ADDRESS:PORT`
@@ -265,7 +267,8 @@ enum class CheckKind : std::uint8_t {
 };
 HB_VALUES(CheckKind, kTcp, kUnit)
 
-// `health GROUPS [OPTION=VALUE...] KIND TARGET`: a check on every node, all the time.
+// `health GROUPS [OPTION=VALUE...] KIND TARGET`: a check on every node, all the time. `target`
+// and `word` keep their quotes (command_words.hpp).
 struct HealthCheck {
     std::vector<std::string> groups;  // as written, by any name; empty: all
     CheckKind kind{};
@@ -281,14 +284,22 @@ struct HealthCheck {
     std::uint32_t fall = 3;  // so many failures in a row count as one
     std::uint32_t rise = 2;  // ... and so many successes end that
     Position position;
+    std::string name = {};                      // for people; empty: it is shown by its target
+    std::vector<std::string> environment = {};  // of a program: NAME=VALUE, as written
+    std::map<std::string, std::string> secrets = {};  // of each ${file:PATH}, by its path
+    [[nodiscard]] bool runs_program() const {
+        return kind == CheckKind::kScript || kind == CheckKind::kNagios;
+    }
     HB_FIELDS(HealthCheck, HB_F(groups, Most{kFileLines}, Bytes{kWordBytes}), HB_F(kind),
               HB_F(target, Bytes{kWordBytes}), HB_F(word, Bytes{kWordBytes}),
               HB_F(host, Bytes{kWordBytes}), HB_F(unverified), HB_F(user, Bytes{kWordBytes}),
               HB_F(delay), HB_F(interval, Deadtime{}), HB_F(timeout, Deadtime{}),
-              HB_F(fall, Given{}), HB_F(rise, Given{}), HB_F(position))
+              HB_F(fall, Given{}), HB_F(rise, Given{}), HB_F(position),
+              HB_F(name, Bytes{kWordBytes}), HB_F(environment, Most{kFileLines}, Bytes{kWordBytes}),
+              HB_F(secrets, Most{kFileLines}, Bytes{kWordBytes}, Bytes{kWordBytes}))
 };
 
-// "tcp 127.0.0.1:80"
+// For people, without anything that may be a secret: its name, or "tcp 127.0.0.1:80".
 [[nodiscard]] std::string to_string(const HealthCheck& check);
 // All of it, as it follows `health` in ha.cf.
 [[nodiscard]] std::string line_of(const HealthCheck& check);
@@ -333,7 +344,8 @@ struct Settings {
     Fencing fencing;
     std::vector<Group> groups;  // in file order
     // Raw text of every directive as written, for HA_<directive> of scripts; without the lines of
-    // fence devices, which have passwords. Of a directive given
+    // fence devices, which have passwords, and without the arguments in `health` and `notify`
+    // lines. Of a directive given
     // on several lines: the lines' texts, with a newline between them.
     std::map<std::string, std::string> raw;
     HB_FIELDS(Settings, HB_F(nodes, Most{limits::kNodes}, Name{limits::kNodeNameBytes}),

@@ -19,6 +19,7 @@
 
 #include "common/base/assert.hpp"
 #include "common/runtime/exec_child.hpp"
+#include "common/runtime/private_words.hpp"
 #include "common/runtime/system_clock.hpp"
 
 namespace hb::runtime {
@@ -158,6 +159,14 @@ ChildProcess::ChildProcess(EventLoop& loop, const ChildSpec& spec, Callbacks cal
 Result<std::unique_ptr<ChildProcess>> ChildProcess::start(EventLoop& loop, const ChildSpec& spec,
                                                           Callbacks callbacks) {
     HB_ASSERT(!spec.argv.empty());
+    if (!spec.private_text.empty()) {
+        const Result<UniqueFd> words = make_input(spec.private_text);
+        if (!words) return std::unexpected(words.error());
+        ChildSpec with_file = spec;
+        with_file.private_text.clear();
+        with_file.fds.push_back({.fd = words->get(), .as = kWordsFd});
+        return start(loop, with_file, std::move(callbacks));
+    }
     expect_children();
     Result<Pipe> hold = make_pipe(0);
     if (!hold) return std::unexpected(hold.error());

@@ -79,6 +79,10 @@ struct ChildSpec {
     bool is_ordinary = false;
     // Leaves nothing running that had to survive our end of its output pipe.
     bool has_sigpipe = false;
+    // It can gain no privileges, and root's child has an empty bounding set.
+    bool is_confined = false;
+    std::optional<gid_t> gid = {};  // its only one, of those that we have; the groups stay
+    std::string private_text = {};  // on kWordsFd (private_words.hpp); empty: there is no such file
 };
 
 class ChildProcess {

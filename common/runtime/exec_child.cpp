@@ -57,7 +57,10 @@ void PreparedExec::run() const noexcept {
     wait_until_released();
     reset_process();
     arrange_descriptors();
+    if (spec_.is_confined) confine();
     if (spec_.identity) become_user();
+    if (spec_.gid && ::setresgid(*spec_.gid, *spec_.gid, *spec_.gid) != 0)
+        cannot("cannot take the group of", 126);
     // After the change of user, which would clear it.
     if (spec_.death_signal != 0) ::prctl(PR_SET_PDEATHSIG, spec_.death_signal, 0, 0, 0);
     if (::chdir(spec_.directory.c_str()) != 0) cannot("no working directory for", 126);
@@ -143,6 +146,13 @@ void PreparedExec::arrange_descriptors() const noexcept {
     for (std::size_t i = 0; i < spec_.fds.size(); ++i)
         if (parked[i] < 0 || ::dup2(parked[i], spec_.fds[i].as) < 0)
             cannot("no descriptor for", 126);
+}
+
+void PreparedExec::confine() const noexcept {
+    if (::geteuid() == 0)
+        for (int capability = 0; ::prctl(PR_CAPBSET_READ, capability, 0, 0, 0) >= 0; ++capability)
+            if (::prctl(PR_CAPBSET_DROP, capability, 0, 0, 0) != 0) cannot("cannot confine", 126);
+    if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) cannot("cannot confine", 126);
 }
 
 void PreparedExec::become_user() const noexcept {

@@ -1,7 +1,7 @@
 common_sources += files('clock.cpp')
 process_sources += files(
   'cgroup.cpp', 'channel.cpp', 'channel_sockets.cpp', 'child_process.cpp', 'command_line.cpp',
-  'event_loop.cpp', 'events.cpp', 'exec_child.cpp', 'privileges.cpp', 'realtime.cpp',
+  'event_loop.cpp', 'events.cpp', 'exec_child.cpp', 'private_words.cpp', 'privileges.cpp', 'realtime.cpp',
   'socket_address.cpp', 'syscall_profile.cpp', 'system_clock.cpp',
 )
 daemon_sources += files(

@@ -3,6 +3,7 @@
 #include <cap-ng.h>
 #include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <grp.h>
 #include <pwd.h>
 #include <sys/prctl.h>
@@ -10,6 +11,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cctype>
 #include <cerrno>
 
 #include "common/base/text.hpp"
@@ -66,19 +68,23 @@ Result<void> expect_capabilities(std::string_view status, std::string_view key,
     return {};
 }
 
-Result<void> expect_ids(std::string_view status, std::string_view key, std::uint64_t wanted) {
+Result<void> expect_ids(std::string_view status, std::string_view key, std::uint64_t id,
+                        std::optional<std::uint64_t> saved = {}) {
+    constexpr std::size_t kSaved = 2;  // real, effective, saved, for files
     const auto values = values_of(status, key);
     if (!values || values->size() != 4) return failure(fmt::format("{} cannot be read", key));
-    for (const std::string_view v : *values)
-        if (whole_number<std::uint64_t>(v) != wanted)
-            return failure(fmt::format("{} is {}, not {}", key, v, wanted));
+    for (std::size_t i = 0; i < values->size(); ++i) {
+        const std::uint64_t wanted = i == kSaved ? saved.value_or(id) : id;
+        if (whole_number<std::uint64_t>(values->at(i)) != wanted)
+            return failure(fmt::format("{} is {}, not {}", key, values->at(i), wanted));
+    }
     return {};
 }
 
-Result<void> drop_ids(const Identity& who) {
+Result<void> drop_ids(const Identity& who, gid_t saved_gid) {
     if (::prctl(PR_SET_KEEPCAPS, 1, 0, 0, 0) != 0) return errno_failure("PR_SET_KEEPCAPS");
     if (::setgroups(who.groups.size(), who.groups.data()) != 0) return errno_failure("setgroups");
-    if (::setresgid(who.gid, who.gid, who.gid) != 0) return errno_failure("setresgid");
+    if (::setresgid(who.gid, who.gid, saved_gid) != 0) return errno_failure("setresgid");
     if (::setresuid(who.uid, who.uid, who.uid) != 0) return errno_failure("setresuid");
     return {};
 }
@@ -98,11 +104,14 @@ Result<void> drop_capabilities(const PrivilegePlan& plan) {
 
 Result<void> drop_privileges(const PrivilegePlan& plan) {
     if (capng_get_caps_process() != 0) return failure("own capabilities cannot be read");
+    std::vector<std::string> missing;
     for (const int c : plan.capabilities)
         if (!capng_have_capability(CAPNG_PERMITTED, static_cast<unsigned>(c)))
-            return failure(fmt::format(
-                "{} is not there to be kept (does the container or the unit take it away?)",
-                capng_capability_to_name(static_cast<unsigned>(c))));
+            missing.push_back(capability_name(c));
+    if (!missing.empty())
+        return failure(
+            fmt::format("{} cannot be kept (does the container or the unit take it away?)",
+                        fmt::join(missing, ", ")));
 
     // The bounding set goes first: to shrink it takes a capability that goes next.
     if (!plan.keep_bounding_set) {
@@ -113,7 +122,9 @@ Result<void> drop_privileges(const PrivilegePlan& plan) {
     if (::prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0) != 0 && errno != EINVAL)
         return errno_failure("PR_CAP_AMBIENT_CLEAR_ALL");
     if (plan.identity.uid != 0)
-        if (Result<void> done = drop_ids(plan.identity); !done) return done;
+        if (Result<void> done = drop_ids(plan.identity, plan.saved_gid.value_or(plan.identity.gid));
+            !done)
+            return done;
     if (Result<void> done = drop_capabilities(plan); !done) return done;
     if (plan.no_new_privileges && ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)
         return errno_failure("PR_SET_NO_NEW_PRIVS");
@@ -147,7 +158,8 @@ Result<void> check_status_text(std::string_view status, const PrivilegePlan& pla
         if (Result<void> good = expect_capabilities(status, "CapBnd", 0); !good) return good;
     if (Result<void> good = expect_ids(status, "Uid", plan.identity.uid); !good) return good;
     if (plan.identity.uid != 0) {
-        if (Result<void> good = expect_ids(status, "Gid", plan.identity.gid); !good) return good;
+        if (Result<void> good = expect_ids(status, "Gid", plan.identity.gid, plan.saved_gid); !good)
+            return good;
         const auto groups = values_of(status, "Groups");
         if (!groups) return failure("Groups cannot be read");
         for (const std::string_view g : *groups) {
@@ -163,6 +175,19 @@ Result<void> check_status_text(std::string_view status, const PrivilegePlan& pla
             return failure("NoNewPrivs is not set");
     }
     return {};
+}
+
+bool has_capability(int capability) {
+    return capng_get_caps_process() == 0 &&
+           capng_have_capability(CAPNG_EFFECTIVE, static_cast<unsigned>(capability)) != 0;
+}
+
+std::string capability_name(int capability) {
+    const char* const known = capng_capability_to_name(static_cast<unsigned>(capability));
+    std::string name = known == nullptr ? std::to_string(capability) : known;
+    for (char& c : name)
+        c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+    return "CAP_" + name;
 }
 
 std::optional<Identity> login_of(const std::string& name) {

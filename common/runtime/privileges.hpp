@@ -17,10 +17,6 @@
 
 namespace hb::runtime {
 
-// The user and group of all daemons but hb-master and hb-resource, which are root.
-inline constexpr char kSuiteUser[] = "hacluster";
-inline constexpr char kSuiteGroup[] = "haclient";
-
 // As a login of that user would have it: primary group and all others. None: no such user.
 [[nodiscard]] std::optional<Identity> login_of(const std::string& user);
 
@@ -29,6 +25,7 @@ enum class SyscallProfile : std::uint8_t {
     kNone,      // no filter: hb-master, hb-resource (their agents are arbitrary programs that
                 // would inherit it)
     kChannels,  // reads and writes what it was given; journal: hb-membership, hb-ipfail
+    kServer,    // and connects to the control socket: hb-web
     kNetwork,   // and sockets, packet sockets, netlink: hb-comm
 };
 
@@ -39,6 +36,7 @@ struct PrivilegePlan {
     bool keep_bounding_set = false;
     bool no_new_privileges = true;
     SyscallProfile profile = SyscallProfile::kNone;
+    std::optional<gid_t> saved_gid = {};  // another one than identity.gid, for its children
     bool explain_denied = false;  // debug: name the refused system call on stderr, then die
 };
 
@@ -54,6 +52,13 @@ struct PrivilegePlan {
 
 // Loads the filter of a profile; for drop_privileges(). Irrevocable, inherited by children.
 [[nodiscard]] Result<void> load_syscall_filter(SyscallProfile profile, bool explain_denied);
+
+// The calls that the profile allows without a condition, by their names on all processors.
+[[nodiscard]] std::vector<std::string> allowed_system_calls(SyscallProfile profile);
+
+// Whether this process can use that CAP_*.
+[[nodiscard]] bool has_capability(int capability);
+[[nodiscard]] std::string capability_name(int capability);  // "CAP_NET_ADMIN"
 
 // SCHED_RR (not inherited by children) and locked memory. Returns what could not be had, one
 // sentence part each ("memory is not locked: ..."); empty: all well. Containers often refuse.

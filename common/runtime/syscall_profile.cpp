@@ -16,6 +16,9 @@
 #include <cstdlib>
 #include <cstring>
 #include <memory>
+#include <string>
+#include <utility>
+#include <vector>
 
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/sanitized.hpp"
@@ -115,6 +118,37 @@ constexpr const char* kAnsweredNo[] = {"open",     "openat", "stat",      "newfs
                                        "statx",    "access", "faccessat", "faccessat2",
                                        "readlink", "clone3", "sysinfo"};
 
+// Newer C libraries try these, and go on without them.
+constexpr const char* kAnsweredUnknown[] = {"getcpu",    "getrlimit", "map_shadow_stack",
+                                            "mseal",     "openat2",   "prlimit64"};
+
+// What a call is named on 32-bit processors, where the name is more than the usual ending.
+constexpr std::pair<std::string_view, const char*> kOtherNames[] = {
+    {"getrlimit", "ugetrlimit"}, {"lseek", "_llseek"}, {"mmap", "mmap2"},
+    {"newfstatat", "fstatat64"}, {"recvfrom", "recv"}, {"rt_sigreturn", "sigreturn"},
+    {"sendto", "send"},
+};
+
+// The call, and its variants for wider ids, offsets and times: getuid32, fcntl64, ppoll_time64.
+std::vector<std::string> names_of_call(const std::string& name) {
+    std::vector<std::string> names = {name};
+    for (const char* ending : {"32", "64", "_time64"})
+        if (::seccomp_syscall_resolve_name((name + ending).c_str()) != __NR_SCMP_ERROR)
+            names.push_back(name + ending);
+    for (const auto& [usual, other] : kOtherNames)
+        if (usual == name) names.emplace_back(other);
+    return names;
+}
+
+// isatty() asks with TCGETS2 from glibc 2.42 on. Its header cannot be included beside <termios.h>.
+struct KernelTermios2 {
+    tcflag_t flags[4];
+    cc_t line;
+    cc_t control[19];
+    speed_t speeds[2];
+};
+constexpr unsigned long kGetTerminal2 = _IOR('T', 0x2A, KernelTermios2);
+
 class Filter {
   public:
     explicit Filter(std::uint32_t default_action) : context_(::seccomp_init(default_action)) {}
@@ -123,13 +157,15 @@ class Filter {
 
     template <typename... Conditions>
     void add(std::uint32_t action, const char* name, Conditions... conditions) {
-        const int number = ::seccomp_syscall_resolve_name(name);
-        if (number == __NR_SCMP_ERROR) return;  // another architecture's
-        const int rc =
-            ::seccomp_rule_add(context_.get(), action, number,
-                               static_cast<unsigned>(sizeof...(conditions)), conditions...);
-        if (rc < 0 && error_.empty())
-            error_ = fmt::format("seccomp rule for {}: {}", name, std::strerror(-rc));
+        for (const std::string& variant : names_of_call(name)) {
+            const int number = ::seccomp_syscall_resolve_name(variant.c_str());
+            if (number == __NR_SCMP_ERROR) continue;  // libseccomp is older than the call
+            const int rc =
+                ::seccomp_rule_add(context_.get(), action, number,
+                                   static_cast<unsigned>(sizeof...(conditions)), conditions...);
+            if (rc < 0 && error_.empty())
+                error_ = fmt::format("seccomp rule for {}: {}", variant, std::strerror(-rc));
+        }
     }
 
     Result<void> load() {
@@ -150,9 +186,19 @@ class Filter {
     std::string error_;
 };
 
-void add_common(Filter& filter) {
-    for (const char* name : kCommon)
+std::vector<const char*> calls_of(SyscallProfile profile) {
+    std::vector<const char*> calls(std::begin(kCommon), std::end(kCommon));
+    if (profile == SyscallProfile::kServer) calls.push_back("connect");
+    if (profile == SyscallProfile::kNetwork)
+        calls.insert(calls.end(), std::begin(kNetwork), std::end(kNetwork));
+    return calls;
+}
+
+void add_common(Filter& filter, SyscallProfile profile) {
+    for (const char* name : calls_of(profile))
         filter.add(SCMP_ACT_ALLOW, name);
+    for (const char* name : kAnsweredUnknown)
+        filter.add(SCMP_ACT_ERRNO(ENOSYS), name);
     // abort() and raise(), to oneself only.
     const auto self = static_cast<scmp_datum_t>(::getpid());
     filter.add(SCMP_ACT_ALLOW, "tgkill", SCMP_A0(SCMP_CMP_EQ, self));
@@ -166,6 +212,7 @@ void add_channels(Filter& filter) {
     filter.add(SCMP_ACT_ALLOW, "socket", SCMP_A0(SCMP_CMP_EQ, AF_UNIX));
     // stdio asks whether stderr is a terminal.
     filter.add(SCMP_ACT_ALLOW, "ioctl", SCMP_A1(SCMP_CMP_EQ, TCGETS));
+    filter.add(SCMP_ACT_ALLOW, "ioctl", SCMP_A1(SCMP_CMP_EQ, kGetTerminal2));
     filter.add(SCMP_ACT_ALLOW, "ioctl", SCMP_A1(SCMP_CMP_EQ, FIONBIO));
     filter.add(SCMP_ACT_ALLOW, "ioctl", SCMP_A1(SCMP_CMP_EQ, FIONREAD));
     filter.add(SCMP_ACT_ALLOW, "prctl", SCMP_A0(SCMP_CMP_EQ, PR_GET_SECCOMP));
@@ -174,8 +221,6 @@ void add_channels(Filter& filter) {
 }
 
 void add_network(Filter& filter) {
-    for (const char* name : kNetwork)
-        filter.add(SCMP_ACT_ALLOW, name);
     // Files are read, never written.
     filter.add(SCMP_ACT_ALLOW, "openat", SCMP_A2(SCMP_CMP_MASKED_EQ, O_ACCMODE | O_CREAT, 0));
     filter.add(SCMP_ACT_ALLOW, "open", SCMP_A1(SCMP_CMP_MASKED_EQ, O_ACCMODE | O_CREAT, 0));
@@ -199,6 +244,14 @@ void explain(int, siginfo_t* info, void*) {
 
 }  // namespace
 
+std::vector<std::string> allowed_system_calls(SyscallProfile profile) {
+    std::vector<std::string> all;
+    for (const char* call : calls_of(profile))
+        for (std::string& name : names_of_call(call))
+            all.push_back(std::move(name));
+    return all;
+}
+
 Result<void> load_syscall_filter(SyscallProfile profile, bool explain_denied) {
     if (kSanitized) return {};
     if (explain_denied) {
@@ -213,11 +266,12 @@ Result<void> load_syscall_filter(SyscallProfile profile, bool explain_denied) {
         case SyscallProfile::kNone:
             return {};
         case SyscallProfile::kChannels:
-            add_common(filter);
+        case SyscallProfile::kServer:
+            add_common(filter, profile);
             add_channels(filter);
             break;
         case SyscallProfile::kNetwork:
-            add_common(filter);
+            add_common(filter, profile);
             add_network(filter);
             break;
     }

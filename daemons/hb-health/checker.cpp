@@ -1,6 +1,8 @@
 #include "daemons/hb-health/checker.hpp"
 
+#include <fmt/format.h>
 #include <signal.h>
+#include <sys/prctl.h>
 
 #include <map>
 #include <utility>
@@ -9,16 +11,28 @@
 #include "common/config/parser.hpp"
 #include "common/runtime/channel.hpp"
 #include "daemons/hb-health/host_checks.hpp"
+#include "daemons/skeleton/line_command.hpp"
 #include "proto/codec.hpp"
 
 namespace hb::health {
 
-int run_checker(const std::vector<std::string>& lines) {
+int run_checker(const std::vector<std::string>& arguments) {
     ::signal(SIGPIPE, SIG_IGN);
+    ::prctl(PR_SET_NAME, "hb-health");  // hb-master starts it by a descriptor of its file
+    const bool are_private = arguments.size() == 1 && arguments.front().starts_with("--");
+    const auto given = are_private ? skeleton::read_lines() : skeleton::PrivateLines{arguments, {}};
+    if (!given) {
+        fmt::print(stderr, "hb-health: {}\n", given.error().text);
+        return 1;
+    }
     std::map<std::string, config::HealthCheck, std::less<>> mine;
-    for (const std::string& line : lines)
-        for (config::HealthCheck& check : config::parse_ha_cf("health " + line).settings.health)
+    for (const std::string& line : given->lines) {
+        config::Parsed parsed = config::parse_ha_cf("health " + line);
+        for (config::HealthCheck& check : parsed.settings.health) {
+            check.secrets = given->secrets;
             mine.emplace(line, std::move(check));
+        }
+    }
     runtime::EventLoop loop;
     HostChecks checks(loop);
     std::unique_ptr<runtime::Channel> channel;

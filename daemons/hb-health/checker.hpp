@@ -12,7 +12,8 @@ inline constexpr char kCheckerOption[] = "--checker";
 // The command: a channel to who asks has to be on descriptor kCheckerFd.
 inline constexpr int kCheckerFd = 3;
 
-// Makes these checks (line_of), and no others, when it is asked to. Ends with its channel.
-[[nodiscard]] int run_checker(const std::vector<std::string>& lines);
+// Makes the checks that it was started with, and no others, when it is asked to. Ends with its
+// channel. `arguments`: the option for private words; from a hb-master of 0.1.0, the lines.
+[[nodiscard]] int run_checker(const std::vector<std::string>& arguments);
 
 }  // namespace hb::health

@@ -22,6 +22,7 @@ HealthSettings health_settings(const config::Settings& settings, MonoTime suite_
 
 // "web user=nagios tcp 127.0.0.1:80": several lines may have one target.
 std::string name_of(const config::HealthCheck& check) {
+    if (!check.name.empty()) return check.name;
     const std::string groups =
         check.groups.empty() ? "all" : fmt::format("{}", fmt::join(check.groups, ","));
     return fmt::format("{}{}{} {}", groups, check.user.empty() ? "" : " user=", check.user,

@@ -11,10 +11,10 @@
 #include <cstring>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <optional>
-#include <sstream>
 
+#include "common/config/command_words.hpp"
+#include "common/config/redaction.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/socket_address.hpp"
 #include "common/runtime/system_clock.hpp"
@@ -22,6 +22,7 @@
 #include "daemons/hb-health/dns_question.hpp"
 #include "daemons/hb-health/http_answer.hpp"
 #include "daemons/hb-health/tls_talk.hpp"
+#include "daemons/skeleton/line_command.hpp"
 
 namespace hb::health {
 
@@ -51,13 +52,13 @@ class Connected final : public HostChecks::Running {
   public:
     Connected(runtime::EventLoop& loop, const config::HealthCheck& check, Ended ended)
         : ended_(std::move(ended)),
-          word_(check.word),
+          word_(config::unquoted(check.word)),
           event_(loop, [this](runtime::Readiness ready) noexcept { go_on(ready); }),
           timeout_(loop, [this]() noexcept { ended_("no answer in time"); }) {
         timeout_.arm(runtime::now() + check.timeout);
         std::string endpoint = check.target;
         if (check.kind != config::CheckKind::kTcp) {
-            const Url url = url_of(check.target);
+            const Url url = url_of(config::unquoted(check.target, check.secrets));
             endpoint = url.endpoint;
             question_ = fmt::format(
                 "GET {} HTTP/1.0\r\nHost: {}\r\nUser-Agent: ha-suite\r\nConnection: close\r\n\r\n",
@@ -177,25 +178,45 @@ class Unit final : public HostChecks::Running {
     runtime::Timer timeout_;
 };
 
+// hb-health keeps the group of its checks there (program_table.cpp). A checker has only one.
+gid_t saved_gid() {
+    gid_t real = 0;
+    gid_t effective = 0;
+    gid_t saved = 0;
+    ::getresgid(&real, &effective, &saved);
+    return saved;
+}
+
 class Program final : public HostChecks::Running {
   public:
     Program(runtime::EventLoop& loop, const config::HealthCheck& check, Made made)
         : made_(std::move(made)), is_nagios_(check.kind == config::CheckKind::kNagios) {
-        std::istringstream words(check.target);
-        const std::vector<std::string> argv{std::istream_iterator<std::string>(words), {}};
+        const config::CommandWords command = config::split_command(check.target, check.secrets);
+        runtime::ChildSpec start{.environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
+                                 .death_signal = SIGKILL,
+                                 .timeout = check.timeout,
+                                 .grace = Duration::zero(),
+                                 .is_ordinary = true,
+                                 .has_sigpipe = true,
+                                 .gid = saved_gid()};
+        skeleton::set_command(command, start);
+        std::vector<std::string> arguments(command.words.begin() + 1, command.words.end());
+        for (const std::string& written : check.environment) {
+            const std::string variable = config::unquoted(written, check.secrets);
+            const std::size_t value = variable.find('=') + 1;
+            std::erase_if(start.environment, [&](const std::string& other) {
+                return other.starts_with(variable.substr(0, value));
+            });
+            start.environment.push_back(variable);
+            arguments.push_back(variable.substr(value));
+        }
+        redacted_ = config::Redaction(arguments, check.secrets);
         auto child = runtime::ChildProcess::start(
-            loop,
-            {.argv = argv,
-             .environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C"},
-             .death_signal = SIGKILL,
-             .timeout = check.timeout,
-             .grace = Duration::zero(),
-             .is_ordinary = true,
-             .has_sigpipe = true},
+            loop, start,
             {.before_exec = {},
              .on_line =
                  [this](std::string_view line) noexcept {
-                     if (!line.empty()) last_line_ = line;
+                     if (!line.empty()) last_line_ = redacted_(line);
                  },
              .on_exit = [this](const runtime::ExitStatus& end) noexcept { exited(end); }});
         if (child)
@@ -215,6 +236,7 @@ class Program final : public HostChecks::Running {
 
     Made made_;
     bool is_nagios_;
+    config::Redaction redacted_;
     std::string last_line_;
     std::unique_ptr<runtime::ChildProcess> child_;
 };
@@ -262,7 +284,9 @@ std::unique_ptr<HostChecks::Running> HostChecks::make(const config::HealthCheck&
         case config::CheckKind::kNagios:
             return std::make_unique<Program>(loop_, check, made);
         case config::CheckKind::kFile:
-            ended(::access(check.target.c_str(), F_OK) == 0 ? "" : std::strerror(errno));
+            ended(::access(config::unquoted(check.target).c_str(), F_OK) == 0
+                      ? ""
+                      : std::strerror(errno));
             return nullptr;
         case config::CheckKind::kProcess:
             ended(process_runs(check.target) ? "" : "no process has that name");

@@ -18,6 +18,7 @@
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/cgroup_tree.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "daemons/hb-master/needed_capabilities.hpp"
 #include "daemons/hb-master/serial_device.hpp"
 #include "daemons/skeleton/arguments.hpp"
 
@@ -112,9 +113,10 @@ MasterDaemon::~MasterDaemon() {
 void MasterDaemon::open_control_socket() {
     // hb-membership decides which user may ask for what; users outside haclient can connect only if
     // apiauth lets one of them look.
-    const bool for_others = suite_.prepared.lookers != ipc::Lookers{};
+    const ipc::Lookers& lookers = suite_.prepared.lookers;
+    const bool for_others = !lookers.uids.empty() || !lookers.gids.empty();
     auto control = runtime::listen_at(suite_.prepared.options.run_dir + "/control",
-                                      for_others ? 0666 : 0660, 0, suite_.prepared.hacluster.gid);
+                                      for_others ? 0666 : 0660, 0, suite_.prepared.accounts.haclient);
     if (!control) throw std::runtime_error(control.error().text);
     control_ = std::move(*control);
 }
@@ -180,8 +182,9 @@ void MasterDaemon::carry_out(const StartProgram& action) {
         .debug = suite_.prepared.loaded.settings.debug > 0,
         .realtime = wants_realtime ? static_cast<int>(suite_.prepared.loaded.settings.rtprio) : 0,
         .host = suite_.prepared.loaded.own_node,
-        .uid = suite_.prepared.hacluster.uid,
-        .gid = suite_.prepared.hacluster.gid};
+        .accounts = suite_.prepared.accounts,
+        .binds_low_port = program == Program::kComm &&
+                          has_low_heartbeat_port(reload_.settings_for(program).settings)};
     const std::string path = find_program(suite_.prepared.options.libexec_dir, name);
     auto started = DaemonProcess::start(
         suite_.loop,
@@ -281,23 +284,18 @@ void MasterDaemon::carry_out(const StartClient& action) {
     const RespawnClient& client = suite_.prepared.clients.at(action.client);
     runtime::UniqueFd channel;
     if (client.is_checker) channel = open_checker(action.client);
-    suite_.log.log(Level::kInfo, "client-started",
-                   fmt::format("Starting child client \"{}\" ({},{})", client.command,
-                               client.identity.uid, client.identity.gid));
-    std::vector<runtime::PassedFd> fds;
+    runtime::ChildSpec start = client.start;
+    const runtime::Identity who = start.identity.value_or(
+        skeleton::identity_of(skeleton::Role::kWeb, suite_.prepared.accounts));
+    suite_.log.log(
+        Level::kInfo, "client-started",
+        fmt::format("Starting child client \"{}\" ({},{})", client.line.command, who.uid, who.gid));
+    if (start.environment.empty()) start.environment = client_environment();
     if (client.has_memory && suite_.prepared.client_memory)
-        fds.push_back({.fd = suite_.prepared.client_memory.get(), .as = kMemoryFd});
-    if (channel) fds.push_back({.fd = channel.get(), .as = skeleton::kMasterFd});
+        start.fds.push_back({.fd = suite_.prepared.client_memory.get(), .as = kMemoryFd});
+    if (channel) start.fds.push_back({.fd = channel.get(), .as = skeleton::kMasterFd});
     auto started = runtime::ChildProcess::start(
-        suite_.loop,
-        {.argv = {"/bin/sh", "-c", "exec " + client.command},
-         .environment = client.environment.empty() ? client_environment() : client.environment,
-         .identity = client.identity,
-         .fds = std::move(fds),
-         .capture_output = false,
-         .inherit_output = client.is_own,
-         .death_signal = SIGTERM,
-         .is_ordinary = true},
+        suite_.loop, start,
         {.on_exit = [this, index = action.client](const runtime::ExitStatus& status) noexcept {
             checkers_.erase(index);
             feed(ClientExited{index, exit_of(status)});
@@ -329,7 +327,7 @@ void MasterDaemon::tell_of_checker(std::size_t client) {
     if (health == nullptr) return;
     std::vector<runtime::UniqueFd> fds;
     fds.emplace_back(::fcntl(checkers_.at(client).get(), F_DUPFD_CLOEXEC, 3));
-    health->send(ipc::CheckerChannel{suite_.prepared.clients.at(client).user}, std::move(fds));
+    health->send(ipc::CheckerChannel{suite_.prepared.clients.at(client).line.user}, std::move(fds));
 }
 
 void MasterDaemon::carry_out(const EndClient& action) {

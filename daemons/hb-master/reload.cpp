@@ -53,7 +53,7 @@ void Reload::ask(const Wanted& wanted) {
     const std::string& directory =
         wanted.directory.empty() ? suite_.prepared.options.config_dir : wanted.directory;
     Reread fresh = reread(suite_.prepared.options, directory, suite_.prepared.loaded,
-                          suite_.prepared.hacluster, suite_.log, !wanted.dry_run);
+                          suite_.prepared.accounts, suite_.log, !wanted.dry_run);
     if (wanted.dry_run && (!fresh.outcome.ok || fresh.outcome.changes.empty())) {
         wipe(fresh.loaded);
         wanted.then(fresh.outcome);
@@ -152,7 +152,7 @@ void Reload::carry_out(const Replace& action) {
 void Reload::adopt_clients() {
     std::vector<ClientLine> lines;
     for (const RespawnClient& client : fresh_->clients)
-        lines.push_back({client.user, client.command});
+        lines.push_back(client.line);
     std::vector<SupervisorAction> out;
     const std::vector<std::size_t> places = suite_.core.set_clients(lines, runtime::now(), out);
     for (std::size_t i = 0; i < places.size(); ++i)
@@ -167,7 +167,7 @@ void Reload::carry_out(const SettingsInForce&) {
     const config::Settings& now = suite_.prepared.loaded.settings;
     configure_log(now, suite_.log);
     if (before.logfile != now.logfile || before.debugfile != now.debugfile)
-        logs_.use_files(LogFiles(now.logfile, now.debugfile, suite_.prepared.hacluster.gid));
+        logs_.use_files(LogFiles(now.logfile, now.debugfile, suite_.prepared.accounts.haclient));
     suite_.core.set_deadtime(now.deadtime);
     std::vector<SupervisorAction> out;
     suite_.core.want_health(!now.health.empty(), runtime::now(), out);

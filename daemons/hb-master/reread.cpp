@@ -7,6 +7,7 @@
 #include "common/base/text.hpp"
 #include "common/config/check_system.hpp"
 #include "common/config/reload_plan.hpp"
+#include "daemons/hb-master/needed_capabilities.hpp"
 
 namespace hb::master {
 
@@ -19,12 +20,14 @@ ReloadFinding finding(const config::Diagnostic& d) {
 }  // namespace
 
 Reread reread(const Options& options, const std::string& directory, const config::Loaded& running,
-              const runtime::Identity& hacluster, log::Logger& log, bool say) {
+              const skeleton::Accounts& accounts, log::Logger& log, bool say) {
     Reread result;
     result.loaded = config::load_directory(
         directory, directory == options.config_dir ? options.node : running.own_node);
     config::Diagnostics system;
     check_here(options, result.loaded, system);
+    if (std::string missing = missing_capabilities(result.loaded.settings); !missing.empty())
+        system.error({"ha.cf", 0, 0}, std::move(missing));
     // Only of a node that has a medium now: the reload would cut it off from its peers.
     config::Diagnostics before;
     config::check_any_medium(running.settings, before);
@@ -51,7 +54,7 @@ Reread reread(const Options& options, const std::string& directory, const config
                                    counted(outcome.changes.size(), "change"));
         return result;
     }
-    result.clients = clients_of(options, result.loaded, hacluster, log);
+    result.clients = clients_of(options, result.loaded, accounts, log);
     outcome.ok = true;
     outcome.text =
         outcome.changes.empty() ? "nothing has changed" : counted(outcome.changes.size(), "change");

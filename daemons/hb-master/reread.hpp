@@ -17,7 +17,7 @@ struct Reread {
 
 // `directory`: where the three files are. `say`: what is found goes to the log, too.
 [[nodiscard]] Reread reread(const Options& options, const std::string& directory,
-                            const config::Loaded& running, const runtime::Identity& hacluster,
+                            const config::Loaded& running, const skeleton::Accounts& accounts,
                             log::Logger& log, bool say);
 
 }  // namespace hb::master

@@ -22,22 +22,19 @@
 #include "common/base/text.hpp"
 #include "common/base/version.hpp"
 #include "common/config/check_system.hpp"
-#include "common/config/rc_scripts.hpp"
-#include "common/config/script_environment.hpp"
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/cgroup_tree.hpp"
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-master/call_record.hpp"
 #include "daemons/hb-master/file_store.hpp"
+#include "daemons/hb-master/needed_capabilities.hpp"
 #include "daemons/hb-master/topology.hpp"
 
 namespace hb::master {
 
 namespace {
 
-using runtime::kSuiteGroup;
-using runtime::kSuiteUser;
 constexpr int kLockPollMs = 20;
 constexpr Duration kLockWarning = 10s;
 
@@ -45,26 +42,18 @@ void fail(log::Logger& log, const char* id, const std::string& text) {
     log.log(Level::kError, id, text);
 }
 
-std::optional<runtime::Identity> suite_user(log::Logger& log) {
-    const passwd* user = ::getpwnam(kSuiteUser);
-    const uid_t uid = user != nullptr ? user->pw_uid : 0;
-    const group* group = ::getgrnam(kSuiteGroup);
-    if (user == nullptr || group == nullptr || uid == 0 || group->gr_gid == 0) {
-        fail(log, "no-user",
-             fmt::format("{} {} does not exist: systemd-sysusers makes it from ha-suite.conf, or: "
-                         "groupadd -r {} && useradd -r -g {} -d /nonexistent -s /usr/sbin/nologin "
-                         "{}",
-                         user == nullptr ? "user" : "group",
-                         user == nullptr ? kSuiteUser : kSuiteGroup, kSuiteGroup, kSuiteGroup,
-                         kSuiteUser));
-        return std::nullopt;
-    }
-    return runtime::Identity{.uid = uid, .gid = group->gr_gid, .groups = {}};
+void warn_of_missing_reader(const skeleton::Accounts& accounts, log::Logger& log) {
+    if (accounts.reader != skeleton::kNobody && accounts.readers != skeleton::kNobody) return;
+    log.log(Level::kWarn, "no-reader",
+            fmt::format("user and group {0} do not exist, so nobody and nogroup stand in for them: "
+                        "run systemd-sysusers, or: useradd -r -U -d /nonexistent -s "
+                        "/usr/sbin/nologin {0}",
+                        skeleton::kReaderAccount));
 }
 
 // Those of `apiauth` that are here and may not look anyway.
 ipc::Lookers lookers_of(const std::vector<config::ApiClient>& lines,
-                        const runtime::Identity& hacluster) {
+                        const skeleton::Accounts& accounts) {
     std::set<std::uint32_t> uids, gids;
     for (const config::ApiClient& line : lines) {
         for (const std::string& name : line.users)
@@ -75,9 +64,9 @@ ipc::Lookers lookers_of(const std::vector<config::ApiClient>& lines,
                 gids.insert(members->gr_gid);
     }
     uids.erase(0);
-    uids.erase(hacluster.uid);
-    gids.erase(hacluster.gid);
-    ipc::Lookers lookers;
+    uids.erase(accounts.hacluster);
+    gids.erase(accounts.haclient);
+    ipc::Lookers lookers{.readers = accounts.readers};
     for (const std::uint32_t uid : uids)
         if (lookers.uids.size() < limits::kLookers) lookers.uids.push_back(uid);
     for (const std::uint32_t gid : gids)
@@ -96,11 +85,19 @@ bool make_directory(const std::string& path, mode_t mode, log::Logger& log) {
 }
 
 // Not there: its user does without.
-runtime::UniqueFd make_client_memory(const std::string& path, const runtime::Identity& owner,
+runtime::UniqueFd make_client_memory(const std::string& path, const skeleton::Accounts& accounts,
                                      log::Logger& log) {
     if (!make_directory(path, 0700, log)) return {};
-    runtime::UniqueFd fd(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
-    if (fd && ::fchown(fd.get(), owner.uid, owner.gid) == 0) return fd;
+    runtime::UniqueFd fd(::open(path.c_str(), O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+    const auto give = [&](const char* name, int flags) {
+        return ::fchownat(fd.get(), name, accounts.reader, accounts.readers, flags) == 0;
+    };
+    struct stat there{};
+    if (fd && ::fstat(fd.get(), &there) == 0) {
+        // In 0.1.0 the status page ran as hacluster.
+        if (there.st_uid != accounts.reader) give("incidents.json", AT_SYMLINK_NOFOLLOW);
+        if (give("", AT_EMPTY_PATH)) return fd;
+    }
     fail(log, "no-directory", fmt::format("{}: {}", path, std::strerror(errno)));
     return {};
 }
@@ -211,107 +208,12 @@ bool is_ipfail_wanted(const config::Settings& settings) {
     return false;
 }
 
-// hb-notify once for each notify line, as the line's user, and once as root for hooks in rc.d.
-void add_notifiers(const Options& options, const config::Loaded& loaded,
-                   const runtime::Identity& hacluster, std::vector<RespawnClient>& clients,
-                   log::Logger& log) {
-    const std::string rc_directory = options.config_dir + "/rc.d";
-    const bool has_hooks = !config::find_rc_scripts(rc_directory).empty();
-    if (loaded.settings.notify.empty() && !has_hooks) return;
-    const std::string program = find_program(options.libexec_dir, "hb-notify");
-    if (program.empty())
-        return fail(
-            log, "no-program",
-            fmt::format("{}/hb-notify: not there, or not executable: no program is told what "
-                        "happens",
-                        options.libexec_dir));
-    const std::string base = fmt::format(
-        "{} --run-dir {} --host {} --log {}", shell_word(program), shell_word(options.run_dir),
-        shell_word(loaded.own_node), options.log == log::Target::kStderr ? "stderr" : "journal");
-    for (const config::NotifyLine& line : loaded.settings.notify) {
-        runtime::Identity who = hacluster;
-        if (!line.user.empty()) {
-            std::optional<runtime::Identity> user = runtime::login_of(line.user);
-            if (!user) continue;  // an error, said before
-            who = std::move(*user);
-            who.groups.push_back(hacluster.gid);  // who may listen at the control socket
-        }
-        clients.push_back({.user = line.user.empty() ? kSuiteUser : line.user,
-                           .command = fmt::format("{} -- {}", base, line.command),
-                           .identity = std::move(who),
-                           .is_own = true});
-    }
-    if (!has_hooks) return;
-    clients.push_back({.user = "root",
-                       .command = fmt::format("{} --rc-dir {}", base, shell_word(rc_directory)),
-                       .identity = {},
-                       .is_own = true,
-                       .environment = config::script_environment(loaded.settings, *loaded.self,
-                                                                 options.config_dir)});
-}
-
-// hb-health once more for each user that a health line names, with what that user may.
-void add_checkers(const Options& options, const config::Loaded& loaded,
-                  std::vector<RespawnClient>& clients) {
-    std::map<std::string, std::string> lines;
-    for (const config::HealthCheck& check : loaded.settings.health)
-        if (!check.user.empty()) lines[check.user] += " " + shell_word(line_of(check));
-    const std::string program = find_program(options.libexec_dir, "hb-health");
-    for (const auto& [name, its_lines] : lines)
-        if (std::optional<runtime::Identity> user = runtime::login_of(name))
-            clients.push_back(
-                {.user = name,
-                 .command = fmt::format("{} --checker{}", shell_word(program), its_lines),
-                 .identity = std::move(*user),
-                 .is_own = true,
-                 .is_checker = true});
-}
-
-// hb-web once, for all status pages.
-void add_status_page(const Options& options, const config::Loaded& loaded,
-                     const runtime::Identity& hacluster, std::vector<RespawnClient>& clients,
-                     log::Logger& log) {
-    if (loaded.settings.status_pages.empty()) return;
-    const std::string program = find_program(options.libexec_dir, "hb-web");
-    if (program.empty())
-        return fail(log, "no-program",
-                    fmt::format("{}/hb-web: not there, or not executable: there is no status page",
-                                options.libexec_dir));
-    std::string command =
-        fmt::format("{} --run-dir {} --state-dir /proc/self/fd/{} --host {} --log {}",
-                    shell_word(program), shell_word(options.run_dir), kMemoryFd,
-                    shell_word(loaded.own_node),
-                    options.log == log::Target::kStderr ? "stderr" : "journal");
-    for (const config::StatusPage& page : loaded.settings.status_pages)
-        command += " " + shell_word(page.at);
-    clients.push_back({.user = kSuiteUser,
-                       .command = command,
-                       .identity = hacluster,
-                       .is_own = true,
-                       .environment = {},
-                       .has_memory = true});
-}
-
 }  // namespace
 
 void check_here(const Options& options, const config::Loaded& loaded, config::Diagnostics& to) {
     config::AgentDirectories agents = config::agent_directories(options.config_dir);
     agents.hb_agent = options.libexec_dir + "/hb-agent";
     config::check_system(loaded.settings, agents, to);
-}
-
-std::vector<RespawnClient> clients_of(const Options& options, const config::Loaded& loaded,
-                                      const runtime::Identity& hacluster, log::Logger& log) {
-    std::vector<RespawnClient> clients;
-    for (const config::RespawnLine& line : loaded.settings.respawn) {
-        if (line.is_ipfail || line.is_heartbeat_client) continue;
-        if (std::optional<runtime::Identity> user = runtime::login_of(line.user))
-            clients.push_back({line.user, line.command, std::move(*user)});
-    }
-    add_notifiers(options, loaded, hacluster, clients, log);
-    add_status_page(options, loaded, hacluster, clients, log);
-    add_checkers(options, loaded, clients);
-    return clients;
 }
 
 void configure_log(const config::Settings& settings, log::Logger& log) {
@@ -385,13 +287,20 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     check_here(options, loaded, system);
     const bool ipfail = is_ipfail_wanted(loaded.settings);
     const bool fence = loaded.self && loaded.settings.fencing.is_used_by(*loaded.self);
-    const std::optional<runtime::Identity> hacluster = suite_user(log);
+    const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
+    if (!accounts) fail(log, "no-user", accounts.error().text);
+    const std::string missing = missing_capabilities(loaded.settings);
+    if (!missing.empty()) fail(log, "no-capability", missing);
     const bool has_programs =
         find_programs(options, ipfail, fence, !loaded.settings.health.empty(), log);
-    const bool is_good = loaded.ok() && !system.has_errors() && loaded.self && hacluster;
+    const bool is_good = loaded.ok() && !system.has_errors() && loaded.self && accounts;
     // A start that fails leaves nothing behind, not even a log file.
     std::optional<LogFiles> files;
-    if (is_good && has_programs) files = open_log(loaded, hacluster->gid, log);
+    if (is_good && has_programs && !missing.empty()) {
+        exit_code = kExitPermission;
+        return std::nullopt;
+    }
+    if (is_good && has_programs) files = open_log(loaded, accounts->haclient, log);
     log_diagnostics(loaded.diagnostics, log);
     log_diagnostics(system.sorted(), log);
     if (!files) {
@@ -400,8 +309,9 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     }
     log.log(Level::kInfo, "starting",
             fmt::format("Configuration validated. Starting heartbeat {}", kVersion));
+    warn_of_missing_reader(*accounts, log);
 
-    std::vector<RespawnClient> clients = clients_of(options, loaded, *hacluster, log);
+    std::vector<RespawnClient> clients = clients_of(options, loaded, *accounts, log);
 
     exit_code = kExitFailed;
     if (!make_directory(options.run_dir, 0755, log) ||
@@ -413,7 +323,7 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
         return std::nullopt;
     }
     wait_for_last_run(*lock, log);
-    runtime::UniqueFd memory = make_client_memory(options.state_dir + "/web", *hacluster, log);
+    runtime::UniqueFd memory = make_client_memory(options.state_dir + "/web", *accounts, log);
     std::string cgroups = cgroup_tree(options.run_dir, log);
     end_left_over_calls(options.run_dir, cgroups, log);
     GenerationStore store(options.state_dir);
@@ -427,11 +337,11 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     if (!store.note().empty()) log.log(Level::kWarn, "generation-new", store.note());
     log.log(Level::kInfo, "generation",
             fmt::format("Heartbeat generation: {}", store.generations().own));
-    ipc::Lookers lookers = lookers_of(loaded.settings.apiauth, *hacluster);
+    ipc::Lookers lookers = lookers_of(loaded.settings.apiauth, *accounts);
     exit_code = 0;
     return Prepared{.options = options,
                     .loaded = std::move(loaded),
-                    .hacluster = *hacluster,
+                    .accounts = *accounts,
                     .lookers = std::move(lookers),
                     .clients = std::move(clients),
                     .log_files = std::move(*files),

@@ -11,6 +11,7 @@
 #include "common/log/logger.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/unique_fd.hpp"
+#include "daemons/hb-master/clients.hpp"
 #include "daemons/hb-master/generation_store.hpp"
 #include "daemons/hb-master/log_files.hpp"
 #include "daemons/hb-master/run_lock.hpp"
@@ -22,8 +23,6 @@ inline constexpr int kExitUsage = 2;
 inline constexpr int kExitPermission = 4;
 inline constexpr int kExitNotConfigured = 6;  // as Heartbeat, and LSB
 
-inline constexpr int kMemoryFd = 3;  // of a client that has one
-
 struct Options {
     std::string config_dir;
     std::string state_dir;
@@ -34,25 +33,15 @@ struct Options {
     bool realtime = true;
 };
 
-struct RespawnClient {
-    std::string user;
-    std::string command;
-    runtime::Identity identity;
-    bool is_own = false;                   // hb-notify: it logs where we do
-    bool is_checker = false;               // hb-health as that user: with a channel to hb-health
-    std::vector<std::string> environment;  // complete; empty: what all clients get
-    bool has_memory = false;               // hb-web: it gets Prepared::client_memory
-};
-
 // Everything that the shell runs with.
 struct Prepared {
     Options options;
     config::Loaded loaded;
-    runtime::Identity hacluster;  // and its group haclient
+    skeleton::Accounts accounts;
     ipc::Lookers lookers;         // apiauth
     std::vector<RespawnClient> clients;
     LogFiles log_files;       // our own log goes there already
-    // A directory of hacluster below our own, which that user cannot enter by its path.
+    // A directory of hareader below our own, which that user cannot enter by its path.
     runtime::UniqueFd client_memory;
     std::string cgroup_tree;  // of resource operations; empty: there is none
     RunLock lock;
@@ -66,11 +55,6 @@ struct Prepared {
 
 // What the files and this host make of a configuration, beyond what load_directory() says.
 void check_here(const Options& options, const config::Loaded& loaded, config::Diagnostics& to);
-// The programs of respawn and notify lines, and others that run as such.
-[[nodiscard]] std::vector<RespawnClient> clients_of(const Options& options,
-                                                    const config::Loaded& loaded,
-                                                    const runtime::Identity& hacluster,
-                                                    log::Logger& log);
 // The file to start that program from: the one that was there at the first call, also when an
 // upgrade has put another in its place. So both ends of a channel stay one build.
 [[nodiscard]] const char* program_file(const std::string& path);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/config/compare.hpp"
+
 namespace hb::master {
 
 namespace {
@@ -14,8 +16,22 @@ SupervisorSettings settings_of(const Prepared& with) {
     to.ipfail = std::ranges::any_of(with.loaded.settings.respawn,
                                     [](const auto& line) { return line.is_ipfail; });
     for (const RespawnClient& client : with.clients)
-        to.clients.push_back({client.user, client.command});
+        to.clients.push_back(client.line);
     return to;
+}
+
+// Each daemon gets only the secrets that it works with.
+void remove_secrets(Program program, config::Settings& settings) {
+    settings.notify.clear();
+    if (program != Program::kFence)
+        for (config::FenceDevice& device : settings.fencing.devices)
+            device.parameters.clear();
+    for (config::HealthCheck& check : settings.health) {
+        if (program != Program::kHealth || !check.user.empty()) check.secrets.clear();
+        if (program == Program::kHealth) continue;
+        check.target.clear();
+        check.environment.clear();
+    }
 }
 
 }  // namespace
@@ -51,11 +67,11 @@ ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
             [this](const config::PingNode& ping) { return prepared.store.knows_ping(ping.name); }),
         .witness_word = witness_kept,
         .suite_age = runtime::now() - began};
-    // Passwords of fence devices are for hb-fence only.
-    if (program != Program::kFence)
-        for (config::FenceDevice& device : setup.settings.fencing.devices)
-            device.parameters.clear();
-    if (program == Program::kMembership) setup.files = files_memory();
+    remove_secrets(program, setup.settings);
+    if (program == Program::kMembership) {
+        setup.files = files_memory();
+        setup.digests = config::digests(loaded.settings);
+    }
     if (program != Program::kComm) return setup;
     setup.keys = wire::frame_keys_of(loaded.keys);
     for (const auto& [name, generation] : prepared.store.generations().peers)

@@ -23,8 +23,13 @@ bool is_member(const Caller& caller, const Identity& us) {
     return std::ranges::find(caller.groups, us.haclient) != caller.groups.end();
 }
 
+bool is_reader(const Caller& caller, const Identity& us) {
+    return us.lookers.readers != 0 &&
+           std::ranges::find(caller.groups, us.lookers.readers) != caller.groups.end();
+}
+
 bool is_looker(const Caller& caller, const ipc::Lookers& lookers) {
-    const auto& [uids, gids] = lookers;
+    const auto& [uids, gids, readers] = lookers;
     return std::ranges::find(uids, caller.uid) != uids.end() ||
            std::ranges::find_first_of(caller.groups, gids) != caller.groups.end();
 }
@@ -32,11 +37,12 @@ bool is_looker(const Caller& caller, const ipc::Lookers& lookers) {
 }  // namespace
 
 bool may_look(const Caller& caller, const Identity& us) {
-    return caller.uid == us.hacluster || may_ask(caller, us) || is_looker(caller, us.lookers);
+    return caller.uid == us.hacluster || may_ask(caller, us) || is_reader(caller, us) ||
+           is_looker(caller, us.lookers);
 }
 
 bool may_ask(const Caller& caller, const Identity& us) {
-    return caller.uid == 0 || is_member(caller, us);
+    return (caller.uid == 0 || is_member(caller, us)) && !is_reader(caller, us);
 }
 
 std::string describe(const Caller& caller) {
@@ -109,7 +115,9 @@ void ControlDesk::said(ClientId id, const ipc::ToolToMembership& message, MonoTi
 
 std::uint64_t ControlDesk::admit(ClientId id, Client& client, std::uint64_t wanted, Of of,
                                  std::vector<DeskAction>& out) {
-    const char* const why = !may_ask(client.caller, us_)
+    const char* const why = is_reader(client.caller, us_)
+                                ? "a process in the group hareader may only read the status"
+                            : !may_ask(client.caller, us_)
                                 ? "only root and members of haclient may ask for that"
                             : client.waiting >= kRequestsAtOnce ? "too many requests at once"
                                                                 : nullptr;

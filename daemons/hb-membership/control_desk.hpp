@@ -39,7 +39,7 @@ struct Identity {
     ipc::Lookers lookers;         // others, who may look
 };
 // Status and events: root, hacluster, members of haclient and `lookers`. Requests: root and
-// members.
+// members, unless the process is in the group hareader.
 [[nodiscard]] bool may_look(const Caller& caller, const Identity& us);
 [[nodiscard]] bool may_ask(const Caller& caller, const Identity& us);
 [[nodiscard]] std::string describe(const Caller& caller);  // "root (pid 812)"

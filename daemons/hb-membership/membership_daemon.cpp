@@ -31,7 +31,7 @@ MembershipSettings core_settings(const ipc::Setup& setup, const TestOnlyRulesDro
             .deadtime = setup.settings.deadtime,
             .initdead = setup.settings.initdead,
             .respawned = setup.respawned(),
-            .config = config::digests(setup.settings),
+            .config = setup.digests,
             .witness = setup.settings.witness.has_value(),
             .witness_word = setup.witness_word,
             .files = setup.files,
@@ -346,7 +346,7 @@ void MembershipDaemon::adopt_settings(const ipc::Setup& before) noexcept {
                       .deadtime = s.deadtime,
                       .initdead = s.initdead,
                       .witness = s.witness.has_value()});
-    handle(NewConfig{config::digests(s)});
+    handle(NewConfig{setup_.digests});
 }
 
 void MembershipDaemon::on_reload_answer(const ipc::ReloadAnswer& answer) noexcept {

@@ -5,6 +5,9 @@
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
+#include <utility>
+
+#include "common/runtime/private_words.hpp"
 
 namespace hb::message {
 
@@ -32,17 +35,23 @@ std::string header_text(const std::string& text) {
     return result + fmt::format("=?UTF-8?Q?{}?=", word);
 }
 
-std::vector<std::string> post(const std::string& url, std::vector<std::string> headers) {
-    std::vector<std::string> argv = {"/usr/bin/curl", "--silent",  "--show-error", "--fail",
-                                     "--output",      "/dev/null", "--max-time",   "10",
-                                     "--data-binary", "@-"};
+// The URL is the secret of a webhook, so curl reads it from a file and not from its command line.
+Delivery post(const std::string& url, std::vector<std::string> headers, std::string body) {
+    Delivery how{.argv = {"/usr/bin/curl", "--silent", "--show-error", "--fail", "--globoff",
+                          "--output", "/dev/null", "--max-time", "10", "--data-binary", "@-",
+                          "--config", runtime::kWordsPath},
+                 .input = std::move(body),
+                 .private_text = "url = \""};
     for (std::string& header : headers) {
-        argv.emplace_back("--header");
-        argv.push_back(std::move(header));
+        how.argv.emplace_back("--header");
+        how.argv.push_back(std::move(header));
     }
-    argv.emplace_back("--");
-    argv.push_back(url);
-    return argv;
+    for (const char c : one_line(url)) {
+        if (c == '"' || c == '\\') how.private_text += '\\';
+        how.private_text += c;
+    }
+    how.private_text += "\"\n";
+    return how;
 }
 
 }  // namespace
@@ -69,16 +78,15 @@ std::optional<Delivery> delivery(const std::vector<std::string>& words, const Me
             {"health", kHealth.at(static_cast<std::size_t>(message.health))},
             // Slack, Mattermost and others show this member.
             {"text", fmt::format("{}\n{}", subject, message.body)}};
-        return Delivery{post(words[1], {"Content-Type: application/json"}),
-                        json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace)};
+        return post(words[1], {"Content-Type: application/json"},
+                    json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
     }
     if (is("ntfy", 2)) {
         static constexpr std::array kPriority = {"default", "high", "urgent"};
-        return Delivery{
-            post(words[1],
+        return post(words[1],
                  {"Title: " + subject, std::string("Priority: ") +
-                                           kPriority.at(static_cast<std::size_t>(message.health))}),
-            message.body};
+                                           kPriority.at(static_cast<std::size_t>(message.health))},
+            message.body);
     }
     if (is("nagios", 4))
         return Delivery{{"/usr/bin/tee", "--append", words[3]},

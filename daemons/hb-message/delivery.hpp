@@ -12,6 +12,7 @@ namespace hb::message {
 struct Delivery {
     std::vector<std::string> argv;
     std::string input;
+    std::string private_text = {};  // as in runtime::ChildSpec
 };
 
 // `words`: mail ADDRESS | webhook URL | ntfy URL | nagios HOST SERVICE COMMAND_FILE. Nothing:

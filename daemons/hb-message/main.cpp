@@ -8,10 +8,12 @@
 #include <string>
 #include <vector>
 
+#include "common/config/redaction.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
+#include "common/runtime/private_words.hpp"
 #include "daemons/hb-message/delivery.hpp"
 #include "daemons/hb-message/message_core.hpp"
 #include "daemons/programs.hpp"
@@ -29,6 +31,7 @@ class Sender {
   public:
     explicit Sender(std::vector<std::string> words)
         : words_(std::move(words)),
+          redacted_({words_.begin() + 1, words_.end()}, {}),
           core_(words_.front() == "nagios" ? Reader::kMonitor : Reader::kPerson),
           input_(
               loop_,
@@ -65,9 +68,10 @@ class Sender {
              .timeout = kDeliverWithin,
              .grace = Duration::zero(),
              .is_ordinary = true,
-             .has_sigpipe = true},
+             .has_sigpipe = true,
+             .private_text = how->private_text},
             {.before_exec = {},
-             .on_line = [this](std::string_view line) noexcept { said_ = line; },
+             .on_line = [this](std::string_view line) noexcept { said_ = redacted_(line); },
              .on_exit = [this](const runtime::ExitStatus& end) noexcept { ended(end); }});
         if (child)
             child_ = std::move(*child);
@@ -96,6 +100,7 @@ class Sender {
     }
 
     std::vector<std::string> words_;
+    config::Redaction redacted_;
     MessageCore core_;
     std::string said_;  // the last line of the child
     std::deque<Message> waiting_;
@@ -113,14 +118,17 @@ class Sender {
 
 int hb::message_main(int argc, char** argv) {
     std::vector<std::string> words;
+    bool are_private = false;
     const runtime::CommandLine line = {
         .program = "hb-message",
         .about =
             "Sends messages about the cluster. For a 'notify' line of ha.cf; the words are: "
             "mail ADDRESS | webhook URL | ntfy URL | nagios HOST SERVICE COMMAND_FILE",
-        .options = {},
+        .options = {{runtime::kWordsOption, "", &are_private}},
         .rest = &words};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;
+    if (are_private) words = runtime::read_private_words().value_or(words);
+    runtime::erase_arguments(argc, argv);
     if (!message::delivery(words, {}, 0)) {
         fmt::print(stderr, "hb-message: {}\n", line.about);
         return 2;

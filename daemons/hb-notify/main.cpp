@@ -12,10 +12,12 @@
 #include <vector>
 
 #include "common/base/incident.hpp"
+#include "common/config/redaction.hpp"
 #include "common/log/logger.hpp"
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
+#include "common/runtime/private_words.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-notify/group_roles.hpp"
 #include "daemons/hb-notify/hook_runner.hpp"
@@ -24,6 +26,7 @@
 #include "daemons/hb-notify/rc_hooks.hpp"
 #include "daemons/programs.hpp"
 #include "daemons/skeleton/control_watch.hpp"
+#include "daemons/skeleton/line_command.hpp"
 
 namespace hb::notify {
 namespace {
@@ -35,8 +38,21 @@ struct Options {
     std::string rc_dir;  // either this
     std::string host;
     std::string log = "journal";
-    std::vector<std::string> program;  // or that
+    config::CommandWords program;  // or that
+    config::SecretTexts secrets;
 };
+
+// hb-message hides its own words. The selectors and states of hb-role are no secrets.
+config::Redaction redaction_of(const Options& options) {
+    if (skeleton::is_program(options.program, "hb-message")) return {};
+    std::vector<std::string> arguments(options.program.words.begin() + 1,
+                                       options.program.words.end());
+    if (skeleton::is_program(options.program, "hb-role"))
+        std::erase_if(arguments, [](const std::string& word) {
+            return word.starts_with('@') || word == "INSTANCE" || word == "GROUP";
+        });
+    return {arguments, options.secrets};
+}
 
 std::vector<std::string> own_environment() {
     std::vector<std::string> all;
@@ -124,9 +140,9 @@ Notifier::Notifier(const Options& options, log::Logger& log)
                                fmt::format("waiting for hb-membership ({})", why));
                   }}) {
     const auto say = [this](const Event& event) noexcept { log_.log(event); };
-    if (!options.program.empty())
+    if (!options.program.words.empty())
         feeder_ = std::make_unique<ProgramFeeder>(
-            loop_, options.program, own_environment(),
+            loop_, options.program, redaction_of(options), own_environment(),
             [this](std::uint64_t lost) { return lost_line(lost, stamp()); }, say);
     if (!options.rc_dir.empty())
         hooks_ = std::make_unique<HookRunner>(loop_, options.rc_dir, own_environment(), say);
@@ -152,6 +168,7 @@ int run(const Options& options) {
 
 int hb::notify_main(int argc, char** argv) {
     notify::Options options;
+    bool has_private_words = false;
     const runtime::CommandLine line = {
         .program = "hb-notify",
         .about =
@@ -161,12 +178,19 @@ int hb::notify_main(int argc, char** argv) {
             {
                 {"run-dir", "of the suite", &options.run_dir},
                 {"rc-dir", "run the hooks there", &options.rc_dir},
+                {runtime::kWordsOption, "", &has_private_words},
                 {"host", "this node's name", &options.host, true},
                 {"log", "journal or stderr", &options.log, false, {"journal", "stderr"}},
             },
-        .rest = &options.program};
+        .rest = &options.program.words};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;
-    if (options.program.empty() == options.rc_dir.empty()) {
+    if (has_private_words) {
+        const auto given = skeleton::read_lines();
+        if (!given || given->lines.size() != 1) return runtime::kWrongUsage;
+        options.secrets = given->secrets;
+        options.program = config::split_command(given->lines.front(), options.secrets);
+    }
+    if (options.program.words.empty() == options.rc_dir.empty()) {
         fmt::print(stderr, "hb-notify: either --rc-dir or a program\n");
         return runtime::kWrongUsage;
     }

@@ -12,6 +12,7 @@
 #include <utility>
 
 #include "common/runtime/system_clock.hpp"
+#include "daemons/skeleton/line_command.hpp"
 
 namespace hb::notify {
 
@@ -21,11 +22,12 @@ constexpr std::uint64_t kOutputLines = 20;  // a second
 
 }  // namespace
 
-ProgramFeeder::ProgramFeeder(runtime::EventLoop& loop, std::vector<std::string> argv,
-                             std::vector<std::string> environment, LineQueue::LostLine lost_line,
-                             OnEvent on_event)
+ProgramFeeder::ProgramFeeder(runtime::EventLoop& loop, config::CommandWords command,
+                             config::Redaction redacted, std::vector<std::string> environment,
+                             LineQueue::LostLine lost_line, OnEvent on_event)
     : loop_(loop),
-      argv_(std::move(argv)),
+      command_(std::move(command)),
+      redacted_(std::move(redacted)),
       environment_(std::move(environment)),
       on_event_(std::move(on_event)),
       queue_(kMostLines, std::move(lost_line)),
@@ -42,7 +44,7 @@ void ProgramFeeder::push(std::string line) {
         if (const auto more = losses_.allow("lost", runtime::now()))
             say(Level::kWarn, "notify-lost",
                 fmt::format("{} does not read what happens: the oldest events are dropped{}",
-                            argv_[0], log::more_suffix(*more, 60s)));
+                            command_.program(), log::more_suffix(*more, 60s)));
     if (process_)
         writable_.watch(input_.get(), runtime::Interest::kWrite);
     else
@@ -65,14 +67,14 @@ void ProgramFeeder::start() {
     pause_.started(now);
     delivered_before_ = queue_.delivered();
     if (problem.empty()) {
+        runtime::ChildSpec spec{.environment = environment_,
+                                .fds = {{.fd = unread_.get(), .as = STDIN_FILENO}},
+                                .death_signal = SIGTERM,
+                                .most_lines = std::numeric_limits<std::size_t>::max(),
+                                .is_ordinary = true};
+        skeleton::set_command(command_, spec);
         auto started = runtime::ChildProcess::start(
-            loop_,
-            {.argv = argv_,
-             .environment = environment_,
-             .fds = {{.fd = unread_.get(), .as = STDIN_FILENO}},
-             .death_signal = SIGTERM,
-             .most_lines = std::numeric_limits<std::size_t>::max(),
-             .is_ordinary = true},
+            loop_, spec,
             {.on_line = [this](std::string_view line) noexcept { output(line); },
              .on_exit = [this](const runtime::ExitStatus& status) noexcept { ended(status); }});
         if (started) {
@@ -84,7 +86,7 @@ void ProgramFeeder::start() {
     close_input();
     pause_.ended(false, now);
     restart_.arm(pause_.not_before());
-    say(Level::kError, "notify-not-run", fmt::format("cannot run {}: {}", argv_[0], problem));
+    say(Level::kError, "notify-not-run", fmt::format("cannot run {}: {}", command_.program(), problem));
 }
 
 void ProgramFeeder::feed() noexcept {
@@ -124,7 +126,7 @@ void ProgramFeeder::ended(const runtime::ExitStatus& status) {
     pause_.ended(well, runtime::now());
     if (!well)
         say(Level::kError, "notify-failed",
-            fmt::format("{} {}{}: it is started again in {} s", argv_[0], text,
+            fmt::format("{} {}{}: it is started again in {} s", command_.program(), text,
                         ok ? " without having read anything" : "",
                         std::chrono::duration_cast<std::chrono::seconds>(pause_.pause()).count()));
     restart_.arm(pause_.not_before());
@@ -133,7 +135,7 @@ void ProgramFeeder::ended(const runtime::ExitStatus& status) {
 void ProgramFeeder::output(std::string_view line) {
     if (const auto more = rate_.allow(runtime::now()))
         say(Level::kInfo, "notify-output",
-            fmt::format("{}: {}{}", argv_[0], line, log::more_suffix(*more, 1s)));
+            fmt::format("{}: {}{}", command_.program(), redacted_(line), log::more_suffix(*more, 1s)));
 }
 
 void ProgramFeeder::finish(Duration grace, std::move_only_function<void() noexcept> done) {

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "common/base/event.hpp"
+#include "common/config/redaction.hpp"
 #include "common/log/line_rate.hpp"
 #include "common/log/rate_limiter.hpp"
 #include "common/runtime/child_process.hpp"
@@ -27,9 +28,9 @@ class ProgramFeeder {
     static constexpr std::size_t kMostLines = 1000;
 
     using OnEvent = std::move_only_function<void(const Event&) noexcept>;
-    ProgramFeeder(runtime::EventLoop& loop, std::vector<std::string> argv,
-                  std::vector<std::string> environment, LineQueue::LostLine lost_line,
-                  OnEvent on_event);
+    ProgramFeeder(runtime::EventLoop& loop, config::CommandWords command,
+                  config::Redaction redacted, std::vector<std::string> environment,
+                  LineQueue::LostLine lost_line, OnEvent on_event);
     ProgramFeeder(const ProgramFeeder&) = delete;
     ProgramFeeder& operator=(const ProgramFeeder&) = delete;
 
@@ -47,7 +48,8 @@ class ProgramFeeder {
     void say(Level level, std::string id, std::string text);
 
     runtime::EventLoop& loop_;
-    std::vector<std::string> argv_;
+    config::CommandWords command_;
+    config::Redaction redacted_;  // of what it prints
     std::vector<std::string> environment_;
     OnEvent on_event_;
     LineQueue queue_;

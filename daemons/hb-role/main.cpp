@@ -14,6 +14,7 @@
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
+#include "common/runtime/private_words.hpp"
 #include "daemons/hb-role/role_scripts.hpp"
 #include "daemons/programs.hpp"
 #include "daemons/skeleton/line_input.hpp"
@@ -87,15 +88,18 @@ class Caller {
 
 int hb::role_main(int argc, char** argv) {
     std::vector<std::string> words;
+    bool are_private = false;
     const runtime::CommandLine line = {
         .program = "hb-role",
         .about =
             "Calls programs as keepalived does when a node becomes MASTER, BACKUP, FAULT or "
             "STOP. For a 'notify' line of ha.cf; the words are: "
             "@GROUP:STATE[@NODE] PROGRAM [ARGUMENT...], as often as wanted",
-        .options = {},
+        .options = {{runtime::kWordsOption, "", &are_private}},
         .rest = &words};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;
+    if (are_private) words = runtime::read_private_words().value_or(words);
+    runtime::erase_arguments(argc, argv);
     Result<role::RoleScripts> scripts = role::RoleScripts::read(words);
     if (!scripts) {
         fmt::print(stderr, "hb-role: {}\n", scripts.error().text);

@@ -1,11 +1,9 @@
 #include "daemons/hb-web/incident_file.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
-#include <iostream>
-#include <iterator>
 #include <utility>
 
 #include "common/runtime/state_file.hpp"
@@ -19,13 +17,9 @@ constexpr Duration kGather = 200ms;  // a takeover is several incidents
 constexpr Duration kSign = 60s;      // of life
 constexpr Duration kShort = 5s;      // a restart of this process alone, or of the suite
 constexpr Duration kLast = 2s;
-constexpr int kDirectoryFd = 3;  // of the process that writes
 
 std::string path_in(const std::string& directory) {
     return directory + "/incidents.json";
-}
-std::string path_of(int directory) {
-    return fmt::format("/proc/self/fd/{}", directory);
 }
 
 std::int64_t wall_ms() {
@@ -35,29 +29,22 @@ std::int64_t wall_ms() {
 
 }  // namespace
 
-int keep_incidents(const std::string& directory) {
-    const std::string text{std::istreambuf_iterator<char>(std::cin), {}};
-    const auto done = runtime::replace_durably(path_in(directory), text);
-    if (done) return 0;
-    fmt::print("{}\n", done.error().text);
-    return 1;
-}
-
 IncidentFile::IncidentFile(runtime::EventLoop& loop, log::Logger& log, const std::string& directory,
                            Incidents& incidents)
     : log_(log),
       incidents_(incidents),
-      directory_(directory.empty() ? -1
-                                   : ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)),
-      writer_(loop,
-              {.argv = {"hb-web", "--state-dir", path_of(kDirectoryFd), "--keep-incidents"},
-               .program = "/proc/self/exe",
-               .fds = {{.fd = directory_.get(), .as = kDirectoryFd}}},
-              {.on_kept = [this](const std::string&) noexcept { ended({}); },
-               .on_failed = [this](const std::string& why) noexcept { ended(why); }}),
       due_(loop, [this]() noexcept { write(); }) {
-    if (!directory_) return;
+    if (directory.empty() || ::access(directory.c_str(), F_OK) != 0) return;
     recall(path_in(directory), wall_ms());
+    Result<runtime::UniqueFd> channel = start_incident_writer(path_in(directory));
+    if (!channel) {
+        ended(channel.error().text);
+        return;
+    }
+    writer_.emplace(loop, std::move(*channel),
+                    IncidentWriter::Callbacks{
+                        .on_ended = [this](const std::string& why) noexcept { ended(why); },
+                        .on_gone = [&loop]() noexcept { loop.stop(); }});
     due_.arm(runtime::now());
 }
 
@@ -82,14 +69,14 @@ void IncidentFile::recall(const std::string& path, std::int64_t now_ms) {
 }
 
 void IncidentFile::changed() {
-    if (directory_ && !std::exchange(is_due_, true)) due_.arm(runtime::now() + kGather);
+    if (writer_ && !std::exchange(is_due_, true)) due_.arm(runtime::now() + kGather);
 }
 
 void IncidentFile::write() noexcept {
     if (done_) return std::exchange(done_, nullptr)();
     is_due_ = false;
     due_.arm(runtime::now() + kSign);
-    writer_.keep(incidents_.text());
+    if (writer_) writer_->keep(incidents_.text());
 }
 
 void IncidentFile::ended(const std::string& trouble) noexcept {
@@ -97,12 +84,12 @@ void IncidentFile::ended(const std::string& trouble) noexcept {
         log_.log(Level::kWarn, "incidents-not-kept",
                  fmt::format("the status page cannot keep what happened on disk: {}", trouble));
     trouble_ = trouble;
-    if (done_ && !writer_.is_busy()) due_.arm(runtime::now());
+    if (done_ && writer_ && !writer_->is_busy()) due_.arm(runtime::now());
 }
 
 void IncidentFile::finish(std::move_only_function<void() noexcept> done) {
-    if (!directory_) return done();
-    writer_.keep(incidents_.text());
+    if (!writer_) return done();
+    writer_->keep(incidents_.text());
     done_ = std::move(done);
     due_.arm(runtime::now() + kLast);
 }

@@ -8,21 +8,23 @@
 
 #include <cstdint>
 #include <functional>
+#include <optional>
 #include <string>
 
 #include "common/base/incident.hpp"
 #include "common/log/logger.hpp"
-#include "common/runtime/background_writer.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/unique_fd.hpp"
+#include "daemons/hb-web/incident_writer.hpp"
 #include "daemons/hb-web/incidents.hpp"
 
 namespace hb::web {
 
 class IncidentFile {
   public:
-    // An empty directory: nothing outlives this process.
+    // Reads the file, and starts its writer. An empty directory: nothing outlives this process. If
+    // the writer is killed, the loop is stopped, so that hb-master starts both again.
     IncidentFile(runtime::EventLoop& loop, log::Logger& log, const std::string& directory,
                  Incidents& incidents);
 
@@ -37,15 +39,11 @@ class IncidentFile {
 
     log::Logger& log_;
     Incidents& incidents_;
-    runtime::UniqueFd directory_;
     bool is_due_ = false;
     std::string trouble_;  // of the last try; it was said
     std::move_only_function<void() noexcept> done_;
-    runtime::BackgroundWriter writer_;
+    std::optional<IncidentWriter> writer_;  // none: nothing is kept
     runtime::Timer due_;
 };
-
-// The process that writes: standard input to the file in that directory. Its exit code.
-[[nodiscard]] int keep_incidents(const std::string& directory);
 
 }  // namespace hb::web

@@ -3,9 +3,13 @@
 // cluster.
 #include <fmt/format.h>
 #include <signal.h>
+#include <sys/prctl.h>
+#include <unistd.h>
 
 #include <exception>
+#include <memory>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <vector>
 
@@ -20,6 +24,7 @@
 #include "daemons/hb-web/page.hpp"
 #include "daemons/hb-web/web_server.hpp"
 #include "daemons/programs.hpp"
+#include "daemons/skeleton/arguments.hpp"
 #include "daemons/skeleton/control_watch.hpp"
 
 namespace hb::web {
@@ -30,38 +35,59 @@ constexpr std::string_view kHealthz = "/healthz";
 struct Options {
     std::string run_dir = "/run/ha-suite";
     std::string state_dir;
-    bool keep_incidents = false;
+    skeleton::Accounts accounts;  // all 0: it stays the user that started it
     std::string host;
     std::string log = "journal";
     std::vector<std::string> endpoints;
 };
 
+void must(const Result<void>& done) {
+    if (!done)
+        throw std::runtime_error("refusing to run with privileges that are not as they should be: " +
+                                 done.error().text);
+}
+
+// All of its row in the table of programs but the filter, which its writer of files must not
+// inherit.
+void leave_root(const skeleton::Accounts& accounts) {
+    const pid_t parent = ::getppid();
+    int death_signal = 0;
+    ::prctl(PR_GET_PDEATHSIG, &death_signal);
+    if (::geteuid() == 0 && accounts.reader != 0)
+        must(runtime::drop_privileges(skeleton::privileges_of(skeleton::Role::kWebFile, accounts)));
+    ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+    ::prctl(PR_SET_PDEATHSIG, death_signal);  // a change of user clears it
+    if (::getppid() != parent) throw std::runtime_error("hb-master has ended");
+}
+
 class Site {
   public:
     Site(const Options& options, log::Logger& log)
-        : file_(loop_, log, options.state_dir, incidents_),
-          terminate_(loop_, SIGTERM,
-                     [this]() noexcept { file_.finish([this]() noexcept { loop_.stop(); }); }),
+        : terminate_(loop_, SIGTERM,
+                     [this]() noexcept { file_->finish([this]() noexcept { loop_.stop(); }); }),
           server_(loop_, [this](const std::string& path) { return answer(path); }),
           watch_(loop_, "hb-web", options.run_dir,
                  {.on_status =
                       [this](const ClusterStatus& status, bool is_fresh) noexcept {
                           if (is_fresh && said_ms_ != 0) incidents_.membership_is_back();
                           if (incidents_.look(status_.value_or(status), status, now()))
-                              file_.changed();
+                              file_->changed();
                           status_ = status;
                           said_ms_ = now();
                           metrics_.clear();
                       },
                   .on_event =
                       [this](const Event& event) noexcept {
-                          if (incidents_.see(event, now())) file_.changed();
+                          if (incidents_.see(event, now())) file_->changed();
                           metrics_.clear();
                       },
                   .on_trouble = [this](const std::string&) noexcept { status_.reset(); }}) {
         for (const std::string& endpoint : options.endpoints)
             if (const auto done = server_.listen(endpoint); !done)
                 log.log(Level::kError, "status-page", "no status page at " + done.error().text);
+        leave_root(options.accounts);
+        file_ = std::make_unique<IncidentFile>(loop_, log, options.state_dir, incidents_);
+        must(runtime::load_syscall_filter(skeleton::row_of(skeleton::Role::kWeb).filter, false));
     }
     void run() { loop_.run(); }
 
@@ -91,7 +117,7 @@ class Site {
     Incidents incidents_;
     std::string metrics_;  // empty: something happened since they were asked for
     runtime::EventLoop loop_;
-    IncidentFile file_;
+    std::unique_ptr<IncidentFile> file_;  // made when the ports are open and root is left
     runtime::SignalEvent terminate_;
     WebServer server_;
     skeleton::ControlWatch watch_;
@@ -117,18 +143,18 @@ int serve(const Options& options) {
 
 int hb::web_main(int argc, char** argv) {
     web::Options options;
-    const runtime::CommandLine line = {
+    runtime::CommandLine line = {
         .program = "hb-web",
         .about = "Shows how the cluster is, over HTTP. The words are addresses: 127.0.0.1:9694.",
         .options =
             {
                 {"run-dir", "of the suite", &options.run_dir},
                 {"state-dir", "where it keeps what happened; else nowhere", &options.state_dir},
-                {"keep-incidents", "", &options.keep_incidents},  // only for hb-web itself
                 {"host", "this node's name", &options.host},
                 {"log", "journal or stderr", &options.log, false, {"journal", "stderr"}},
             },
         .rest = &options.endpoints};
+    skeleton::add_options(options.accounts, false, line);
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;
-    return options.keep_incidents ? web::keep_incidents(options.state_dir) : web::serve(options);
+    return web::serve(options);
 }

@@ -3,20 +3,31 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "common/runtime/command_line.hpp"
-
 namespace hb::skeleton {
+
+void add_arguments(const Accounts& accounts, std::vector<std::string>& argv) {
+    argv.insert(argv.end(),
+                {"--uid", std::to_string(accounts.hacluster), "--gid",
+                 std::to_string(accounts.haclient), "--reader-uid", std::to_string(accounts.reader),
+                 "--reader-gid", std::to_string(accounts.readers)});
+}
+
+void add_options(Accounts& accounts, bool are_required, runtime::CommandLine& line) {
+    line.options.insert(line.options.end(),
+                        {{"uid", "of hacluster", &accounts.hacluster, are_required},
+                         {"gid", "of haclient", &accounts.haclient, are_required},
+                         {"reader-uid", "of hareader", &accounts.reader},
+                         {"reader-gid", "of the group hareader", &accounts.readers}});
+}
 
 std::vector<std::string> to_argv(const std::string& program, const Arguments& a) {
     std::vector<std::string> argv = {program,
                                      "--log",
                                      a.log == log::Target::kJournal ? "journal" : "stderr",
                                      "--host",
-                                     a.host,
-                                     "--uid",
-                                     std::to_string(a.uid),
-                                     "--gid",
-                                     std::to_string(a.gid)};
+                                     a.host};
+    add_arguments(a.accounts, argv);
+    if (a.binds_low_port) argv.emplace_back("--low-port");
     if (a.debug) argv.emplace_back("--debug");
     if (a.realtime > 0) {
         argv.emplace_back("--realtime");
@@ -29,7 +40,8 @@ Arguments parse_arguments(int argc, char** argv, const std::string& program) {
     Arguments a;
     std::string target = "stderr";
     unsigned realtime = 0;
-    const runtime::CommandLine line = {
+    a.accounts.reader = a.accounts.readers = kNobody;
+    runtime::CommandLine line = {
         .program = program,
         .about = program +
                  " of ha-suite. Started by hb-master, not by hand: it needs the channel to the "
@@ -42,9 +54,9 @@ Arguments parse_arguments(int argc, char** argv, const std::string& program) {
              "memory",
              &realtime},
             {"host", "name of this node", &a.host, true},
-            {"uid", "user to become", &a.uid, true},
-            {"gid", "group to become", &a.gid, true},
+            {"low-port", "keep the right to bind a port below 1024", &a.binds_low_port},
         }};
+    add_options(a.accounts, true, line);
     if (const auto end = runtime::parse_command_line(argc, argv, line)) std::exit(*end);
     a.log = target == "journal" ? log::Target::kJournal : log::Target::kStderr;
     a.realtime = static_cast<int>(std::min(realtime, 99U));

@@ -23,7 +23,7 @@
 #include "daemons/skeleton/arguments.hpp"
 #include "daemons/skeleton/gap_limit.hpp"
 #include "daemons/skeleton/messages.hpp"
-#include "daemons/skeleton/privilege_table.hpp"
+#include "daemons/skeleton/program_table.hpp"
 #include "proto/codec.hpp"
 
 namespace hb::skeleton {
@@ -291,6 +291,7 @@ void Skeleton::carry_out(ipc::CommitSettings&, std::vector<UniqueFd>&) {
     if (!daemon_ || !prepared_) return give_up("hb-master commits settings that it did not send");
     const ipc::Setup before = *setup_;
     setup_->settings = std::move(prepared_->settings);  // who we are stays
+    setup_->digests = prepared_->digests;
     setup_->keys = std::move(prepared_->keys);
     prepared_.reset();
     const config::Settings& settings = setup_->settings;
@@ -471,7 +472,7 @@ int start(const DaemonSpec& spec, const Arguments& arguments) {
             log.log(Level::kWarn, "realtime-refused", fmt::format("{}, ignoring", refused));
 
     runtime::PrivilegePlan plan =
-        privileges_of(spec.program, {.uid = arguments.uid, .gid = arguments.gid});
+        privileges_of(role_of(spec.program), arguments.accounts, arguments.binds_low_port);
     plan.explain_denied = arguments.debug;
     if (const auto dropped = runtime::drop_privileges(plan); !dropped) {
         log.log(Level::kError, "privileges-not-dropped",

@@ -4,7 +4,7 @@
 // What happens, in order:
 //   1. Arguments, written by the master (arguments.hpp).
 //   2. Real-time priority and locked memory, where asked for; a refusal is one WARN.
-//   3. Privileges dropped as privilege_table.hpp says, and verified. Not so: one ERROR, exit 4.
+//   3. Privileges dropped as program_table.hpp says, and verified. Not so: one ERROR, exit 4.
 //   4. Hello to the master, its Hello and Setup; the daemon is made by its factory (may throw:
 //      logged, exit 1); Ready is sent.
 //   5. The loop. Hello goes first on each neighbour's channel and is checked; the daemon sees

@@ -101,6 +101,13 @@ void make_accounts() {
     unsigned id = 990;
     while (id > 900 && (has_id("/etc/passwd", id) || has_id("/etc/group", id)))
         --id;
+    if (!has_entry("/etc/passwd", "hareader")) {
+        append("/etc/group", fmt::format("hareader:x:{}:", id));
+        append("/etc/passwd",
+               fmt::format("hareader:x:{0}:{0}:ha-suite:/nonexistent:/usr/sbin/nologin", id));
+        while (id > 900 && (has_id("/etc/passwd", id) || has_id("/etc/group", id)))
+            --id;
+    }
     if (!has_entry("/etc/group", "haclient"))
         append("/etc/group", fmt::format("haclient:x:{}:", id));
     if (has_entry("/etc/passwd", "hacluster")) return;

@@ -2,6 +2,7 @@
 // others; who dies meanwhile is respawned with what is in force, or with what it was to have.
 #include <fmt/ranges.h>
 
+#include "common/config/compare.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/comm_process.hpp"
 #include "tests/sim/membership_process.hpp"
@@ -69,6 +70,7 @@ ipc::Setup Node::setup(Kind k) const {
                                          .targets = {{node_id(r), {}}},
                                          .level = level});
     s.fencing.check = {};
+    if (k == Kind::kMembership) setup.digests = config::digests(s);
     return setup;
 }
 

@@ -46,7 +46,9 @@ std::string Process::prepare_settings() {
 
 void Process::adopt_settings() {
     const ipc::Setup before = setup_;
-    setup_.settings = node_.setup(kind_).settings;
+    ipc::Setup fresh = node_.setup(kind_);
+    setup_.settings = std::move(fresh.settings);
+    setup_.digests = fresh.digests;
     gap_limit_.change(setup_.settings.deadtime);
     shell_->adopt_settings(before);
 }

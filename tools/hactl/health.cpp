@@ -33,28 +33,17 @@ class Checker {
             const std::vector<config::HealthCheck>& checks)
         : link_(loop) {
         if (program.empty()) return;
-        std::vector<std::string> argv = {program, health::kCheckerOption};
-        for (const config::HealthCheck& check : checks)
-            if (check.user == user) argv.push_back(line_of(check));
-        std::optional<runtime::Identity> identity;
-        if (::geteuid() == 0) {
-            identity = runtime::login_of(user.empty() ? runtime::kSuiteUser : user);
-            if (!identity) return;
-            if (user.empty()) identity->groups.clear();  // as daemons have it
-        }
+        const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
+        const bool is_root = ::geteuid() == 0;
+        auto start = health::checker_of(user, checks, program, accounts.value_or(skeleton::Accounts{}));
         auto channel = runtime::make_channel_pair();
-        if (!channel) return;
-        auto process =
-            runtime::ChildProcess::start(loop,
-                                         {.argv = argv,
-                                          .environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"},
-                                          .identity = identity,
-                                          .fds = {{channel->second.get(), health::kCheckerFd}},
-                                          .capture_output = false,
-                                          .inherit_output = true,
-                                          .death_signal = SIGKILL,
-                                          .is_ordinary = true},
-                                         {.on_exit = [](const runtime::ExitStatus&) noexcept {}});
+        if (!start || !channel || (is_root && !accounts)) return;
+        if (!is_root) start->identity.reset();
+        start->environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"};
+        start->fds = {{channel->second.get(), health::kCheckerFd}};
+        start->death_signal = SIGKILL;
+        auto process = runtime::ChildProcess::start(
+            loop, *start, {.on_exit = [](const runtime::ExitStatus&) noexcept {}});
         if (!process) return;
         process_ = std::move(*process);
         link_.use(std::move(channel->first));
@@ -102,7 +91,7 @@ ExitCode run_health_test(const HealthOptions& options) {
             checkers.try_emplace(check.user, loop, program, check.user, loaded.settings.health);
         if (!checker->second.is_there()) {
             fmt::print(stderr, "hactl health: cannot start {}/hb-health as {}\n",
-                       options.libexec_dir, check.user.empty() ? runtime::kSuiteUser : check.user);
+                       options.libexec_dir, check.user.empty() ? skeleton::kSuiteUser : check.user);
             return ExitCode::kNotRunning;
         }
     }

@@ -13,6 +13,7 @@
 #include <variant>
 #include <vector>
 
+#include "common/base/cluster_state.hpp"
 #include "common/base/fields.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ipc/files.hpp"
@@ -31,8 +32,9 @@ namespace hb::ipc {
 struct Lookers {
     std::vector<std::uint32_t> uids;
     std::vector<std::uint32_t> gids;
+    std::uint32_t readers = 0;  // the group hareader, whose members may only look; 0: none
     HB_FIELDS(Lookers, HB_F_AS(uids, looker_uids, Most{limits::kLookers}),
-              HB_F_AS(gids, looker_gids, Most{limits::kLookers}))
+              HB_F_AS(gids, looker_gids, Most{limits::kLookers}), HB_F(readers))
 };
 
 inline constexpr std::size_t kPathBytes = 4096;
@@ -56,13 +58,14 @@ struct Setup {
     WitnessWord witness_word;  // hb-membership only: the newest on disk
     FilesMemory files;         // hb-membership only
     Duration suite_age{};      // since the suite was started
+    ConfigDigests digests;     // hb-membership only: of the settings before secrets were taken out
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
               HB_F(cgroup_tree, NameOrNone{kPathBytes}), HB_F(lookers, Spread{}),
               HB_F(known_generations, Most{limits::kNodes}, Given{}, Given{}), HB_F(keys),
               HB_F(pings_known), HB_F(witness_word, Spread{}), HB_F(files, OrNone{}),
-              HB_F(suite_age))
+              HB_F(suite_age), HB_F(digests, Spread{}))
 };
 inline std::string_view fault(const Setup& setup) {
     return rank(setup.self) < setup.settings.nodes.size() ? "" : "self: not among the nodes";

@@ -1,13 +1,27 @@
 // `hactl apply`: the files of one node are in effect on all, or on none.
 #include <fmt/format.h>
 
+#include "common/runtime/sanitized.hpp"
 #include "tests/lab/cluster_test.hpp"
 
 namespace hb::lab {
 namespace {
 
 constexpr const char* kHaresources = "/etc/ha.d/haresources";
+constexpr const char* kAuthkeys = "/etc/ha.d/authkeys";
 constexpr const char* kSecond = "10.77.0.51";
+
+// Whether the key of the laboratory is anywhere in the memory of a process.
+constexpr const char* kSearchMemory = R"(import sys
+with open(f'/proc/{sys.argv[1]}/mem', 'rb', 0) as memory:
+    for line in open(f'/proc/{sys.argv[1]}/maps'):
+        begin, end = (int(address, 16) for address in line.split()[0].split('-'))
+        if line.split()[1].startswith('rw'):
+            memory.seek(begin)
+            if b'a-key-of-the-lab' in memory.read(end - begin):
+                print('found')
+                break
+)";
 
 class Apply : public ClusterTest {
   protected:
@@ -21,6 +35,11 @@ class Apply : public ClusterTest {
                       node(2).read_file(fmt::format("/etc/ha.d/{}", name)))
                 << name;
         EXPECT_THAT(hactl(1, {"diff"}), HasSubstr("are the same"));
+    }
+    std::string shell(unsigned n, const std::string& commands) {
+        const CommandResult result = node(n).run({"sh", "-ec", commands});
+        EXPECT_EQ(result.exit_code, 0) << commands << ": " << result.err;
+        return result.out;
     }
 };
 
@@ -90,6 +109,127 @@ TEST_F(Apply, rotates_the_key_in_one_command) {
     nothing_moved();
     cluster().stop(2);
     EXPECT_THAT(hactl(1, {"key", "rotate"}, 3), HasSubstr("node2 would be shut out"));
+}
+
+TEST_F(Apply, leaves_the_old_key_in_no_file_and_in_no_daemon) {
+    run_cluster();
+    edit(1, kAuthkeys, "#2 md5 a-key-of-the-lab\n");
+    shell(1, "chmod 600 /etc/ha.d/authkeys");
+    hactl(1, {"apply"});
+    shell(2, "cp -p /etc/ha.d/authkeys /etc/ha.d/authkeys.before-join");
+    node(1).write_file("/run/search.py", kSearchMemory);
+    const auto holds_key = [&](const char* daemon) {
+        return shell(1, fmt::format("python3 /run/search.py $(pgrep -xo {})", daemon)) == "found\n";
+    };
+    if (!runtime::kSanitized) {  // the sanitizers' shadow is too large to be read
+        EXPECT_TRUE(holds_key("hb-master"));
+        EXPECT_FALSE(holds_key("hb-comm"));
+        EXPECT_FALSE(holds_key("hb-membership"));
+    }
+    hactl(2, {"key", "rotate"});
+    for (const unsigned n : {1U, 2U})
+        EXPECT_EQ(shell(n, "grep -rlas a-key-of-the-lab /etc/ha.d /var/lib/ha-suite /run/ha-suite || :"), "");
+    expect_same_files();
+}
+
+TEST_F(Apply, moves_no_file_while_a_public_key_is_listed) {
+    ClusterConfig config;
+    config.authkeys = "auth 1\n1 hmac-sha256 a-key-of-the-lab\n";
+    prepare_cluster(config);
+    node(1).write_file(kAuthkeys, config.authkeys + "2 crc\n", 0600);
+    start_cluster();
+    const std::string before = node(1).read_file(kHaresources);
+    edit(2, kHaresources, fmt::format("node2 {}/24\n", kSecond));
+    for (const Argv& command : {Argv{"apply"}, Argv{"diff"}, Argv{"key", "rotate"}})
+        EXPECT_THAT(hactl(1, command, 3), HasSubstr("key 2 of authkeys is crc"));
+    // The other node has a good key alone, and gets the same answer from this one.
+    EXPECT_THAT(hactl(2, {"apply", "haresources"}, 6), HasSubstr("node1: key 2 of authkeys is crc"));
+    const std::string difference = hactl(2, {"diff"}, 7);
+    EXPECT_THAT(difference, HasSubstr("node1: key 2 of authkeys is crc"));
+    EXPECT_THAT(difference, Not(HasSubstr("haresources")));
+    EXPECT_EQ(node(1).read_file(kHaresources), before);
+
+    node(1).write_file(kAuthkeys, config.authkeys, 0600);
+    hactl(1, {"reload"});
+    hactl(2, {"apply"});
+    expect_same_files();
+}
+
+TEST_F(Apply, writes_nothing_on_a_node_that_accepts_no_files) {
+    prepare_cluster();
+    edit(2, "/etc/ha.d/ha.cf", "accept_files off\n");
+    start_cluster();
+    const std::string keys = node(1).read_file(kAuthkeys);
+    edit(1, kHaresources, fmt::format("node2 {}/24\n", kSecond));
+    EXPECT_THAT(hactl(1, {"apply", "--force"}, 6), HasSubstr("'accept_files off'"));
+    for (const unsigned n : {1U, 2U})
+        EXPECT_THAT(hactl(n, {"key", "rotate"}, 3), HasSubstr("'accept_files off'"));
+    for (const unsigned n : {1U, 2U})
+        EXPECT_EQ(node(n).read_file(kAuthkeys), keys);
+    EXPECT_THAT(node(2).read_file(kHaresources), Not(HasSubstr(kSecond)));
+}
+
+TEST_F(Apply, makes_no_copy_more_readable_and_keeps_links_and_groups) {
+    run_cluster();
+    for (const unsigned n : {1U, 2U})
+        shell(n, "cd /etc/ha.d; mkdir /etc/kept; mv haresources /etc/kept; ln -s /etc/kept/haresources; "
+                 "chgrp adm haresources; chmod 640 haresources");
+    shell(1, "cd /etc/ha.d; echo '# a password' | tee -a haresources >> ha.cf; chmod 600 ha.cf");
+    hactl(1, {"apply"});
+    EXPECT_EQ(shell(2, "cd /etc/ha.d; test -L haresources; stat -Lc '%a %G' ha.cf haresources"),
+              "600 root\n640 adm\n");
+    shell(2, "chgrp users /etc/kept/haresources");
+    shell(1, "cd /etc/ha.d; echo '# another one' | tee -a haresources >> ha.cf; chmod 644 ha.cf");
+    hactl(1, {"apply"});
+    EXPECT_EQ(shell(2, "cd /etc/ha.d; stat -Lc %a ha.cf ha.cf.before-apply haresources"),
+              "600\n600\n600\n");
+}
+
+TEST_F(Apply, loses_no_edit_of_another_node_unless_it_is_forced) {
+    run_cluster();
+    edit(2, kHaresources, "# of node2\n");
+    edit(1, kHaresources, "# of node1\n");
+    EXPECT_THAT(hactl(1, {"apply"}, 6), HasSubstr("node2: haresources was changed on this node"));
+    EXPECT_THAT(node(2).read_file(kHaresources), HasSubstr("of node2"));
+    hactl(1, {"apply", "--force", "haresources"});
+    expect_same_files();
+}
+
+TEST_F(Apply, puts_into_effect_only_the_files_that_it_was_asked_for) {
+    run_cluster();
+    for (const unsigned n : {1U, 2U})
+        edit(n, "/etc/ha.d/ha.cf", "an unfinished edit\n");
+    edit(1, kHaresources, fmt::format("node2 {}/24\n", kSecond));
+    hactl(1, {"apply", "haresources"});
+    cluster().wait_owner(2, kSecond);
+    hactl(2, {"key", "rotate"});
+}
+
+TEST_F(Apply, changes_no_key_when_one_node_cannot_write) {
+    run_cluster();
+    const std::string keys = node(1).read_file(kAuthkeys);
+    shell(2, "mount --bind /etc/ha.d /etc/ha.d; mount -o remount,bind,ro /etc/ha.d");
+    for (int run = 0; run < 2; ++run)
+        EXPECT_THAT(hactl(1, {"key", "rotate"}, 3), HasSubstr("Read-only file system"));
+    EXPECT_EQ(node(1).read_file(kAuthkeys), keys);
+    shell(2, "umount /etc/ha.d");
+    hactl(1, {"key", "rotate"});
+    expect_same_files();
+    unsaid({"is dead", "bad frame"});
+}
+
+TEST_F(Apply, shuts_no_node_out_that_is_lost_just_before_a_rotation) {
+    run_cluster();
+    node(2).power_off();
+    hactl(1, {"key", "rotate"}, 3);
+    cluster().boot(2);
+    cluster().wait_settled();
+    cluster().wait("node2 has the same keys", [&] {
+        return node(1).read_file(kAuthkeys) == node(2).read_file(kAuthkeys);
+    });
+    hactl(2, {"key", "rotate"});
+    expect_same_files();
+    unsaid({"bad frame"});
 }
 
 }  // namespace

@@ -10,6 +10,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <functional>
 #include <string>
 
@@ -185,6 +186,19 @@ TEST(StatusText, EveryLineCounts) {
         EXPECT_EQ(checked.error().text, row.problem);
     }
     EXPECT_FALSE(check_status_text("", plan));
+}
+
+TEST(SyscallProfiles, HaveTheNamesOfThirtyTwoBitProcessors) {
+    const auto has = [](SyscallProfile profile, const char* name) {
+        return std::ranges::count(allowed_system_calls(profile), name) == 1;
+    };
+    for (const char* name : {"fcntl64", "fstat64", "_llseek", "getuid32", "clock_gettime64",
+                             "clock_nanosleep_time64", "futex_time64", "ppoll_time64",
+                             "recvmmsg_time64", "timerfd_settime64", "send", "recv", "sigreturn"})
+        EXPECT_TRUE(has(SyscallProfile::kChannels, name)) << name;
+    for (const char* name : {"mmap2", "fstatat64", "stat64", "statfs64", "rt_sigtimedwait_time64"})
+        EXPECT_TRUE(has(SyscallProfile::kNetwork, name)) << name;
+    EXPECT_FALSE(has(SyscallProfile::kServer, "mmap2")) << "only without PROT_EXEC";
 }
 
 }  // namespace

@@ -1,0 +1,36 @@
+// The files of `hactl apply`, as hb-master gets them. Without the key nothing opens. With it, no
+// text breaks root's rules: what is taken has a higher number, and is stored as it was understood.
+#include <cstdint>
+
+#include "common/base/assert.hpp"
+#include "common/config/parser.hpp"
+#include "common/wire/sealed_text.hpp"
+#include "daemons/hb-master/file_rules.hpp"
+
+int fuzz_sealed_files(const std::uint8_t* data, std::size_t size) {
+    using namespace hb;
+    static const config::AuthKeys kKeys =
+        config::parse_authkeys("auth 1\n1 blake2b the-key-of-this-target\n").keys;
+    static const wire::SealReader kReader;
+    const std::string bytes(data, data + size);
+    HB_ASSERT(!kReader.open(bytes, kKeys));
+
+    static_cast<void>(master::FileHistory::parse(bytes));
+    const Result<config::FileSet> set = config::parse_file_set(bytes);
+    if (!set) return 0;
+    HB_ASSERT(set->files.size() <= config::kSharedFiles.size());
+    HB_ASSERT(config::parse_file_set(to_text(*set)).value() == *set);
+
+    config::FileSet here{.in_force = {2, node_id(0)}};
+    here.put({.name = "haresources", .count = 2, .text = "node1 10.0.0.5\n"});
+    master::FileHistory history;
+    history.note(here.files.front());
+    for (const bool accepts : {true, false}) {
+        const auto plan = master::plan_files(*set, {here, here, history, kKeys, accepts}, false);
+        if (!plan) continue;
+        HB_ASSERT(plan->to_store.in_force > here.in_force);
+        for (const config::SharedFile& file : plan->to_store.files)
+            HB_ASSERT(accepts || !file.is_pending);
+    }
+    return 0;
+}

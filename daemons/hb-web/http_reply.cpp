@@ -2,11 +2,30 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cctype>
 #include <charconv>
+
+#include "daemons/hb-web/content_policy.hpp"
 
 namespace hb::web {
 
 namespace {
+
+constexpr std::string_view kEmptyLine = "\r\n\r\n";
+
+// Without the question. A server has to take a whole URL as well, as a proxy is sent one (RFC 9112,
+// 3.2.2).
+std::string_view path_in_target(std::string_view target) {
+    target = target.substr(0, target.find('?'));
+    for (const std::string_view scheme : {"http://", "https://"}) {
+        const auto lower = [](unsigned char c) { return std::tolower(c); };
+        if (!std::ranges::equal(target.substr(0, scheme.size()), scheme, {}, lower)) continue;
+        const std::size_t slash = target.find('/', scheme.size());
+        return slash == std::string_view::npos ? "/" : target.substr(slash);
+    }
+    return target;
+}
 
 // "%2F" is a '/'. What is no two digits stays as it is.
 std::string decoded(std::string_view path) {
@@ -32,6 +51,8 @@ const char* reason_of(int code) {
             return "Not Found";
         case 405:
             return "Method Not Allowed";
+        case 431:
+            return "Request Header Fields Too Large";
         default:
             return "Service Unavailable";
     }
@@ -39,23 +60,36 @@ const char* reason_of(int code) {
 
 }  // namespace
 
+bool can_reply(std::string_view request) {
+    return request.size() >= kMostHeadBytes || request.contains(kEmptyLine);
+}
+
+bool is_too_long(std::string_view request) {
+    return request.size() >= kMostHeadBytes &&
+           !request.substr(0, kMostHeadBytes).contains(kEmptyLine);
+}
+
 std::string reply(std::string_view request, const OnRequest& on_request) {
     const std::string_view line = request.substr(0, request.find("\r\n"));
     const std::size_t first = line.find(' ');
     const std::size_t last = line.rfind(' ');
     const std::string_view method = line.substr(0, first);
     Answer answer{.code = 400, .text = "this is no request of HTTP\n"};
-    if (first < last && line.substr(last + 1).starts_with("HTTP/1.")) {
-        std::string_view path = line.substr(first + 1, last - first - 1);
-        path = path.substr(0, path.find('?'));
+    if (is_too_long(request)) {
+        answer = {.code = 431,
+                  .text = fmt::format("the head of a request may have {} bytes\n", kMostHeadBytes)};
+    } else if (first < last && line.substr(last + 1).starts_with("HTTP/1.")) {
+        const std::string_view path = path_in_target(line.substr(first + 1, last - first - 1));
         answer = method == "GET" || method == "HEAD"
                      ? on_request(decoded(path))
                      : Answer{.code = 405, .text = "nothing can be changed here\n"};
     }
     return fmt::format(
-        "HTTP/1.1 {} {}\r\nContent-Type: {}\r\nContent-Length: {}\r\nCache-Control: no-store\r\n"
-        "Connection: close\r\nX-Content-Type-Options: nosniff\r\n\r\n{}",
+        "HTTP/1.1 {} {}\r\nContent-Type: {}\r\nContent-Length: {}\r\n{}Cache-Control: no-store\r\n"
+        "Connection: close\r\nContent-Security-Policy: {}\r\nX-Content-Type-Options: nosniff\r\n"
+        "X-Frame-Options: DENY\r\n\r\n{}",
         answer.code, reason_of(answer.code), answer.type, answer.text.size(),
+        answer.code == 405 ? "Allow: GET, HEAD\r\n" : "", content_policy(),
         method == "HEAD" ? "" : answer.text);
 }
 

@@ -100,6 +100,11 @@ setInterval(async () => {
 </html>
 )";
 
+std::string_view between(std::string_view text, std::string_view begin, std::string_view end) {
+    text.remove_prefix(text.find(begin) + begin.size());
+    return text.substr(0, text.find(end));
+}
+
 std::tm local_time(std::int64_t ms) {
     const std::time_t seconds = ms / 1000;
     std::tm tm{};
@@ -337,6 +342,14 @@ void write_story(std::string& page, const Incidents& incidents, std::int64_t now
 }
 
 }  // namespace
+
+std::string_view page_style() {
+    return between(kHead, "<style>", "</style>");
+}
+
+std::string_view page_script() {
+    return between(kTail, "<script>", "</script>");
+}
 
 std::string page(const ClusterStatus& status, std::int64_t said_ms, const Incidents& incidents,
                  std::int64_t now_ms) {

@@ -15,6 +15,10 @@ namespace hb::web {
 [[nodiscard]] std::string page(const ClusterStatus& status, std::int64_t said_ms,
                                const Incidents& incidents, std::int64_t now_ms);
 
+// What the page has between <style> and </style>, and between <script> and </script>.
+[[nodiscard]] std::string_view page_style();
+[[nodiscard]] std::string_view page_script();
+
 struct HealthAnswer {
     int code = 503;  // 200: yes; 404: there is no such group
     std::string text;

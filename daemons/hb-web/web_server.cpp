@@ -8,8 +8,8 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
-#include <string_view>
 
+#include "common/net/crowd.hpp"
 #include "common/runtime/socket_address.hpp"
 
 namespace hb::web {
@@ -18,9 +18,7 @@ namespace {
 
 constexpr std::size_t kMostClients = 64;
 constexpr auto kLongest = std::chrono::seconds(5);  // from the connection to its end
-constexpr std::size_t kMostRequestBytes = 8192;
 constexpr int kQueue = 128;
-constexpr std::string_view kEmptyLine = "\r\n\r\n";
 
 }  // namespace
 
@@ -35,12 +33,13 @@ struct WebServer::Door {
 };
 
 struct WebServer::Client {
-    Client(WebServer& of, runtime::UniqueFd socket)
+    Client(WebServer& of, runtime::UniqueFd socket, const IpAddress& from)
         : server(of),
+          host(from),
           fd(std::move(socket)),
           event(of.loop_,
                 [this](runtime::Readiness) noexcept {
-                    if (answer.empty() ? !read() : !write()) server.end(*this);
+                    if (sent < answer.size() ? !write() : !read()) server.end(*this);
                 }),
           longest(of.loop_, [this]() noexcept { server.end(*this); }) {
         event.watch(fd.get(), runtime::Interest::kRead);
@@ -53,8 +52,9 @@ struct WebServer::Client {
         const ssize_t size = ::recv(fd.get(), buffer.data(), buffer.size(), 0);
         if (size < 0 && errno == EAGAIN) return true;
         if (size <= 0) return false;
+        if (!answer.empty()) return true;
         request.append(buffer.data(), static_cast<std::size_t>(size));
-        if (!request.contains(kEmptyLine)) return request.size() < kMostRequestBytes;
+        if (!can_reply(request)) return true;
         answer = reply(request, server.on_request_);
         return write();
     }
@@ -63,11 +63,17 @@ struct WebServer::Client {
             ::send(fd.get(), answer.data() + sent, answer.size() - sent, MSG_NOSIGNAL);
         if (size < 0 && errno != EAGAIN) return false;
         sent += static_cast<std::size_t>(std::max<ssize_t>(size, 0));
-        event.watch(fd.get(), runtime::Interest::kWrite);
-        return sent < answer.size();
+        const bool has_more = sent < answer.size();
+        if (!has_more && !is_too_long(request)) return false;
+        // To close with the rest of the request unread would reset the connection, and the client
+        // might lose the answer. So that rest is read and dropped.
+        if (!has_more) ::shutdown(fd.get(), SHUT_WR);
+        event.watch(fd.get(), has_more ? runtime::Interest::kWrite : runtime::Interest::kRead);
+        return true;
     }
 
     WebServer& server;
+    IpAddress host;
     runtime::UniqueFd fd;
     runtime::FdEvent event;
     runtime::Timer longest;
@@ -93,29 +99,22 @@ Result<void> WebServer::listen(const std::string& endpoint) {
         ::setsockopt(socket.get(), SOL_IPV6, IPV6_V6ONLY, &off, sizeof off);
     if (::bind(socket.get(), &at.any, size_of(at)) != 0 || ::listen(socket.get(), kQueue) != 0)
         return errno_failure(endpoint);
-    doors_.emplace_back(*this, std::move(socket));
-    watch_doors();
+    Door& door = doors_.emplace_back(*this, std::move(socket));
+    door.event.watch(door.fd.get(), runtime::Interest::kRead);
     return {};
 }
 
 void WebServer::accept(int door) {
-    runtime::UniqueFd socket(::accept4(door, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC));
+    runtime::SocketAddress from{};
+    socklen_t size = sizeof from;
+    runtime::UniqueFd socket(::accept4(door, &from.any, &size, SOCK_NONBLOCK | SOCK_CLOEXEC));
     if (!socket) return;
-    clients_.emplace_back(*this, std::move(socket));
-    watch_doors();
+    clients_.emplace_back(*this, std::move(socket), ip_address(from));
+    if (clients_.size() > kMostClients) clients_.erase(net::first_to_go(clients_, &Client::host));
 }
 
 void WebServer::end(Client& client) {
     clients_.remove_if([&](const Client& c) { return &c == &client; });
-    watch_doors();
-}
-
-// Without room, further clients wait in the kernel's queue until a client has gone.
-void WebServer::watch_doors() {
-    const bool has_room = clients_.size() < kMostClients;
-    for (Door& door : doors_)
-        door.event.watch(door.fd.get(),
-                         has_room ? runtime::Interest::kRead : runtime::Interest::kNone);
 }
 
 }  // namespace hb::web

@@ -1,5 +1,5 @@
 // WebServer: answers GET and HEAD over HTTP, one request a connection, of so many clients at most.
-// Who is slow or says too much is cut off.
+// Who is slow or says too much is cut off, and a new client never waits for an old one.
 #pragma once
 
 #include <list>
@@ -28,12 +28,11 @@ class WebServer {
     struct Client;
     void accept(int door);
     void end(Client& client);
-    void watch_doors();
 
     runtime::EventLoop& loop_;
     OnRequest on_request_;
     std::list<Door> doors_;
-    std::list<Client> clients_;
+    std::list<Client> clients_;  // the oldest first
 };
 
 }  // namespace hb::web

@@ -5,8 +5,9 @@
 
 On a phone and a wide screen, light and dark, with and without JavaScript: the texts are shown, nothing is
 reached by scrolling sideways only, each text stands out from its ground (WCAG 2.2 AA), everything that can be
-pressed is large enough and is reached by the keyboard, with a focus that is seen. One line for each
-fault; the exit code is 1 if there is any.
+pressed is large enough and is reached by the keyboard, with a focus that is seen. Its Content-Security-Policy
+lets its own style and script work, and no other script. One line for each fault;
+the exit code is 1 if there is any.
 """
 
 import argparse
@@ -85,6 +86,18 @@ for (const e of document.querySelectorAll('a[href], button, summary, input')) {
     faults.push(`${box.width} x ${box.height} pixels to press: ${name(e)}`);
 }
 return faults;
+'''
+
+# What the Content-Security-Policy takes from the page itself, or leaves to others.
+POLICY = r'''
+const faults = [];
+if (!document.styleSheets.length) faults.push('its style is refused');
+if (document.querySelector('button').hidden) faults.push('its script is refused');
+const foreign = document.createElement('script');
+foreign.textContent = 'window.foreignRan = true';
+document.body.append(foreign);
+if (window.foreignRan) faults.push('a foreign script runs');
+return fetch(location).then(() => faults, () => [...faults, 'it cannot renew itself']);
 '''
 
 PRESSED = r'''
@@ -169,6 +182,7 @@ def faults(browser, url, texts, pictures):
         yield from (f'{where}: {fault}' for fault in browser.run(FAULTS))
         if script and width == 360:
             yield from (f'{where}: {fault}' for fault in keyboard_faults(browser))
+            yield from (f'{where}: {fault}' for fault in browser.run(POLICY))
 
 
 def main():

@@ -73,11 +73,33 @@ TEST_F(StatusPage, a_load_balancer_finds_the_owner_and_an_admin_the_reason) {
 
 TEST_F(StatusPage, clients_that_say_nothing_are_cut_off) {
     run();
-    node(1).run({"bash", "-c",
-                 "(for i in {1..80}; do exec {client}<>/dev/tcp/127.0.0.1/9694; done; sleep 60) "
-                 ">/dev/null 2>&1 &"});
+    const CommandResult got =
+        node(1).run({"bash", "-ec", "exec 3<>/dev/tcp/127.0.0.1/9694; cat <&3"});
+    EXPECT_EQ(got.exit_code, 0) << got.err;
     EXPECT_TRUE(get(1, "/healthz").starts_with("200")) << "after them";
     nothing_moved();
+}
+
+TEST_F(StatusPage, idle_connections_do_not_delay_a_load_balancer) {
+    run();
+    // Of 64 places, the load balancer takes one. Had it waited, the first 64 would all have ended.
+    const CommandResult got = node(1).run({"bash", "-ec", R"(
+        for i in {1..100}; do exec {idle}<>/dev/tcp/127.0.0.1/9694; all+=($idle); done
+        curl --silent --fail http://127.0.0.1:9694/healthz
+        for idle in "${all[@]}"; do read -t 0 -u $idle || open=$((open + 1)); done
+        echo "$open are open")"});
+    EXPECT_EQ(got.out, "node1 active\n63 are open\n") << got.err;
+}
+
+TEST_F(StatusPage, answers_a_head_that_is_too_long) {
+    run();
+    const CommandResult got = node(1).run({"bash", "-ec", R"(
+        exec 3<>/dev/tcp/127.0.0.1/9694
+        printf 'GET / HTTP/1.1\r\nCookie: %0500000d\r\n\r\n' 0 >&3
+        cat <&3)"});
+    EXPECT_EQ(got.exit_code, 0) << got.err;
+    EXPECT_THAT(got.out, testing::StartsWith("HTTP/1.1 431 "));
+    EXPECT_TRUE(get(1, "/healthz").starts_with("200"));
 }
 
 TEST_F(StatusPage, is_read_in_a_browser_before_during_and_after_a_power_off) {

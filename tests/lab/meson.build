@@ -89,6 +89,7 @@ lab_stories = {
   'scripts': {'file': 'scripts_test.cpp', 'cases': 'Scripts.*', 'timeout': 300, 'alone': '*', 'beside': [1]},
   'self': {'file': ['self_test.cpp', 'disk_self_test.cpp'], 'cases': 'Lab*.*', 'alone': '*'},  # the lab itself
   'serial': {'file': 'serial_test.cpp', 'cases': 'Serial.*', 'timeout': 300, 'parts': 3, 'long': true, 'alone': 'Serial.carries_large_state*'},
+  'set up': {'file': 'set_up_test.cpp', 'cases': 'SetUpFiles.*'},
   'source address': {'file': 'source_address_test.cpp', 'cases': 'SourceAddress.*'},
   'split heal': {'file': 'split_heal_test.cpp', 'cases': 'Split.*'},
   'standby': {'file': 'standby_test.cpp', 'cases': 'Standby.*'},

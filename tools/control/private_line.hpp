@@ -1,26 +1,18 @@
 // PrivateLine: a TCP connection between two hosts that know one secret. It is encrypted, and each
-// end is sure that the other one knows the secret. Blocks, with a deadline.
-//
-// Both ends send a public key made for this connection. The keys of the two directions come from
-// their common secret (X25519) and from the secret that the hosts know (BLAKE2b), so a recording is
-// cannot be read by an attacker who learns that secret later. Messages are encrypted by libsodium's
-// secretstream.
+// end is sure that the other one knows the secret (line_cipher.hpp). What has a deadline blocks.
 #pragma once
 
-#include <sodium.h>
-
-#include <array>
-#include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "common/base/result.hpp"
 #include "common/base/time.hpp"
 #include "common/runtime/unique_fd.hpp"
+#include "tools/control/line_cipher.hpp"
 
 namespace hb::control {
-
-enum class LineEnd : std::uint8_t { kConnects, kListens };
 
 class PrivateLine {
   public:
@@ -32,21 +24,25 @@ class PrivateLine {
                                                    const std::string& secret, LineEnd end,
                                                    MonoTime deadline);
 
+    // The same in steps that never wait: greet() whenever socket() can be read, until is_open().
+    [[nodiscard]] static Result<PrivateLine> unproved(runtime::UniqueFd socket,
+                                                      const std::string& secret, LineEnd end);
+    [[nodiscard]] Result<void> greet();
+    [[nodiscard]] bool is_open() const { return cipher_.is_open(); }
+    [[nodiscard]] int socket() const { return socket_.get(); }
+
     [[nodiscard]] Result<void> send(std::string_view message, MonoTime deadline);
     [[nodiscard]] Result<std::string> receive(MonoTime deadline);
 
   private:
-    using Key = std::array<std::uint8_t, crypto_secretstream_xchacha20poly1305_KEYBYTES>;
-
-    explicit PrivateLine(runtime::UniqueFd socket) : socket_(std::move(socket)) {}
-    [[nodiscard]] Result<void> exchange_keys(const std::string& secret, LineEnd end,
-                                             MonoTime deadline);
-    [[nodiscard]] Result<void> write(std::string_view bytes, MonoTime deadline) const;
-    [[nodiscard]] Result<std::string> read(std::size_t bytes, MonoTime deadline) const;
+    PrivateLine(runtime::UniqueFd socket, LineCipher cipher)
+        : socket_(std::move(socket)), cipher_(std::move(cipher)) {}
+    [[nodiscard]] Result<void> flush(MonoTime deadline);
+    // Hands the cipher what has come for its next step.
+    [[nodiscard]] Result<std::optional<std::string>> read_some();
 
     runtime::UniqueFd socket_;
-    crypto_secretstream_xchacha20poly1305_state out_{};
-    crypto_secretstream_xchacha20poly1305_state in_{};
+    LineCipher cipher_;
 };
 
 }  // namespace hb::control

@@ -10,6 +10,7 @@
 #include <filesystem>
 
 #include "common/config/load.hpp"
+#include "common/runtime/file_access.hpp"
 #include "common/runtime/state_file.hpp"
 #include "tools/hactl/files.hpp"
 #include "tools/hactl/set_up.hpp"
@@ -41,13 +42,14 @@ std::string find_program(const std::string& name) {
 }
 
 // Nothing where it cannot be read; that was said.
-std::optional<keepalived::ConfTree> read_tree(const std::string& path, const std::string& node) {
-    const std::vector<ConfFile> files = find_files(std::filesystem::absolute(path), "");
+std::optional<keepalived::ConfTree> read_tree(const std::string& path, const std::string& node,
+                                              const keepalived::FindFiles& find) {
+    const std::vector<ConfFile> files = find(std::filesystem::absolute(path), "");
     if (files.size() != 1) {
         fmt::print(stderr, "hactl import: {} cannot be read\n", path);
         return std::nullopt;
     }
-    return keepalived::read_conf(files.front(), node, &find_files);
+    return keepalived::read_conf(files.front(), node, find);
 }
 
 void say(const config::Diagnostics& diagnostics) {
@@ -58,16 +60,24 @@ void say(const config::Diagnostics& diagnostics) {
 }  // namespace
 
 ExitCode run_import(const ImportOptions& options) {
+    // Commands and their passwords go from the files that are read into those that are written.
+    bool is_open = true;
+    const auto find = [&is_open](const std::string& pattern, const std::string& from) {
+        std::vector<ConfFile> files = find_files(pattern, from);
+        for (const ConfFile& file : files)
+            if (runtime::mode_for_copy(file.path) != runtime::kOpenFile) is_open = false;
+        return files;
+    };
     keepalived::Pair pair{.here = config::load_directory(options.config_dir).own_node,
                           .peer = options.peer,
                           .find_program = &find_program,
-                          .find_files = &find_files,
+                          .find_files = find,
                           .libexec_dir = options.libexec_dir};
     if (::getpwnam("keepalived_script") != nullptr) pair.script_user = "keepalived_script";
     const auto conf =
-        read_tree(options.file, options.instance.empty() ? pair.here : options.instance);
+        read_tree(options.file, options.instance.empty() ? pair.here : options.instance, find);
     std::optional<keepalived::ConfTree> there;
-    if (!options.peer_file.empty()) there = read_tree(options.peer_file, options.peer);
+    if (!options.peer_file.empty()) there = read_tree(options.peer_file, options.peer, find);
     if (!conf || (!options.peer_file.empty() && !there)) return ExitCode::kBadConfig;
     if (there) pair.peer_conf = &*there;
     const keepalived::Imported imported = keepalived::import(*conf, pair);
@@ -89,9 +99,9 @@ ExitCode run_import(const ImportOptions& options) {
                        options.config_dir, name);
             return ExitCode::kRefused;
         }
-    const auto written = write_files({{"ha.cf", imported.ha_cf},
-                                      {"haresources", imported.haresources},
-                                      {"authkeys", new_authkeys("hmac-sha256", 1)}},
+    const auto written = write_files({{"ha.cf", {imported.ha_cf, is_open}},
+                                      {"haresources", {imported.haresources, is_open}},
+                                      {"authkeys", {new_authkeys("hmac-sha256", 1), false}}},
                                      options.config_dir);
     if (!written) {
         fmt::print(stderr, "hactl import: {}\n", written.error().text);

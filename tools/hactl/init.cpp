@@ -1,21 +1,19 @@
 // hactl init: the first of two hosts, which waits for the second.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <poll.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include <array>
 #include <cerrno>
-#include <chrono>
 #include <cstdio>
 #include <iostream>
-#include <nlohmann/json.hpp>
 
 #include "common/config/load.hpp"
+#include "common/runtime/file_access.hpp"
 #include "common/runtime/socket_address.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "tools/control/line_door.hpp"
 #include "tools/control/private_line.hpp"
 #include "tools/hactl/files.hpp"
 #include "tools/hactl/set_up.hpp"
@@ -24,10 +22,9 @@ namespace hb::hactl {
 
 namespace {
 
-using Talk = nlohmann::json;
-
 constexpr Duration kOpenFor = 15min;
-constexpr std::array kGivenFiles = {"ha.cf", "haresources", "authkeys", config::kWitnessKeyFile};
+constexpr int kWaitingCallers = 128;  // in the kernel
+constexpr unsigned kMostStrangersNamed = 20;
 
 ExitCode cannot_init(const std::string& why, ExitCode code) {
     fmt::print(stderr, "hactl init: {}\n", why);
@@ -46,7 +43,9 @@ Result<runtime::UniqueFd> listen_at(std::uint16_t port) {
         ::setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
         if (family == IpAddress::Family::kV6)
             ::setsockopt(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off);
-        if (::bind(fd.get(), &any.any, size_of(any)) == 0 && ::listen(fd.get(), 4) == 0) return fd;
+        if (::bind(fd.get(), &any.any, size_of(any)) == 0 &&
+            ::listen(fd.get(), kWaitingCallers) == 0)
+            return fd;
         if (errno == EADDRINUSE) break;
     }
     return errno_failure(fmt::format("tcp/{}", port));
@@ -62,6 +61,7 @@ class Invitation {
 
     // What stands in the way before the other host is invited.
     [[nodiscard]] std::vector<std::string> problems() {
+        if (const auto message = files_message(files_); !message) return {message.error().text};
         if (!is_new()) return check_files(files_, options_.config_dir).problems;
         HostFacts other = here_;
         other.name = "the-other-host";
@@ -82,28 +82,34 @@ class Invitation {
         std::fflush(stdout);
     }
 
-    ExitCode wait_for_the_other_host(int listener) {
+    ExitCode wait_for_the_other_host(runtime::UniqueFd listener) {
         const MonoTime until = runtime::now() + kOpenFor;
-        while (true) {
-            const Duration left = until - runtime::now();
-            if (left <= Duration::zero())
-                return cannot_init("no host came; run it again for a new line", ExitCode::kNotYet);
-            pollfd waiting{listener, POLLIN, 0};
-            const auto ms = std::chrono::ceil<std::chrono::milliseconds>(left).count();
-            if (::poll(&waiting, 1, static_cast<int>(ms)) <= 0) continue;
-            runtime::SocketAddress from{};
-            socklen_t size = sizeof from;
-            runtime::UniqueFd socket(
-                ::accept4(listener, &from.any, &size, SOCK_NONBLOCK | SOCK_CLOEXEC));
-            if (!socket) continue;
-            const auto done = talk(std::move(socket));
-            if (done) return finish();
-            fmt::print(stderr, "hactl init: {}: {}\n", ip_address(from).to_string(),
-                       done.error().text);
+        unsigned strangers = 0;
+        control::LineDoor door(
+            std::move(listener), secret_, [&strangers](const IpAddress& host, const Error& why) {
+                if (strangers == kMostStrangersNamed) return;
+                complain(host, why);
+                if (++strangers == kMostStrangersNamed)
+                    fmt::print(stderr,
+                               "hactl init: further callers without the secret are not named\n");
+            });
+        while (auto caller = door.next(until)) {
+            const auto done = talk(caller->line);
+            if (done) return ExitCode::kDone;
+            complain(caller->host, done.error());
         }
+        return cannot_init("no host came; run it again for a new line", ExitCode::kNotYet);
+    }
+
+    [[nodiscard]] ExitCode start() const {
+        return start_suite(check_files(files_, options_.config_dir).settings, options_.run_dir);
     }
 
   private:
+    static void complain(const IpAddress& host, const Error& why) {
+        fmt::print(stderr, "hactl init: {}: {}\n", host.to_string(), why.text);
+    }
+
     [[nodiscard]] bool is_new() const { return files_.empty(); }
 
     // Of this host, and of the other one.
@@ -111,7 +117,9 @@ class Invitation {
         const auto made = first_files(options_.wanted, here_, other);
         if (!made) return std::unexpected(made.error());
         const auto with = [&](const std::string& ha_cf) {
-            return Files{{"ha.cf", ha_cf}, {"haresources", made->haresources}, {"authkeys", keys_}};
+            return Files{{"ha.cf", {ha_cf, true}},
+                         {"haresources", {made->haresources, true}},
+                         {"authkeys", {keys_, false}}};
         };
         return std::pair(with(made->ha_cf), with(made->ha_cf_there));
     }
@@ -128,36 +136,41 @@ class Invitation {
     }
 
     // The other host has the files when this succeeds, and they are written here.
-    Result<void> talk(runtime::UniqueFd socket) {
+    Result<void> talk(control::PrivateLine& line) {
         const auto by = [] { return runtime::now() + kTalk; };
-        auto line = control::PrivateLine::begin(std::move(socket), secret_,
-                                                control::LineEnd::kListens, by());
-        if (!line) return std::unexpected(line.error());
-        const auto said = line->receive(by());
+        const auto said = line.receive(by());
         if (!said) return std::unexpected(said.error());
-        const auto other = parse_facts(*said);
-        if (!other) return failure("it is of another version of ha-suite");
-        const auto files = files_for(*other);
-        if (!files) {
-            const auto ignored = line->send(Talk{{"refused", files.error().text}}.dump(), by());
-            return std::unexpected(files.error());
+        const auto other = parse_joiner(*said);
+        const auto files = other ? files_for(other->facts) : std::unexpected(other.error());
+        const auto offer = files ? files_message(files->second) : std::unexpected(files.error());
+        if (!offer) {
+            const auto ignored = line.send(refusal_message(offer.error().text), by());
+            return std::unexpected(offer.error());
         }
-        if (auto sent = line->send(Talk{{"files", files->second}}.dump(), by()); !sent) return sent;
-        const auto answer = line->receive(by());
-        if (!answer) return std::unexpected(answer.error());
-        const Talk problems = Talk::parse(*answer, nullptr, false).value("problems", Talk::array());
-        if (!problems.empty())
-            return failure(fmt::format("{} cannot use these files: {}", other->name,
-                                       problems.at(0).get<std::string>()));
-        if (auto written = write_files(files->first, options_.config_dir); !written) return written;
-        files_ = files->first;
-        fmt::print("{} has joined\n", other->name);
-        return line->send(Talk{{"start", true}}.dump(), by());
+        if (auto sent = line.send(*offer, by()); !sent) return sent;
+        const auto answer = line.receive(by());
+        const auto problems = answer ? parse_problems(*answer) : std::unexpected(answer.error());
+        if (!problems) return std::unexpected(problems.error());
+        if (!problems->empty())
+            return failure(
+                fmt::format("{} cannot use these files: {}", other->facts.name, problems->front()));
+        if (is_new()) {
+            if (auto written = write_files(files->first, options_.config_dir); !written)
+                return written;
+            files_ = files->first;
+        }
+        fmt::print("{} has joined\n", other->facts.name);
+        if (!other->keeps_closed) warn_of_open_copies(other->facts.name);
+        return line.send(start_message(), by());
     }
 
-    [[nodiscard]] ExitCode finish() const {
-        if (options_.no_start) return ExitCode::kDone;
-        return start_suite(check_files(files_, options_.config_dir).settings, options_.run_dir);
+    void warn_of_open_copies(const std::string& host) const {
+        for (const auto& [name, file] : files_)
+            if (!file.is_open && !holds_keys(name))
+                fmt::print(stderr,
+                           "hactl init: {0} has an older ha-suite, which lets every user read its "
+                           "copy of {1}. Close it there: chmod 600 {2}/{1}*\n",
+                           host, name, options_.config_dir);
     }
 
     const InitOptions& options_;
@@ -169,9 +182,12 @@ class Invitation {
 
 Files read_files(const std::string& config_dir) {
     Files files;
-    for (const char* name : kGivenFiles)
-        if (const auto text = runtime::read_state_file(config_dir + "/" + name); text && *text)
-            files.emplace(name, **text);
+    for (const std::string_view name : kGivenFiles) {
+        const std::string path = fmt::format("{}/{}", config_dir, name);
+        const bool is_open = runtime::mode_for_copy(path) == runtime::kOpenFile;
+        if (const auto text = runtime::read_state_file(path); text && *text)
+            files.emplace(name, GivenFile{**text, is_open});
+    }
     return files;
 }
 
@@ -199,10 +215,11 @@ ExitCode run_init(InitOptions options) {
             fmt::print(stderr, "{}\n", problem);
         return ExitCode::kBadConfig;
     }
-    const auto listener = listen_at(static_cast<std::uint16_t>(options.port));
+    auto listener = listen_at(static_cast<std::uint16_t>(options.port));
     if (!listener) return cannot_init(listener.error().text, ExitCode::kRefused);
     invitation.print_line();
-    return invitation.wait_for_the_other_host(listener->get());
+    const ExitCode waited = invitation.wait_for_the_other_host(std::move(*listener));
+    return waited != ExitCode::kDone || options.no_start ? waited : invitation.start();
 }
 
 }  // namespace hb::hactl

@@ -9,7 +9,6 @@
 #include <cstdio>
 #include <cstring>
 #include <memory>
-#include <nlohmann/json.hpp>
 
 #include "common/runtime/system_clock.hpp"
 #include "tools/control/private_line.hpp"
@@ -18,8 +17,6 @@
 namespace hb::hactl {
 
 namespace {
-
-using Talk = nlohmann::json;
 
 ExitCode cannot_join(const std::string& why, ExitCode code) {
     fmt::print(stderr, "hactl join: {}\n", why);
@@ -75,13 +72,11 @@ Result<runtime::UniqueFd> connect_to(const Place& place) {
 // What the first host has for this one.
 Result<Files> ask_for_files(control::PrivateLine& line, const HostFacts& here) {
     const MonoTime by = runtime::now() + kTalk;
-    if (auto sent = line.send(to_json(here), by); !sent) return std::unexpected(sent.error());
+    if (auto sent = line.send(joiner_message(here), by); !sent)
+        return std::unexpected(sent.error());
     const auto answer = line.receive(by);
     if (!answer) return std::unexpected(answer.error());
-    const Talk json = Talk::parse(*answer, nullptr, false);
-    if (!json.is_object()) return failure("the other host is of another version of ha-suite");
-    if (json.contains("refused")) return failure(json.at("refused").get<std::string>());
-    return json.value("files", Files{});
+    return parse_files(*answer);
 }
 
 }  // namespace
@@ -99,12 +94,14 @@ ExitCode run_join(const JoinOptions& options) {
     if (!files) return cannot_join(files.error().text, ExitCode::kRefused);
     const Checked checked = check_files(*files, options.config_dir);
     const MonoTime by = runtime::now() + kTalk;
-    const auto sent = line->send(Talk{{"problems", checked.problems}}.dump(), by);
+    const auto sent = line->send(problems_message(checked.problems), by);
     for (const std::string& problem : checked.problems)
         fmt::print(stderr, "{}\n", problem);
     if (!checked.problems.empty()) return ExitCode::kBadConfig;
     const auto start = sent ? line->receive(by) : std::unexpected(sent.error());
     if (!start) return cannot_join(start.error().text, ExitCode::kLost);
+    if (const auto said = parse_start(*start); !said)
+        return cannot_join(said.error().text, ExitCode::kLost);
     if (const auto written = write_files(*files, options.config_dir); !written)
         return cannot_join(written.error().text, ExitCode::kRefused);
     if (options.no_start) return ExitCode::kDone;

@@ -1,18 +1,19 @@
 #include "tools/hactl/set_up.hpp"
 
 #include <fmt/format.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
-#include <nlohmann/json.hpp>
 #include <set>
 #include <thread>
 
 #include "common/config/check_system.hpp"
 #include "common/config/find_agent.hpp"
 #include "common/config/load.hpp"
+#include "common/runtime/file_access.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
@@ -25,7 +26,6 @@ namespace hb::hactl {
 namespace {
 
 namespace fs = std::filesystem;
-using Talk = nlohmann::json;
 
 constexpr const char* kSystemdRuns = "/run/systemd/system";
 constexpr Duration kGroupsRunWithin = 60s;  // until the groups run
@@ -62,45 +62,13 @@ Result<HostFacts> facts_of_this_host(const std::string& config_dir) {
     return HostFacts{config::load_directory(config_dir).own_node, std::move(*interfaces)};
 }
 
-std::string to_json(const HostFacts& facts) {
-    Talk interfaces = Talk::array();
-    for (const control::LocalInterface& one : facts.interfaces) {
-        Talk addresses = Talk::array();
-        for (const control::LocalAddress& a : one.addresses)
-            addresses.push_back({{"address", a.address.to_string()}, {"prefix", a.prefix}});
-        interfaces.push_back({{"name", one.name},
-                              {"up", one.up},
-                              {"can_arp", one.can_arp},
-                              {"addresses", addresses}});
-    }
-    return Talk{{"name", facts.name}, {"interfaces", interfaces}}.dump();
-}
-
-std::optional<HostFacts> parse_facts(const std::string& json) try {
-    const Talk from = Talk::parse(json);
-    HostFacts facts{from.at("name"), {}};
-    for (const Talk& one : from.at("interfaces")) {
-        control::LocalInterface& to = facts.interfaces.emplace_back();
-        to.name = one.at("name");
-        to.up = one.at("up");
-        to.can_arp = one.at("can_arp");
-        for (const Talk& address : one.at("addresses")) {
-            const auto parsed = IpAddress::parse(address.at("address").get<std::string>());
-            if (!parsed) return std::nullopt;
-            to.addresses.push_back({*parsed, address.at("prefix"), ""});
-        }
-    }
-    return facts;
-} catch (const Talk::exception&) {
-    return std::nullopt;
-}
-
 Checked check_files(const Files& files, const std::string& config_dir) {
     Checked checked;
     const PrivateDirectory directory;
     if (directory.path().empty()) return {{}, {"/run: no directory can be made there"}};
-    for (const auto& [name, text] : files)
-        if (const auto done = runtime::replace_durably(directory.path() + "/" + name, text); !done)
+    for (const auto& [name, file] : files)
+        if (const auto done = runtime::replace_durably(directory.path() + "/" + name, file.text);
+            !done)
             return {{}, {done.error().text}};
     const std::string self = config::load_directory(config_dir).own_node;
     config::Loaded loaded = config::load_directory(directory.path(), self);
@@ -118,17 +86,19 @@ Checked check_files(const Files& files, const std::string& config_dir) {
 
 Result<void> write_files(const Files& files, const std::string& config_dir) {
     std::error_code error;
+    // Who can write to the directory can run commands as root.
+    const mode_t mask = ::umask(S_IRWXG | S_IRWXO);
+    ::umask(mask | S_IWGRP | S_IWOTH);
     fs::create_directories(config_dir, error);
+    ::umask(mask);
     if (error) return failure(config_dir + ": " + error.message());
-    for (const auto& [name, text] : files) {
+    for (const auto& [name, file] : files) {
         const std::string path = fmt::format("{}/{}", config_dir, name);
         const auto before = runtime::read_state_file(path);
-        const bool is_secret = name == "authkeys" || name == config::kWitnessKeyFile;
-        if (auto done =
-                runtime::replace_keeping(path, text, ".before-join", is_secret ? 0600 : 0644);
-            !done)
+        const mode_t mode = file.is_open ? runtime::kOpenFile : runtime::kClosedFile;
+        if (auto done = runtime::replace_keeping(path, file.text, ".before-join", mode); !done)
             return done;
-        if (before && *before && **before != text)
+        if (before && *before && **before != file.text)
             fmt::print("{0} is kept as {0}.before-join\n", path);
     }
     return {};

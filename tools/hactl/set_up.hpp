@@ -1,17 +1,9 @@
 // `hactl init` and `hactl join`: from two fresh hosts to a guarded address. The first one waits for
 // the second, which proves by a secret that it was invited; then both write their files and start.
-//
-// What they say to each other over a PrivateLine is JSON, one message each way in turn:
-//   second  {"name", "interfaces": [...]}
-//   first   {"files": {"ha.cf", "haresources", "authkeys"}}, or {"refused": why}
-//   second  {"problems": [...]}: the errors of these files on its own host; none: it takes them
-//
-//   first   {"start": true}
+// What they say to each other is in join_talk.hpp.
 #pragma once
 
 #include <cstdint>
-#include <map>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,6 +11,7 @@
 #include "common/config/settings.hpp"
 #include "tools/control/exit_code.hpp"
 #include "tools/hactl/first_files.hpp"
+#include "tools/hactl/join_talk.hpp"
 
 namespace hb::hactl {
 
@@ -47,11 +40,7 @@ struct JoinOptions {
 
 // ---- of both
 
-using Files = std::map<std::string, std::string>;  // text by name
-
 [[nodiscard]] Result<HostFacts> facts_of_this_host(const std::string& config_dir);
-[[nodiscard]] std::string to_json(const HostFacts& facts);
-[[nodiscard]] std::optional<HostFacts> parse_facts(const std::string& json);
 
 struct Checked {
     config::Settings settings;
@@ -59,7 +48,8 @@ struct Checked {
 };
 // As this host would read them.
 [[nodiscard]] Checked check_files(const Files& files, const std::string& config_dir);
-// Others of these names are kept beside them, as NAME.before-join.
+// Others of these names are kept beside them, as NAME.before-join. A file that is not open is for
+// root alone, and none becomes more readable than the one that it replaces.
 [[nodiscard]] Result<void> write_files(const Files& files, const std::string& config_dir);
 
 // Units of groups are no longer started at boot; the suite is, and now. Then waits for the groups,

@@ -2,10 +2,8 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include <cstdio>
-#include <filesystem>
 #include <iterator>
 #include <optional>
 #include <sstream>
@@ -13,6 +11,7 @@
 
 #include "common/config/load.hpp"
 #include "common/config/secrets.hpp"
+#include "common/runtime/file_access.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/wire/witness_key.hpp"
 #include "tools/hactl/files.hpp"
@@ -67,20 +66,6 @@ std::string with_line(const std::string& ha_cf, const std::string& line) {
            line + "\n";
 }
 
-// With the owner and mode that the file had; a link stays one.
-Result<void> rewrite(const std::string& name, const std::string& text) {
-    std::error_code unresolved;
-    const std::string path = std::filesystem::canonical(name, unresolved).string();
-    if (unresolved) return failure(name + ": " + unresolved.message());
-    struct stat before{};
-    if (::stat(path.c_str(), &before) != 0) return errno_failure(path);
-    if (auto written = runtime::replace_durably(path, text); !written) return written;
-    if (::chmod(path.c_str(), before.st_mode & 07777) != 0 ||
-        ::chown(path.c_str(), before.st_uid, before.st_gid) != 0)
-        return errno_failure(path);
-    return {};
-}
-
 }  // namespace
 
 ExitCode run_witness_add(const WitnessOptions& options) {
@@ -105,9 +90,10 @@ ExitCode run_witness_add(const WitnessOptions& options) {
     const bool is_new = wanted->key.empty();
     if (is_new) wanted->key = wire::new_witness_key();
     const std::string key_file = options.config_dir + "/" + config::kWitnessKeyFile;
-    if (const auto done = runtime::replace_durably(key_file, wanted->key + "\n"); !done)
+    if (const auto done = runtime::rewrite_file(key_file, wanted->key + "\n", runtime::kClosedFile);
+        !done)
         return no(done.error().text, ExitCode::kRefused);
-    if (const auto done = rewrite(ha_cf, with_line(**text, line)); !done)
+    if (const auto done = runtime::rewrite_file(ha_cf, with_line(**text, line), ACCESSPERMS); !done)
         return no(done.error().text, ExitCode::kRefused);
     fmt::print("{}: {}\n{}: a key that the nodes share with the witness alone\n", ha_cf, line,
                key_file);

@@ -49,5 +49,10 @@ TEST(PrivateLine, RefusesAnotherSecret) {
     EXPECT_EQ(a.error().text, "the other end has another secret");
 }
 
+TEST(PrivateLine, RefusesASecretThatMakesNoKey) {
+    for (const std::string& secret : {std::string(), std::string(65, 'a')})
+        EXPECT_FALSE(LineCipher::begin(secret, LineEnd::kConnects));
+}
+
 }  // namespace
 }  // namespace hb::control

@@ -1,0 +1,85 @@
+// `hactl init`, `join`, `import` and `witness add` write files that are no more readable than those
+// that they come from, and strangers at the port of `init` keep nobody out.
+#include <sstream>
+
+#include "tests/lab/cluster_test.hpp"
+
+namespace hb::lab {
+namespace {
+
+class SetUpFiles : public ClusterTest {
+  protected:
+    void SetUp() override { prepare_cluster(); }
+
+    std::string shell(unsigned n, const std::string& command) {
+        const CommandResult result = node(n).run({"bash", "-ec", "cd /etc/ha.d; " + command});
+        EXPECT_EQ(result.exit_code, 0) << command << ": " << result.out << result.err;
+        return result.out;
+    }
+    // Of files in /etc/ha.d: "600 root, 644 root, ".
+    std::string modes(unsigned n, const std::string& names) {
+        return shell(n, "stat --dereference --printf '%a %G, ' " + names);
+    }
+    // Starts `hactl init` on node1, and returns the words for the other host.
+    Argv invite() {
+        shell(1, "/media/bin/hactl init --no-start </dev/null >/run/init.out 2>&1 &");
+        std::string said;
+        cluster().wait("init prints its line", [&] {
+            if (node(1).has_file("/run/init.out")) said = node(1).read_file("/run/init.out");
+            return said.contains("hactl join ");
+        });
+        Argv words(3);
+        std::istringstream(said.substr(said.find("join "))) >> words[0] >> words[1] >> words[2];
+        words.emplace_back("--no-start");
+        return words;
+    }
+};
+
+TEST_F(SetUpFiles, a_closed_file_stays_closed_on_the_host_that_joins) {
+    shell(1, "chgrp haclient ha.cf; chmod 640 ha.cf; chmod 644 haresources");
+    shell(2, "echo '# older' >>ha.cf; chmod 644 ha.cf; rm haresources");
+    hactl(2, invite());
+    EXPECT_EQ(modes(2, "ha.cf ha.cf.before-join haresources authkeys"),
+              "600 root, 600 root, 644 root, 600 root, ");
+    EXPECT_EQ(modes(1, "ha.cf"), "640 haclient, ");
+}
+
+TEST_F(SetUpFiles, a_join_does_not_open_the_file_that_it_replaces) {
+    shell(1, "chmod 644 ha.cf");
+    shell(2, "echo '# older' >>ha.cf; chgrp haclient ha.cf; chmod 640 ha.cf");
+    shell(2, "mv ha.cf real.cf; ln -s real.cf ha.cf");
+    hactl(2, invite());
+    EXPECT_EQ(modes(2, "ha.cf ha.cf.before-join"), "640 haclient, 640 haclient, ");
+    EXPECT_EQ(node(2).read_file("/etc/ha.d/real.cf"), node(1).read_file("/etc/ha.d/ha.cf"));
+}
+
+TEST_F(SetUpFiles, silent_and_slow_connections_do_not_block_a_join) {
+    Argv words = invite();
+    // They stay for as long as the node does, and every second one has begun to send a key.
+    shell(2, "for i in {1..200}; do exec {c}<>/dev/tcp/" + words[1] +
+                 "/694; ((i % 2)) || echo slow >&$c; done; sleep infinity >/dev/null 2>&1 &");
+    EXPECT_THAT(hactl(2, {"join", words[1], std::string(32, '0')}, 3), HasSubstr("another secret"));
+    hactl(2, words);
+}
+
+TEST_F(SetUpFiles, what_is_imported_from_a_closed_file_is_closed) {
+    node(1).write_file("/run/keepalived.conf", "include /run/instance.conf\n");
+    node(1).write_file(
+        "/run/instance.conf",
+        "vrrp_instance V {\ninterface eth0\nvirtual_ipaddress {\n10.77.0.100/24\n}\n}\n");
+    for (const std::string mode : {"644", "600"}) {
+        shell(1, "rm ha.cf haresources authkeys; chmod " + mode + " /run/instance.conf");
+        hactl(1, {"import", "/run/keepalived.conf", "--peer", "node2"});
+        EXPECT_EQ(modes(1, "ha.cf"), mode + " root, ");
+        EXPECT_EQ(modes(1, "haresources"), mode + " root, ");
+    }
+}
+
+TEST_F(SetUpFiles, witness_add_leaves_ha_cf_to_those_who_read_it) {
+    shell(1, "chgrp haclient ha.cf; chmod 640 ha.cf");
+    hactl(1, {"witness", "add", "10.77.0.9"});
+    EXPECT_EQ(modes(1, "ha.cf witness.key"), "640 haclient, 600 root, ");
+}
+
+}  // namespace
+}  // namespace hb::lab

@@ -1,0 +1,141 @@
+#include "tools/hactl/join_talk.hpp"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "common/base/text.hpp"
+
+namespace hb::hactl {
+
+namespace {
+
+using Talk = nlohmann::json;
+
+constexpr std::size_t kMostSentenceBytes = 2000;
+constexpr const char* kAnotherVersion = "the other host has another version of ha-suite";
+
+std::string message_of(const Talk& talk) {
+    return talk.dump(-1, ' ', false, Talk::error_handler_t::replace);
+}
+
+std::string sentence_in(const Talk& talk) {
+    return plain_text(talk.get<std::string>(), kMostSentenceBytes);
+}
+
+// Names of hosts and interfaces are written into ha.cf.
+bool is_one_word(const std::string& name) {
+    return !name.empty() && !name.contains(' ') && is_plain_text(name);
+}
+
+Result<control::LocalInterface> interface_in(const Talk& talk) {
+    control::LocalInterface interface;
+    interface.name = talk.at("name");
+    interface.up = talk.at("up");
+    interface.can_arp = talk.at("can_arp");
+    if (!is_one_word(interface.name)) return failure(kAnotherVersion);
+    for (const Talk& one : talk.at("addresses")) {
+        const auto address = IpAddress::parse(one.at("address").get<std::string>());
+        const Talk& prefix = one.at("prefix");
+        if (!address || !prefix.is_number_unsigned() ||
+            prefix.get<std::uint64_t>() > (address->is_v4() ? 32U : 128U))
+            return failure(kAnotherVersion);
+        interface.addresses.push_back({*address, prefix.get<unsigned>(), ""});
+    }
+    return interface;
+}
+
+}  // namespace
+
+bool holds_keys(std::string_view name) {
+    return name == "authkeys" || name == config::kWitnessKeyFile;
+}
+
+std::string joiner_message(const HostFacts& facts) {
+    Talk interfaces = Talk::array();
+    for (const control::LocalInterface& one : facts.interfaces) {
+        Talk addresses = Talk::array();
+        for (const control::LocalAddress& a : one.addresses)
+            addresses.push_back({{"address", a.address.to_string()}, {"prefix", a.prefix}});
+        interfaces.push_back({{"name", one.name},
+                              {"up", one.up},
+                              {"can_arp", one.can_arp},
+                              {"addresses", addresses}});
+    }
+    return message_of({{"name", facts.name}, {"interfaces", interfaces}, {"keeps_closed", true}});
+}
+
+Result<Joiner> parse_joiner(std::string_view message) try {
+    const Talk talk = Talk::parse(message);
+    Joiner joiner{{talk.at("name"), {}}, talk.value("keeps_closed", false)};
+    if (!is_one_word(joiner.facts.name))
+        return failure("the name of the other host has to be one word: see 'uname -n'");
+    for (const Talk& one : talk.at("interfaces")) {
+        auto interface = interface_in(one);
+        if (!interface) return std::unexpected(interface.error());
+        joiner.facts.interfaces.push_back(std::move(*interface));
+    }
+    return joiner;
+} catch (const Talk::exception&) {
+    return failure(kAnotherVersion);
+}
+
+Result<std::string> files_message(const Files& files) {
+    Talk texts = Talk::object();
+    Talk open = Talk::array();
+    for (const auto& [name, file] : files) {
+        texts[name] = file.text;
+        if (Talk::parse(message_of(texts[name])) != texts[name])
+            return failure(name + " has to be in UTF-8, its comments too: iconv converts it");
+        if (file.is_open) open.push_back(name);
+    }
+    return message_of({{"files", texts}, {"open", open}});
+}
+
+std::string refusal_message(const std::string& why) {
+    return message_of({{"refused", why}});
+}
+
+Result<Files> parse_files(std::string_view message) try {
+    const Talk talk = Talk::parse(message);
+    if (talk.contains("refused")) return failure(sentence_in(talk.at("refused")));
+    std::vector<std::string> open;
+    if (talk.contains("open")) talk.at("open").get_to(open);
+    Files files;
+    for (const auto& [name, text] : talk.at("files").items()) {
+        if (std::ranges::find(kGivenFiles, name) == kGivenFiles.end())
+            return failure(kAnotherVersion);
+        const bool is_open = !holds_keys(name) && std::ranges::find(open, name) != open.end();
+        files[name] = {text.get<std::string>(), is_open};
+    }
+    return files;
+} catch (const Talk::exception&) {
+    return failure(kAnotherVersion);
+}
+
+std::string problems_message(const std::vector<std::string>& problems) {
+    return message_of({{"problems", problems}});
+}
+
+Result<std::vector<std::string>> parse_problems(std::string_view message) try {
+    const Talk talk = Talk::parse(message);
+    if (!talk.at("problems").is_array()) return failure(kAnotherVersion);
+    std::vector<std::string> problems;
+    for (const Talk& problem : talk.at("problems"))
+        problems.push_back(sentence_in(problem));
+    return problems;
+} catch (const Talk::exception&) {
+    return failure(kAnotherVersion);
+}
+
+std::string start_message() {
+    return message_of({{"start", true}});
+}
+
+Result<void> parse_start(std::string_view message) try {
+    if (!Talk::parse(message).at("start").get<bool>()) return failure(kAnotherVersion);
+    return {};
+} catch (const Talk::exception&) {
+    return failure(kAnotherVersion);
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,55 @@
+// What `hactl init` and `hactl join` say to each other over a PrivateLine. It is JSON, one message
+// each way in turn:
+//   second  {"name", "interfaces": [...], "keeps_closed": true}
+//   first   {"files": {"ha.cf": text, ...}, "open": [names]}, or {"refused": why}
+//   second  {"problems": [...]}: the errors of these files on its own host; none: it takes them
+//   first   {"start": true}
+// Version 0.1.0 says neither "keeps_closed" nor "open".
+//
+// Pure. A message of another form is an error, and what is printed of one is plain text.
+#pragma once
+
+#include <array>
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/result.hpp"
+#include "common/config/load.hpp"
+#include "tools/hactl/first_files.hpp"
+
+namespace hb::hactl {
+
+// No file of another name is given or taken.
+inline constexpr std::array<std::string_view, 4> kGivenFiles = {"ha.cf", "haresources", "authkeys",
+                                                                config::kWitnessKeyFile};
+[[nodiscard]] bool holds_keys(std::string_view name);
+
+struct GivenFile {
+    std::string text;
+    bool is_open = false;  // every user may read it
+    bool operator==(const GivenFile&) const = default;
+};
+using Files = std::map<std::string, GivenFile>;  // by name
+
+struct Joiner {
+    HostFacts facts;
+    bool keeps_closed = true;  // false: it lets every user read all files but the keys
+};
+[[nodiscard]] std::string joiner_message(const HostFacts& facts);
+[[nodiscard]] Result<Joiner> parse_joiner(std::string_view message);
+
+// Fails for a file that is not in UTF-8, which JSON cannot carry.
+[[nodiscard]] Result<std::string> files_message(const Files& files);
+[[nodiscard]] std::string refusal_message(const std::string& why);
+// The error of a refusal is its reason.
+[[nodiscard]] Result<Files> parse_files(std::string_view message);
+
+[[nodiscard]] std::string problems_message(const std::vector<std::string>& problems);
+[[nodiscard]] Result<std::vector<std::string>> parse_problems(std::string_view message);
+
+[[nodiscard]] std::string start_message();
+[[nodiscard]] Result<void> parse_start(std::string_view message);
+
+}  // namespace hb::hactl

@@ -15,7 +15,8 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr std::int64_t kQuietMs = 60'000;  // then another episode begins
+constexpr std::int64_t kQuietMs = 60'000;                // then another episode begins
+constexpr std::int64_t kLatestMs = 253'402'300'799'999;  // the end of the year 9999
 
 // A group of this node, or of another one, is back.
 bool tells_outage(const Event& event) {
@@ -175,6 +176,8 @@ Result<std::vector<Incident>> parse_episodes(std::string_view text) try {
             Incident& to = incidents.emplace_back();
             if (!from.at("time_ms").is_number_integer()) return failure("a time is no number");
             to.at_ms = from.at("time_ms");
+            if (to.at_ms < 0 || to.at_ms > kLatestMs)
+                return failure("a time has to be between the years 1970 and 9999");
             to.seen_by = from.at("seen_by");
             to.event.id = from.at("event");
             to.event.text = from.at("text");

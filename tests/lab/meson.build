@@ -96,6 +96,7 @@ lab_stories = {
   'state disk': {'file': 'state_disk_test.cpp', 'cases': 'StateDisk.*', 'timeout': 180, 'alone': 'StateDisk.that_hangs*'},
   'status page': {'file': 'status_page_test.cpp', 'cases': 'StatusPage.*'},
   'switches': {'file': 'switches_test.cpp', 'cases': 'Switches.*'},
+  'timeline': {'file': 'timeline_test.cpp', 'cases': 'Timeline.*'},
   'upgrade': {'file': 'upgrade_test.cpp', 'cases': 'Upgrade.*:*RollingUpgrade*'},
   'watchdog': {'file': 'watchdog_test.cpp', 'cases': 'Watchdog.*', 'alone': 'Watchdog.kill_of_a_daemon*', 'parts': 2, 'long': true},
   'why': {'file': 'why_test.cpp', 'cases': 'Why.*'},

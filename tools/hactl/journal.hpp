@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "common/base/incident.hpp"
@@ -10,7 +11,13 @@
 
 namespace hb::hactl {
 
-// From that time on; at most the newest `most`.
-[[nodiscard]] Result<std::vector<Incident>> read_journal(std::int64_t since_ms, std::size_t most);
+struct JournalPart {
+    std::vector<Incident> incidents;
+    // Later than was asked for: the journal does not reach back further, or there was too much.
+    std::optional<std::int64_t> begins_ms;
+};
+
+// What a timeline tells (is_told), from that time on; at most the newest `most`.
+[[nodiscard]] Result<JournalPart> read_journal(std::int64_t since_ms, std::size_t most);
 
 }  // namespace hb::hactl

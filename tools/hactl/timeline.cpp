@@ -3,22 +3,16 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 #include <charconv>
-#include <cstdio>
 #include <ctime>
-#include <iostream>
-#include <iterator>
 
 #include "common/base/markup.hpp"
-#include "common/runtime/state_file.hpp"
-#include "common/runtime/system_clock.hpp"
-#include "tools/hactl/journal.hpp"
+#include "common/base/text.hpp"
 
 namespace hb::hactl {
 
 namespace {
-
-constexpr std::size_t kMostEntries = 50'000;  // of the journal
 
 std::tm local_time_of(std::int64_t ms) {
     const std::time_t seconds = ms / 1000;
@@ -42,6 +36,30 @@ std::string line_of(const Incident& incident) {
     return incident.event.text + (is_said ? "" : fmt::format(" [{}]", transition));
 }
 
+// Unicode's marks, embeddings, overrides and isolates of direction, and its two line breaks. Each
+// range has the first and the last in UTF-8, which sorts as the characters do.
+struct SteeringRange {
+    std::string_view first, last;
+};
+constexpr std::array<SteeringRange, 4> kSteering{{{"\xd8\x9c", "\xd8\x9c"},
+                                                  {"\xe2\x80\x8e", "\xe2\x80\x8f"},
+                                                  {"\xe2\x80\xa8", "\xe2\x80\xae"},
+                                                  {"\xe2\x81\xa6", "\xe2\x81\xa9"}}};
+
+void make_printable(std::string& text) {
+    const std::string plain = plain_text(text, text.size());
+    text.clear();
+    for (std::string_view rest = plain; !rest.empty();) {
+        const auto range = std::ranges::find_if(kSteering, [&](const SteeringRange& r) {
+            const std::string_view character = rest.substr(0, r.first.size());
+            return character >= r.first && character <= r.last;
+        });
+        const bool steers = range != kSteering.end();
+        text += steers ? ' ' : rest.front();
+        rest.remove_prefix(steers ? range->first.size() : 1);
+    }
+}
+
 constexpr std::string_view kHtmlHead = R"(<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
@@ -63,13 +81,33 @@ td:nth-child(-n+2) { white-space: nowrap }
 
 }  // namespace
 
-std::string show_timeline(const std::vector<Episode>& episodes) {
-    if (episodes.empty()) return "Nothing happened.\n";
+std::string unknown_before(std::int64_t begins_ms) {
+    return fmt::format(
+        "The journal of this host is read back to {} only: what happened before that is not known.",
+        day_and_time(begins_ms));
+}
+
+std::vector<Episode> timeline_of(std::vector<Incident> incidents) {
+    for (Incident& incident : incidents) {
+        for (std::string* text : {&incident.seen_by, &incident.event.id, &incident.event.text})
+            make_printable(*text);
+        for (auto& [name, value] : incident.event.fields) {
+            make_printable(name);
+            make_printable(value);
+        }
+    }
+    return episodes_of(std::move(incidents));
+}
+
+std::string show_timeline(const std::vector<Episode>& episodes,
+                          std::optional<std::int64_t> begins_ms) {
+    std::string text = begins_ms ? unknown_before(*begins_ms) + "\n" : "";
+    if (episodes.empty())
+        return text + (begins_ms ? "Nothing happened since then.\n" : "Nothing happened.\n");
     std::size_t width = 0;
     for (const Episode& episode : episodes)
         for (const Incident& incident : episode)
             width = std::max(width, incident.seen_by.size());
-    std::string text;
     for (const Episode& episode : episodes) {
         text += fmt::format("{}{}  {}\n", text.empty() ? "" : "\n",
                             day_and_time(episode.front().at_ms), headline_of(episode));
@@ -80,8 +118,10 @@ std::string show_timeline(const std::vector<Episode>& episodes) {
     return text;
 }
 
-std::string timeline_html(const std::vector<Episode>& episodes) {
+std::string timeline_html(const std::vector<Episode>& episodes,
+                          std::optional<std::int64_t> begins_ms) {
     std::string text(kHtmlHead);
+    if (begins_ms) text += fmt::format("<p>{}\n", unknown_before(*begins_ms));
     if (episodes.empty()) text += "<p>Nothing.\n";
     const auto colour = [](Level level) {
         return level >= Level::kError ? "bad" : level >= Level::kWarn ? "odd" : "";
@@ -117,46 +157,6 @@ std::optional<std::int64_t> parse_since(std::string_view text, std::int64_t now_
         if (rest != nullptr && *rest == '\0') return std::int64_t{::mktime(&day)} * 1000;
     }
     return std::nullopt;
-}
-
-ExitCode run_timeline(const TimelineOptions& options) {
-    const auto fail = [](const std::string& why, ExitCode code) {
-        fmt::print(stderr, "hactl timeline: {}\n", why);
-        return code;
-    };
-    const runtime::WallTime now = runtime::wall_time();
-    const auto since = parse_since(options.since, now.seconds * 1000);
-    if (!since)
-        return fail(fmt::format("--since {}: say 12h, 7d, or \"2026-12-24 03:00\"", options.since),
-                    ExitCode::kUsage);
-    auto found = read_journal(*since, kMostEntries);
-    if (!found) return fail(found.error().text, ExitCode::kRefused);
-    for (const std::string& path : options.with) {
-        std::string text;
-        if (path == "-") {
-            text.assign(std::istreambuf_iterator<char>(std::cin), {});
-        } else {
-            auto read = runtime::read_state_file(path);
-            if (!read || !*read)
-                return fail(read ? path + ": there is no such file" : read.error().text,
-                            ExitCode::kUsage);
-            text = std::move(**read);
-        }
-        auto more = parse_episodes(text);
-        if (!more) return fail(path + ": " + more.error().text, ExitCode::kUsage);
-        found->insert(found->end(), more->begin(), more->end());
-    }
-    const std::vector<Episode> episodes = episodes_of(std::move(*found));
-    if (!options.html.empty()) {
-        if (auto done = runtime::replace_state_file(options.html, timeline_html(episodes)); !done)
-            return fail(done.error().text, ExitCode::kRefused);
-        fmt::print("{}\n", options.html);
-        return ExitCode::kDone;
-    }
-    const std::string text =
-        options.json ? episodes_json(episodes) + "\n" : show_timeline(episodes);
-    std::fputs(text.c_str(), stdout);
-    return ExitCode::kDone;
 }
 
 }  // namespace hb::hactl

@@ -16,8 +16,16 @@ namespace hb::hactl {
 
 using control::ExitCode;
 
-[[nodiscard]] std::string show_timeline(const std::vector<Episode>& episodes);
-[[nodiscard]] std::string timeline_html(const std::vector<Episode>& episodes);
+// Their episodes, with nothing in any text that steers a terminal or turns the direction of
+// writing.
+[[nodiscard]] std::vector<Episode> timeline_of(std::vector<Incident> incidents);
+
+// `begins_ms`: nothing is known of this host before then, although that was asked for.
+[[nodiscard]] std::string unknown_before(std::int64_t begins_ms);
+[[nodiscard]] std::string show_timeline(const std::vector<Episode>& episodes,
+                                        std::optional<std::int64_t> begins_ms = {});
+[[nodiscard]] std::string timeline_html(const std::vector<Episode>& episodes,
+                                        std::optional<std::int64_t> begins_ms = {});
 
 // "90min", "12h", "7d", "2026-12-24", "2026-12-24 03:00": since 1970. None: none of these.
 [[nodiscard]] std::optional<std::int64_t> parse_since(std::string_view text, std::int64_t now_ms);

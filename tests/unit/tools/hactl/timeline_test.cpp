@@ -53,6 +53,7 @@ TEST(Timeline, IsMadeOfSeveralNodesByTheirJson) {
     EXPECT_EQ(episodes[0][0].event.level, Level::kWarn);
     for (const char* wrong : {"", "{", "[]", "{\"episodes\":[{\"events\":[{}]}]}"})
         EXPECT_FALSE(parse_episodes(wrong)) << wrong;
+    EXPECT_FALSE(parse_episodes(episodes_json({{seen(-2 * kNight, "", "", Level::kWarn, "")}})));
 }
 
 TEST(Timeline, KeepsTextsOfUsersAsText) {
@@ -60,6 +61,27 @@ TEST(Timeline, KeepsTextsOfUsersAsText) {
         episodes_of({seen(0, "<b>", "group-failed", Level::kError, "<script>alert(1)</script>")}));
     EXPECT_THAT(page, Not(HasSubstr("<script>")));
     EXPECT_THAT(page, HasSubstr("&lt;script&gt;"));
+}
+
+TEST(Timeline, PrintsNoControlCharacters) {
+    // C0, DEL, C1, broken UTF-8, an override of the direction and its end, an isolate and its end.
+    const std::string steering =
+        "a\x1b\n\x7f\xc2\x9b\x9b\xe2\x80\xae\xe2\x80\xac\xe2\x81\xa6\xe2\x81\xa9\xe2\x80\x93z";
+    Incident incident = seen(0, steering.c_str(), steering.c_str(), Level::kError, steering);
+    incident.event.fields = {{"HB_TRANSITION", "-" + steering}, {steering, ""}};
+    const std::string plain = "a    ?    \xe2\x80\x93z";
+    Incident expected = seen(0, plain.c_str(), plain.c_str(), Level::kError, plain);
+    expected.event.fields = {{"HB_TRANSITION", "-" + plain}, {plain, ""}};
+    const std::vector<Episode> episodes = timeline_of({incident});
+    EXPECT_EQ(show_timeline(episodes), show_timeline({{expected}}));
+    EXPECT_EQ(timeline_html(episodes), timeline_html({{expected}}));
+    EXPECT_EQ(episodes_json(episodes), episodes_json({{expected}}));
+}
+
+TEST(Timeline, DoesNotSayThatNothingHappenedBeforeTheJournalBegins) {
+    EXPECT_EQ(show_timeline({}, kNight),
+              unknown_before(kNight) + "\nNothing happened since then.\n");
+    EXPECT_THAT(timeline_html({}, kNight), HasSubstr(unknown_before(kNight)));
 }
 
 TEST(Timeline, KnowsTimes) {

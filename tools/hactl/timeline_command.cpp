@@ -1,0 +1,87 @@
+// hactl timeline: reads the journal and the files of other nodes, and writes the picture.
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <iostream>
+#include <iterator>
+
+#include "common/runtime/file_access.hpp"
+#include "common/runtime/state_file.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "tools/hactl/journal.hpp"
+#include "tools/hactl/timeline.hpp"
+
+namespace hb::hactl {
+
+namespace {
+
+constexpr std::size_t kMostEntries = 50'000;  // of the journal
+
+bool is_standard_output(const std::string& path) {
+    struct stat named{};
+    struct stat output{};
+    return ::stat(path.c_str(), &named) == 0 && ::fstat(STDOUT_FILENO, &output) == 0 &&
+           named.st_dev == output.st_dev && named.st_ino == output.st_ino;
+}
+
+// As a shell's '>' does it: the path may be a link, a pipe or a device, and stays one.
+Result<void> write_report(const std::string& path, const std::string& text) {
+    const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOCTTY | O_CLOEXEC,
+                          runtime::kOpenFile);
+    std::FILE* const file = fd < 0 ? nullptr : ::fdopen(fd, "w");
+    if (file == nullptr) return errno_failure(path);
+    const bool is_written = std::fputs(text.c_str(), file) >= 0;
+    if (std::fclose(file) != 0 || !is_written) return errno_failure(path);
+    return {};
+}
+
+}  // namespace
+
+ExitCode run_timeline(const TimelineOptions& options) {
+    const auto fail = [](const std::string& why, ExitCode code) {
+        fmt::print(stderr, "hactl timeline: {}\n", why);
+        return code;
+    };
+    const runtime::WallTime now = runtime::wall_time();
+    const auto since = parse_since(options.since, now.seconds * 1000);
+    if (!since)
+        return fail(fmt::format("--since {}: say 12h, 7d, or \"2026-12-24 03:00\"", options.since),
+                    ExitCode::kUsage);
+    auto found = read_journal(*since, kMostEntries);
+    if (!found) return fail(found.error().text, ExitCode::kRefused);
+    for (const std::string& path : options.with) {
+        std::string text;
+        if (path == "-") {
+            text.assign(std::istreambuf_iterator<char>(std::cin), {});
+        } else {
+            auto read = runtime::read_state_file(path);
+            if (!read || !*read)
+                return fail(read ? path + ": there is no such file" : read.error().text,
+                            ExitCode::kUsage);
+            text = std::move(**read);
+        }
+        auto more = parse_episodes(text);
+        if (!more) return fail(path + ": " + more.error().text, ExitCode::kUsage);
+        found->incidents.insert(found->incidents.end(), more->begin(), more->end());
+    }
+    const std::vector<Episode> episodes = timeline_of(std::move(found->incidents));
+    const std::optional<std::int64_t> begins_ms = found->begins_ms;
+    if (options.json && begins_ms)
+        fmt::print(stderr, "hactl timeline: {}\n", unknown_before(*begins_ms));
+    const std::string text = options.json           ? episodes_json(episodes) + "\n"
+                             : options.html.empty() ? show_timeline(episodes, begins_ms)
+                                                    : timeline_html(episodes, begins_ms);
+    if (!options.html.empty() && !is_standard_output(options.html)) {
+        if (auto done = write_report(options.html, text); !done)
+            return fail(done.error().text, ExitCode::kRefused);
+        fmt::print("{}\n", options.html);
+        return ExitCode::kDone;
+    }
+    std::fputs(text.c_str(), stdout);
+    return ExitCode::kDone;
+}
+
+}  // namespace hb::hactl

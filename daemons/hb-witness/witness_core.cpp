@@ -10,6 +10,9 @@ namespace hb::witness {
 
 namespace {
 constexpr Duration kKeepAgain = 1s;  // a ballot that the disk did not take
+// Less than ha.cf allows. With nanoseconds, every wake-up would count as a pause and call for the
+// next one at once: one cluster could keep the witness of all others busy.
+constexpr Duration kShortestWait = 10ms;
 }  // namespace
 
 WitnessCore::WitnessCore(const Identity& self, const Ballot& on_disk, MonoTime now,
@@ -120,6 +123,7 @@ bool WitnessCore::heard(const FrameHeader& header, const WitnessFrame& frame, Mo
         n.is_silent = false;
         if (heard->acknowledged_sent) n.leased = std::max(n.leased, *heard->acknowledged_sent);
         deadtime_ = std::max(nodes_[0].said.deadtime, nodes_[1].said.deadtime);
+        if (deadtime_ != Duration::zero()) deadtime_ = std::max(deadtime_, kShortestWait);
     }
     decide(now, out);
     // Q10. An old frame may be that of a node with a new disk, which needs an answer to prove

@@ -15,6 +15,7 @@ struct Witnessed {
     WitnessCore core{{.cluster = 7, .generation = 5, .session = {1, 99}}, {}, kStart};
     static constexpr MonoTime kStart = MonoTime{} + 1000s;
     MonoTime now = kStart;
+    Duration deadtime = kDeadtime;  // as the nodes say it
     bool disk_works = true;
     std::array<bool, 2> is_idle{}, waits{};  // said by each node
     std::array<bool, 2> is_deaf{};
@@ -50,7 +51,7 @@ struct Witnessed {
                                  .session = end.session,
                                  .sequence = end.times.newest() + 1};
         end.times.sent(header.sequence, now);
-        WitnessFrame frame{.deadtime = kDeadtime,
+        WitnessFrame frame{.deadtime = deadtime,
                            .word = word,
                            .alone = alone,
                            .is_idle = is_idle.at(node),
@@ -91,6 +92,17 @@ TEST(WitnessCore, GivesItsVoteToTheNodeThatIsLeft) {
     w.talk(1s, {1}, kWith1, /*alone=*/true);
     EXPECT_EQ(w.core.ballot().vote, node_id(1));
     EXPECT_EQ(w.ends[1].heard.vote, node_id(1)) << "it is told";
+}
+
+TEST(WitnessCore, IsNotKeptBusyByADeadtimeOfNanoseconds) {
+    Witnessed w;
+    w.deadtime = Duration(1);
+    w.says(0, kWith1);
+    w.says(0, kWith1);
+    ASSERT_NE(w.core.next_deadline(), kForever);
+    WitnessCore::Out actions;
+    w.core.on_deadline(w.core.next_deadline(), actions);
+    EXPECT_EQ(w.core.next_deadline(), kForever);
 }
 
 TEST(WitnessCore, HasOneVoteInARound) {

@@ -15,6 +15,9 @@ namespace {
 
 constexpr std::size_t kMostDepth = 20;  // of includes and of definitions in definitions
 constexpr std::size_t kMostLines = 100'000;
+// Of all that definitions put in: one that has itself twice doubles at each depth.
+constexpr std::size_t kMostDefinedBytes = std::size_t{1024} * 1024;
+constexpr std::size_t kMostOpenBlocks = 100;
 constexpr std::string_view kBlanks = " \t\r";
 
 std::string_view trimmed(std::string_view text) {
@@ -75,7 +78,7 @@ class Reader {
 
   private:
     void read_line(std::string_view raw, const config::Position& at, std::size_t depth) {
-        if (++lines_ > kMostLines || depth > kMostDepth)
+        if (++lines_ > kMostLines || depth > kMostDepth || defined_bytes_ > kMostDefinedBytes)
             return tree_.diagnostics.error_once(
                 at, "too many lines, or a file or definition that contains itself");
         std::string_view line = trimmed(raw);
@@ -138,9 +141,9 @@ class Reader {
     }
 
     // Puts their values in place of $NAME and ${NAME}. A name without a definition stays.
-    [[nodiscard]] std::string with_values(std::string_view line) const {
+    [[nodiscard]] std::string with_values(std::string_view line) {
         std::string result;
-        for (std::size_t i = 0; i < line.size(); ++i) {
+        for (std::size_t i = 0; i < line.size() && defined_bytes_ <= kMostDefinedBytes; ++i) {
             const bool braces = line.substr(i).starts_with("${");
             const std::size_t begin = i + (braces ? 2 : 1);
             std::size_t end = begin;
@@ -154,6 +157,7 @@ class Reader {
                 continue;
             }
             result += found->second;
+            defined_bytes_ += found->second.size();
             i = braces ? end : end - 1;
         }
         return result;
@@ -203,6 +207,8 @@ class Reader {
 
     // A brace on a line of its own belongs to the statement before it.
     void open(Statement statement) {
+        if (open_.size() > kMostOpenBlocks)
+            return tree_.diagnostics.error_once(statement.at, "too many blocks in each other");
         std::vector<Statement>& before = open_.back().block;
         if (statement.words.empty() && !before.empty()) {
             statement = std::move(before.back());
@@ -222,6 +228,7 @@ class Reader {
     std::map<std::string, std::string> definitions_;
     std::optional<std::string> defining_;
     std::size_t lines_ = 0;
+    std::size_t defined_bytes_ = 0;
     std::vector<Statement> open_;  // blocks that have not ended; the first is the file
     ConfTree tree_;
 };

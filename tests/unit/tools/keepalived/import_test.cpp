@@ -325,6 +325,11 @@ TEST(ConfTree, IsReadAsKeepalivedReadsIt) {
     EXPECT_EQ(tree.statements.at(1).at.line, 7U);
 }
 
+TEST(ConfTree, EndsWhatGrowsWithoutBounds) {
+    EXPECT_THAT(said(read("$A=$A$A$A$A$A$A$A$A\n$A\n").diagnostics), HasSubstr("contains itself"));
+    EXPECT_THAT(said(read(std::string(1000, '{')).diagnostics), HasSubstr("too many blocks"));
+}
+
 TEST(ConfTree, SaysWhatIsWrong) {
     EXPECT_THAT(said(read("a {\n").diagnostics), HasSubstr(":1:1: error: this block has no end"));
     EXPECT_THAT(said(read("}\n").diagnostics), HasSubstr(":1:1: error: this '}' ends no block"));

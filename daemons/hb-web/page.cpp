@@ -301,6 +301,7 @@ std::string outage_of(const Episode& episode) {
         if (away && incident.event.id.starts_with("group-runs")) longest = std::max(longest, *away);
     }
     if (longest == 0) return {};
+    longest = std::min(longest, Duration::max() / 1ms);  // it may come from a damaged file
     return longest < 120'000 ? fmt::format("{:.2f} s", static_cast<double>(longest) / 1000)
                              : people_time(std::chrono::milliseconds(longest));
 }

@@ -17,7 +17,30 @@ foreach line : import('fs').read('targets.def').split('\n')
   endif
 endforeach
 
-targets_dep = declare_dependency(dependencies: codecs_dep,
+# What the targets use outside hb_common and hb_proto. For libFuzzer it is compiled once more, so that
+# it sees these branches too.
+readers = []
+foreach folder, names : {
+  'common': ['base/incident', 'runtime/interface_names'],
+  'daemons/hb-health': ['dns_question', 'http_answer'],
+  'daemons/hb-web': ['content_policy', 'http_reply', 'incidents', 'page'],
+  'daemons/hb-witness': ['witness_core'],
+  'tools/control': ['line_cipher', 'local_interfaces'],
+  'tools/hactl': ['first_files', 'join_talk', 'net_packets', 'timeline'],
+  'tools/keepalived': ['check_command', 'conf_tree', 'health_lines', 'import', 'instances', 'notify_lines',
+    'remarks', 'routing_words'],
+}
+  foreach name : names
+    readers += files('../..' / folder / name + '.cpp')
+  endforeach
+endforeach
+readers_dep = [tool_dep, health_dep]
+if get_option('fuzz')
+  readers_dep = declare_dependency(dependencies: common_dep,
+    link_with: static_library('hb_readers', readers, dependencies: [common_dep, fuzzed_dep]))
+endif
+
+targets_dep = declare_dependency(dependencies: [readers_dep, codecs_dep],
   link_whole: static_library('fuzz_targets', fuzz_sources, dependencies: [codecs_dep, fuzzed_dep],
     build_by_default: false))
 corpus_runner = executable('corpus-runner', 'corpus_runner.cpp', dependencies: targets_dep,

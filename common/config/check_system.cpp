@@ -162,12 +162,18 @@ void check_agents(const Settings& settings, const AgentDirectories& directories,
             }
             if (!found->warning.empty()) diagnostics.warning(resource.position, found->warning);
             if (found->kind == AgentKind::kScript)
-                for (const std::string& text : script_warnings(*found, directories))
-                    diagnostics.warning(resource.position, text);
-            if ((found->kind == AgentKind::kScript || found->kind == AgentKind::kOcf) &&
-                ::access(directories.systemd_runs.c_str(), F_OK) == 0 &&
-                starts_by_su(script_text(found->path)))
+                for (const std::string& warning : script_warnings(*found, directories))
+                    diagnostics.warning(resource.position, warning);
+            const bool has_text =
+                (found->kind == AgentKind::kScript || found->kind == AgentKind::kOcf) &&
+                found->path != directories.hb_agent;
+            const std::string text = has_text ? script_text(found->path) : "";
+            if (::access(directories.systemd_runs.c_str(), F_OK) == 0 && starts_by_su(text))
                 diagnostics.warning(resource.position, su_warning(found->path));
+            if (needs_resource_agents(text) && !has_resource_agents(directories))
+                diagnostics.warning(resource.position,
+                                    fmt::format("{} reads shell functions that are not there: {}",
+                                                found->path, kInstallResourceAgents));
             if (found->kind == AgentKind::kBuiltIn)
                 check_own_address(resource, directories, diagnostics);
             check_host(resource, diagnostics);

@@ -106,8 +106,11 @@ Result<FoundAgent> ocf_agent(const OcfName& name, const AgentDirectories& in) {
         .path = fmt::format("{}/resource.d/{}/{}", in.ocf_root, name.provider, name.type),
         .provider = name.provider,
         .type = name.type};
-    if (!is_executable_file(found.path))
-        return failure(fmt::format("no OCF agent {} (package resource-agents?)", found.path));
+    if (!is_executable_file(found.path)) {
+        if (name.provider == kProvider && !has_resource_agents(in))
+            return failure(fmt::format("no OCF agent {}: {}", found.path, kInstallResourceAgents));
+        return failure(fmt::format("no OCF agent {}", found.path));
+    }
     if (std::ranges::find(kPromotableOnly, name.type) != kPromotableOnly.end())
         return failure(
             fmt::format("OCF agent {}:{} runs on several nodes and is promoted on one: such "
@@ -302,8 +305,12 @@ std::optional<Result<FoundAgent>> unit(const Resource& resource, const AgentDire
     return found;
 }
 
-// "; did you mean 'IPaddr'?", of all that a word of haresources may name, but units.
+// "; did you mean 'IPaddr'?", of all that a word of haresources may name, but units; or the
+// package that has it.
 std::string suggest_type(const std::string& type, const AgentDirectories& in) {
+    if (std::ranges::find(kWrappers, type, &Wrapper::type) != kWrappers.end() &&
+        !has_resource_agents(in))
+        return fmt::format("; for the OCF agent of that name, {}", kInstallResourceAgents);
     std::vector<std::string> scripts;
     for (const std::string& directory : {in.resource_d, in.init_d}) {
         std::error_code none;  // a directory that is not there has no scripts
@@ -355,6 +362,10 @@ AgentDirectories agent_directories(const std::string& config_dir) {
     if (const std::string beside = program_beside_this("hb-agent"); is_executable_file(beside))
         result.hb_agent = beside;
     return result;
+}
+
+bool has_resource_agents(const AgentDirectories& directories) {
+    return exists(directories.ocf_root + "/lib/heartbeat/ocf-shellfuncs");
 }
 
 Result<FoundAgent> find_agent(const Resource& resource, const AgentDirectories& directories) {

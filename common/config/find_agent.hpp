@@ -41,6 +41,11 @@ struct AgentDirectories {
 // there.
 [[nodiscard]] AgentDirectories agent_directories(const std::string& config_dir);
 
+// The package of the OCF agents of provider "heartbeat", and of the shell functions that other
+// agents and scripts read. The suite's package only suggests it.
+[[nodiscard]] bool has_resource_agents(const AgentDirectories& directories);
+inline constexpr const char* kInstallResourceAgents = "install the package resource-agents";
+
 enum class AgentKind : std::uint8_t { kBuiltIn = 1, kScript, kOcf, kUnit };
 
 struct FoundAgent {

@@ -74,6 +74,15 @@ bool is_heartbeat_wrapper(std::string_view text) {
     return text.find("ra_execocf") != std::string_view::npos;
 }
 
+bool needs_resource_agents(std::string_view text) {
+    bool needs = is_heartbeat_wrapper(text);
+    for_lines(text, [&](std::string_view line, std::size_t) {
+        if (!line.starts_with(". ") && !line.starts_with("source ")) return;
+        needs = needs || line.contains("shellfuncs") || line.contains("HA_FUNCS");
+    });
+    return needs;
+}
+
 std::vector<std::string> files_read(std::string_view text) {
     std::vector<std::string> files;
     for_lines(text, [&](std::string_view line, std::size_t indent) {

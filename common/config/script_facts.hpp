@@ -19,6 +19,9 @@ namespace hb::config {
 // One of Heartbeat's package: calls the OCF agent of its name, and does nothing else.
 [[nodiscard]] bool is_heartbeat_wrapper(std::string_view text);
 
+// It reads shell functions of the package resource-agents, or calls an agent of that package.
+[[nodiscard]] bool needs_resource_agents(std::string_view text);
+
 // Files that it reads in any case, by `. FILE` at the beginning of a line.
 [[nodiscard]] std::vector<std::string> files_read(std::string_view text);
 

@@ -6,8 +6,10 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <filesystem>
 
+#include "common/config/check_system.hpp"
 #include "common/config/parser.hpp"
 #include "tests/test_directory.hpp"
 
@@ -80,6 +82,40 @@ TEST_F(FindAgent, LooksInHeartbeatsOrderThenForAgentsThatHeartbeatDidNotKnow) {
     EXPECT_EQ(find("apache::a::b"), "resource.d/apache a b");
     EXPECT_THAT(find("nowhere"), HasSubstr("Cannot locate resource script nowhere (not in "));
     EXPECT_THAT(find("Ipaddr::10.0.0.5"), HasSubstr("; did you mean 'IPaddr'?"));
+}
+
+TEST_F(FindAgent, NamesThePackageOfAnAgentUnlessItIsInstalled) {
+    const auto names_it = HasSubstr("install the package resource-agents");
+    const auto words = {"ocf::heartbeat:pgsql", "ocf::pgsql::pgdata=/srv", "OCF::pgsql::one",
+                        "LVM::shared"};
+    for (const char* word : words)
+        EXPECT_THAT(find(word), names_it) << word;
+    for (const char* word : {"ocf::linbit:thing", "nowhere"})
+        EXPECT_THAT(find(word), testing::Not(names_it)) << word;
+    write("ocf/lib/heartbeat/ocf-shellfuncs", 0644);
+    for (const char* word : words)
+        EXPECT_THAT(find(word), testing::Not(names_it)) << word;
+}
+
+TEST_F(FindAgent, TheCheckNamesThePackageOfShellFunctionsThatAreMissing) {
+    write("resource.d/old", 0755, "#!/bin/sh\n. $HA_FUNCS\n$1 status\n");
+    write("resource.d/plain", 0755, "#!/bin/sh\n# . /etc/ha.d/shellfuncs\n$1 status\n");
+    write("ocf/resource.d/mine/app", 0755, "#!/bin/sh\n. ${OCF_FUNCTIONS_DIR}/ocf-shellfuncs\n");
+    const auto warned = [this](const std::string& word) {
+        Settings settings;
+        settings.nodes = {"n"};
+        Diagnostics found;
+        parse_haresources("n " + word + "\n", settings, found);
+        check_system(settings, directories_, found);
+        return std::ranges::any_of(found.sorted(), [](const Diagnostic& one) {
+            return one.text.ends_with("install the package resource-agents");
+        });
+    };
+    EXPECT_TRUE(warned("old"));
+    EXPECT_TRUE(warned("ocf::mine:app"));
+    EXPECT_FALSE(warned("plain"));
+    write("ocf/lib/heartbeat/ocf-shellfuncs", 0644);
+    EXPECT_FALSE(warned("old"));
 }
 
 TEST_F(FindAgent, WhatIsOursComesFirstAndRunsInItsOwnProcess) {

@@ -97,7 +97,7 @@ lab_stories = {
   'status page': {'file': 'status_page_test.cpp', 'cases': 'StatusPage.*'},
   'switches': {'file': 'switches_test.cpp', 'cases': 'Switches.*'},
   'timeline': {'file': 'timeline_test.cpp', 'cases': 'Timeline.*'},
-  'upgrade': {'file': 'upgrade_test.cpp', 'cases': 'Upgrade.*:*RollingUpgrade*'},
+  'upgrade': {'file': 'upgrade_test.cpp', 'cases': 'Upgrade.*'},
   'watchdog': {'file': 'watchdog_test.cpp', 'cases': 'Watchdog.*', 'alone': 'Watchdog.kill_of_a_daemon*', 'parts': 2, 'long': true},
   'why': {'file': 'why_test.cpp', 'cases': 'Why.*'},
   'witness': {'file': 'witness_test.cpp', 'cases': 'Witness.*:Each/WitnessCuts.*', 'timeout': 300, 'parts': 3, 'long': true},
@@ -112,7 +112,8 @@ lab_test = executable('lab_test', 'lab_main.cpp', 'database_test.cpp', 'nats_cli
   get_option('unity') == 'on' ? joined_stories : lab_files,
   dependencies: [lab_dep, gtest_dep, gmock_dep, dependency('libpq'), core_dep],
   cpp_pch: '../pch/gtest.h',
-  cpp_args: '-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
+  cpp_args: ['-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
+             '-DLAB_BUILD_ROOT="@0@"'.format(meson.project_build_root())],
   link_depends: [lab_init, watchdog_shim, hb_agent, hb_master, hb_comm, hb_fence, hb_health, hb_ipfail, hb_membership, hb_notify, hb_resource, hb_message, hb_role, hb_web, hb_witness, hactl, heartbeat_commands])
 stories = []
 foreach name, story : lab_stories
@@ -135,6 +136,12 @@ foreach name, story : lab_stories
     endforeach
   endif
 endforeach
+
+# These need the released programs, which tools/check upgrade builds first.
+beside_releases = 'BesideRelease.*:From/RollingUpgrade.*'
+stories += beside_releases
+test('releases', lab_test, args: '--gtest_filter=' + beside_releases, suite: 'upgrade', protocol: 'gtest',
+  is_parallel: false, timeout: 600)
 
 # Cases that no story names.
 test('others', lab_test, args: '--gtest_filter=-' + ':'.join(stories), suite: 'lab', protocol: 'gtest')

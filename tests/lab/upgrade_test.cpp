@@ -1,8 +1,12 @@
 // The files of the suite are replaced while it runs, as an upgrade of the package does it.
 #include <fmt/format.h>
 
-#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+#include <tuple>
 
+#include "common/base/release.hpp"
+#include "common/base/version.hpp"
 #include "tests/lab/cluster_test.hpp"
 
 namespace hb::lab {
@@ -14,22 +18,42 @@ class Upgrade : public ClusterTest {
         const CommandResult result = node(n).run({"sh", "-ec", commands});
         ASSERT_EQ(result.exit_code, 0) << result.err;
     }
+    // Files of its own, where the laboratory has links to the build.
+    void give_own_programs(unsigned n) {
+        in_node(n,
+                "mkdir /run/programs; cp -L /media/libexec/hb-comm /run/programs/hb-suite; "
+                "for name in master comm membership resource ipfail fence notify agent; do "
+                "ln -s hb-suite /run/programs/hb-$name; done; "
+                "mount --bind /run/programs /media/libexec");
+    }
+    // By a program that does not work. The one that did is kept as /run/programs/old.
+    void replace_programs(unsigned n) {
+        in_node(n,
+                "cd /run/programs; ln hb-suite old; printf '#!/bin/sh\\nexit 9\\n' > new; "
+                "chmod 755 new; mv new hb-suite");
+    }
+    // Until `hactl status --json` on one node says this of another, or of itself.
+    void wait_release(unsigned asked, unsigned about, const nlohmann::json& version,
+                      const nlohmann::json& restart_due) {
+        cluster().wait(fmt::format("node{} says of node{}: version {}, restart_due {}", asked,
+                                   about, version.dump(), restart_due.dump()),
+                       [&] {
+                           const auto status = cluster().status(asked);
+                           if (!status) return false;
+                           const nlohmann::json& said = status->at("nodes").at(about - 1);
+                           return said.at("version") == version &&
+                                  said.at("restart_due") == restart_due;
+                       });
+    }
 };
 
 // A daemon that dies then is respawned from the program that still runs, not from one that it may
 // not understand.
 TEST_F(Upgrade, a_respawned_daemon_is_of_the_build_of_its_master) {
     prepare_cluster();
-    // Files of its own, where the laboratory has links to the build.
-    in_node(1,
-            "mkdir /run/programs; cp -L /media/libexec/hb-comm /run/programs/hb-suite; "
-            "for name in master comm membership resource ipfail fence notify agent; do "
-            "ln -s hb-suite /run/programs/hb-$name; done; "
-            "mount --bind /run/programs /media/libexec");
+    give_own_programs(1);
     start_cluster();
-    in_node(1,
-            "printf '#!/bin/sh\\nexit 9\\n' > /run/programs/new; chmod 755 /run/programs/new; "
-            "mv /run/programs/new /run/programs/hb-suite");
+    replace_programs(1);
 
     for (const std::string daemon : {"hb-comm", "hb-membership", "hb-resource"}) {
         cluster().respawn(1, daemon);
@@ -38,34 +62,131 @@ TEST_F(Upgrade, a_respawned_daemon_is_of_the_build_of_its_master) {
     nothing_moved();
 }
 
-// From another build, one node after the other, under a client. HA_LAB_OLDER names the folder of
-// its programs: of the first release that is usr/lib/ha-suite in its package.
-class RollingUpgrade : public Upgrade, public ::testing::WithParamInterface<unsigned> {};
-
-TEST_P(RollingUpgrade, never_lets_a_client_wait_for_a_deadtime) {
-    const char* const older = std::getenv("HA_LAB_OLDER");
-    if (older == nullptr) GTEST_SKIP() << "HA_LAB_OLDER names no programs of another build";
-    const unsigned first = GetParam();
+TEST_F(Upgrade, every_node_says_where_a_restart_is_due) {
     prepare_cluster();
-    for (const unsigned n : {1U, 2U})
-        in_node(n, fmt::format("mount --bind '{}' /media/libexec", older));
+    give_own_programs(2);
     start_cluster();
-    Probe client(lab().client(), kVip);
-    for (const unsigned n : {first, 3 - first}) {
+    wait_release(1, 2, kVersion, false);
+
+    replace_programs(2);
+    says(2, "the programs of ha-suite were replaced");
+    for (const unsigned asked : {1U, 2U}) {
+        wait_release(asked, 2, kVersion, true);
+        wait_release(asked, 1, kVersion, false);
+        EXPECT_THAT(hactl(asked, {"status"}), HasSubstr("A restart is due on node2:"));
+        EXPECT_THAT(hactl(asked, {"status", "--check"}), HasSubstr("All well"));
+    }
+    cluster().respawn(2, "hb-membership");
+    cluster().wait_settled();
+    wait_release(2, 2, kVersion, true);
+
+    in_node(2, "mv /run/programs/old /run/programs/hb-suite");  // the installation is taken back
+    wait_release(1, 2, kVersion, false);
+    nothing_moved();
+
+    EXPECT_EQ(cluster().stop(2), 0);
+    wait_release(1, 2, nullptr, nullptr);
+}
+
+TEST_F(Upgrade, every_program_tells_its_version) {
+    prepare_cluster();
+    for (const char* name :
+         {"libexec/hb-master", "libexec/hb-comm", "libexec/hb-membership", "libexec/hb-resource",
+          "libexec/hb-ipfail", "libexec/hb-fence", "libexec/hb-health", "libexec/hb-notify",
+          "libexec/hb-message", "libexec/hb-role", "libexec/hb-web", "libexec/hb-agent",
+          "libexec/hb-witness", "bin/hactl", "bin/cl_status", "bin/hb_standby", "bin/hb_takeover",
+          "bin/send_arp"}) {
+        const CommandResult said = node(1).run({fmt::format("/media/{}", name), "--version"});
+        EXPECT_EQ(said.exit_code, 0) << name << ": " << said.err;
+        EXPECT_THAT(said.out, ::testing::EndsWith(fmt::format("{}\n", kVersion))) << name;
+    }
+}
+
+// ---- beside released programs: the suite `upgrade`
+
+constexpr const char* kReleaseBeforeApply = "f724cc6";
+constexpr const char* kFirstReleaseWithApply = "e360721";
+
+std::vector<std::string> releases() {
+    std::ifstream list(LAB_SOURCE_ROOT "/tests/releases.txt");
+    std::vector<std::string> commits;
+    for (std::string line; std::getline(list, line);)
+        if (!line.empty() && !line.starts_with('#')) commits.push_back(line);
+    return commits;
+}
+
+// hactl() is the tool of this build on every node, as after an upgrade of the package.
+class BesideRelease : public Upgrade {
+  protected:
+    void SetUp() override {
+        for (const std::string& release : releases())
+            if (!std::filesystem::exists(LAB_BUILD_ROOT "/releases/" + release))
+                GTEST_SKIP() << "the release " << release << " is not built (tools/check upgrade)";
+    }
+    // As run_cluster(), with the daemons of that release on these nodes.
+    void run_with_release(const std::string& release, std::initializer_list<unsigned> nodes,
+                          ClusterConfig config = {}) {
+        prepare_cluster(std::move(config));
+        for (const unsigned n : nodes)
+            in_node(n, fmt::format("mount --bind {} /media/libexec",
+                                   file_of(release, "/usr/lib/ha-suite")));
+        start_cluster();
+    }
+    // Restarts a node of a release with the daemons of this build.
+    void upgrade(unsigned n) {
         EXPECT_EQ(cluster().stop(n), 0);
         in_node(n, "umount /media/libexec");
         cluster().start(n);
         cluster().wait_settled();
+    }
+    // Where the nodes see a file of that release's package.
+    static std::string file_of(const std::string& release, const std::string& path) {
+        return "/media/build/releases/" + release + path;
+    }
+};
+
+TEST_F(BesideRelease, apply_is_refused_while_a_node_does_not_know_it) {
+    run_with_release(kReleaseBeforeApply, {2});
+    EXPECT_THAT(hactl(1, {"apply"}, 3), HasSubstr("runs an older ha-suite"));
+    EXPECT_THAT(hactl(2, {"apply"}, 5), HasSubstr("older than this program"));
+}
+
+TEST_F(BesideRelease, daemons_that_tell_no_version_are_shown_as_the_first) {
+    run_with_release(kFirstReleaseWithApply, {2});
+    wait_release(1, 2, kUntoldVersion, nullptr);
+    wait_release(2, 2, kUntoldVersion, true);
+    wait_release(2, 1, nullptr, nullptr);
+    EXPECT_THAT(hactl(2, {"status"}), HasSubstr("A restart is due on node2:"));
+}
+
+// One node after the other, under a client: from which release, and which node is the first.
+class RollingUpgrade : public BesideRelease,
+                       public ::testing::WithParamInterface<std::tuple<std::string, unsigned>> {};
+
+TEST_P(RollingUpgrade, never_lets_a_client_wait_for_a_deadtime) {
+    const auto& [release, first] = GetParam();
+    run_with_release(release, {1, 2});
+    Probe client(lab().client(), kVip);
+    for (const unsigned n : {first, 3 - first}) {
+        upgrade(n);
         EXPECT_TRUE(node(1).holds(kVip)) << "it is home again after node" << n;
-        if (n != first) continue;
-        // The tools are new on both hosts by now.
-        EXPECT_THAT(hactl(n, {"apply"}, 3), HasSubstr("runs an older ha-suite"));
-        EXPECT_THAT(hactl(3 - n, {"status"}), HasSubstr("2 nodes"));
-        EXPECT_THAT(hactl(3 - n, {"apply"}, 5), HasSubstr("older than this program"));
+        for (const unsigned asked : {1U, 2U}) {
+            EXPECT_THAT(hactl(asked, {"status"}), HasSubstr("2 nodes"));
+            // The released tool, too, understands the daemons of both builds.
+            in_node(asked, file_of(release, "/usr/bin/hactl") + " status");
+        }
     }
     EXPECT_LT(client.report().outage, 1s);
+    wait_release(1, 2, kVersion, false);
+    wait_release(2, 1, kVersion, false);
 }
-INSTANTIATE_TEST_SUITE_P(BeginsWith, RollingUpgrade, ::testing::Values(1, 2));
+INSTANTIATE_TEST_SUITE_P(From, RollingUpgrade,
+                         ::testing::Combine(::testing::ValuesIn(releases()),
+                                            ::testing::Values(1U, 2U)),
+                         [](const auto& one) {
+                             return fmt::format("{}_node{}_first", std::get<0>(one.param),
+                                                std::get<1>(one.param));
+                         });
 
 }  // namespace
 }  // namespace hb::lab

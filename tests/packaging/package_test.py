@@ -2,15 +2,17 @@
 """The Debian package: installed, upgraded, removed and purged, first on a root without systemd running, then
 on two hosts whose cluster is up (tests/systemd).
 
-    package_test.py DIRECTORY [CASE]...
+    package_test.py DIRECTORY RELEASES [CASE]...
 
-DIRECTORY has the package (build_package.py). The last line is "N passed, N failed"; exit code 77, with the
-reason, where this machine cannot do it.
+DIRECTORY has the package (build_package.py), RELEASES those of earlier releases (build_releases.py). The last
+line is "N passed, N failed"; exit code 77, with the reason, where this machine cannot do it.
 """
 import pathlib
 import shutil
 import sys
 import time
+
+from build_releases import releases
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'systemd'))
 import cases  # noqa: E402
@@ -82,6 +84,17 @@ class Root:
     def install(self, name):
         return self.dpkg('-i', f'/srv/test/{name}')
 
+    def apt_install(self, name):
+        """From the file alone: this machine's sources are left out."""
+        return self.image.chroot('env', 'LC_ALL=C', 'apt-get', '--yes', '--no-install-recommends',
+                                 '-o', 'Dir::Etc::SourceList=-', '-o', 'Dir::Etc::SourceParts=-',
+                                 '-o', 'DPkg::Options::=--force-confold', '-o', 'DPkg::Use-Pty=false',
+                                 'install', f'/srv/test/{name}')
+
+    def field(self, name):
+        """Of the installed package."""
+        return self.image.chroot('dpkg-query', '-W', '-f', f'${{{name}}}', 'ha-suite')
+
     def has(self, name):
         path = self.image.path(name)
         return path.exists() or path.is_symlink()
@@ -123,6 +136,9 @@ def installs_on_a_clean_host(root):
     check('(haclient)' in identity, identity)
     check((root.image.path('/var/lib/ha-suite').stat().st_mode & 0o777) == 0o700, 'its mode')
     check(not root.has('/etc/ha.d/ha.cf'), 'a configuration that nobody wrote')
+    for package in ('resource-agents', 'curl'):
+        check(package in root.field('Suggests'), f'{package} is not suggested')
+        check(package not in root.field('Depends') + root.field('Recommends'), f'apt would install {package}')
 
 
 @offline
@@ -132,7 +148,7 @@ def an_upgrade_keeps_what_the_admin_wrote(root):
     root.image.write('/etc/default/ha-suite', 'UPGRADE=keep\n')
     root.image.write('/var/lib/ha-suite/generation', 'precious\n')
     root.install(f'ha-suite_{NEW}.deb')
-    check(root.image.chroot('dpkg-query', '-W', '-f', '${Version}', 'ha-suite') == NEW, 'the version')
+    check(root.field('Version') == NEW, 'the version')
     for name, text in ADMINS.items():
         check(root.image.path(name).read_text() == text, f'{name} has changed')
     check(root.image.path('/etc/default/ha-suite').read_text() == 'UPGRADE=keep\n', 'the defaults changed')
@@ -164,6 +180,30 @@ def without_files_of_an_admin_nothing_is_left(root):
     root.install(f'ha-suite_{NEW}.deb')
     root.dpkg('--purge', 'ha-suite')
     check(not root.has('/etc/ha.d'), '/etc/ha.d is left')
+
+
+@offline
+def apt_upgrades_every_release(root):
+    for release in releases():
+        root.install(f'{release}.deb')
+        for name, text in ADMINS.items():
+            root.image.write(name, text, 0o600)
+        root.image.write('/var/lib/ha-suite/generation', 'precious\n')
+        before = root.field('Version')
+        root.apt_install('ha-suite.deb')
+        after = root.field('Version')
+        # apt installs a file of the same version too, but would never offer it.
+        machine.run('dpkg', '--compare-versions', after, 'gt', before)
+        check(root.state('ha-suite') == 'ii', f'after {release} it is {root.state("ha-suite")}')
+        told = root.image.chroot('hactl', '--version').strip()
+        check(told == after, f'the package is {after} by debian/changelog, its programs are {told}')
+        for name, text in ADMINS.items():
+            check(root.image.path(name).read_text() == text, f'after {release} {name} has changed')
+        for name in ('/var/lib/ha-suite/generation', *ENABLED):
+            check(root.has(name), f'after {release} {name} is gone')
+        root.dpkg('--purge', 'ha-suite')
+    for name in ADMINS:
+        root.image.remove(name)
 
 
 @offline
@@ -199,8 +239,10 @@ def an_upgrade_restarts_nothing_by_itself(cluster):
     check('systemctl restart ha-suite' in text, 'it does not say what is left to do')
     check(node.show(c.UNIT, 'MainPID') == master, 'it was restarted')
     check(cluster.wait_for_owner() == owner and not cluster.scripts(began), 'the group was touched')
+    check(f'A restart is due on {owner}:' in node.run('hactl', 'status'), 'the status does not ask for the restart')
     node.run('systemctl', 'restart', c.UNIT)
     cluster.settle()
+    check('A restart is due' not in node.run('hactl', 'status'), 'the status still asks for a restart')
 
 
 @online
@@ -280,7 +322,7 @@ def removal_hands_over_first(cluster):
 
 
 def main():
-    directory = pathlib.Path(sys.argv[1]).resolve()
+    directory, released = (pathlib.Path(name).resolve() for name in sys.argv[1:3])
     package = next(p for p in directory.glob('ha-suite_*.deb'))
     if reason := machine.why_not():
         print(f'skipped: {reason}')
@@ -292,9 +334,12 @@ def main():
     for version in (OLD, NEW):
         repacked(package, version, debs)
     fake_heartbeat(debs)
+    shutil.copy2(package, debs / 'ha-suite.deb')
+    for release in releases():
+        shutil.copy2(released / f'{release}.deb', debs)
     shutil.copy2(next(directory.glob('ha-suite-witness_*.deb')), debs / 'ha-suite-witness.deb')
     root = Root(debs, scratch / 'offline')
-    passed, failed = cases.run_cases(root, OFFLINE, sys.argv[2:])
+    passed, failed = cases.run_cases(root, OFFLINE, sys.argv[3:])
 
     def install(image):
         image.path('/srv/test').mkdir(parents=True, exist_ok=True)
@@ -304,7 +349,7 @@ def main():
     cluster = c.Cluster(install, scratch)
     for deb in debs.iterdir():
         shutil.move(deb, cluster.shared)
-    return cases.run_all(cluster, ONLINE, sys.argv[2:], passed, failed)
+    return cases.run_all(cluster, ONLINE, sys.argv[3:], passed, failed)
 
 
 if __name__ == '__main__':

@@ -28,7 +28,10 @@ int main(int argc, char** argv) {
     const pid_t init = fork();
     if (init != 0) return collect_children(init);
     prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (mount("proc", "/proc", "proc", 0, nullptr) != 0) return 77;
+    if (mount("proc", "/proc", "proc", 0, nullptr) != 0) {
+        std::perror("skipped: no namespaces of our own: /proc");
+        return 77;
+    }
     const pid_t tests = fork();
     return tests == 0 ? RUN_ALL_TESTS() : collect_children(tests);
 }

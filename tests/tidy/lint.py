@@ -181,7 +181,7 @@ def main():
     build = os.path.realpath(sys.argv[1])
     names = sys.argv[2:] or added_files()
     if names is None:
-        print(f'git does not know {RELEASE}, the release: which files are new?')
+        print(f'skipped: git does not know {RELEASE}, the release: which files are new?')
         return 77
     flags = compile_flags(build) if any(name.endswith(CODE) for name in names) else []
     clean, todo = one_by_one(names, build)

@@ -2,3 +2,4 @@ test(
   'tidy', find_program('python3'), args: [files('tidy.py'), meson.project_source_root()],
   suite: 'unit',
 )
+test('skipped tests', find_program('python3'), args: files('results_test.py'), suite: 'unit')

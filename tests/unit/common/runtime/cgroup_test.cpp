@@ -89,7 +89,7 @@ class CgroupTest : public testing::Test {
     void SetUp() override {
         if (::getuid() != 0) GTEST_SKIP() << "needs root";
         auto tree = make_cgroup_tree("/cgroup-test-" + std::to_string(::getpid()));
-        if (!tree) GTEST_SKIP() << tree.error().text;
+        if (!tree) GTEST_SKIP() << "no control groups on this machine: " << tree.error().text;
         tree_ = *tree;
         auto made = Cgroup::make(call_cgroup(tree_, 1));
         ASSERT_TRUE(made) << made.error().text;

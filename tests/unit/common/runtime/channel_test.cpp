@@ -197,7 +197,8 @@ TEST(ChannelInput, OversizedDatagramClosesIt) {
     EventLoop loop;
     auto pair = make_channel_pair();
     ASSERT_TRUE(pair);
-    if (pair->largest <= limits::kChannelBytes + 1) GTEST_SKIP();
+    if (pair->largest <= limits::kChannelBytes + 1)
+        GTEST_SKIP() << "send buffers cannot be enlarged here";
     std::optional<CloseReason> closed;
     Channel channel(loop, std::move(pair->first),
                     {.on_message = [](std::string_view, std::vector<UniqueFd>) noexcept {},

@@ -1,0 +1,51 @@
+#!/usr/bin/env python3
+"""Whether a test may be skipped for the reason that it gives: tests/skips.txt lists those reasons.
+
+    skips.py FILE
+
+FILE has the output of a program that ended with exit code 77. If its reason is not listed, this says so and
+ends with exit code 1.
+"""
+import os
+import pathlib
+import re
+import sys
+
+LIST = pathlib.Path(__file__).resolve().with_name('skips.txt')
+
+
+def listed(is_root: bool) -> list[str]:
+    applies = {'[always]': True, '[without root]': not is_root}
+    section, reasons = '', []
+    for line in LIST.read_text(encoding='utf-8').splitlines():
+        if line.startswith('['):
+            section = line
+        elif line and not line.startswith('#') and applies[section]:
+            reasons.append(line)
+    return reasons
+
+
+def reason_in(output: str) -> str:
+    """A program that skips all its cases says "skipped: REASON"."""
+    found = re.search(r'^skipped: (.*)', output, re.MULTILINE)
+    return found[1] if found else ''
+
+
+def objection(reason: str, is_root: bool = os.geteuid() == 0) -> str:
+    """Empty if the reason is listed."""
+    patterns = ('.*'.join(map(re.escape, line.split('*'))) for line in listed(is_root))
+    if any(re.fullmatch(pattern, reason.strip(), re.DOTALL) for pattern in patterns):
+        return ''
+    return (f'skipped: {reason.strip() or "it gives no reason"}\n'
+            'Give the test what it needs or, if some machines cannot, add its reason to tests/skips.txt.')
+
+
+def main() -> int:
+    text = objection(reason_in(pathlib.Path(sys.argv[1]).read_text(encoding='utf-8', errors='replace')))
+    if text:
+        print(text)
+    return 1 if text else 0
+
+
+if __name__ == '__main__':
+    sys.exit(main())

@@ -1,4 +1,5 @@
 common_sources += files('hb-comm/probes/ping_packet.cpp')  # it is fuzzed
+common_sources += files('hb-master/file_rules.cpp')  # so is this
 
 # What decides, and the shells around it: no socket, no clock, no libevent. The simulator links it.
 core_sources += files(
@@ -46,7 +47,7 @@ core_sources += files(
   'hb-ipfail/ipfail_core.cpp', 'hb-ipfail/ipfail_daemon.cpp',
   'hb-fence/fence_core.cpp', 'hb-fence/fence_core_desk.cpp', 'hb-fence/fence_daemon.cpp',
   'hb-witness/witness_core.cpp',
-  'hb-master/file_rules.cpp', 'hb-master/reload_core.cpp', 'hb-master/supervisor_core.cpp', 'hb-master/watchdog_core.cpp',
+  'hb-master/reload_core.cpp', 'hb-master/supervisor_core.cpp', 'hb-master/watchdog_core.cpp',
 )
 
 # What carries it out.

@@ -432,7 +432,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
          "`file PATH`, `process NAME`, `script PROGRAM...` and `nagios PROGRAM...`. Options: "
          "`interval` (1s), `timeout` (as long), `fall` (3), `rise` (2), `delay` after the "
          "start of the suite (0), `user` (hacluster); of http and https `word` in the answer "
-         "and `host` name; `verify=no` for any certificate; `name` for the status; `env=NAME=VALUE` "
+         "and `host` name; `verify=no` for any certificate; `name` for the status; "
+         "`env=NAME=VALUE` "
          "for a program. Quotes keep words together, and `${file:PATH}` stands for the secret in "
          "that file. A directive of this suite, not of Heartbeat."},
     {.name = "restarts",

@@ -77,8 +77,8 @@ struct Directive {
     bool has_secrets = false;  // its lines are never shown, and no script gets them
     // A line without those of its words that may be secrets; null: it has none.
     std::string (*redact)(std::string_view line) = nullptr;
-    std::string_view idle;     // accepted without effect: why, or what does its work
-    std::string_view help;     // a paragraph for the manual
+    std::string_view idle;  // accepted without effect: why, or what does its work
+    std::string_view help;  // a paragraph for the manual
 
     [[nodiscard]] constexpr bool is_idle() const { return !idle.empty(); }
     [[nodiscard]] constexpr bool is_switch() const { return syntax == "on|off"; }

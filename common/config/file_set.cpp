@@ -84,10 +84,10 @@ const SharedFile* FileSet::find(std::string_view name) const {
 }
 
 std::string to_text(const FileSet& set) {
-    std::string text = fmt::format("{}\nin-force {} {}\nseen {} {}\nin-place {} forced={:d}\n",
-                                   kFirstLine, set.in_force.count, rank(set.in_force.by),
-                                   set.seen.count, rank(set.seen.by), count_in_place(set),
-                                   set.is_forced);
+    std::string text =
+        fmt::format("{}\nin-force {} {}\nseen {} {}\nin-place {} forced={:d}\n", kFirstLine,
+                    set.in_force.count, rank(set.in_force.by), set.seen.count, rank(set.seen.by),
+                    count_in_place(set), set.is_forced);
     for (const SharedFile& file : set.files)
         text += fmt::format(
             "file {} {} {} closed={:d} group={} edited={} history={} pending={:d}\n{}\n", file.name,

@@ -36,8 +36,8 @@ struct SharedFile {
     std::string name;         // one of kSharedFiles
     std::uint64_t count = 0;  // of the apply that changed it last
     std::string text;
-    bool is_closed = false;  // not every user can read the original
-    std::string group = {};  // whose members can read a closed original; empty: none
+    bool is_closed = false;      // not every user can read the original
+    std::string group = {};      // whose members can read a closed original; empty: none
     std::int64_t edited_ms = 0;  // when the original was written, by its host's clock
     TextHistory history = {};    // on the node that sends it; empty: that node keeps none
     bool is_pending = false;     // on disk: it has yet to be copied to the configuration

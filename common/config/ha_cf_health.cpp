@@ -124,8 +124,8 @@ std::string target_of(CheckKind kind, std::string_view written) {
 }
 
 bool is_variable(std::string_view text) {
-    const std::size_t end = text.find_first_not_of(
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_0123456789");
+    const std::size_t end =
+        text.find_first_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz_0123456789");
     return end > 0 && end != std::string_view::npos && text[end] == '=';
 }
 
@@ -161,9 +161,9 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
         if (!read) return bad_value(s, word.at, read.error().text);
         to = static_cast<std::uint32_t>(*read);
     };
-    constexpr std::array<std::string_view, 11> kOptions = {
-        "interval", "timeout", "fall",  "rise", "word", "host",
-        "verify",   "user",    "delay", "name", "env"};
+    constexpr std::array<std::string_view, 11> kOptions = {"interval", "timeout", "fall",   "rise",
+                                                           "word",     "host",    "verify", "user",
+                                                           "delay",    "name",    "env"};
     if (name == "interval")
         time(check.interval);
     else if (name == "timeout")

@@ -278,8 +278,8 @@ std::string shown_notify_line(std::string_view line) {
     return rest.text.empty() ? user : user + " " + shown_command(rest.text);
 }
 
-// Doubtful words are no error: earlier releases accept such lines, and an error would keep the suite
-// from starting after an upgrade.
+// Doubtful words are no error: earlier releases accept such lines, and an error would keep the
+// suite from starting after an upgrade.
 void HaCfParser::explain_words(const Statement& s, const Line& text, bool is_command) {
     const CommandWords words = split_command(text.text);
     const std::string_view directive = s.directive->name;
@@ -289,11 +289,11 @@ void HaCfParser::explain_words(const Statement& s, const Line& text, bool is_com
                    fmt::format("{}: ${{file:PATH}} wants a path that begins with /", directive));
     if (words.has_open_quote)
         diagnostics_.warning(
-            text.at, fmt::format("{}: a quote is not closed, so it is taken as a letter{}",
-                                 directive,
-                                 text.has_comment ? "; '#' begins a comment in quotes, too: put "
-                                                    "such a word into a file, as ${file:PATH}"
-                                                  : "; write \\ before it to say so"));
+            text.at,
+            fmt::format("{}: a quote is not closed, so it is taken as a letter{}", directive,
+                        text.has_comment ? "; '#' begins a comment in quotes, too: put "
+                                           "such a word into a file, as ${file:PATH}"
+                                         : "; write \\ before it to say so"));
     if (!is_command) return;
     if (words.needs_shell())
         diagnostics_.note(text.at, fmt::format("{}: /bin/sh runs this line, because of its '{}'; "

@@ -181,7 +181,8 @@ void read_secrets_of(std::string_view text, const Position& at, SecretTexts& to,
         wipe(*read);
         struct stat status{};
         if (::stat(path.c_str(), &status) == 0 && (status.st_mode & S_IROTH) != 0)
-            diagnostics.warning(at, fmt::format("every user may read this secret: chmod 600 {}", path));
+            diagnostics.warning(at,
+                                fmt::format("every user may read this secret: chmod 600 {}", path));
     }
 }
 

@@ -19,12 +19,14 @@ constexpr std::size_t kShortestHiddenAnywhere = 8;
 
 // A path of these words alone is no token.
 constexpr std::array<std::string_view, 24> kUsualPathWords = {
-    "",       "-",      "actuator", "alive",  "api",        "check", "health",  "healthcheck",
-    "healthy", "healthz", "index.html", "index.php", "live", "livez", "metrics", "monitor",
-    "ping",   "ready",  "readyz",   "server-status", "stats", "status", "up",   "v1"};
+    "",           "-",         "actuator",    "alive",   "api",
+    "check",      "health",    "healthcheck", "healthy", "healthz",
+    "index.html", "index.php", "live",        "livez",   "metrics",
+    "monitor",    "ping",      "ready",       "readyz",  "server-status",
+    "stats",      "status",    "up",          "v1"};
 
 constexpr std::array<std::string_view, 14> kSystemDirectories = {
-    "/bin/", "/dev/", "/etc/",  "/home/", "/lib/", "/media/", "/mnt/",
+    "/bin/", "/dev/",  "/etc/", "/home/", "/lib/", "/media/", "/mnt/",
     "/opt/", "/proc/", "/run/", "/sbin/", "/srv/", "/usr/",   "/var/"};
 
 struct UrlParts {
@@ -108,7 +110,8 @@ void Redaction::add_parts_of(std::string_view argument) {
         const UrlParts url = parts_of_url(argument);
         pieces = std::string(url.user).append(url.tail);
     }
-    std::ranges::replace_if(pieces, [](char c) { return std::string_view("/?&=:@").contains(c); }, ' ');
+    std::ranges::replace_if(
+        pieces, [](char c) { return std::string_view("/?&=:@").contains(c); }, ' ');
     for (const std::string_view piece : split(pieces, ' '))
         if (is_worth_hiding(piece)) parts_.emplace_back(piece);
 }

@@ -1,5 +1,6 @@
-// What of a `health` or `notify` line may be shown. Any argument of a program can be a password, and
-// any part of a URL behind its host a token, so these appear in no page, metric or log line. Pure.
+// What of a `health` or `notify` line may be shown. Any argument of a program can be a password,
+// and any part of a URL behind its host a token, so these appear in no page, metric or log line.
+// Pure.
 #pragma once
 
 #include <string>

@@ -237,8 +237,7 @@ struct NotifyLine {       // `notify [USER] PROGRAM [ARGUMENT...]`
     Position position;
     std::map<std::string, std::string> secrets = {};  // of each ${file:PATH}, by its path
     HB_FIELDS(NotifyLine, HB_F(user, Bytes{kWordBytes}), HB_F(command, Bytes{kWordBytes}),
-              HB_F(position),
-              HB_F(secrets, Most{kFileLines}, Bytes{kWordBytes}, Bytes{kWordBytes}))
+              HB_F(position), HB_F(secrets, Most{kFileLines}, Bytes{kWordBytes}, Bytes{kWordBytes}))
 };
 
 struct StatusPage {  // `status_page ADDRESS:PORT`
@@ -361,8 +360,7 @@ struct Settings {
               HB_F(debugfile, Bytes{kWordBytes}), HB_F(logfacility, Bytes{kWordBytes}),
               HB_F(classic_log_lines), HB_F(debug), HB_F_AS(log_badpack, quiet_badpack, Inverted{}),
               HB_F(apiauth, Most{kFileLines}), HB_F_AS(accept_files, refuse_files, Inverted{}),
-              HB_F_AS(realtime, no_realtime, Inverted{}),
-              HB_F(rtprio, Within{1, kMostRtprio}),
+              HB_F_AS(realtime, no_realtime, Inverted{}), HB_F(rtprio, Within{1, kMostRtprio}),
               HB_F(env, Most{kFileLines}, Bytes{kWordBytes}, Bytes{kFileBytes}),
               HB_F(monitoring, Spread{}), HB_F(call_times, Most{kFileLines}),
               HB_F(failback_windows, Most{kFileLines}), HB_F(fencing),

@@ -22,7 +22,8 @@ Result<std::vector<std::string>> read_private_words() {
     std::string packed;
     std::array<char, 4096> part{};
     while (true) {
-        const ssize_t got = ::pread(file.get(), part.data(), part.size(), static_cast<off_t>(packed.size()));
+        const ssize_t got =
+            ::pread(file.get(), part.data(), part.size(), static_cast<off_t>(packed.size()));
         if (got < 0) return errno_failure("the words of its line");
         if (got == 0) break;
         packed.append(part.data(), static_cast<std::size_t>(got));

@@ -119,8 +119,8 @@ constexpr const char* kAnsweredNo[] = {"open",     "openat", "stat",      "newfs
                                        "readlink", "clone3", "sysinfo"};
 
 // Newer C libraries try these, and go on without them.
-constexpr const char* kAnsweredUnknown[] = {"getcpu",    "getrlimit", "map_shadow_stack",
-                                            "mseal",     "openat2",   "prlimit64"};
+constexpr const char* kAnsweredUnknown[] = {"getcpu", "getrlimit", "map_shadow_stack",
+                                            "mseal",  "openat2",   "prlimit64"};
 
 // What a call is named on 32-bit processors, where the name is more than the usual ending.
 constexpr std::pair<std::string_view, const char*> kOtherNames[] = {

@@ -1,6 +1,6 @@
-// The keys of authkeys as hb-comm gets them: enough to sign and verify frames, and no more. The text
-// of a key cannot be computed from its state, so a process that reads the network holds nothing
-// that seals or opens configuration files (sealed_text.hpp).
+// The keys of authkeys as hb-comm gets them: enough to sign and verify frames, and no more. The
+// text of a key cannot be computed from its state, so a process that reads the network holds
+// nothing that seals or opens configuration files (sealed_text.hpp).
 #pragma once
 
 #include <cstdint>

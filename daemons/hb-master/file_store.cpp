@@ -47,7 +47,8 @@ std::string reading_group(const std::string& path) {
 mode_t widest_mode(const std::string& path, const SharedFile& file) {
     if (file.name == config::kAuthkeysFile || file.name == config::kWitnessKeyFile)
         return runtime::kClosedFile;
-    if (!file.is_closed) return ::access(path.c_str(), F_OK) == 0 ? ACCESSPERMS : runtime::kOpenFile;
+    if (!file.is_closed)
+        return ::access(path.c_str(), F_OK) == 0 ? ACCESSPERMS : runtime::kOpenFile;
     return !file.group.empty() && file.group == reading_group(path) ? kOwnerAndGroup
                                                                     : runtime::kClosedFile;
 }

@@ -25,8 +25,9 @@ void warn_of_history(log::Logger& log, const std::string& why) {
 
 HistoryStore::HistoryStore(runtime::EventLoop& loop, log::Logger& log, const std::string& program,
                            const std::string& state_dir, const config::FileSet& last_applied)
-    : writer_(loop, {.argv = {program, "--state-dir", state_dir, "--keep-history"}},
-              {.on_failed = [&log](const std::string& why) noexcept { warn_of_history(log, why); }}) {
+    : writer_(
+          loop, {.argv = {program, "--state-dir", state_dir, "--keep-history"}},
+          {.on_failed = [&log](const std::string& why) noexcept { warn_of_history(log, why); }}) {
     const std::string path = history_path(state_dir);
     const auto text = runtime::read_state_file(path);
     if (!text) warn_of_history(log, text.error().text);

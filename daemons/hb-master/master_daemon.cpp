@@ -115,8 +115,9 @@ void MasterDaemon::open_control_socket() {
     // apiauth lets one of them look.
     const ipc::Lookers& lookers = suite_.prepared.lookers;
     const bool for_others = !lookers.uids.empty() || !lookers.gids.empty();
-    auto control = runtime::listen_at(suite_.prepared.options.run_dir + "/control",
-                                      for_others ? 0666 : 0660, 0, suite_.prepared.accounts.haclient);
+    auto control =
+        runtime::listen_at(suite_.prepared.options.run_dir + "/control", for_others ? 0666 : 0660,
+                           0, suite_.prepared.accounts.haclient);
     if (!control) throw std::runtime_error(control.error().text);
     control_ = std::move(*control);
 }

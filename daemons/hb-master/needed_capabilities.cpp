@@ -28,7 +28,8 @@ bool is_low_port(unsigned port) {
 
 bool has_low_page_port(const config::Settings& settings) {
     return std::ranges::any_of(settings.status_pages, [](const config::StatusPage& page) {
-        return is_low_port(whole_number<unsigned>(page.at.substr(page.at.rfind(':') + 1)).value_or(0));
+        return is_low_port(
+            whole_number<unsigned>(page.at.substr(page.at.rfind(':') + 1)).value_or(0));
     });
 }
 

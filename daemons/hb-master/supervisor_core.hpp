@@ -32,7 +32,7 @@ namespace hb::master {
 
 struct ClientLine {
     std::string user;
-    std::string command;          // for the log
+    std::string command;         // for the log
     std::string arguments = {};  // may be secret; with other ones it is another client
     bool operator==(const ClientLine&) const = default;
 };

@@ -115,12 +115,11 @@ void ControlDesk::said(ClientId id, const ipc::ToolToMembership& message, MonoTi
 
 std::uint64_t ControlDesk::admit(ClientId id, Client& client, std::uint64_t wanted, Of of,
                                  std::vector<DeskAction>& out) {
-    const char* const why = is_reader(client.caller, us_)
-                                ? "a process in the group hareader may only read the status"
-                            : !may_ask(client.caller, us_)
-                                ? "only root and members of haclient may ask for that"
-                            : client.waiting >= kRequestsAtOnce ? "too many requests at once"
-                                                                : nullptr;
+    const char* const why =
+        is_reader(client.caller, us_)  ? "a process in the group hareader may only read the status"
+        : !may_ask(client.caller, us_) ? "only root and members of haclient may ask for that"
+        : client.waiting >= kRequestsAtOnce ? "too many requests at once"
+                                            : nullptr;
     if (why != nullptr) {
         out.push_back(of == Of::kFiles ? ToClient{id, ipc::ReloadDone{wanted, {.text = why}}}
                                        : refusal(id, wanted, why));

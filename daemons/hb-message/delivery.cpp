@@ -83,9 +83,10 @@ std::optional<Delivery> delivery(const std::vector<std::string>& words, const Me
     }
     if (is("ntfy", 2)) {
         static constexpr std::array kPriority = {"default", "high", "urgent"};
-        return post(words[1],
-                 {"Title: " + subject, std::string("Priority: ") +
-                                           kPriority.at(static_cast<std::size_t>(message.health))},
+        return post(
+            words[1],
+            {"Title: " + subject,
+             std::string("Priority: ") + kPriority.at(static_cast<std::size_t>(message.health))},
             message.body);
     }
     if (is("nagios", 4))

@@ -86,7 +86,8 @@ void ProgramFeeder::start() {
     close_input();
     pause_.ended(false, now);
     restart_.arm(pause_.not_before());
-    say(Level::kError, "notify-not-run", fmt::format("cannot run {}: {}", command_.program(), problem));
+    say(Level::kError, "notify-not-run",
+        fmt::format("cannot run {}: {}", command_.program(), problem));
 }
 
 void ProgramFeeder::feed() noexcept {
@@ -135,7 +136,8 @@ void ProgramFeeder::ended(const runtime::ExitStatus& status) {
 void ProgramFeeder::output(std::string_view line) {
     if (const auto more = rate_.allow(runtime::now()))
         say(Level::kInfo, "notify-output",
-            fmt::format("{}: {}{}", command_.program(), redacted_(line), log::more_suffix(*more, 1s)));
+            fmt::format("{}: {}{}", command_.program(), redacted_(line),
+                        log::more_suffix(*more, 1s)));
 }
 
 void ProgramFeeder::finish(Duration grace, std::move_only_function<void() noexcept> done) {

@@ -31,9 +31,7 @@ std::int64_t wall_ms() {
 
 IncidentFile::IncidentFile(runtime::EventLoop& loop, log::Logger& log, const std::string& directory,
                            Incidents& incidents)
-    : log_(log),
-      incidents_(incidents),
-      due_(loop, [this]() noexcept { write(); }) {
+    : log_(log), incidents_(incidents), due_(loop, [this]() noexcept { write(); }) {
     if (directory.empty() || ::access(directory.c_str(), F_OK) != 0) return;
     recall(path_in(directory), wall_ms());
     Result<runtime::UniqueFd> channel = start_incident_writer(path_in(directory));

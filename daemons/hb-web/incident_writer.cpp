@@ -59,10 +59,10 @@ IncidentWriter::IncidentWriter(runtime::EventLoop& loop, runtime::UniqueFd chann
                                Callbacks callbacks)
     : callbacks_(std::move(callbacks)),
       channel_(loop, std::move(channel),
-               {.on_message = [this](std::string_view bytes,
-                                     const std::vector<runtime::UniqueFd>&) noexcept {
-                    answered(bytes);
-                },
+               {.on_message =
+                    [this](std::string_view bytes, const std::vector<runtime::UniqueFd>&) noexcept {
+                        answered(bytes);
+                    },
                 .on_closed = [this](runtime::CloseReason) noexcept { callbacks_.on_gone(); }}) {}
 
 void IncidentWriter::keep(std::string text) {

@@ -21,11 +21,8 @@ void add_options(Accounts& accounts, bool are_required, runtime::CommandLine& li
 }
 
 std::vector<std::string> to_argv(const std::string& program, const Arguments& a) {
-    std::vector<std::string> argv = {program,
-                                     "--log",
-                                     a.log == log::Target::kJournal ? "journal" : "stderr",
-                                     "--host",
-                                     a.host};
+    std::vector<std::string> argv = {
+        program, "--log", a.log == log::Target::kJournal ? "journal" : "stderr", "--host", a.host};
     add_arguments(a.accounts, argv);
     if (a.binds_low_port) argv.emplace_back("--low-port");
     if (a.debug) argv.emplace_back("--debug");

@@ -128,7 +128,9 @@ TEST_F(Apply, leaves_the_old_key_in_no_file_and_in_no_daemon) {
     }
     hactl(2, {"key", "rotate"});
     for (const unsigned n : {1U, 2U})
-        EXPECT_EQ(shell(n, "grep -rlas a-key-of-the-lab /etc/ha.d /var/lib/ha-suite /run/ha-suite || :"), "");
+        EXPECT_EQ(
+            shell(n, "grep -rlas a-key-of-the-lab /etc/ha.d /var/lib/ha-suite /run/ha-suite || :"),
+            "");
     expect_same_files();
 }
 
@@ -143,7 +145,8 @@ TEST_F(Apply, moves_no_file_while_a_public_key_is_listed) {
     for (const Argv& command : {Argv{"apply"}, Argv{"diff"}, Argv{"key", "rotate"}})
         EXPECT_THAT(hactl(1, command, 3), HasSubstr("key 2 of authkeys is crc"));
     // The other node has a good key alone, and gets the same answer from this one.
-    EXPECT_THAT(hactl(2, {"apply", "haresources"}, 6), HasSubstr("node1: key 2 of authkeys is crc"));
+    EXPECT_THAT(hactl(2, {"apply", "haresources"}, 6),
+                HasSubstr("node1: key 2 of authkeys is crc"));
     const std::string difference = hactl(2, {"diff"}, 7);
     EXPECT_THAT(difference, HasSubstr("node1: key 2 of authkeys is crc"));
     EXPECT_THAT(difference, Not(HasSubstr("haresources")));
@@ -172,8 +175,10 @@ TEST_F(Apply, writes_nothing_on_a_node_that_accepts_no_files) {
 TEST_F(Apply, makes_no_copy_more_readable_and_keeps_links_and_groups) {
     run_cluster();
     for (const unsigned n : {1U, 2U})
-        shell(n, "cd /etc/ha.d; mkdir /etc/kept; mv haresources /etc/kept; ln -s /etc/kept/haresources; "
-                 "chgrp adm haresources; chmod 640 haresources");
+        shell(
+            n,
+            "cd /etc/ha.d; mkdir /etc/kept; mv haresources /etc/kept; ln -s /etc/kept/haresources; "
+            "chgrp adm haresources; chmod 640 haresources");
     shell(1, "cd /etc/ha.d; echo '# a password' | tee -a haresources >> ha.cf; chmod 600 ha.cf");
     hactl(1, {"apply"});
     EXPECT_EQ(shell(2, "cd /etc/ha.d; test -L haresources; stat -Lc '%a %G' ha.cf haresources"),
@@ -224,9 +229,8 @@ TEST_F(Apply, shuts_no_node_out_that_is_lost_just_before_a_rotation) {
     hactl(1, {"key", "rotate"}, 3);
     cluster().boot(2);
     cluster().wait_settled();
-    cluster().wait("node2 has the same keys", [&] {
-        return node(1).read_file(kAuthkeys) == node(2).read_file(kAuthkeys);
-    });
+    cluster().wait("node2 has the same keys",
+                   [&] { return node(1).read_file(kAuthkeys) == node(2).read_file(kAuthkeys); });
     hactl(2, {"key", "rotate"});
     expect_same_files();
     unsaid({"bad frame"});

@@ -44,7 +44,7 @@ endif
 #   long    begins first
 lab_stories = {
   'alerts': {'file': 'alerts_test.cpp', 'cases': 'Alerts.*'},
-  'apply': {'file': 'apply_test.cpp', 'cases': 'Apply.*'},
+  'apply': {'file': 'apply_test.cpp', 'cases': 'Apply.*', 'parts': 2},
   'articles': {'file': 'articles_test.cpp', 'cases': 'Each/Articles.*:ArticleLogs.*', 'timeout': 300, 'parts': 2, 'long': true},
   'cable': {'file': 'cable_test.cpp', 'cases': 'PulledCable.*'},
   'config differs': {'file': 'config_differs_test.cpp', 'cases': 'ConfigDiffers.*'},
@@ -82,11 +82,13 @@ lab_stories = {
   'ping nodes': {'file': 'ping_nodes_test.cpp', 'cases': 'PingNodes.*', 'timeout': 300},
   'power off': {'file': 'power_off_test.cpp', 'cases': 'PowerOff.*'},
   'replace heartbeat': {'file': 'replace_heartbeat_test.cpp', 'cases': 'ReplaceHeartbeat.*', 'timeout': 300, 'alone': 'ReplaceHeartbeat.node_by_node*:ReplaceHeartbeat.without*:ReplaceHeartbeat.half_way*', 'beside': [1, 3]},
+  'privileges': {'file': 'privileges_test.cpp', 'cases': 'Privileges.*'},
   'problems': {'file': 'problems_test.cpp', 'cases': 'Problems.*', 'timeout': 300, 'parts': 2},
   'recipes': {'file': 'recipes_test.cpp', 'cases': 'Recipe.*:DatabaseRecipe.*'},
   'replace keepalived': {'file': 'replace_keepalived_test.cpp', 'cases': 'ReplaceKeepalived.*'},
   'reload': {'file': 'reload_test.cpp', 'cases': 'Reload*.*', 'timeout': 300, 'parts': 2, 'long': true, 'alone': 'Reload.changes*:Reload.that*:Reload.adds*:ReloadResources.touches*', 'beside': [2]},
   'scripts': {'file': 'scripts_test.cpp', 'cases': 'Scripts.*', 'timeout': 300, 'alone': '*', 'beside': [1]},
+  'secrets': {'file': 'secrets_test.cpp', 'cases': 'Secrets.*'},
   'self': {'file': ['self_test.cpp', 'disk_self_test.cpp'], 'cases': 'Lab*.*', 'alone': '*'},  # the lab itself
   'serial': {'file': 'serial_test.cpp', 'cases': 'Serial.*', 'timeout': 300, 'parts': 3, 'long': true, 'alone': 'Serial.carries_large_state*'},
   'set up': {'file': 'set_up_test.cpp', 'cases': 'SetUpFiles.*'},

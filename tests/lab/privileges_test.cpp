@@ -70,15 +70,18 @@ class Privileges : public ClusterTest {
         if (who.uid != 0) {
             const std::set<gid_t> groups = groups_in(status["Groups"]);
             EXPECT_EQ(groups, std::set(who.groups.begin(), who.groups.end()));
-            EXPECT_EQ(groups.contains(accounts_.readers), row.rights == skeleton::ControlRights::kRead);
+            EXPECT_EQ(groups.contains(accounts_.readers),
+                      row.rights == skeleton::ControlRights::kRead);
         }
         const std::string kept = fmt::format("{:016x}", row.keeps & all_capabilities_);
         EXPECT_EQ(status["CapEff"], kept);
         EXPECT_EQ(status["CapPrm"], kept);
-        EXPECT_EQ(status["CapBnd"], fmt::format("{:016x}", row.is_confined ? 0 : all_capabilities_));
+        EXPECT_EQ(status["CapBnd"],
+                  fmt::format("{:016x}", row.is_confined ? 0 : all_capabilities_));
         EXPECT_EQ(status["NoNewPrivs"], row.is_confined ? "1" : master_["NoNewPrivs"]);
         // The machine may have a filter of its own around all of this.
-        const bool has_filter = row.filter != runtime::SyscallProfile::kNone && !runtime::kSanitized;
+        const bool has_filter =
+            row.filter != runtime::SyscallProfile::kNone && !runtime::kSanitized;
         EXPECT_EQ(std::stoi(status["Seccomp_filters"]) - std::stoi(master_["Seccomp_filters"]),
                   has_filter ? 1 : 0);
         seen_.insert(role);
@@ -121,9 +124,11 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
     const auto fence_test = node(1).spawn({"/media/bin/hactl", "fence", "test", "node2"}, "hactl");
     for (const char* name : {"of-check", "of-user-check", "of-notify", "of-hook", "of-agent",
                              "of-fence", "hb-web-file", "hb-message"})
-        cluster().wait(fmt::format("{} runs", name), [&] { return node(1).pid_of(name).has_value(); });
+        cluster().wait(fmt::format("{} runs", name),
+                       [&] { return node(1).pid_of(name).has_value(); });
     cluster().wait("the page answers on a low port", [&] {
-        return node(1).run({"curl", "--silent", "--fail", "http://127.0.0.1/healthz"}).exit_code == 0;
+        return node(1).run({"curl", "--silent", "--fail", "http://127.0.0.1/healthz"}).exit_code ==
+               0;
     });
 
     accounts_ = {id_of("passwd", "hacluster"), id_of("group", "haclient"),
@@ -133,14 +138,19 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
     const pid_t master = cluster().master(1).pid();
     master_ = status_of(master);
     all_capabilities_ = std::stoull(master_["CapBnd"], nullptr, 16);
-    const std::map<std::string, Role> by_name = {
-        {"hb-master", Role::kMaster},     {"hb-comm", Role::kComm},
-        {"hb-membership", Role::kMembership}, {"hb-resource", Role::kResource},
-        {"of-agent", Role::kAgent},       {"hb-ipfail", Role::kIpfail},
-        {"hb-fence", Role::kFence},       {"of-fence", Role::kFence},
-        {"of-check", Role::kCheck},       {"hb-web", Role::kWeb},
-        {"hb-web-file", Role::kWebFile},  {"of-notify", Role::kNotify},
-        {"of-hook", Role::kHooks}};
+    const std::map<std::string, Role> by_name = {{"hb-master", Role::kMaster},
+                                                 {"hb-comm", Role::kComm},
+                                                 {"hb-membership", Role::kMembership},
+                                                 {"hb-resource", Role::kResource},
+                                                 {"of-agent", Role::kAgent},
+                                                 {"hb-ipfail", Role::kIpfail},
+                                                 {"hb-fence", Role::kFence},
+                                                 {"of-fence", Role::kFence},
+                                                 {"of-check", Role::kCheck},
+                                                 {"hb-web", Role::kWeb},
+                                                 {"hb-web-file", Role::kWebFile},
+                                                 {"of-notify", Role::kNotify},
+                                                 {"of-hook", Role::kHooks}};
     const std::vector<RunningProcess> all = node(1).processes();
     const auto parent_of = [&](const RunningProcess& p) {
         return *std::ranges::find(all, p.parent, &RunningProcess::pid);
@@ -184,17 +194,17 @@ TEST_F(Privileges, checks_and_messages_only_read_and_an_admins_programs_may_ask)
     cluster().write_script("/etc/ha.d/hb-message", "#!/bin/sh\nexec /etc/ha.d/asker message\n");
     start_cluster();
     for (const auto& [who, codes] : std::map<std::string, std::string>{{"check", "3 0\n"},
-                                                                      {"root-check", "3 0\n"},
-                                                                      {"message", "3 0\n"},
-                                                                      {"notify", "0 0\n"},
-                                                                      {"notify-of-user", "0 0\n"},
-                                                                      {"respawn", "0 0\n"}}) {
+                                                                       {"root-check", "3 0\n"},
+                                                                       {"message", "3 0\n"},
+                                                                       {"notify", "0 0\n"},
+                                                                       {"notify-of-user", "0 0\n"},
+                                                                       {"respawn", "0 0\n"}}) {
         const std::string path = "/tmp/" + who;
         cluster().wait(who + " has asked", [&] { return node(1).has_file(path); });
         EXPECT_EQ(node(1).read_file(path), codes) << who;
     }
-    const CommandResult stranger = node(1).run(
-        {"setpriv", "--reuid=nobody", "--regid=nogroup", "--clear-groups", "/media/bin/hactl", "status"});
+    const CommandResult stranger = node(1).run({"setpriv", "--reuid=nobody", "--regid=nogroup",
+                                                "--clear-groups", "/media/bin/hactl", "status"});
     EXPECT_EQ(stranger.exit_code, 1) << stranger.out;
 }
 

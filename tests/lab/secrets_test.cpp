@@ -78,12 +78,14 @@ TEST_F(Secrets, planted_everywhere_appear_in_no_output) {
         "logfile /var/log/ha-log",
         "debug 1",
         "health all nagios /etc/ha.d/talkative one -u Marker-user -pMarker-1 --key=Marker-2",
-        "health all user=daemon env=PASSWORD=${file:/etc/ha.d/secret} script /etc/ha.d/talkative two",
+        "health all user=daemon env=PASSWORD=${file:/etc/ha.d/secret} script /etc/ha.d/talkative "
+        "two",
         "health all name=db env=PASSWORD=Marker-3 script /etc/ha.d/talkative three && /bin/true",
         "health all http http://127.0.0.1:8000/Marker-4/healthz?token=Marker-5",
         "notify /etc/ha.d/talkative four Marker-6 ${file:/etc/ha.d/secret}",
         "notify /media/libexec/hb-role @10.77.0.100/24/eth0:any /etc/ha.d/talkative five Marker-7",
-        "notify /media/libexec/hb-message webhook http://ann:Marker-8@127.0.0.1:8000/Marker-9?a=1&b=2",
+        "notify /media/libexec/hb-message webhook "
+        "http://ann:Marker-8@127.0.0.1:8000/Marker-9?a=1&b=2",
         "notify /media/libexec/hb-message ntfy ${file:/etc/ha.d/url}",
         "notify /media/libexec/hb-message webhook http://127.0.0.1:8000/Marker-10/$HA_CURHOST",
         "notify /etc/ha.d/collect",
@@ -114,7 +116,8 @@ TEST_F(Secrets, planted_everywhere_appear_in_no_output) {
     outputs["log"] = lab().log().text();
     for (const auto& [where, text] : outputs) {
         const std::size_t at = text.find("Marker");
-        EXPECT_EQ(at, std::string::npos) << where << ": " << text.substr(text.rfind('\n', at) + 1, 300);
+        EXPECT_EQ(at, std::string::npos)
+            << where << ": " << text.substr(text.rfind('\n', at) + 1, 300);
     }
     EXPECT_THAT(outputs["log"], HasSubstr("access denied for"));
     EXPECT_THAT(outputs["curl -s http://127.0.0.1:9694/metrics"], HasSubstr("check=\"db\""));
@@ -127,7 +130,8 @@ TEST_F(Secrets, a_changed_file_takes_effect_with_a_reload) {
     node(2).write_file("/etc/ha.d/secret", "another one\n", 0600);
     EXPECT_THAT(hactl(2, {"reload"}), HasSubstr("the secret in /etc/ha.d/secret"));
     for (const char* who : {"one", "two", "three"})
-        cluster().wait("it has the new secret", [&] { return arguments_of(who).contains("[another one]"); });
+        cluster().wait("it has the new secret",
+                       [&] { return arguments_of(who).contains("[another one]"); });
     node(2).remove_file("/etc/ha.d/secret");
     EXPECT_THAT(hactl(2, {"reload"}, 6), HasSubstr("Cannot open [/etc/ha.d/secret]"));
 }

@@ -131,7 +131,7 @@ TEST_F(StatusPage, remembers_what_happened_after_the_death_of_its_daemon_and_of_
     take_over();
     cluster().wait("it is kept", [&] { return node(2).read_file(kMemory).contains(kAfterwards); });
     const std::string mode = node(2).run({"stat", "--format", "%U %a", kMemory}).out;
-    EXPECT_EQ(mode, "hacluster 600\n");
+    EXPECT_EQ(mode, "hareader 600\n");
     restart_page(2);
     EXPECT_THAT(get(2, "/"), HasSubstr(kAfterwards));
     node(2).power_off();

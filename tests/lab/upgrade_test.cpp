@@ -159,6 +159,46 @@ TEST_F(BesideRelease, daemons_that_tell_no_version_are_shown_as_the_first) {
     EXPECT_THAT(hactl(2, {"status"}), HasSubstr("A restart is due on node2:"));
 }
 
+TEST_F(BesideRelease, files_travel_both_ways_and_no_new_key_does) {
+    run_with_release(kFirstReleaseWithApply, {2});
+    const std::string old_hactl = file_of(kFirstReleaseWithApply, "/usr/bin/hactl");
+    for (const unsigned n : {1U, 2U}) {
+        in_node(n, fmt::format("echo '# of node{}' >> /etc/ha.d/haresources", n));
+        EXPECT_THAT(hactl(3 - n, {"diff"}, 7), HasSubstr(fmt::format("+# of node{}", n)));
+        hactl(n, {"apply"});
+        for (const unsigned asked : {1U, 2U})
+            in_node(asked, old_hactl + " diff | grep 'are the same'");
+    }
+    const std::string keys = node(1).read_file("/etc/ha.d/authkeys");
+    EXPECT_THAT(hactl(1, {"key", "rotate"}, 3), HasSubstr("node2 runs ha-suite 0.1.0 and needs"));
+    EXPECT_THAT(hactl(2, {"key", "rotate"}, 3), HasSubstr("restart ha-suite"));
+    EXPECT_THAT(node(1).run({old_hactl, "key", "rotate"}).err, HasSubstr("needs the upgrade"));
+    for (const unsigned n : {1U, 2U})
+        EXPECT_EQ(node(n).read_file("/etc/ha.d/authkeys"), keys);
+    nothing_moved();
+}
+
+TEST_F(BesideRelease, what_an_apply_has_stored_is_given_on_after_the_upgrade) {
+    ClusterConfig config;
+    config.more = {"status_page 127.0.0.1:9694",
+                   "health all word=\"a\" user=daemon script /bin/true a|b"};
+    run_with_release(kFirstReleaseWithApply, {1, 2}, config);
+    upgrade(1);
+    EXPECT_THAT(hactl(1, {"status"}), Not(HasSubstr("differs")));
+    EXPECT_EQ(cluster().stop(1), 0);
+    in_node(2, "echo '# while node1 was away' >> /etc/ha.d/haresources");
+    cluster().wait("node2 applies alone",
+                   [&] { return cluster().hactl(2, {"apply"}).exit_code == 0; });
+    EXPECT_EQ(cluster().stop(2), 0);
+    in_node(2, "umount /media/libexec");
+    cluster().run();
+    cluster().wait("node1 has the files", [&] {
+        return node(1).read_file("/etc/ha.d/haresources").contains("while node1 was away");
+    });
+    hactl(1, {"key", "rotate"});
+    unsaid({"the configuration is read as it is", "has lost its list of incidents"});
+}
+
 // One node after the other, under a client: from which release, and which node is the first.
 class RollingUpgrade : public BesideRelease,
                        public ::testing::WithParamInterface<std::tuple<std::string, unsigned>> {};

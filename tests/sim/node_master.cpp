@@ -339,12 +339,13 @@ void Node::remember_witness(WitnessWord word) {
 // Trying files, and running with them, takes a moment of every length.
 void Node::work_on_files(const ipc::FilesOrder& order) {
     const auto answer = [this, order] {
-        const ipc::FilesDone done{.task = order.task,
-                                  .number = order.number,
-                                  .memory = disk_.files,
-                                  .sealed = fmt::format("files {} of {}", order.number.count, name_),
-                                  .outcome = {.ok = true},
-                                  .life = order.life};
+        const ipc::FilesDone done{
+            .task = order.task,
+            .number = order.number,
+            .memory = disk_.files,
+            .sealed = fmt::format("files {} of {}", order.number.count, name_),
+            .outcome = {.ok = true},
+            .life = order.life};
         post(Kind::kMembership, life(Kind::kMembership), 50us,
              [done](Process& p) { p.files_done(done); });
     };

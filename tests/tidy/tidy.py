@@ -181,6 +181,23 @@ def check_pages_name_code(sources, complain):
 
 
 # Tables and examples cannot be wrapped.
+def check_security_page(sources, complain):
+    page = 'docs/security.md'
+    text = (ROOT / page).read_text()
+    tests = '\n'.join(source for name, source in sources.items() if name.startswith('tests/'))
+    rows = re.findall(r'^\| (.*?) \|.*\| (.*) \|$', text.partition('## Programs')[0], re.M)[2:]
+    for who, cell in rows:
+        named = re.findall(r'`(\w+)\.(\w+)`', cell)
+        if not named:
+            complain(page, f'names no test for {who}')
+        for suite, case in named:
+            if not re.search(rf'TEST(_[FP])?\({suite},\s+{case}\)', tests):
+                complain(page, f'names the test {suite}.{case}, which is not there')
+    for program in re.findall(r'\{Role::k\w+, +"([^"]+)"', sources['daemons/skeleton/program_table.hpp']):
+        if f'\n| {program} |' not in text:
+            complain(page, f'has no row for {program}')
+
+
 def check_wrapped(name, text, complain):
     in_example = False
     for number, line in enumerate(text.split('\n'), 1):
@@ -218,6 +235,7 @@ def main():
     check_kept_lines(sources, complain)
     check_logs_line_by_line(complain)
     check_pages_name_code(sources, complain)
+    check_security_page(sources, complain)
     for finding in findings:
         print(finding)
     print(f'{len(sources)} source files, {len(findings)} findings')

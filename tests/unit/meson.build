@@ -5,7 +5,7 @@ pure_tests = files(
   'common/base/node_map_test.cpp', 'common/base/verdict_test.cpp', 'daemons/hb-membership/outages_test.cpp',
   'tools/control/names_test.cpp', 'tools/hactl/first_files_test.cpp',
   'daemons/hb-health/dns_question_test.cpp', 'daemons/hb-health/health_core_test.cpp', 'daemons/hb-message/message_test.cpp', 'daemons/hb-web/http_reply_test.cpp', 'daemons/hb-web/page_test.cpp', 'daemons/hb-comm/peer_keys_test.cpp',
-  'common/config/address_spec_test.cpp', 'common/config/compare_test.cpp',
+  'common/config/address_spec_test.cpp', 'common/config/command_words_test.cpp', 'common/config/compare_test.cpp',
   'common/config/coverage_test.cpp', 'common/config/digest_test.cpp', 'common/config/encoding_test.cpp',
   'common/config/find_agent_test.cpp', 'common/config/lexer_test.cpp',
   'common/config/load_test.cpp', 'common/config/ocf_call_test.cpp',
@@ -98,7 +98,7 @@ codecs_dep = declare_dependency(dependencies: common_dep,
 tested_sources = []
 foreach folder, names : {
   'common': ['base/incident', 'log/format', 'net/link_packet'],
-  'common/runtime': ['cgroup', 'child_process', 'file_access', 'interface_names', 'state_file', 'system_clock'],
+  'common/runtime': ['cgroup', 'child_process', 'private_words', 'file_access', 'interface_names', 'state_file', 'system_clock'],
   'daemons/hb-fence': ['agent_rules'],
   'daemons/hb-master': ['call_record', 'generation_store'],
   'daemons/hb-message': ['delivery', 'message_core'],

@@ -28,6 +28,8 @@ struct HealthOptions {
     std::string libexec_dir;  // where hb-health is
     std::string group;        // empty: all
 };
+// Where the daemons of this hactl are: installed, or beside it in a build directory.
+[[nodiscard]] std::string own_libexec_dir();
 // Makes the health checks of this node once, now, as hb-health does, and says how each went.
 [[nodiscard]] ExitCode run_health_test(const HealthOptions& options);
 

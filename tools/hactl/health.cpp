@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdio>
+#include <filesystem>
 #include <map>
 #include <memory>
 #include <optional>
@@ -12,6 +13,7 @@
 #include <vector>
 
 #include "common/base/group_name.hpp"
+#include "common/base/version.hpp"
 #include "common/config/load.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/privileges.hpp"
@@ -35,7 +37,8 @@ class Checker {
         if (program.empty()) return;
         const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
         const bool is_root = ::geteuid() == 0;
-        auto start = health::checker_of(user, checks, program, accounts.value_or(skeleton::Accounts{}));
+        auto start =
+            health::checker_of(user, checks, program, accounts.value_or(skeleton::Accounts{}));
         auto channel = runtime::make_channel_pair();
         if (!start || !channel || (is_root && !accounts)) return;
         if (!is_root) start->identity.reset();
@@ -73,6 +76,15 @@ bool is_about(const config::Settings& settings, const config::HealthCheck& check
 }
 
 }  // namespace
+
+std::string own_libexec_dir() {
+    std::error_code error;
+    const std::filesystem::path self = std::filesystem::read_symlink("/proc/self/exe", error);
+    const std::string built = (self / "../../../daemons").lexically_normal();
+    const bool is_built = self.parent_path().filename() == "hactl" &&
+                          !master::find_program(built, "hb-health").empty();
+    return is_built ? built : kLibexecDir;
+}
 
 ExitCode run_health_test(const HealthOptions& options) {
     const config::Loaded loaded = config::load_directory(options.config_dir);

@@ -89,7 +89,9 @@ std::string why_nodes_are_not_ready(const ClusterStatus& status) {
 class Rotation {
   public:
     Rotation(std::string run_dir, control::Client client, std::string comments)
-        : run_dir_(std::move(run_dir)), client_(std::move(client)), comments_(std::move(comments)) {}
+        : run_dir_(std::move(run_dir)),
+          client_(std::move(client)),
+          comments_(std::move(comments)) {}
 
     // False: not every node has these keys.
     bool step(const config::AuthKeys& keys, std::optional<unsigned> fresh,

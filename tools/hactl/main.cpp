@@ -61,7 +61,7 @@ struct Arguments {
                          .instance = {},
                          .peer = {},
                          .peer_file = {}};
-    HealthOptions health{.config_dir = kConfigDir, .libexec_dir = kLibexecDir, .group = {}};
+    HealthOptions health{.config_dir = kConfigDir, .libexec_dir = own_libexec_dir(), .group = {}};
     LogLevelOptions log_level;
     NetOptions net{.run_dir = {}, .config_dir = kConfigDir};
     WitnessOptions witness{.config_dir = kConfigDir, .words = {}};

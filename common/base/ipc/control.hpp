@@ -127,7 +127,7 @@ struct FilesShown {
     std::uint64_t id = 0;
     std::optional<NodeId> node;  // none: that was all
     std::string sealed;
-    std::string problem = {};    // why the node shows none
+    std::string problem = {};  // why the node shows none
     HB_MESSAGE(FilesShown, files_shown, HB_F(id, Given{}), HB_F(node),
                HB_F(sealed, Bytes{limits::kFilesBytes}), HB_F(problem))
 };

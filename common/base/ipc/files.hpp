@@ -29,8 +29,8 @@ struct FilesOrder {
     std::vector<std::string> names;  // kOffer: which files; none: all three
     // kTake, before this node has joined the others: it may be restarted for it.
     bool may_restart = false;
-    std::string who;         // asked for it: "root (pid 812)"
-    std::uint32_t life = 0;  // of hb-membership, as in Incarnation
+    std::string who;             // asked for it: "root (pid 812)"
+    std::uint32_t life = 0;      // of hb-membership, as in Incarnation
     ReaderKeys readers = {};     // kOffer, kShow, kGive: those to seal the files for
     std::uint64_t proposal = 0;  // kOffer: of root (common/config/file_set.hpp); 0: none
     HB_MESSAGE(FilesOrder, files_order, HB_F(task), HB_F(number, OrNone{}),
@@ -57,8 +57,7 @@ struct FilesDone {
     std::uint32_t life = 0;  // of the order
     bool needs_all = false;  // kOffer: the files would shut out a node that is away
     HB_MESSAGE(FilesDone, files_done, HB_F(task), HB_F(number, OrNone{}), HB_F(memory),
-               HB_F(sealed, Bytes{limits::kFilesBytes}), HB_F(outcome), HB_F(life),
-               HB_F(needs_all))
+               HB_F(sealed, Bytes{limits::kFilesBytes}), HB_F(outcome), HB_F(life), HB_F(needs_all))
 };
 
 }  // namespace hb::ipc

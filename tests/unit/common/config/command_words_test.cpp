@@ -12,7 +12,8 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 
-std::vector<std::string> words_without_shell(std::string_view line, const SecretTexts& secrets = {}) {
+std::vector<std::string> words_without_shell(std::string_view line,
+                                             const SecretTexts& secrets = {}) {
     const CommandWords split = split_command(line, secrets);
     EXPECT_EQ(split.shell_sign, "") << line;
     return split.words;
@@ -34,12 +35,21 @@ TEST(CommandWords, UrlsPatternsAndPasswordsArriveWhole) {
 }
 
 TEST(CommandWords, OperatorsAndExpansionsAskForAShell) {
-    for (const auto& [line, sign] : std::initializer_list<std::pair<const char*, const char*>>{
-             {"/bin/a && /bin/b", "&&"}, {"/bin/a x||/bin/b", "||"}, {"/bin/a | grep x", "|"},
-             {"/bin/a x|/bin/b", "|"},   {"/bin/a; /bin/b", ";"},    {"/bin/a >/dev/null", ">"},
-             {"/bin/a >> log", ">>"},    {"/bin/a 2>&1", ">&"},      {"/bin/a $(hostname)", "$"},
-             {"/bin/a `hostname`", "`"}, {"/bin/a $HA_CURHOST", "$"}, {"/bin/a \"${X}\"", "$"},
-             {"/bin/a /etc/*.conf", "*"}, {"/bin/a ~/x", "~"}})
+    for (const auto& [line, sign] :
+         std::initializer_list<std::pair<const char*, const char*>>{{"/bin/a && /bin/b", "&&"},
+                                                                    {"/bin/a x||/bin/b", "||"},
+                                                                    {"/bin/a | grep x", "|"},
+                                                                    {"/bin/a x|/bin/b", "|"},
+                                                                    {"/bin/a; /bin/b", ";"},
+                                                                    {"/bin/a >/dev/null", ">"},
+                                                                    {"/bin/a >> log", ">>"},
+                                                                    {"/bin/a 2>&1", ">&"},
+                                                                    {"/bin/a $(hostname)", "$"},
+                                                                    {"/bin/a `hostname`", "`"},
+                                                                    {"/bin/a $HA_CURHOST", "$"},
+                                                                    {"/bin/a \"${X}\"", "$"},
+                                                                    {"/bin/a /etc/*.conf", "*"},
+                                                                    {"/bin/a ~/x", "~"}})
         EXPECT_EQ(split_command(line).shell_sign, sign) << line;
 }
 
@@ -65,7 +75,8 @@ std::string diagnostics_of(const std::string& line) {
 }
 
 TEST(CommandWords, WhatMaySurpriseIsSaidAndIsNoError) {
-    EXPECT_THAT(diagnostics_of("health all script /bin/x it's"), HasSubstr("warning: health: a quote"));
+    EXPECT_THAT(diagnostics_of("health all script /bin/x it's"),
+                HasSubstr("warning: health: a quote"));
     EXPECT_THAT(diagnostics_of("notify /bin/x \"a#b\""), HasSubstr("'#' begins a comment"));
     EXPECT_THAT(diagnostics_of("health all script /bin/ps aux|grep x"), HasSubstr("inside a word"));
     EXPECT_THAT(diagnostics_of("notify /bin/a && /bin/b"), HasSubstr("note: notify: /bin/sh runs"));
@@ -105,8 +116,8 @@ TEST(Redaction, WrongLinesAreNotQuotedWithTheirSecrets) {
 }
 
 TEST(Redaction, TakesArgumentsOutOfWhatAProgramPrints) {
-    const Redaction redacted({"-w", "15", "-phunter2", "--auth=ann:t0ps3cret", "/var/lib/db", "load",
-                              "https://example.org/hooks/T0K3N?sig=abcdef"},
+    const Redaction redacted({"-w", "15", "-phunter2", "--auth=ann:t0ps3cret", "/var/lib/db",
+                              "load", "https://example.org/hooks/T0K3N?sig=abcdef"},
                              {{"/s", "x1"}});
     EXPECT_EQ(redacted("bad password 'hunter2' of ann:t0ps3cret, or t0ps3cret, or x1"),
               "bad password '...' of ..., or ..., or ...");

@@ -98,7 +98,8 @@ TEST(SyscallFilter, ChannelsProfileRunsALoopAndChannels) {
 TEST(SyscallFilter, WhatIsNotListedKills) {
     AS_ROOT();
     if (kSanitized) GTEST_SKIP() << "no filter in a sanitizer's build";
-    for (const SyscallProfile profile : {SyscallProfile::kChannels, SyscallProfile::kNetwork}) {
+    for (const SyscallProfile profile :
+         {SyscallProfile::kChannels, SyscallProfile::kServer, SyscallProfile::kNetwork}) {
         EXPECT_TRUE(dies_of_seccomp(status_in_child([&] {
             if (!drop_privileges(somebody(profile))) return 1;
             ::execl("/bin/true", "true", nullptr);

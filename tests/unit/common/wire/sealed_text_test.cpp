@@ -101,7 +101,8 @@ TEST(FrameKeys, HoldNothingThatOpensFiles) {
                 c = static_cast<char>(c ^ pad);
             EXPECT_FALSE(state.contains(padded)) << to_string(method);
         }
-        EXPECT_FALSE(node.open(seal_text(kFiles, only(1, state, method), kOldReader).value(), keys));
+        EXPECT_FALSE(
+            node.open(seal_text(kFiles, only(1, state, method), kOldReader).value(), keys));
     }
 }
 

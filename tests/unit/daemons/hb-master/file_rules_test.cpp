@@ -38,7 +38,8 @@ class FileRules : public testing::Test {
     }
     // "written", "kept" or the refusal.
     [[nodiscard]] std::string fate(const FileSet& offered, bool is_trial = true) const {
-        const auto plan = plan_files(offered, {on_disk_, stored_, history_, keys_, accepts_}, is_trial);
+        const auto plan =
+            plan_files(offered, {on_disk_, stored_, history_, keys_, accepts_}, is_trial);
         if (!plan) return plan.error().text;
         return plan->to_store.find(name_)->is_pending ? "written" : "kept";
     }

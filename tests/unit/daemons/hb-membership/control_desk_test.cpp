@@ -12,7 +12,8 @@ namespace {
 using testing::IsEmpty;
 using testing::SizeIs;
 
-const Identity kUs{.hacluster = 90, .haclient = 91, .lookers = {.uids = {500}, .gids = {600}}};
+const Identity kUs{
+    .hacluster = 90, .haclient = 91, .lookers = {.uids = {500}, .gids = {600}, .readers = 92}};
 const Caller kRoot{.pid = 812, .uid = 0, .groups = {0}};
 const Caller kMember{.pid = 813, .uid = 1000, .groups = {1000, 91}};
 const Caller kHacluster{.pid = 814, .uid = 90, .groups = {5}};
@@ -71,9 +72,11 @@ TEST(Permissions, PerOperation) {
         const Caller& who;
         bool look, ask;
     };
-    for (const Case& c : {Case{kRoot, true, true}, Case{kMember, true, true},
-                          Case{kHacluster, true, false}, Case{kLooker, true, false},
-                          Case{kInLookersGroup, true, false}, Case{kStranger, false, false}}) {
+    for (const Case& c :
+         {Case{kRoot, true, true}, Case{kMember, true, true}, Case{kHacluster, true, false},
+          Case{{.uid = 90, .groups = {92, 91}}, true, false},
+          Case{{.uid = 0, .groups = {0, 92}}, true, false}, Case{kLooker, true, false},
+          Case{kInLookersGroup, true, false}, Case{kStranger, false, false}}) {
         EXPECT_EQ(may_look(c.who, kUs), c.look) << describe(c.who);
         EXPECT_EQ(may_ask(c.who, kUs), c.ask) << describe(c.who);
     }

@@ -249,13 +249,13 @@ class History {
             content.empty() ? "refused" : content);
         if (std::ranges::any_of(order.readers, &std::string::empty))
             wrong_ = "files are sealed as for an older node, and there is none";
-        const ipc::FilesDone done{.task = order.task,
-                                  .number = order.number,
-                                  .memory = node.disk,
-                                  .sealed = fmt::format("{} for {}", content,
-                                                        fmt::join(order.readers, " ")),
-                                  .outcome = {.ok = !content.empty()},
-                                  .life = order.life};
+        const ipc::FilesDone done{
+            .task = order.task,
+            .number = order.number,
+            .memory = node.disk,
+            .sealed = fmt::format("{} for {}", content, fmt::join(order.readers, " ")),
+            .outcome = {.ok = !content.empty()},
+            .life = order.life};
         if (node.next) begins(n, *std::exchange(node.next, std::nullopt));
         std::vector<FilesAction> out;
         node.agreement->done(done, now_, out);
@@ -285,8 +285,7 @@ class History {
             }
         for (std::size_t n = 0; n < kNodes; ++n)
             if (nodes_[n].content != content && !dislikes(n, content))
-                return fmt::format("node {} has '{}', others '{}'", n, nodes_[n].content,
-                                   content);
+                return fmt::format("node {} has '{}', others '{}'", n, nodes_[n].content, content);
         const std::vector<const Request*> passed = way_to(content);
         for (const Request* request : passed)
             if (request->answered != 0 && !request->ok)

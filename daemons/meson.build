@@ -52,7 +52,8 @@ core_sources += files(
 
 # What carries it out.
 process_sources += files(
-  'skeleton/arguments.cpp', 'skeleton/daemon_main.cpp', 'skeleton/line_command.cpp',
+  'skeleton/arguments.cpp', 'skeleton/checker_start.cpp',
+  'skeleton/daemon_main.cpp', 'skeleton/line_command.cpp',
   'skeleton/program_table.cpp',
   'hb-health/checker_link.cpp',
 )

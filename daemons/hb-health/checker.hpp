@@ -7,8 +7,6 @@
 
 namespace hb::health {
 
-inline constexpr char kCheckerOption[] = "--checker";
-
 // The command: a channel to who asks has to be on descriptor kCheckerFd.
 inline constexpr int kCheckerFd = 3;
 

@@ -6,8 +6,6 @@
 
 #include "common/base/ipc/health_checker.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "daemons/hb-health/checker.hpp"
-#include "daemons/skeleton/line_command.hpp"
 #include "proto/codec.hpp"
 
 namespace hb::health {
@@ -17,29 +15,6 @@ namespace {
 constexpr Duration kGrace = 1s;  // the checker ends a check at its timeout, and says so
 
 }  // namespace
-
-std::optional<runtime::ChildSpec> checker_of(const std::string& user,
-                                             const std::vector<config::HealthCheck>& checks,
-                                             const std::string& program,
-                                             const skeleton::Accounts& accounts) {
-    const auto login = user.empty() ? std::nullopt : runtime::login_of(user);
-    if (!user.empty() && !login) return std::nullopt;
-    const skeleton::Role role = login ? skeleton::Role::kCheckOfUser : skeleton::Role::kCheck;
-    skeleton::PrivateLines own;
-    for (const config::HealthCheck& check : checks) {
-        if (check.user != user) continue;
-        own.lines.push_back(line_of(check));
-        own.secrets.insert(check.secrets.begin(), check.secrets.end());
-    }
-    runtime::ChildSpec start{.argv = {program, kCheckerOption},
-                             .identity = skeleton::identity_of(role, accounts, login),
-                             .capture_output = false,
-                             .inherit_output = true,
-                             .is_ordinary = true,
-                             .is_confined = skeleton::row_of(role).is_confined};
-    skeleton::give_lines(own, start);
-    return start;
-}
 
 // No number comes again in the next life of this process: answers to this one may still be on their
 // way then.

@@ -5,23 +5,13 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
-#include <vector>
 
 #include "common/runtime/channel.hpp"
-#include "common/runtime/child_process.hpp"
 #include "common/runtime/events.hpp"
 #include "daemons/hb-health/checks.hpp"
-#include "daemons/skeleton/program_table.hpp"
 
 namespace hb::health {
-
-// How the checker of that user (empty: the default one) is started by root, with those of `checks`
-// that are its own. None: there is no such user.
-[[nodiscard]] std::optional<runtime::ChildSpec> checker_of(
-    const std::string& user, const std::vector<config::HealthCheck>& checks,
-    const std::string& program, const skeleton::Accounts& accounts);
 
 class CheckerLink final : public Checks {
   public:

@@ -10,6 +10,7 @@
 #include "daemons/hb-health/checker_link.hpp"
 #include "daemons/hb-health/health_daemon.hpp"
 #include "daemons/hb-health/host_checks.hpp"
+#include "daemons/skeleton/checker_start.hpp"
 #include "daemons/skeleton/daemon_main.hpp"
 
 namespace hb::health {
@@ -38,7 +39,7 @@ class AllChecks final : public Checks {
 };
 
 int run(int argc, char** argv) {
-    if (argc > 1 && std::string_view(argv[1]) == kCheckerOption)
+    if (argc > 1 && std::string_view(argv[1]) == skeleton::kCheckerOption)
         return run_checker({argv + 2, argv + argc});
     return skeleton::daemon_main(argc, argv,
                                  {.program = ipc::Program::kHealth,

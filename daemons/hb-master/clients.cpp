@@ -12,9 +12,9 @@
 #include "common/config/redaction.hpp"
 #include "common/config/script_environment.hpp"
 #include "common/runtime/private_words.hpp"
-#include "daemons/hb-health/checker_link.hpp"
 #include "daemons/hb-master/start.hpp"
 #include "daemons/skeleton/arguments.hpp"
+#include "daemons/skeleton/checker_start.hpp"
 #include "daemons/skeleton/line_command.hpp"
 
 namespace hb::master {
@@ -132,7 +132,7 @@ class ClientList {
             if (!check.user.empty()) users.insert(check.user);
         const std::string path = find_program(options_.libexec_dir, "hb-health");
         for (const std::string& user : users) {
-            auto start = health::checker_of(user, loaded_.settings.health, path, accounts_);
+            auto start = skeleton::checker_of(user, loaded_.settings.health, path, accounts_);
             if (!start) continue;  // an error, said before
             start->program = program_file(path);
             add(user, fmt::format("{} for the checks of {}", path, user), std::move(*start))

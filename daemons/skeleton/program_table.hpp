@@ -90,34 +90,34 @@ struct ProgramRow {
     ControlRights rights{};
 };
 
-// clang-format off
 inline constexpr auto kProgramTable = [] {
     using enum RunsAs;
     using enum ControlRights;
     using Filter = runtime::SyscallProfile;
+    constexpr Filter kOpen = Filter::kNone;
     constexpr Capabilities kAll = kAllCapabilities;
     constexpr Capabilities kOfComm = capabilities({CAP_NET_RAW, CAP_NET_BIND_SERVICE});
     constexpr Capabilities kOfResource = capabilities({CAP_NET_ADMIN, CAP_NET_RAW, CAP_KILL});
     return std::to_array<ProgramRow>({
-    {Role::kMaster,        "hb-master",                     kRoot,             kAll,        false, Filter::kNone,     kAdmin},
-    {Role::kComm,          "hb-comm",                       kHacluster,        kOfComm,     true,  Filter::kNetwork,  kRead},
-    {Role::kMembership,    "hb-membership",                 kHacluster,        0,           true,  Filter::kChannels, kNone},
-    {Role::kResource,      "hb-resource",                   kRoot,             kOfResource, false, Filter::kNone,     kAdmin},
-    {Role::kAgent,         "resource agents",               kRoot,             kAll,        false, Filter::kNone,     kAdmin},
-    {Role::kIpfail,        "hb-ipfail",                     kHacluster,        0,           true,  Filter::kChannels, kNone},
-    {Role::kFence,         "hb-fence and fence agents",     kHacluster,        0,           true,  Filter::kNone,     kRead},
-    {Role::kHealth,        "hb-health",                     kHacluster,        0,           true,  Filter::kNone,     kRead},
-    {Role::kCheck,         "programs of health checks",     kHaclusterReading, 0,           true,  Filter::kNone,     kRead},
-    {Role::kCheckOfUser,   "health checks with user=",      kLineOrReader,     0,           false, Filter::kNone,     kRead},
-    {Role::kWeb,           "hb-web",                        kReader,           0,           true,  Filter::kServer,   kRead},
-    {Role::kWebFile,       "hb-web-file",                   kReader,           0,           true,  Filter::kNone,     kRead},
-    {Role::kMessage,       "hb-message",                    kReader,           0,           true,  Filter::kNone,     kRead},
-    {Role::kMessageOfUser, "hb-message for mail or a user", kLineOrReader,     0,           false, Filter::kNone,     kRead},
-    {Role::kNotify,        "other notify programs",         kLineOrHacluster,  0,           false, Filter::kNone,     kAdmin},
-    {Role::kHooks,         "hooks in rc.d",                 kRoot,             kAll,        false, Filter::kNone,     kAdmin},
+        {Role::kMaster, "hb-master", kRoot, kAll, false, kOpen, kAdmin},
+        {Role::kComm, "hb-comm", kHacluster, kOfComm, true, Filter::kNetwork, kRead},
+        {Role::kMembership, "hb-membership", kHacluster, 0, true, Filter::kChannels, kNone},
+        {Role::kResource, "hb-resource", kRoot, kOfResource, false, kOpen, kAdmin},
+        {Role::kAgent, "resource agents", kRoot, kAll, false, kOpen, kAdmin},
+        {Role::kIpfail, "hb-ipfail", kHacluster, 0, true, Filter::kChannels, kNone},
+        {Role::kFence, "hb-fence and fence agents", kHacluster, 0, true, kOpen, kRead},
+        {Role::kHealth, "hb-health", kHacluster, 0, true, kOpen, kRead},
+        {Role::kCheck, "programs of health checks", kHaclusterReading, 0, true, kOpen, kRead},
+        {Role::kCheckOfUser, "health checks with user=", kLineOrReader, 0, false, kOpen, kRead},
+        {Role::kWeb, "hb-web", kReader, 0, true, Filter::kServer, kRead},
+        {Role::kWebFile, "hb-web-file", kReader, 0, true, kOpen, kRead},
+        {Role::kMessage, "hb-message", kReader, 0, true, kOpen, kRead},
+        {Role::kMessageOfUser, "hb-message for mail or a user", kLineOrReader, 0, false, kOpen,
+         kRead},
+        {Role::kNotify, "other notify programs", kLineOrHacluster, 0, false, kOpen, kAdmin},
+        {Role::kHooks, "hooks in rc.d", kRoot, kAll, false, kOpen, kAdmin},
     });
 }();
-// clang-format on
 
 [[nodiscard]] constexpr const ProgramRow& row_of(Role role) {
     return kProgramTable.at(static_cast<std::size_t>(role));

@@ -210,7 +210,7 @@ TEST_F(Health, another_user_sees_what_hacluster_does_not) {
     }
     start_cluster();
     EXPECT_THAT(checks(1, 7),
-                AllOf(HasSubstr("cat /etc/secret: passes"), HasSubstr("Permission denied"),
+                AllOf(HasSubstr("cat ...: passes"), HasSubstr("Permission denied"),
                       HasSubstr("unit nginx.service: cannot be made: systemd cannot be asked")));
 }
 

@@ -114,13 +114,13 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
                    "notify /media/libexec/hb-message webhook http://127.0.0.1:1/",
                    "notify /media/libexec/hb-message mail ops@example.org"};
     prepare_cluster(config);
-    shell(kSleepers);
-    node(1).write_file("/run/bin/fence", "#!/bin/sh\nexec /run/bin/of-fence 50\n", 0755);
-    node(1).write_file("/etc/ha.d/rc.d/status", "#!/bin/sh\nexec /run/bin/of-hook 600\n", 0755);
-    node(1).write_file("/etc/ha.d/resource.d/Lingering", kLingeringAgent, 0755);
-    cluster().start(1);
-    cluster().wait_answer(1);
-    hactl(1, {"fence", "confirm", "node2"});
+    for (const unsigned n : {1U, 2U}) {
+        ASSERT_EQ(node(n).run({"sh", "-ec", kSleepers}).exit_code, 0);
+        node(n).write_file("/run/bin/fence", "#!/bin/sh\nexec /run/bin/of-fence 50\n", 0755);
+    }
+    cluster().write_script("/etc/ha.d/rc.d/status", "#!/bin/sh\nexec /run/bin/of-hook 600\n");
+    cluster().write_script("/etc/ha.d/resource.d/Lingering", kLingeringAgent);
+    start_cluster();
     const auto fence_test = node(1).spawn({"/media/bin/hactl", "fence", "test", "node2"}, "hactl");
     for (const char* name : {"of-check", "of-user-check", "of-notify", "of-hook", "of-agent",
                              "of-fence", "hb-web-file", "hb-message"})

@@ -101,9 +101,6 @@ TEST_F(Secrets, planted_everywhere_appear_in_no_output) {
     cluster().wait_log(2, "ntfy: not delivered");
 
     std::map<std::string, std::string> outputs;
-    outputs["reload"] = output_of(
-        "sed -i s/Marker-/Marker+/g /etc/ha.d/ha.cf; echo Marker again > /etc/ha.d/secret; "
-        "hactl reload --dry-run; hactl reload --json; hactl check");
     for (const char* command :
          {"curl -s http://127.0.0.1:9694/", "curl -s http://127.0.0.1:9694/metrics", "hactl status",
           "hactl status --json", "hactl status --nagios", "hactl health", "hactl health test",
@@ -113,6 +110,9 @@ TEST_F(Secrets, planted_everywhere_appear_in_no_output) {
           // An admin's own program has its arguments where every program has them.
           "grep -av '^/bin/sh /etc/ha.d/talkative ' /run/processes"})
         outputs[command] = output_of(command);
+    outputs["reload"] = output_of(
+        "sed -i s/Marker-/Marker+/g /etc/ha.d/ha.cf; echo Marker again > /etc/ha.d/secret; "
+        "hactl reload --dry-run; hactl reload --json; hactl check");
     outputs["log"] = lab().log().text();
     for (const auto& [where, text] : outputs) {
         const std::size_t at = text.find("Marker");

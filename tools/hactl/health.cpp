@@ -21,6 +21,7 @@
 #include "daemons/hb-health/checker.hpp"
 #include "daemons/hb-health/checker_link.hpp"
 #include "daemons/hb-master/start.hpp"
+#include "daemons/skeleton/checker_start.hpp"
 #include "tools/hactl/files.hpp"
 
 namespace hb::hactl {
@@ -38,7 +39,7 @@ class Checker {
         const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
         const bool is_root = ::geteuid() == 0;
         auto start =
-            health::checker_of(user, checks, program, accounts.value_or(skeleton::Accounts{}));
+            skeleton::checker_of(user, checks, program, accounts.value_or(skeleton::Accounts{}));
         auto channel = runtime::make_channel_pair();
         if (!start || !channel || (is_root && !accounts)) return;
         if (!is_root) start->identity.reset();
@@ -118,7 +119,8 @@ ExitCode run_health_test(const HealthOptions& options) {
                 const std::string how = !result.is_known ? "cannot be made: " + result.problem
                                         : result.problem.empty() ? "passes"
                                                                  : "fails: " + result.problem;
-                fmt::print("{}: {}, after {:.1f} ms\n", to_string(check), how, took.count());
+                fmt::print("{}: {}, after {:.1f} ms (line {})\n", to_string(check), how,
+                           took.count(), check.position.line);
                 if (!result.problem.empty()) ++failed;
                 if (--running == 0) loop.stop();
             });

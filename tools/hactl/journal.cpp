@@ -13,7 +13,7 @@
 #include <string_view>
 
 #include "common/base/text.hpp"
-#include "common/runtime/privileges.hpp"
+#include "daemons/skeleton/program_table.hpp"
 #include "tools/hactl/journal_entry.hpp"
 
 namespace hb::hactl {
@@ -30,8 +30,8 @@ Error trouble(const char* what, int error) {
 }
 
 std::optional<DaemonUser> daemon_user() {
-    const passwd* const user = ::getpwnam(runtime::kSuiteUser);
-    const group* const primary = ::getgrnam(runtime::kSuiteGroup);
+    const passwd* const user = ::getpwnam(skeleton::kSuiteUser);
+    const group* const primary = ::getgrnam(skeleton::kSuiteGroup);
     if (user == nullptr || primary == nullptr) return std::nullopt;
     return DaemonUser{user->pw_uid, primary->gr_gid};
 }

@@ -48,6 +48,7 @@ class Splitter {
         if (rest_.empty()) return 0;
         const std::size_t before = rest_.size();
         out_.words.emplace_back();
+        is_in_data_ = false;
         while (!begins_blank(rest_))
             read_part();
         return before - rest_.size();
@@ -82,6 +83,11 @@ class Splitter {
 
     void read_part() {
         const char sign = rest_.front();
+        if (sign == '"' && (is_in_data_ || begins_data())) {
+            is_in_data_ = true;
+            out_.doubtful_sign = sign;
+            return take_protected_letter();
+        }
         if (sign == '\'' || sign == '"') return read_quoted();
         if (sign == '\\') return read_backslash(kEscapable);
         if (read_dollar("")) return;
@@ -90,6 +96,16 @@ class Splitter {
             (word().empty() && rest_.starts_with("~/")))
             ask_for_shell(1);
         take_letter();
+    }
+
+    // JSON and programs for awk need their double quotes, and `health` lines of 0.1.0 have them
+    // without any protection.
+    [[nodiscard]] bool begins_data() {
+        const std::size_t end = closing_quote(rest_);
+        if (end == kNowhere || out_.needs_shell() ||
+            rest_.substr(0, end).find_first_of(" \t$`") != kNowhere)
+            return false;
+        return word().contains('{') || rest_.substr(end + 1).starts_with(':');
     }
 
     void read_quoted() {
@@ -174,12 +190,19 @@ class Splitter {
     const SecretTexts& secrets_;
     CommandWords out_;
     bool has_operator_ = false;
+    bool is_in_data_ = false;  // the double quotes of this word are letters
 };
 
 }  // namespace
 
 CommandWords split_command(std::string_view text, const SecretTexts& secrets) {
     return Splitter(text, secrets).read_all();
+}
+
+std::string first_program(std::string_view command) {
+    const CommandWords words = split_command(command);
+    const std::string first = words.program();
+    return words.needs_shell() ? first.substr(0, first.find_first_of("&;|<>")) : first;
 }
 
 std::string unquoted(std::string_view text, const SecretTexts& secrets) {

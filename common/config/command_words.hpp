@@ -33,6 +33,9 @@ struct CommandWords {
 // A file that is not among `secrets` stays as it is written.
 [[nodiscard]] CommandWords split_command(std::string_view text, const SecretTexts& secrets = {});
 
+// The first program of a line. In "/bin/a; /bin/b" the sign is no part of its name.
+[[nodiscard]] std::string first_program(std::string_view command);
+
 // For a value that is not a command. Its blanks are kept.
 [[nodiscard]] std::string unquoted(std::string_view text, const SecretTexts& secrets = {});
 

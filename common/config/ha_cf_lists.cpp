@@ -299,6 +299,11 @@ void HaCfParser::explain_words(const Statement& s, const Line& text, bool is_com
         diagnostics_.note(text.at, fmt::format("{}: /bin/sh runs this line, because of its '{}'; "
                                                "put that in single quotes if it is an argument",
                                                directive, words.shell_sign));
+    else if (words.doubtful_sign == '"')
+        diagnostics_.warning(text.at,
+                             fmt::format("{}: a word looks like JSON, so it keeps its double "
+                                         "quotes: put it in single quotes to say so",
+                                         directive));
     else if (words.doubtful_sign != 0)
         diagnostics_.warning(
             text.at, fmt::format("{}: '{}' inside a word is passed on as a letter: put the word in "

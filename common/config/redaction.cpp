@@ -68,8 +68,12 @@ bool is_worth_hiding(std::string_view part) {
 
 std::string shown_command(std::string_view command) {
     Line line{command, {}};
-    const std::string program = shown_url(unquoted(take_quoted_word(line).text));
-    return line.text.empty() ? program : program + " " + std::string(kHidden);
+    const std::string first = unquoted(take_quoted_word(line).text);
+    // Quotes around a whole command make its arguments a part of the first word.
+    const std::size_t blank = first.find_first_of(kBlanks);
+    const std::string program = shown_url(first.substr(0, blank));
+    const bool has_more = !line.text.empty() || blank != std::string::npos;
+    return has_more ? program + " " + std::string(kHidden) : program;
 }
 
 std::string shown_url(std::string_view text) {
@@ -86,8 +90,13 @@ std::string shown_url(std::string_view text) {
 }
 
 Redaction::Redaction(const std::vector<std::string>& arguments, const SecretTexts& secrets) {
-    for (const std::string& argument : arguments)
+    for (const std::string& argument : arguments) {
         add_parts_of(argument);
+        // It may be a whole command, as behind `sh -c`.
+        if (argument.find_first_of(kBlanks) == std::string::npos) continue;
+        for (const std::string& word : split_command(argument).words)
+            add_parts_of(word);
+    }
     for (const auto& [path, text] : secrets) {
         if (!text.empty()) parts_.push_back(text);
         add_parts_of(text);
@@ -126,6 +135,13 @@ std::string Redaction::operator()(std::string_view output) const {
             if (!stays) text.replace(at, part.size(), kHidden);
             at += stays ? 1 : kHidden.size();
         }
+        // Long output is cut, and that may be in the middle of an argument.
+        for (std::size_t size = std::min(part.size(), text.size()); size >= kShortestHiddenAnywhere;
+             --size)
+            if (text.ends_with(std::string_view(part).substr(0, size))) {
+                text.replace(text.size() - size, size, kHidden);
+                break;
+            }
     }
     return text;
 }

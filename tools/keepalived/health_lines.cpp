@@ -7,6 +7,7 @@
 #include <regex>
 #include <sstream>
 
+#include "common/base/text.hpp"
 #include "tools/keepalived/routing_words.hpp"
 
 namespace hb::keepalived {
@@ -207,9 +208,10 @@ std::string HealthLines::file_line(const std::string& words, const Users& users)
     remarks_.note(conf->at,
                   fmt::format("a group leaves a node where the number in {} {}", path,
                               weight.starts_with('0') ? "is not 0" : "would lower its priority"));
-    return fmt::format(
-        "health {} fall=1 rise=1 script {} BEGIN{{getline<\"{}\";if($1+0{}){{print;exit(1)}}}}\n",
-        fmt::join(users.labels, ","), awk, path, is_bad);
+    const std::string program =
+        fmt::format("BEGIN{{getline<\"{}\";if($1+0{}){{print;exit(1)}}}}", path, is_bad);
+    return fmt::format("health {} fall=1 rise=1 script {} {}\n", fmt::join(users.labels, ","), awk,
+                       shell_word(program));
 }
 
 }  // namespace hb::keepalived

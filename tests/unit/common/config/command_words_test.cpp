@@ -34,6 +34,14 @@ TEST(CommandWords, UrlsPatternsAndPasswordsArriveWhole) {
         EXPECT_THAT(words_without_shell("/bin/x " + word), ElementsAre("/bin/x", word));
 }
 
+// The last one is what `hactl import` of 0.1.0 wrote for a track_file.
+TEST(CommandWords, JsonAndAwkOfEarlierHealthLinesKeepTheirQuotes) {
+    for (const std::string word : {R"("status":"ok")", R"({"a":"b","c":["d"]})",
+                                   R"(BEGIN{getline<"/etc/a";if($1+0<0){print;exit(1)}})"})
+        EXPECT_THAT(words_without_shell("/bin/x " + word + R"( ann:"p&w")"),
+                    ElementsAre("/bin/x", word, "ann:p&w"));
+}
+
 TEST(CommandWords, OperatorsAndExpansionsAskForAShell) {
     for (const auto& [line, sign] :
          std::initializer_list<std::pair<const char*, const char*>>{{"/bin/a && /bin/b", "&&"},
@@ -80,7 +88,7 @@ TEST(CommandWords, WhatMaySurpriseIsSaidAndIsNoError) {
     EXPECT_THAT(diagnostics_of("notify /bin/x \"a#b\""), HasSubstr("'#' begins a comment"));
     EXPECT_THAT(diagnostics_of("health all script /bin/ps aux|grep x"), HasSubstr("inside a word"));
     EXPECT_THAT(diagnostics_of("notify /bin/a && /bin/b"), HasSubstr("note: notify: /bin/sh runs"));
-    EXPECT_EQ(diagnostics_of("notify /bin/x https://h/?a=1&b=2 'a|b'"), "");
+    EXPECT_EQ(diagnostics_of("auto_failback on\nnotify /bin/x https://h/?a=1&b=2 'a|b'"), "");
 }
 
 TEST(CommandWords, OptionsOfACheckFollowTheSameRule) {
@@ -123,6 +131,16 @@ TEST(Redaction, TakesArgumentsOutOfWhatAProgramPrints) {
               "bad password '...' of ..., or ..., or ...");
     EXPECT_EQ(redacted("example.org: no T0K3N (sig=abcdef)"), "example.org: no ... (sig=...)");
     EXPECT_EQ(redacted("upload to /var/lib/db takes 15 s"), "upload to /var/lib/db takes 15 s");
+}
+
+TEST(Redaction, LooksIntoACommandInQuotes) {
+    const Redaction redacted({"-c", "/etc/ha.d/login -u app -p hunter2 -kt0ps3cret"}, {});
+    EXPECT_EQ(redacted("failed: hunter2, t0ps3cret"), "failed: ..., ...");
+    EXPECT_EQ(shown_command("\"/bin/login -p hunter2\""), "/bin/login ...");
+}
+
+TEST(Redaction, HidesAnArgumentThatWasCutOff) {
+    EXPECT_EQ(Redaction({"0123456789abcdef"}, {})("bad token 0123456789ab"), "bad token ...");
 }
 
 }  // namespace

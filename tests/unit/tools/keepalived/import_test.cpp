@@ -125,10 +125,10 @@ TEST(Import, AFileCountsWhereItWouldLowerThePriority) {
         "track_file a {\n file /etc/a\n}\nvrrp_track_file b {\n file /etc/b\n weight 5\n}\n"
         "vrrp_instance V {\n interface eth0\n" +
         more);
-    const std::string begin = "\nhealth V fall=1 rise=1 script /usr/bin/awk BEGIN{getline<\"/etc/";
+    const std::string begin = "\nhealth V fall=1 rise=1 script /usr/bin/awk 'BEGIN{getline<\"/etc/";
     for (const char* check :
-         {"a\";if($1+0<0){print;exit(1)}}\n", "a\";if($1+0){print;exit(1)}}\n",
-          "b\";if($1+0<0){print;exit(1)}}\n", "b\";if($1+0>0){print;exit(1)}}\n"})
+         {"a\";if($1+0<0){print;exit(1)}}'\n", "a\";if($1+0){print;exit(1)}}'\n",
+          "b\";if($1+0<0){print;exit(1)}}'\n", "b\";if($1+0>0){print;exit(1)}}'\n"})
         EXPECT_THAT(got.ha_cf, HasSubstr(begin + check));
     EXPECT_THAT(said(got.remarks), HasSubstr("warning: c is not defined, and not checked"));
     EXPECT_THAT(said(got.remarks), HasSubstr("the number in /etc/a is not 0"));

@@ -16,6 +16,7 @@
 #include <string>
 #include <string_view>
 
+#include "common/base/message_ways.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/built_in.hpp"
 #include "common/config/command_words.hpp"
@@ -97,11 +98,27 @@ void check_health_unit(const HealthCheck& check, const AgentDirectories& directo
                         fmt::format("health: this host has no unit '{}' yet", check.target));
 }
 
-// In "/bin/a; /bin/b" the sign is no part of the name.
-std::string program_of(const std::string& command) {
-    const CommandWords words = split_command(command);
-    const std::string first = words.program();
-    return words.needs_shell() ? first.substr(0, first.find_first_of("&;|<>")) : first;
+void check_program(std::string_view directive, const std::string& command, const Position& at,
+                   Diagnostics& diagnostics) {
+    const std::string program = first_program(command);
+    if (is_executable_file(program)) return;
+    const std::size_t blank = program.find_first_of(kBlanks);
+    diagnostics.error(
+        at, blank == std::string::npos
+                ? fmt::format("{}: [{}] is not executable", directive, program)
+                : fmt::format("{}: [{} ...] is not executable: quotes make one word, so put none "
+                              "around a program and its arguments",
+                              directive, program.substr(0, blank)));
+}
+
+// With other words hb-message ends at once, and no message would ever arrive.
+void check_message_words(const NotifyLine& line, Diagnostics& diagnostics) {
+    const CommandWords split = split_command(line.command);
+    if (split.needs_shell() || !split.program().ends_with("/hb-message") ||
+        is_message_way(std::span(split.words).subspan(1)))
+        return;
+    diagnostics.warning(line.position,
+                        fmt::format("notify: hb-message sends nothing: it wants {}", kMessageWays));
 }
 
 void check_health(const Settings& settings, const AgentDirectories& directories,
@@ -111,24 +128,19 @@ void check_health(const Settings& settings, const AgentDirectories& directories,
         if (!check.user.empty() && !has_user(check.user))
             diagnostics.error(check.position,
                               fmt::format("health: there is no user '{}' here", check.user));
-        if (!check.runs_program()) continue;
-        const std::string program = program_of(check.target);
-        if (!is_executable_file(program))
-            diagnostics.error(check.position,
-                              fmt::format("health: [{}] is not executable", program));
+        if (check.runs_program())
+            check_program("health", check.target, check.position, diagnostics);
     }
 }
 
 void check_hooks(const Settings& settings, const std::string& rc_directory,
                  Diagnostics& diagnostics) {
     for (const NotifyLine& line : settings.notify) {
-        const std::string program = program_of(line.command);
         if (!line.user.empty() && !has_user(line.user))
             diagnostics.error(line.position,
                               fmt::format("notify: there is no user '{}' here", line.user));
-        if (!is_executable_file(program))
-            diagnostics.error(line.position,
-                              fmt::format("notify: [{}] is not executable", program));
+        check_program("notify", line.command, line.position, diagnostics);
+        check_message_words(line, diagnostics);
     }
     for (const RcScript& script : find_rc_scripts(rc_directory))
         if (!script.moves_resources.empty())

@@ -12,10 +12,12 @@ namespace {
 // One recorded heartbeat lets a listener try keys without the cluster noticing it.
 constexpr std::size_t kShortestSecretKey = 8;
 
-constexpr std::array<std::string_view, 8> kPublishedKeys = {
-    // Heartbeat's guide, and our own sample. The keys of Heartbeat's sample are too short anyway.
+constexpr std::array<std::string_view, 10> kPublishedKeys = {
+    // Guides to Heartbeat, and our own sample. The keys of Heartbeat's sample are too short anyway.
     "key-for-sha1-any-text-you-want",
     "key-for-md5-any-text-you-want",
+    "PutYourSuperSecretKeyHere",
+    "YourSecretKey",
     "CHANGE-ME-this-is-a-sample-and-no-secret",
     "password",
     "heartbeat",

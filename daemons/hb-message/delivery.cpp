@@ -7,6 +7,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "common/base/message_ways.hpp"
 #include "common/runtime/private_words.hpp"
 
 namespace hb::message {
@@ -59,17 +60,15 @@ Delivery post(const std::string& url, std::vector<std::string> headers, std::str
 std::optional<Delivery> delivery(const std::vector<std::string>& words, const Message& message,
                                  std::int64_t unix_time) {
     const std::string subject = one_line(message.subject);
-    const auto is = [&](const char* kind, std::size_t size) {
-        return words.size() == size && words[0] == kind;
-    };
-    if (is("mail", 2))
+    if (!is_message_way(words)) return std::nullopt;
+    if (words[0] == "mail")
         return Delivery{
             {"/usr/sbin/sendmail", "-t"},
             fmt::format("To: {}\nSubject: [{}] {}\nAuto-Submitted: auto-generated\n"
                         "MIME-Version: 1.0\nContent-Type: text/plain; charset=utf-8\n"
                         "Content-Transfer-Encoding: 8bit\n\n{}",
                         one_line(words[1]), message.host, header_text(subject), message.body)};
-    if (is("webhook", 2)) {
+    if (words[0] == "webhook") {
         static constexpr std::array kHealth = {"good", "at risk", "outage"};
         const nlohmann::ordered_json json = {
             {"version", 1},
@@ -81,7 +80,7 @@ std::optional<Delivery> delivery(const std::vector<std::string>& words, const Me
         return post(words[1], {"Content-Type: application/json"},
                     json.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace));
     }
-    if (is("ntfy", 2)) {
+    if (words[0] == "ntfy") {
         static constexpr std::array kPriority = {"default", "high", "urgent"};
         return post(
             words[1],
@@ -89,7 +88,7 @@ std::optional<Delivery> delivery(const std::vector<std::string>& words, const Me
              std::string("Priority: ") + kPriority.at(static_cast<std::size_t>(message.health))},
             message.body);
     }
-    if (is("nagios", 4))
+    if (words[0] == "nagios")
         return Delivery{{"/usr/bin/tee", "--append", words[3]},
                         fmt::format("[{}] PROCESS_SERVICE_CHECK_RESULT;{};{};{};{}\n", unix_time,
                                     words[1], words[2], static_cast<int>(message.health), subject)};

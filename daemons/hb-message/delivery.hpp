@@ -15,8 +15,7 @@ struct Delivery {
     std::string private_text = {};  // as in runtime::ChildSpec
 };
 
-// `words`: mail ADDRESS | webhook URL | ntfy URL | nagios HOST SERVICE COMMAND_FILE. Nothing:
-// there is no such way.
+// Nothing: `words` are none of kMessageWays.
 [[nodiscard]] std::optional<Delivery> delivery(const std::vector<std::string>& words,
                                                const Message& message, std::int64_t unix_time);
 

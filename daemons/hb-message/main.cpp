@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "common/base/message_ways.hpp"
 #include "common/config/redaction.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/command_line.hpp"
@@ -119,13 +120,13 @@ class Sender {
 int hb::message_main(int argc, char** argv) {
     std::vector<std::string> words;
     bool are_private = false;
-    const runtime::CommandLine line = {
-        .program = "hb-message",
-        .about =
-            "Sends messages about the cluster. For a 'notify' line of ha.cf; the words are: "
-            "mail ADDRESS | webhook URL | ntfy URL | nagios HOST SERVICE COMMAND_FILE",
-        .options = {{runtime::kWordsOption, "", &are_private}},
-        .rest = &words};
+    const std::string about = fmt::format(
+        "Sends messages about the cluster. For a 'notify' line of ha.cf; the words are: {}",
+        kMessageWays);
+    const runtime::CommandLine line = {.program = "hb-message",
+                                       .about = about,
+                                       .options = {{runtime::kWordsOption, "", &are_private}},
+                                       .rest = &words};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;
     if (are_private) words = runtime::read_private_words().value_or(words);
     runtime::erase_arguments(argc, argv);

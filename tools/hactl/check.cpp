@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <filesystem>
 
+#include "common/config/check_exposure.hpp"
 #include "common/config/check_system.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/coverage.hpp"
@@ -104,6 +105,7 @@ ExitCode run_check(const CheckOptions& given) {
     if (options.node.empty()) {  // the files are this host's
         config::check_any_medium(loaded.settings, system);
         check_pings(loaded.settings, system);
+        config::check_exposure(loaded, options.config_dir, system);
     }
     if (options.agents && loaded.ok())
         check_agents(loaded.settings, *loaded.self, options.config_dir, directories, system);

@@ -5,6 +5,7 @@
 #include <grp.h>
 #include <pwd.h>
 #include <systemd/sd-journal.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstring>
@@ -87,9 +88,10 @@ Result<JournalPart> read_journal(std::int64_t since_ms, std::size_t most) {
     const Journal journal(opened);
     const std::optional<std::int64_t> oldest = oldest_ms(opened);
     if (!oldest)
-        return failure(
-            "the journal has no entry that this user may read: be root, or in the group "
-            "systemd-journal");
+        return failure(::geteuid() == 0
+                           ? "the journal has no entry: does systemd-journald run on this host?"
+                           : "the journal has no entry that this user may read: be root, or in "
+                             "the group systemd-journal");
     for (const JournalWriter& writer : kJournalWriters) {
         const std::string match = fmt::format("SYSLOG_IDENTIFIER={}", writer.identifier);
         if (const int rc = ::sd_journal_add_match(opened, match.data(), match.size()); rc < 0)

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "common/config/check_exposure.hpp"
 #include "common/config/check_system.hpp"
 #include "tests/test_directory.hpp"
 
@@ -162,6 +163,32 @@ TEST_F(Directory, SystemIsAskedForScriptsProgramsAndUsers) {
               "ha.cf:2:29: error: Client child command [/no/such/program] is not executable\n"
               "haresources:1:48: error: Cannot locate resource script not-executable" +
                   where + "haresources:1:63: error: Cannot locate resource script nowhere" + where);
+}
+
+TEST_F(Directory, WrongProgramsOfLinesAreNamedWithoutTheirArguments) {
+    write("hb-message", "#!/bin/sh\n", 0755);
+    write("ha.cf", "health all script \"/bin/echo -p MARKER\"\nnotify " + dir_ +
+                       "/hb-message https://h/MARKER\n");
+    Diagnostics found;
+    check_system(load_directory(dir_, "node1").settings, agent_directories(dir_), found);
+    const std::string said = listing(found.sorted());
+    EXPECT_TRUE(said.contains("[/bin/echo ...] is not executable: quotes make one word")) << said;
+    EXPECT_TRUE(said.contains("hb-message sends nothing")) << said;
+    EXPECT_FALSE(said.contains("MARKER")) << said;
+}
+
+TEST_F(Directory, WhatLetsOthersInIsNamed) {
+    write("check", "#!/bin/sh\n", 0777);
+    write("ha.cf", "node node1 node2\nbcast eth1\nhealth all script " + dir_ + "/check\n", 0666);
+    write("authkeys", std::string(kRotationMark) + "2\nauth 1\n1 blake2b HI!\n", 0600);
+    Diagnostics found;
+    check_exposure(load_directory(dir_, "node1"), dir_, found);
+    const std::string said = listing(found.sorted());
+    for (const std::string& wanted :
+         {"chmod o-w " + dir_ + "/check", "chmod o-w " + dir_ + "/ha.cf",
+          std::string("key 1 is so short"), std::string("'hactl key rotate' was interrupted")})
+        EXPECT_TRUE(said.contains(wanted)) << said;
+    EXPECT_FALSE(said.contains("haresources")) << said;
 }
 
 }  // namespace

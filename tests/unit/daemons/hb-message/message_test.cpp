@@ -209,7 +209,8 @@ TEST(Delivery, ByMailInAnyLanguage) {
 TEST(Delivery, ByHttp) {
     const auto hook = delivery({"webhook", "https://example.org/a"}, kMessage, 7);
     ASSERT_TRUE(hook);
-    EXPECT_EQ(hook->argv.back(), "https://example.org/a");
+    EXPECT_EQ(hook->private_text, "url = \"https://example.org/a\"\n");
+    EXPECT_THAT(hook->argv, testing::Each(testing::Not(HasSubstr("example.org"))));
     EXPECT_EQ(hook->input,
               R"({"version":1,"host":"node2","subject":"web runs on node2","health":"outage",)"
               R"("text":"web runs on node2\nwhy\n"})");

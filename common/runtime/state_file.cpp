@@ -123,8 +123,11 @@ Result<void> replace_keeping(const std::string& path, std::string_view text,
     if (!before) return std::unexpected(before.error());
     const std::optional<std::string>& old_text = *before;
     if (old_text == text && !target->is_too_open) return {};
+    const std::string kept = path + std::string(suffix);
+    // An earlier backup may have the secret for which the file is being closed.
+    if (old_text == text && ::chmod(kept.c_str(), kClosedFile) != 0 && errno != ENOENT)
+        return errno_failure(kept);
     if (old_text && *old_text != text) {
-        const std::string kept = path + std::string(suffix);
         // The directory behind a link may be all that protects the file, and the backup is not in
         // it.
         const bool is_hidden = target->path != path && !all_can_reach(target->path);

@@ -77,7 +77,9 @@ Fate fate_of(const SharedFile& file, const FileSet& offered, const OwnFiles& own
     if (!is_asked && taken != nullptr && taken->count == file.count && taken->text == file.text)
         return Fate::kLeftAlone;
     const SharedFile* const here = own.on_disk.find(file.name);
-    if (here != nullptr && here->text == file.text) return Fate::kThereAlready;
+    if (here != nullptr && here->text == file.text)
+        return file.is_closed && !here->is_closed && own.accepts_files ? Fate::kWritten
+                                                                       : Fate::kThereAlready;
     if (here == nullptr || (is_asked && offered.is_forced)) return Fate::kWritten;
     const TextHistory history = own.history.of(file.name);
     // ha-suite 0.1.0 sends no history. Its number counts, as it always did.

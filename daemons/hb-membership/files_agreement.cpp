@@ -72,7 +72,9 @@ Event event(const char* id, Level level, std::string text) {
 }  // namespace
 
 FilesAgreement::FilesAgreement(const MembershipSettings& settings, const std::vector<Peer>& peers)
-    : settings_(settings), peers_(peers), memory_(settings.files) {}
+    : settings_(settings), peers_(peers), memory_(settings.files) {
+    update_topic();  // a topic without a key is that of a node of 0.1.0
+}
 
 // ---- an admin
 
@@ -359,8 +361,9 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
     }
     const auto away = names_of([](const Peer& p) { return !p.heard(); });
     if (offer_->made.needs_all && !away.empty())
-        return refuse(fmt::format("{} would be shut out: it is away, and would come back with "
-                                  "other keys",
+        return refuse(fmt::format("{} would be shut out: it is away, and may come back with "
+                                  "other keys ('hactl apply ha.cf haresources' leaves the keys "
+                                  "alone)",
                                   fmt::join(away, " and ")),
                       out);
     std::vector<std::string_view> silent;

@@ -58,6 +58,15 @@ TEST_F(FileRules, ANewerTextReplacesAnOlderOne) {
     EXPECT_EQ(fate(offer("a", {"a"})), "kept");
 }
 
+TEST_F(FileRules, TheSameTextIsWrittenAgainIfItsOriginalWasClosed) {
+    here({"a"});
+    FileSet offered = offer("a", {"a"});
+    offered.files.front().is_closed = true;
+    EXPECT_EQ(fate(offered), "written");
+    accepts_ = false;
+    EXPECT_EQ(fate(offered), "kept");
+}
+
 TEST_F(FileRules, AChangeCanBeTakenBack) {
     here({"a", "b"});
     EXPECT_EQ(fate(offer("a", {"a", "b", "a"})), "written");

@@ -98,7 +98,7 @@ TEST_F(Timeline, says_when_the_journal_begins_too_late) {
     EXPECT_EQ(hactl(1, {"timeline", "--since", "1h"}), "Nothing happened.\n");
     const CommandResult json = cluster().hactl(1, {"timeline", "--json"});
     EXPECT_TRUE(nlohmann::json::accept(json.out)) << json.out;
-    EXPECT_THAT(json.err, HasSubstr("before that is not known"));
+    EXPECT_EQ(json.err, "") << "a script may read both outputs as one";
 }
 
 TEST_F(Timeline, writes_its_page_through_links_and_into_devices) {

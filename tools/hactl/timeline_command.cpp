@@ -69,7 +69,8 @@ ExitCode run_timeline(const TimelineOptions& options) {
     }
     const std::vector<Episode> episodes = timeline_of(std::move(found->incidents));
     const std::optional<std::int64_t> begins_ms = found->begins_ms;
-    if (options.json && begins_ms)
+    // Scripts may read both outputs as one.
+    if (options.json && begins_ms && ::isatty(STDERR_FILENO) != 0)
         fmt::print(stderr, "hactl timeline: {}\n", unknown_before(*begins_ms));
     const std::string text = options.json           ? episodes_json(episodes) + "\n"
                              : options.html.empty() ? show_timeline(episodes, begins_ms)

@@ -121,6 +121,10 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
     cluster().write_script("/etc/ha.d/rc.d/status", "#!/bin/sh\nexec /run/bin/of-hook 600\n");
     cluster().write_script("/etc/ha.d/resource.d/Lingering", kLingeringAgent);
     start_cluster();
+    // News for the hook, which may have begun to listen after node2 had come.
+    ASSERT_EQ(cluster().stop(2), 0);
+    cluster().start(2);
+    cluster().wait_settled();
     const auto fence_test = node(1).spawn({"/media/bin/hactl", "fence", "test", "node2"}, "hactl");
     for (const char* name : {"of-check", "of-user-check", "of-notify", "of-hook", "of-agent",
                              "of-fence", "hb-web-file", "hb-message"})

@@ -106,10 +106,13 @@ TEST_F(Secrets, planted_everywhere_appear_in_no_output) {
           "hactl status --json", "hactl status --nagios", "hactl health", "hactl health test",
           "hactl why", "hactl why --json", "cl_status hbparameter -p notify",
           "cl_status hbparameter -p health", "cat /var/log/ha-log", "cat /var/lib/ha-suite/web/*",
-          "cat /tmp/events /tmp/environment",
-          // An admin's own program has its arguments where every program has them.
-          "grep -av '^/bin/sh /etc/ha.d/talkative ' /run/processes"})
+          "cat /tmp/events /tmp/environment"})
         outputs[command] = output_of(command);
+    // An admin's own program has its arguments where every program has them. So has the hb-message
+    // that a shell starts, but only until it runs.
+    const std::string others = " | grep -av '^/bin/sh /etc/ha.d/talkative '";
+    outputs["processes so far"] = output_of("grep -av /Marker-10/node2 /run/processes" + others);
+    outputs["processes now"] = output_of("ps -eww -o args" + others);
     outputs["reload"] = output_of(
         "sed -i s/Marker-/Marker+/g /etc/ha.d/ha.cf; echo Marker again > /etc/ha.d/secret; "
         "hactl reload --dry-run; hactl reload --json; hactl check");

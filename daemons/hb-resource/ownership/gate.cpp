@@ -206,6 +206,25 @@ GateVerdict ask_strangers(const GateInput& in) {
     return {};
 }
 
+// G12. A node that is heard says what it runs, and one that has left or is off runs nothing.
+GateVerdict ask_other_groups(const GateInput& in) {
+    for (const GatePeer& p : in.peers) {
+        if (in.view.contains(p.status.peer) || p.status.hearing == ipc::Hearing::kHeard ||
+            left_in_order(p) || p.fenced_generation == p.status.generation)
+            continue;
+        if (const auto sign = in.signs.answered.find(p.status.peer);
+            sign != in.signs.answered.end())
+            return closed("G12", fmt::format("{} is alive: it answers for {}", p.name,
+                                             sign->second.to_string()));
+        // A group with addresses of its own has just spent a window on them.
+        if (!in.signs.is_asking || !in.probes.empty()) continue;
+        GateVerdict moment = closed("G12", fmt::format("asking the network for {}", p.name));
+        moment.a_moment = true;
+        return moment;
+    }
+    return {};
+}
+
 }  // namespace
 
 bool left_in_order(const GatePeer& peer) {
@@ -259,6 +278,7 @@ GateVerdict ask_gate(const GateInput& in, const TestOnlyRulesDropped& drop) {
         if (!v.open()) return v;
         verdict.weak = verdict.weak || v.weak;
     }
+    if (GateVerdict v = ask_other_groups(in); !v.open() && !drop.g12_alive) return v;
     return verdict;
 }
 

@@ -1,10 +1,11 @@
 // The takeover gate: may a group be started although some nodes are outside the view? Rules G1 to
-// G11 of docs/protocol.md, as a pure function of what is known. The first rule that fails is the
+// G12 of docs/protocol.md, as a pure function of what is known. The first rule that fails is the
 // reason.
 #pragma once
 
 #include <cstdint>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -40,6 +41,13 @@ struct GatePeer {
     bool keeps = false;          // it held the group in maintenance, and may still (M4)
 };
 
+// G12: what the questions for the addresses of all groups that wait here have shown.
+struct SignsOfLife {
+    // The nodes whose kernels have answered, each with one of these addresses.
+    std::map<NodeId, IpAddress> answered;
+    bool is_asking = false;  // a question has had neither an answer nor its time yet
+};
+
 struct GateInput {
     // Which node has a MAC address, "node1"; empty: none that is known.
     std::function<std::string(const MacAddress&)> node_with = {};
@@ -64,7 +72,8 @@ struct GateInput {
     std::optional<MonoTime> pings_whole_since;  // ping nodes have answered without a gap since then
     std::optional<MonoTime> asked_since;        // since when we ask for all addresses of the group
     std::vector<ipc::ProbeStatus>
-        probes;           // one per address of the group; carrier false: not asked yet
+        probes;  // one per address of the group; carrier false: not asked yet
+    SignsOfLife signs;
     Duration deadtime{};  // ours
     // The longest that a vanished holder may go by: that of this node, also the one before a reload
     // (L8); what nodes outside the view announced counts, too.

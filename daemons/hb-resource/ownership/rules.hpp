@@ -55,6 +55,8 @@ struct TestOnlyRulesDropped {
     bool m3_agreed = false;      // what peers rely on ends only when they know of it
     bool m4_keepers = false;     // who kept it keeps it until it says otherwise, or is off
     bool m5_remember = false;    // this host remembers while the suite does not run
+    bool q11_stay = false;       // a group fails back before the witness counts again
+    bool g12_alive = false;      // an answer for one group's address says nothing about the others
     bool q6_gate = false;        // a takeover needs no vote of the witness
     bool q7_let_go = false;      // nor does an owner that is alone need its support
     bool q7_given = false;       // ... which is as good when it gave its vote to the other node

@@ -34,6 +34,7 @@ bool Starting::is_waiting() const {
 void Starting::start_what_may(MonoTime now) {
     fencing_.gates_want_none();
     const bool claims_known = claims_.are_known(now);  // to start a group changes nothing of that
+    const SignsOfLife signs = signs_of_life(now);
     for (auto& [name, g] : known_.groups) {
         g.gate.rule.clear();
         if (!wants_to_start(g)) {
@@ -45,7 +46,7 @@ void Starting::start_what_may(MonoTime now) {
             g.gate.reason = std::move(why);
             continue;
         }
-        const GateVerdict v = ask_gate(g, now);
+        const GateVerdict v = ask_gate(g, signs, now);
         v.open() ? start(g, v) : stay_closed(g, v);
     }
 }
@@ -109,14 +110,44 @@ GatePeer Starting::gate_peer(NodeId id, const PeerFacts& p, const Group& g, Mono
     return peer;
 }
 
-GateVerdict Starting::ask_gate(const Group& g, MonoTime now) const {
+std::optional<NodeId> Starting::node_with(const MacAddress& mac) const {
+    for (const auto& [id, p] : known_.peers)
+        if (p.report && p.report->macs.contains(mac)) return id;
+    return std::nullopt;
+}
+
+// G12
+SignsOfLife Starting::signs_of_life(MonoTime now) const {
+    SignsOfLife signs;
+    if (!known_.view || known_.view->members.size() == known_.s.node_names.size()) return signs;
+    const Duration deadtime = known_.long_deadtime(now);
+    const auto note_answer = [&](const ipc::ProbeStatus& probe) {
+        const std::optional<NodeId> known = probe.by ? node_with(*probe.by) : std::nullopt;
+        // The MAC addresses of a node that was never heard are not known: any may be one of them.
+        for (const auto& [id, p] : known_.peers)
+            if (known ? id == *known : !p.report) signs.answered.emplace(id, probe.where.address);
+    };
+    for (const auto& [name, g] : known_.groups) {
+        if (!wants_to_start(g)) continue;
+        for (const PlacedAddress& place : g.addresses.places) {
+            const ipc::ProbeStatus probe = claims_.questions().known_of(place);
+            if (probe.answered && now - *probe.answered < deadtime)
+                note_answer(probe);
+            else if (probe.carrier && !probe.window_complete && now - known_.view_since < deadtime)
+                signs.is_asking = true;
+        }
+    }
+    return signs;
+}
+
+GateVerdict Starting::ask_gate(const Group& g, const SignsOfLife& signs, MonoTime now) const {
     const OwnershipSettings& s = known_.s;
     GateInput in;
     in.node_with = [this](const MacAddress& mac) {
-        for (const auto& [id, p] : known_.peers)
-            if (p.report && p.report->macs.contains(mac)) return known_.name_of(id);
-        return std::string();
+        const std::optional<NodeId> node = node_with(mac);
+        return node ? known_.name_of(*node) : std::string();
     };
+    in.signs = signs;
     in.group = g.settings.name;
     in.self = s.self;
     in.view = *known_.view;

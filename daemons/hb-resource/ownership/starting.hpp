@@ -35,7 +35,10 @@ class Starting {
     [[nodiscard]] std::string forbidden_by(NodeId member, const Group& g, MonoTime now) const;
     [[nodiscard]] GatePeer gate_peer(NodeId id, const PeerFacts& p, const Group& g,
                                      MonoTime now) const;
-    [[nodiscard]] GateVerdict ask_gate(const Group& g, MonoTime now) const;
+    [[nodiscard]] std::optional<NodeId> node_with(const MacAddress& mac) const;
+    [[nodiscard]] SignsOfLife signs_of_life(MonoTime now) const;
+    [[nodiscard]] GateVerdict ask_gate(const Group& g, const SignsOfLife& signs,
+                                       MonoTime now) const;
     [[nodiscard]] MonoTime gate_may_open(const Group& g, MonoTime from) const;
     void stay_closed(Group& g, const GateVerdict& v);
     void start(Group& g, const GateVerdict& v);

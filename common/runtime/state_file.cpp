@@ -109,6 +109,11 @@ Result<void> replace_durably(const std::string& path, std::string_view text, mod
     return write_durably(path, text, {.mode = mode});
 }
 
+Result<void> replace_durably(const std::string& path, std::string_view text,
+                             const FileAccess& access) {
+    return write_durably(path, text, access);
+}
+
 Result<void> rewrite_file(const std::string& path, std::string_view text, mode_t mode) {
     const auto target = target_of(path, mode);
     if (!target) return std::unexpected(target.error());

@@ -8,6 +8,7 @@
 #include <string_view>
 
 #include "common/base/result.hpp"
+#include "common/runtime/file_access.hpp"
 
 namespace hb::runtime {
 
@@ -20,6 +21,9 @@ namespace hb::runtime {
 // The same for what has to outlive a loss of power: returns when it is on disk.
 [[nodiscard]] Result<void> replace_durably(const std::string& path, std::string_view text,
                                            mode_t mode = 0600);
+// With that owner from the moment in which it has its name.
+[[nodiscard]] Result<void> replace_durably(const std::string& path, std::string_view text,
+                                           const FileAccess& access);
 
 // The same for a file that people write, too. `mode` is the most that it gets: nobody can read it
 // who could not read the file before. Its group stays (file_access.hpp), and a link stays a link.

@@ -102,11 +102,10 @@ Result<bool> WitnessStore::add(const std::string& nodes, const std::string& key)
     const std::string file = path(fmt::format("{}-{:08x}", name, cluster), kKey);
     struct stat owner{};
     if (::stat(directory_.c_str(), &owner) != 0) return errno_failure(directory_);
-    const mode_t before = ::umask(0077);
-    const auto written = runtime::replace_durably(file, key + "\n");
-    ::umask(before);
+    // The service looks at the file as soon as it has its name.
+    const auto written = runtime::replace_durably(
+        file, key + "\n", runtime::FileAccess{.owner = owner.st_uid, .group = owner.st_gid});
     if (!written) return std::unexpected(written.error());
-    if (::chown(file.c_str(), owner.st_uid, owner.st_gid) != 0) return errno_failure(file);
     return true;
 }
 

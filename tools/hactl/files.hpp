@@ -71,7 +71,9 @@ struct DiffOptions {
 struct WitnessOptions {
     std::string config_dir;
     std::vector<std::string> words;  // HOST [PORT], or what the other node printed
+    bool new_key = false;            // also if this witness has one
 };
 [[nodiscard]] ExitCode run_witness_add(const WitnessOptions& options);
+[[nodiscard]] ExitCode run_witness_remove(const WitnessOptions& options);
 
 }  // namespace hb::hactl

@@ -300,6 +300,12 @@ int run(int argc, char** argv) {
         "add", "write the line of ha.cf and the key, and print the line for the witness");
     witness_add->add_option("--config-dir", arguments.witness.config_dir, "ha.cf, witness.key")
         ->capture_default_str();
+    witness_add->add_flag("--new-key", arguments.witness.new_key,
+                          "make a new key, also if this witness has one");
+    CLI::App* witness_remove =
+        witness->add_subcommand("remove", "take the line out of ha.cf, and remove the key");
+    witness_remove->add_option("--config-dir", arguments.witness.config_dir, "ha.cf, witness.key")
+        ->capture_default_str();
     witness_add
         ->add_option("host", arguments.witness.words,
                      "HOST [PORT]; on the second node the line that the first one printed")
@@ -378,6 +384,7 @@ int run(int argc, char** argv) {
     if (health->parsed()) return code(run_health(arguments.run_dir));
     if (explain->parsed()) return code(run_explain(arguments.explain));
     if (keygen->parsed()) return code(run_keygen(arguments.keygen));
+    if (witness_remove->parsed()) return code(run_witness_remove(arguments.witness));
     if (witness_add->parsed()) return code(run_witness_add(arguments.witness));
     if (net->parsed()) return code(run_net(arguments.net));
     if (log_level->parsed()) return code(run_log_level(arguments.log_level));

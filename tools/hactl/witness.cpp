@@ -1,7 +1,8 @@
-// hactl witness add: the line of ha.cf, the key, and the line for the witness.
+// hactl witness add and remove: the line of ha.cf, the key, and the line for the witness.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <cstdio>
 #include <iterator>
@@ -20,6 +21,9 @@ namespace hb::hactl {
 
 namespace {
 
+constexpr const char* kWitnessComment =
+    "# Gives its vote to one of the two nodes when they lose sight of each other.";
+
 struct NewWitness {
     std::string host;
     std::string port;
@@ -27,7 +31,7 @@ struct NewWitness {
 };
 
 ExitCode no(const std::string& why, ExitCode code) {
-    fmt::print(stderr, "hactl witness add: {}\n", why);
+    fmt::print(stderr, "hactl witness: {}\n", why);
     return code;
 }
 
@@ -48,7 +52,7 @@ std::optional<NewWitness> understand(std::vector<std::string> words) {
     return wanted;
 }
 
-// The lines of another witness go; everything else stays as it is.
+// The lines of another witness go; everything else stays as it is. An empty line: none comes.
 std::string with_line(const std::string& ha_cf, const std::string& line) {
     std::string text;
     bool is_there = false;
@@ -56,14 +60,22 @@ std::string with_line(const std::string& ha_cf, const std::string& line) {
     for (std::string one; std::getline(lines, one);) {
         std::string word;
         std::istringstream(one) >> word;
+        if (line.empty() && (word == "witness" || one == kWitnessComment)) continue;
         if (word != "witness")
             text += one + "\n";
         else if (!std::exchange(is_there, true))
             text += line + "\n";
     }
-    if (is_there) return text;
-    return text + "# Gives its vote to one of the two nodes when they lose sight of each other.\n" +
-           line + "\n";
+    if (is_there || line.empty()) return text;
+    return fmt::format("{}{}\n{}\n", text, kWitnessComment, line);
+}
+
+// False: the file says that already.
+Result<bool> change_file(const std::string& path, const std::string& text, mode_t most) {
+    if (runtime::read_state_file(path).value_or(std::nullopt) == text) return false;
+    if (const auto done = runtime::rewrite_file(path, text, most); !done)
+        return std::unexpected(done.error());
+    return true;
 }
 
 }  // namespace
@@ -87,24 +99,58 @@ ExitCode run_witness_add(const WitnessOptions& options) {
          config::parse_ha_cf(with_line("", line)).diagnostics.sorted())
         if (d.severity == config::Severity::kError)
             return no(fmt::format("{}: {}", line, d.text), ExitCode::kUsage);
-    const bool is_new = wanted->key.empty();
-    if (is_new) wanted->key = wire::new_witness_key();
+    const bool is_first_node = wanted->key.empty();
+    const bool is_same_witness =
+        loaded.settings.witness && loaded.settings.witness->host == wanted->host;
+    if (is_first_node && is_same_witness && !options.new_key) wanted->key = loaded.keys.witness;
+    if (wanted->key.empty()) wanted->key = wire::new_witness_key();
     const std::string key_file = options.config_dir + "/" + config::kWitnessKeyFile;
-    if (const auto done = runtime::rewrite_file(key_file, wanted->key + "\n", runtime::kClosedFile);
-        !done)
+    const Result<bool> has_new_key =
+        change_file(key_file, wanted->key + "\n", runtime::kClosedFile);
+    if (!has_new_key) return no(has_new_key.error().text, ExitCode::kRefused);
+    const Result<bool> has_new_line = change_file(ha_cf, with_line(**text, line), ACCESSPERMS);
+    if (!has_new_line) return no(has_new_line.error().text, ExitCode::kRefused);
+    if (*has_new_line) fmt::print("{}: {}\n", ha_cf, line);
+    if (*has_new_key)
+        fmt::print("{}: a key that the nodes share with the witness alone\n", key_file);
+    if (!*has_new_line && !*has_new_key)
+        fmt::print("Nothing has changed: this node has that witness already.\n");
+    if (!is_first_node) {
+        fmt::print("Then on each node: hactl reload\n");
+        return ExitCode::kDone;
+    }
+    fmt::print(
+        "\nOn the witness, as root, once hb-witness is installed there:\n\n"
+        "  hb-witness add {}{}{} {} {}\n\n"
+        "Then on this node: hactl apply ha.cf\n"
+        "If each node has an ha.cf of its own, put the same line behind 'hactl witness add' on "
+        "the\n"
+        "other node instead, and run 'hactl reload' on both.\n",
+        wanted->host, wanted->port.empty() ? "" : ",", wanted->port,
+        fmt::join(loaded.settings.nodes, ","), wanted->key);
+    return ExitCode::kDone;
+}
+
+ExitCode run_witness_remove(const WitnessOptions& options) {
+    const std::string ha_cf = options.config_dir + "/ha.cf";
+    const auto read = runtime::read_state_file(ha_cf);
+    if (!read) return no(read.error().text, ExitCode::kBadConfig);
+    const std::optional<std::string>& text = *read;
+    if (!text) return no(ha_cf + ": there is none", ExitCode::kBadConfig);
+    if (!config::parse_ha_cf(*text).settings.witness) {
+        fmt::print("Nothing has changed: {} names no witness.\n", ha_cf);
+        return ExitCode::kDone;
+    }
+    // The line goes first: with a line and no key the suite would not start.
+    if (const auto done = change_file(ha_cf, with_line(*text, ""), ACCESSPERMS); !done)
         return no(done.error().text, ExitCode::kRefused);
-    if (const auto done = runtime::rewrite_file(ha_cf, with_line(**text, line), ACCESSPERMS); !done)
-        return no(done.error().text, ExitCode::kRefused);
-    fmt::print("{}: {}\n{}: a key that the nodes share with the witness alone\n", ha_cf, line,
-               key_file);
-    if (is_new)
-        fmt::print(
-            "\nOn the witness, as root, once hb-witness is installed there:\n\n"
-            "  hb-witness add {}{}{} {} {}\n\n"
-            "The same line behind 'hactl witness add' sets the other node up.\n",
-            wanted->host, wanted->port.empty() ? "" : ",", wanted->port,
-            fmt::join(loaded.settings.nodes, ","), wanted->key);
-    fmt::print("Then on each node: hactl reload\n");
+    ::unlink((options.config_dir + "/" + config::kWitnessKeyFile).c_str());
+    fmt::print(
+        "{} names no witness now, and its key is gone.\n"
+        "Then on this node: hactl apply ha.cf\n"
+        "When 'hactl status' shows no witness on both nodes, on the witness: hb-witness list, and\n"
+        "hb-witness remove NAME\n",
+        ha_cf);
     return ExitCode::kDone;
 }
 

@@ -28,7 +28,7 @@ groups:
           summary: "No other node can take over now ({{ $labels.id }}): hactl status"
       - alert: HaSuiteWeakened
         expr: >-
-          max by (id) (ha_suite_problems{id=~"link-.*|ping-dead|witness-lost|fence-trouble|files-differ|node-isolated|may-run-twice|shared-resource"}) > 0
+          max by (id) (ha_suite_problems{id=~"link-.*|ping-dead|witness-.*|fence-trouble|files-differ|node-isolated|may-run-twice|shared-resource"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:

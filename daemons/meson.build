@@ -112,7 +112,7 @@ daemon_sources += files(
   'hb-master/main.cpp', 'hb-master/master_daemon.cpp', 'hb-master/reload.cpp',
   'hb-master/reread.cpp', 'hb-master/run_lock.cpp', 'hb-master/serial_device.cpp',
   'hb-master/start.cpp', 'hb-master/suite.cpp', 'hb-master/watchdog_device.cpp',
-  'hb-master/watchdog_shell.cpp', 'hb-master/upgrade_watch.cpp',
+  'hb-master/watchdog_shell.cpp', 'hb-master/witness_address.cpp', 'hb-master/upgrade_watch.cpp',
 )
 foreach file : hb_agent_files
   daemon_sources += files('hb-resource/agents/@0@.cpp'.format(file))

@@ -105,9 +105,11 @@ struct ViewTopic {
     WitnessWord witness;  // Q2
     FilesNumber files;    // in force here
     Release release;
+    std::optional<bool> hears_witness = {};  // in time (Q12); none: it has none, or runs 0.1.0
     HB_FIELDS(ViewTopic, HB_F(incarnation), HB_F(follows), HB_F(accepted), HB_F(installed),
               HB_F(deadtime, Deadtime{}), HB_F(status), HB_F(config, Spread{}),
-              HB_F(witness, Spread{}), HB_F(files, OrNone{}), HB_F(release, Spread{}))
+              HB_F(witness, Spread{}), HB_F(files, OrNone{}), HB_F(release, Spread{}),
+              HB_F(hears_witness, YesOrNo{}))
 };
 inline std::string_view fault(const ViewTopic& topic) {
     return topic.installed && !topic.accepted ? "installed: without a view" : "";

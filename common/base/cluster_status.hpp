@@ -114,9 +114,13 @@ struct WitnessSummary {
     bool heard = false;
     WitnessWord word;
     std::optional<NodeId> vote;  // which node has it
+    std::optional<WitnessDoubt> doubt = {};  // none: the daemons are those of 0.1.0
+    Duration round_trip{};                   // zero: not known
+    Duration longest_round_trip{};           // with which it counts
     [[nodiscard]] bool counts() const { return word.step() == WitnessWord::Step::kWith; }
     HB_FIELDS(WitnessSummary, HB_F(host, Name{limits::kEventTextBytes}), HB_F(heard),
-              HB_F(word, Spread{}), HB_F(vote))
+              HB_F(word, Spread{}), HB_F(vote), HB_F(doubt), HB_F(round_trip),
+              HB_F(longest_round_trip))
 };
 
 struct ClusterStatus {

@@ -40,6 +40,8 @@ struct WitnessView {
     bool is_heard = false;
     WitnessWord word;            // of this node
     std::optional<NodeId> vote;  // given in the present round
+    WitnessDoubt doubt = WitnessDoubt::kNone;
+    Duration round_trip{};  // of its newest answer; zero: not known
 };
 struct StatusView {
     NodeId self{};

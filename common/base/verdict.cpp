@@ -228,6 +228,32 @@ class Search {
             warn("witness-lost", status_.witness->host,
                  fmt::format("the witness {} is not heard", status_.witness->host),
                  "there: systemctl status hb-witness");
+        if (status_.witness) doubt_of(*status_.witness);
+    }
+
+    void doubt_of(const WitnessSummary& witness) {
+        const auto unfit = [&](const std::string& why, std::string remedy) {
+            warn("witness-unfit", witness.host,
+                 fmt::format("the witness {} does not count: {}", witness.host, why),
+                 std::move(remedy));
+        };
+        switch (witness.doubt.value_or(WitnessDoubt::kNone)) {
+            case WitnessDoubt::kNone:
+                return;
+            case WitnessDoubt::kTooFar:
+                return unfit(fmt::format("its answers take longer than {} ms",
+                                         to_ms(witness.longest_round_trip)),
+                             "use a nearer witness, a longer deadtime or a shorter keepalive");
+            case WitnessDoubt::kByGroup:
+                return warn("witness-behind-group", witness.host,
+                            fmt::format("this node reaches the witness {} through an address of a "
+                                        "group, and would lose it together with the other node",
+                                        witness.host),
+                            "give this node a route to it that works without the other node");
+            case WitnessDoubt::kOtherNode:
+                return unfit("the other node does not get its answers in time",
+                             "there: hactl status");
+        }
     }
 
     const ClusterStatus& status_;

@@ -1,6 +1,7 @@
-// What the witness of two nodes and these nodes tell each other (docs/protocol.md, Q1 to Q9).
+// What the witness of two nodes and these nodes tell each other (docs/protocol.md, Q1 to Q12).
 #pragma once
 
+#include <algorithm>
 #include <compare>
 #include <cstdint>
 #include <optional>
@@ -8,6 +9,7 @@
 
 #include "common/base/fields.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/probe_window.hpp"
 #include "common/base/time.hpp"
 
 namespace hb {
@@ -30,6 +32,21 @@ struct WitnessWord {
     }
 };
 inline constexpr WitnessWord kFirstWitnessWord{3};  // `without 0`
+
+// Q12: why a witness that answers may be of no use when it is needed.
+enum class WitnessDoubt : std::uint8_t {
+    kNone = 1,
+    kTooFar,     // its answers come too late
+    kByGroup,    // this node reaches it through an address of a group; it counts all the same
+    kOtherNode,  // the other node does not get its answers in time
+};
+HB_VALUES(WitnessDoubt, kNone, kOtherNode)
+
+// Q12: the longest round trip with which a lease from the witness is renewed before it ends, also
+// if one frame is lost and hb-comm tells of the next one an eighth of the deadtime late.
+[[nodiscard]] constexpr Duration longest_witness_round_trip(Duration deadtime, Duration keepalive) {
+    return std::max(lease_length(deadtime) - 2 * keepalive - deadtime / 8, deadtime / 8);
+}
 
 // In frames between a node and the witness: it stands behind both nodes.
 inline constexpr NodeId kWitness = node_id(2);

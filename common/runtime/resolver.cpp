@@ -15,7 +15,7 @@ struct Resolver::Question {
         void operator()(evdns_base* base) const { ::evdns_base_free(base, 0); }
     };
     Resolver* resolver = nullptr;
-    Callback callback;
+    AllCallback callback;
     std::unique_ptr<evdns_base, FreeBase> base;
     bool done = false;
 };
@@ -34,6 +34,16 @@ Resolver::~Resolver() {
 }
 
 void Resolver::resolve(const std::string& name, Callback callback, IpAddress::Family family) {
+    resolve_all(
+        name,
+        [callback = std::move(callback)](Result<std::vector<IpAddress>> all) mutable noexcept {
+            callback(all ? Result<IpAddress>(all->front()) : std::unexpected(all.error()));
+        },
+        family);
+}
+
+void Resolver::resolve_all(const std::string& name, AllCallback callback,
+                           IpAddress::Family family) {
     auto& question = *questions_.emplace_back(std::make_unique<Question>());
     question.resolver = this;
     question.callback = std::move(callback);
@@ -54,13 +64,14 @@ void Resolver::resolve(const std::string& name, Callback callback, IpAddress::Fa
 
 void Resolver::answered(int error, addrinfo* answers, void* arg) noexcept {
     auto* question = static_cast<Question*>(arg);
-    Result<IpAddress> result = failure(error != 0 ? ::evutil_gai_strerror(error) : "no address");
-    for (const addrinfo* a = answers; a != nullptr && !result; a = a->ai_next) {
+    Result<std::vector<IpAddress>> result;
+    for (const addrinfo* a = answers; a != nullptr; a = a->ai_next) {
         SocketAddress address{};
         if (a->ai_addrlen > sizeof address) continue;
         std::memcpy(&address, a->ai_addr, a->ai_addrlen);
-        if (a->ai_addrlen == size_of(address)) result = ip_address(address);
+        if (a->ai_addrlen == size_of(address)) result->push_back(ip_address(address));
     }
+    if (result->empty()) result = failure(error != 0 ? ::evutil_gai_strerror(error) : "no address");
     if (answers != nullptr) ::evutil_freeaddrinfo(answers);
     if (error == EVUTIL_EAI_CANCEL) return;
     question->done = true;

@@ -7,6 +7,7 @@
 #include <list>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "common/base/ip_address.hpp"
 #include "common/base/result.hpp"
@@ -37,6 +38,9 @@ class Resolver {
     // not destroy the resolver.
     void resolve(const std::string& name, Callback callback,
                  IpAddress::Family family = IpAddress::Family::kV4);
+    // The same with all addresses of that family, of which there is at least one.
+    using AllCallback = std::move_only_function<void(Result<std::vector<IpAddress>>) noexcept>;
+    void resolve_all(const std::string& name, AllCallback callback, IpAddress::Family family);
 
   private:
     struct Question;

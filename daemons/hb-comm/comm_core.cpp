@@ -345,6 +345,7 @@ void CommCore::Impl::take(const WitnessArrived& arrived, MonoTime now, Out& out)
     if (!witness || arrived.header.sender != kWitness) return;
     auto seen = witness->heard(arrived.header, arrived.frame, settings.session, times, now);
     if (!seen) return;
+    seen->is_by_group = arrived.is_by_group;
     // L5: it may be the only one left that tells of a pause of this host.
     if (const auto missing =
             gap.acknowledged(arrived.frame.sequence, arrived.frame.age, times, now))

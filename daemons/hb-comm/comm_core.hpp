@@ -145,6 +145,7 @@ struct OldHeartbeatSeen {
 struct WitnessArrived {  // authentic
     FrameHeader header;
     WitnessFrame frame;
+    bool is_by_group = false;  // as in ipc::WitnessSeen
 };
 struct MembershipGone {};  // channel closed and read to its end (X1)
 // A fresh channel to hb-resource is there: answered by who runs Heartbeat itself, and

@@ -72,10 +72,11 @@ HostNetwork::HostNetwork(skeleton::Process& process, const ipc::Setup& setup)
                                   int interface) { ping_answered(asked, interface); }}),
       media_context_(media_context()) {
     if (setup.settings.witness)
-        witness_.emplace(process, *setup.settings.witness, setup.keys->witness,
-                         [this](const FrameHeader& header, const WitnessFrame& frame) {
-                             on_input_(WitnessArrived{header, frame});
-                         });
+        witness_.emplace(
+            process, setup, setup.keys->witness,
+            [this](const FrameHeader& header, const WitnessFrame& frame, bool is_by_group) {
+                on_input_(WitnessArrived{header, frame, is_by_group});
+            });
 }
 
 MediumContext HostNetwork::media_context() {

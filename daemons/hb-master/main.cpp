@@ -32,6 +32,7 @@ std::string absolute_directory(const std::string& given) {
 struct Kept {
     bool generations = false;
     bool history = false;
+    bool witness_address = false;
     bool files = false;
     bool trial_of_files = false;
 };
@@ -59,6 +60,7 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             // Only for hb-master itself.
             {"keep-generations", "", &keep.generations},
             {"keep-history", "", &keep.history},
+            {"keep-witness-address", "", &keep.witness_address},
             {"keep-files", "", &keep.files},
             {"try-files", "", &keep.trial_of_files},
         }};
@@ -112,6 +114,11 @@ int keep_files(const Options& options, bool is_trial) {
     return ended(store_files(options.state_dir, options.config_dir, std::move(*set)));
 }
 
+int keep_witness_address(const Options& options) {
+    return ended(
+        write_witness_address(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
+}
+
 int keep_history(const Options& options) {
     return ended(write_history(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
 }
@@ -126,6 +133,7 @@ int hb::master_main(int argc, char** argv) {
         master::Kept keep;
         if (const auto end = master::parse(argc, argv, options, keep)) return *end;
         if (keep.generations) return master::keep_generations(options);
+        if (keep.witness_address) return master::keep_witness_address(options);
         if (keep.history) return master::keep_history(options);
         if (keep.files || keep.trial_of_files)
             return master::keep_files(options, keep.trial_of_files);

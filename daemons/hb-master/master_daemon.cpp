@@ -51,6 +51,7 @@ bool may_say(Program from, const ipc::DaemonToMaster& message) {
         bool operator()(const ipc::RememberGeneration&) const { return from == Program::kComm; }
         bool operator()(const ipc::RememberPing&) const { return from == Program::kComm; }
         bool operator()(const ipc::RememberWitness&) const { return from == Program::kMembership; }
+        bool operator()(const ipc::RememberWitnessAddress&) const { return from == Program::kComm; }
         bool operator()(const ipc::CallStarted&) const { return from == Program::kResource; }
         bool operator()(const ipc::CallFinished&) const { return from == Program::kResource; }
         bool operator()(const ipc::LeaveDone&) const { return from == Program::kResource; }
@@ -414,6 +415,10 @@ void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
         void operator()(const ipc::RememberGeneration& m) const { daemon.remember(m); }
         void operator()(const ipc::RememberPing& m) const { daemon.remember(m); }
         void operator()(const ipc::RememberWitness& m) const { daemon.remember(m); }
+        void operator()(const ipc::RememberWitnessAddress& m) const {
+            if (const auto& witness = daemon.reload_.settings_for(from).settings.witness)
+                daemon.suite_.witness_address.remember(witness->host, m.address);
+        }
         void operator()(const ipc::CallStarted& m) const {
             const std::string& tree = daemon.suite_.prepared.cgroup_tree;
             daemon.calls_.add(m.group, tree.empty() || m.cgroup == 0
@@ -526,6 +531,7 @@ void MasterDaemon::reap_orphans() noexcept {
         keeper_.check();
         files_.check();
         suite_.history.check();
+        suite_.witness_address.check();
         ::waitid(P_PID, static_cast<id_t>(info.si_pid), &info, WEXITED | WNOHANG);
     }
     reap_more_.schedule();

@@ -43,6 +43,8 @@ Suite::Suite(Prepared with, log::Logger& to)
       service(loop),
       history(loop, log, find_program(prepared.options.libexec_dir, "hb-master"),
               prepared.options.state_dir, prepared.files),
+      witness_address(loop, log, find_program(prepared.options.libexec_dir, "hb-master"),
+                      prepared.options.state_dir),
       witness_kept(witness_word(prepared.store.generations())) {
     history.note(prepared.loaded.texts);
 }
@@ -73,6 +75,8 @@ ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
         setup.digests = config::digests(loaded.settings);
     }
     if (program != Program::kComm) return setup;
+    if (loaded.settings.witness)
+        setup.witness_address = witness_address.of(loaded.settings.witness->host);
     setup.keys = wire::frame_keys_of(loaded.keys);
     for (const auto& [name, generation] : prepared.store.generations().peers)
         if (const auto node = loaded.settings.find_node(name); node && node != loaded.self)

@@ -14,6 +14,7 @@
 #include "daemons/hb-master/history_store.hpp"
 #include "daemons/hb-master/start.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"
+#include "daemons/hb-master/witness_address.hpp"
 
 namespace hb::master {
 
@@ -37,6 +38,7 @@ struct Suite {
     runtime::SdService service;
     std::map<Program, std::unique_ptr<DaemonProcess>> daemons;
     HistoryStore history;
+    WitnessAddress witness_address;
     wire::SealReader reader;   // of the files that other nodes send
     WitnessWord witness_kept;  // Q2: on disk
     bool is_ready = false;     // all daemons were, once

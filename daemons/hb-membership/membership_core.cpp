@@ -210,10 +210,12 @@ void MembershipCore::Impl::settle(MonoTime now, Actions& out) {
         if (const auto word = witness.step(views.accepted(), judging.listening_since(), now))
             out.emplace_back(ipc::RememberWitness{*word});
     if (judging.local_status() != NodeStatus::kInit) {
-        ViewTopic view{settings.incarnation, views.says_follows(), views.accepted(),
-                       views.installed(),    settings.deadtime,    judging.local_status(),
-                       settings.config,      witness.word(),       files.in_force(),
-                       settings.release};
+        ViewTopic view{settings.incarnation,      views.says_follows(),
+                       views.accepted(),          views.installed(),
+                       settings.deadtime,         judging.local_status(),
+                       settings.config,           witness.word(),
+                       files.in_force(),          settings.release,
+                       witness.is_heard_in_time()};
         const bool may_wait = comes_with_more(view);
         own.publish_view(std::move(view), may_wait);
         own.publish_files(files.topic());

@@ -42,6 +42,8 @@ struct TestOnlyRulesDropped {
     bool x1_comm_first = false;
     bool q2_parting = false;  // from `with` to `without` in one step
     bool q2_disk = false;     // no word is kept; that of the witness will do
+    bool q11_at_once = false;  // after a vote both set the witness aside, as after its loss
+    bool q12_in_time = false;  // any answer of the witness will do, and those that one node hears
     bool q3_level = false;    // steps also while the other node is behind
     bool f1_seen = false;     // numbers go by what is in force alone
     bool f2_one = false;      // several offers at once

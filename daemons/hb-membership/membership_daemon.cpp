@@ -93,7 +93,11 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
         status.witness = WitnessSummary{.host = setup_.settings.witness->host,
                                         .heard = view.witness->is_heard,
                                         .word = view.witness->word,
-                                        .vote = view.witness->vote};
+                                        .vote = view.witness->vote,
+                                        .doubt = view.witness->doubt,
+                                        .round_trip = view.witness->round_trip,
+                                        .longest_round_trip = longest_witness_round_trip(
+                                            setup_.settings.deadtime, setup_.settings.keepalive)};
     status.pings = pings_here_.summaries(now);
     ages_.fill(status, now);
     return status;

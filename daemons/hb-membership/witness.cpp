@@ -15,6 +15,18 @@ constexpr Duration kLongestAside = 5min;
 // A witness that counted for so long is taken back as after its first loss.
 constexpr Duration kLossForgotten = 1h;
 
+// Without the time for which the witness has kept the frame that it answers. None: it answers one
+// that is too old to be remembered.
+std::optional<Duration> round_trip_of(const ipc::WitnessSeen& seen) {
+    if (!seen.acknowledged_sent) return std::nullopt;
+    return std::max(seen.received - *seen.acknowledged_sent - seen.frame.age, Duration::zero());
+}
+
+// Only a vote puts one node more than a step ahead of the other.
+bool is_ahead_by_vote(WitnessWord one, WitnessWord other) {
+    return other.number != 0 && one.number >= other.number + 2;
+}
+
 }  // namespace
 
 Witness::Witness(const MembershipSettings& settings, const Peers& peers)
@@ -36,13 +48,49 @@ bool Witness::matters() const {
 
 void Witness::heard(const ipc::WitnessSeen& seen) {
     const WitnessFrame& frame = seen.frame;
+    const std::optional<Duration> round_trip = round_trip_of(seen);
+    const bool is_in_time =
+        settings_.dropped.q12_in_time ||
+        (round_trip &&
+         *round_trip <= longest_witness_round_trip(settings_.deadtime, settings_.keepalive));
     const bool was_away = !seen_ || seen.received - seen_->received >= settings_.deadtime;
-    if (!frame.hears_both)
+    if (!frame.hears_both || !is_in_time)
         whole_since_.reset();
-    else if (!whole_since_ || was_away)
+    else if (!whole_since_ || was_away || other_doubts())
         whole_since_ = seen.received;
-    if (frame.word == word_ && !frame.vote) counted_at_ = seen.received;
+    if (is_in_time) in_time_at_ = seen.received;
+    if (is_in_time && frame.word == word_ && !frame.vote) counted_at_ = seen.received;
     seen_ = seen;
+}
+
+WitnessWord Witness::word_of_other() const {
+    return other().published.view ? other().published.view->value.witness : WitnessWord{};
+}
+
+// ---- Q12
+
+std::optional<bool> Witness::is_heard_in_time() const {
+    if (!settings_.witness || peers_.size() != 2) return std::nullopt;
+    return in_time_at_ != kNever && judged_at_ - in_time_at_ < settings_.deadtime;
+}
+
+bool Witness::other_doubts() const {
+    return !settings_.dropped.q12_in_time && other().connected() && other().published.view &&
+           other().published.view->value.hears_witness == false;
+}
+
+bool Witness::is_whole_for(Duration time, MonoTime now) const {
+    return settings_.witness && whole_since_ && is_heard(now) && !other_doubts() &&
+           now >= *whole_since_ + time;
+}
+
+WitnessDoubt Witness::doubt() const {
+    if (!seen_ || !is_heard(judged_at_)) return WitnessDoubt::kNone;
+    if (is_heard_in_time() == false) return WitnessDoubt::kTooFar;
+    if (seen_->is_by_group) return WitnessDoubt::kByGroup;
+    // A node that has just started has not heard it yet.
+    const bool has_had_time = judged_at_ - other().met >= settings_.deadtime;
+    return other_doubts() && has_had_time ? WitnessDoubt::kOtherNode : WitnessDoubt::kNone;
 }
 
 bool Witness::is_heard(MonoTime now) const {
@@ -71,6 +119,26 @@ bool Witness::has_vote(const std::optional<View>& view) const {
            seen_->frame.vote == settings_.self;
 }
 
+// ---- Q11
+
+bool Witness::has_voted_in_this_round() const {
+    return !settings_.dropped.q11_at_once && seen_ && seen_->frame.vote &&
+           seen_->frame.word.round() == word_.round();
+}
+
+// While the loser of a vote says `with`, it starts nothing alone. So it keeps that word until the
+// winner begins the next round, or until the witness has had a deadtime to answer both.
+bool Witness::waits_for_next_round(WitnessWord theirs, MonoTime now) {
+    const bool has_lost = settings_.witness && !settings_.dropped.q11_at_once &&
+                          word_.step() == Step::kWith && theirs == word_.next().next();
+    if (!has_lost) {
+        met_winner_.reset();
+        return false;
+    }
+    if (!met_winner_) met_winner_ = now;
+    return now < *met_winner_ + settings_.deadtime;
+}
+
 // ---- Q3, Q8
 
 bool Witness::has_reason(MonoTime now) const {
@@ -82,8 +150,8 @@ bool Witness::has_reason(MonoTime now) const {
         case Step::kParting:
             return true;
         case Step::kWithout:
-            return settings_.witness && whole_since_ && is_heard(now) &&
-                   now >= *whole_since_ + hold_;
+            // The wait is for a witness that was away. One that has voted was not.
+            return is_whole_for(has_voted_in_this_round() ? Duration::zero() : hold_, now);
     }
     HB_UNREACHABLE();
     return false;
@@ -94,17 +162,20 @@ WitnessWord Witness::next_word(const std::optional<View>& view, MonoTime now) {
     if (settings_.dropped.q2_disk && word_.step() == Step::kNone && seen_ && !seen_->frame.vote)
         return seen_->frame.word;
     const bool is_connected = other().connected() && other().published.view.has_value();
-    const WitnessWord theirs = is_connected ? other().published.view->value.witness : WitnessWord{};
+    const WitnessWord theirs = is_connected ? word_of_other() : WitnessWord{};
     if (is_connected && word_.step() == Step::kNone)
         return theirs.number != 0 ? theirs : kFirstWitnessWord;
-    const bool is_level = theirs == word_ || settings_.dropped.q3_level;
-    const bool follows = theirs > word_;
+    const bool leads_into_round = word_.step() == Step::kWithout && has_voted_in_this_round();
+    const bool is_level = theirs == word_ || leads_into_round || settings_.dropped.q3_level;
+    const bool follows = !waits_for_next_round(theirs, now) && theirs > word_;
     if (theirs.number == 0 || (!follows && !(is_level && has_reason(now)))) {
         reason_since_.reset();
         return word_;
     }
     if (!reason_since_) reason_since_ = now;
     if (acknowledged_ < *reason_since_) return word_;
+    // `with` forbids the most, so no step before it has to be seen by the other node.
+    if (follows && theirs.step() == Step::kWith) return theirs;
     const bool skips = settings_.dropped.q2_parting && word_.step() == Step::kWith;
     return skips ? word_.next().next() : word_.next();
 }
@@ -128,9 +199,14 @@ std::optional<WitnessWord> Witness::step(const std::optional<View>& view, MonoTi
 
 ipc::WitnessStanding Witness::standing() const {
     const bool given = seen_ && seen_->frame.word == word_ && seen_->frame.vote.has_value();
+    const WitnessWord theirs = peers_.size() == 2 ? word_of_other() : WitnessWord{};
+    const bool is_next_round =
+        word_.step() == Step::kWith && seen_ && seen_->frame.vote && seen_->frame.word < word_;
     return {.word = word_,
             .supports_other = given && seen_->frame.vote != settings_.self,
-            .voted = voted_};
+            .voted = voted_,
+            .is_returning = is_ahead_by_vote(word_, theirs) || is_ahead_by_vote(theirs, word_) ||
+                            is_next_round};
 }
 
 std::optional<WitnessView> Witness::view() const {
@@ -138,7 +214,9 @@ std::optional<WitnessView> Witness::view() const {
     const bool is_of_round = seen_ && seen_->frame.word.round() == word_.round();
     return WitnessView{.is_heard = is_heard(judged_at_),
                        .word = word_,
-                       .vote = is_of_round ? seen_->frame.vote : std::nullopt};
+                       .vote = is_of_round ? seen_->frame.vote : std::nullopt,
+                       .doubt = doubt(),
+                       .round_trip = seen_ ? round_trip_of(*seen_).value_or(0ns) : 0ns};
 }
 
 MonoTime Witness::next_deadline() const {
@@ -150,6 +228,8 @@ MonoTime Witness::next_deadline() const {
     if (wanted_) consider(asked_at_ + settings_.deadtime);
     if (word_.step() == Step::kWith) consider(counts_until());
     if (whole_since_) consider(*whole_since_ + hold_);
+    if (met_winner_) consider(*met_winner_ + settings_.deadtime);
+    if (in_time_at_ != kNever) consider(in_time_at_ + settings_.deadtime);
     if (seen_) consider(seen_->received + settings_.deadtime);  // then it is lost
     return next;
 }

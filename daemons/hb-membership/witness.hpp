@@ -1,5 +1,5 @@
 // Witness: what this node thinks of the witness of two nodes, in step with the other node: rules
-// Q2, Q3, Q5 and Q8 of docs/protocol.md. Each word is on disk before it is said.
+// Q2, Q3, Q5, Q8, Q11 and Q12 of docs/protocol.md. Each word is on disk before it is said.
 #pragma once
 
 #include <algorithm>
@@ -37,6 +37,8 @@ class Witness {
     [[nodiscard]] WitnessWord word() const { return word_; }
     [[nodiscard]] ipc::WitnessStanding standing() const;
     [[nodiscard]] bool is_heard(MonoTime now) const;
+    // For the other node (Q12). None: ha.cf names no witness.
+    [[nodiscard]] std::optional<bool> is_heard_in_time() const;
     [[nodiscard]] std::optional<WitnessView> view() const;  // for status
     [[nodiscard]] MonoTime next_deadline() const;
 
@@ -44,6 +46,12 @@ class Witness {
     [[nodiscard]] const Peer& other() const { return peers_[1 - rank(settings_.self)]; }
     [[nodiscard]] bool has_vote(const std::optional<View>& view) const;
     [[nodiscard]] WitnessWord next_word(const std::optional<View>& view, MonoTime now);
+    [[nodiscard]] WitnessWord word_of_other() const;
+    [[nodiscard]] bool other_doubts() const;
+    [[nodiscard]] bool is_whole_for(Duration time, MonoTime now) const;
+    [[nodiscard]] bool has_voted_in_this_round() const;
+    [[nodiscard]] bool waits_for_next_round(WitnessWord theirs, MonoTime now);
+    [[nodiscard]] WitnessDoubt doubt() const;
     [[nodiscard]] bool has_reason(MonoTime now) const;
     [[nodiscard]] MonoTime counts_until() const {
         return std::max(counted_at_, listening_since_) + settings_.deadtime;
@@ -56,7 +64,9 @@ class Witness {
     MonoTime asked_at_ = kNever;         // to put it there
     std::optional<ipc::WitnessSeen> seen_;
     MonoTime counted_at_ = kNever;         // it said that it is in this round, its vote not given
-    std::optional<MonoTime> whole_since_;  // all three hear each other
+    MonoTime in_time_at_ = kNever;         // its newest answer that was of use (Q12)
+    std::optional<MonoTime> whole_since_;  // all three hear each other in time
+    std::optional<MonoTime> met_winner_;   // since when this node knows that it has lost the vote
     std::optional<MonoTime> reason_since_;
     MonoTime acknowledged_ = kNever;  // the newest frame from here that the other node had
     std::optional<MonoTime> voted_;

@@ -102,7 +102,7 @@ lab_stories = {
   'upgrade': {'file': 'upgrade_test.cpp', 'cases': 'Upgrade.*'},
   'watchdog': {'file': 'watchdog_test.cpp', 'cases': 'Watchdog.*', 'alone': 'Watchdog.kill_of_a_daemon*', 'parts': 2, 'long': true},
   'why': {'file': 'why_test.cpp', 'cases': 'Why.*'},
-  'witness': {'file': 'witness_test.cpp', 'cases': 'Witness.*:Each/WitnessCuts.*', 'timeout': 300, 'parts': 3, 'long': true},
+  'witness': {'file': 'witness_test.cpp', 'cases': 'Witness.*:WitnessCuts.*:Each/WitnessCuts.*', 'timeout': 300, 'parts': 3, 'long': true},
   'wrong config': {'file': 'wrong_config_test.cpp', 'cases': 'WrongConfig.*'},
 }
 lab_files = []

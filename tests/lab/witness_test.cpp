@@ -127,6 +127,23 @@ TEST_F(Witness, lets_the_other_node_take_over) {
     EXPECT_TRUE(stays([&] { return has_thing(2); }));
 }
 
+TEST_F(Witness, is_added_twice_without_a_change_and_removed_by_apply) {
+    run_with_witness();
+    const std::string key = node(1).read_file("/etc/ha.d/witness.key");
+    EXPECT_TRUE(
+        hactl(1, {"witness", "add", WitnessHost::address()}).contains("Nothing has changed"));
+    EXPECT_EQ(node(1).read_file("/etc/ha.d/witness.key"), key);
+
+    hactl(1, {"witness", "remove"});
+    hactl(1, {"apply", "ha.cf"});
+    witness().kill();
+    for (const unsigned n : {1U, 2U})
+        cluster().wait("no witness in the status", [&] {
+            return hactl(n, {"status", "--json"}).contains("\"witness\": null");
+        });
+    both_groups_stayed();
+}
+
 // Of the three connections between node1, node2 and the witness.
 struct Cuts {
     const char* name;
@@ -176,6 +193,18 @@ TEST_P(WitnessCuts, never_give_a_group_two_owners) {
     cluster().wait_owner(2);
     cluster().wait("node2 has the thing", [&] { return has_thing(2); });
     EXPECT_LT(clocked_overlap(node(1), node(2)), 0);
+}
+
+TEST_F(WitnessCuts, that_come_back_right_after_their_repair_give_no_group_two_owners) {
+    run_with_witness();
+    for (const unsigned loser : {1U, 2U, 1U}) {
+        const unsigned winner = 3 - loser;
+        cut({"12", "21", fmt::format("{}w", loser), fmt::format("w{}", loser)});
+        cluster().wait("the other node has the thing", [&] { return has_thing(winner); });
+        EXPECT_LT(clocked_overlap(node(loser), node(winner)), 0) << "node" << loser << " lost";
+        lab().switch_network().run({"nft", "delete", "table", "bridge", "lab"});
+        wait_witness(true);
+    }
 }
 
 INSTANTIATE_TEST_SUITE_P(

@@ -13,6 +13,7 @@
 #include <cstring>
 #include <string>
 
+#include "common/net/next_hop.hpp"
 #include "common/wire/witness_key.hpp"
 #include "tests/netns/netns_test.hpp"
 
@@ -71,8 +72,10 @@ TEST(WitnessSocketTest, AsksFromTheAddressThatTheHostHasNow) {
     netns::new_network("ip addr add 10.0.0.1/24 dev eth0; " + neighbour);
     const Cable cable;
     SilentHost host;
-    WitnessSocket socket(host, {.host = "10.0.0.9"}, wire::new_witness_key(),
-                         [](const FrameHeader&, const WitnessFrame&) {});
+    ipc::Setup setup;
+    setup.settings.witness = {.host = "10.0.0.9"};
+    WitnessSocket socket(host, setup, wire::new_witness_key(),
+                         [](const FrameHeader&, const WitnessFrame&, bool) {});
     auto beat = [&socket, sequence = std::uint64_t{0}]() mutable {
         socket.send({.generation = 1, .session = {1, 1}, .sequence = ++sequence}, {});
     };
@@ -83,6 +86,36 @@ TEST(WitnessSocketTest, AsksFromTheAddressThatTheHostHasNow) {
     beat();  // finds that its address is gone
     beat();
     EXPECT_EQ(cable.next_sender(), "10.0.0.2");
+}
+
+// The name server may be a group, which starts only after the witness has answered.
+TEST(WitnessSocketTest, AsksWhereTheWitnessAnsweredLastIfItsNameIsNotResolved) {
+    netns::new_network(
+        "ip addr add 10.0.0.1/24 dev eth0; "
+        "ip neigh replace 10.0.0.9 lladdr 02:00:00:00:00:09 dev eth0");
+    const Cable cable;
+    SilentHost host;
+    ipc::Setup setup;
+    setup.settings.witness = {.host = "witness.invalid"};
+    setup.witness_address = IpAddress::parse("10.0.0.9");
+    WitnessSocket socket(host, setup, wire::new_witness_key(),
+                         [](const FrameHeader&, const WitnessFrame&, bool) {});
+    socket.send({.generation = 1, .session = {1, 1}, .sequence = 1}, {});
+    EXPECT_EQ(cable.next_sender(), "10.0.0.1");
+}
+
+TEST(NextHopTest, IsTheRouterOfEitherFamily) {
+    netns::new_network(
+        "ip addr add 10.0.0.1/24 dev eth0; ip route add 10.9.0.0/16 via 10.0.0.100; "
+        "ip addr add fd00::1/64 dev eth0 nodad; ip route add fd09::/64 via fd00::100");
+    const auto hop_to = [](const char* address) {
+        const auto hop = next_hop(IpAddress::parse(address).value_or(IpAddress{}));
+        return hop ? hop->to_string() : "none";
+    };
+    EXPECT_EQ(hop_to("10.9.0.1"), "10.0.0.100");
+    EXPECT_EQ(hop_to("fd09::1"), "fd00::100");
+    EXPECT_EQ(hop_to("10.0.0.9"), "none") << "a neighbour";
+    EXPECT_EQ(hop_to("10.8.0.1"), "none") << "no route";
 }
 
 }  // namespace

@@ -159,6 +159,10 @@ Json witness_json(const ClusterStatus& status) {
         {"host", witness.host},
         {"heard", witness.heard},
         {"counts", witness.counts()},
+        {"round_trip_ms",
+         witness.heard && witness.round_trip > 0ns
+             ? Json(std::chrono::duration<double, std::milli>(witness.round_trip).count())
+             : Json(nullptr)},
         {"vote", witness.vote ? Json(status.nodes.at(rank(*witness.vote)).name) : Json(nullptr)},
     };
 }

@@ -143,6 +143,8 @@ std::string ping_text(const PingSummary& ping) {
 
 std::string witness_text(const ClusterStatus& status, const WitnessSummary& witness) {
     std::string text = witness.heard ? "witness" : "witness, not heard";
+    if (witness.heard && witness.round_trip >= 1ms)
+        text += fmt::format(", round trip {} ms", to_ms(witness.round_trip));
     if (witness.vote) text += fmt::format(", its vote has {}", name_of(status, *witness.vote));
     return text + (witness.counts() || witness.vote ? "" : ", does not count now");
 }

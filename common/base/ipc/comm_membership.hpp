@@ -158,8 +158,9 @@ struct WitnessSeen {
     // As of FrameSeen.
     std::optional<MonoTime> acknowledged_sent;
     Duration acknowledged_deadtime{};
+    bool is_by_group = false;  // the route to the witness leads through an address of a group
     HB_MESSAGE(WitnessSeen, witness_seen, HB_F(received), HB_F(frame), HB_F(acknowledged_sent),
-               HB_F(acknowledged_deadtime, DeadtimeOrNone{}))
+               HB_F(acknowledged_deadtime, DeadtimeOrNone{}), HB_F(is_by_group))
 };
 
 // Frames that were not taken, since the last of these: for those who listen.

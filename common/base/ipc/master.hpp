@@ -59,13 +59,15 @@ struct Setup {
     FilesMemory files;         // hb-membership only
     Duration suite_age{};      // since the suite was started
     ConfigDigests digests;     // hb-membership only: of the settings before secrets were taken out
+    // hb-comm only: where the witness answered last, also before a reboot.
+    std::optional<IpAddress> witness_address;
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
               HB_F(cgroup_tree, NameOrNone{kPathBytes}), HB_F(lookers, Spread{}),
               HB_F(known_generations, Most{limits::kNodes}, Given{}, Given{}), HB_F(keys),
               HB_F(pings_known), HB_F(witness_word, Spread{}), HB_F(files, OrNone{}),
-              HB_F(suite_age), HB_F(digests, Spread{}))
+              HB_F(suite_age), HB_F(digests, Spread{}), HB_F(witness_address))
 };
 inline std::string_view fault(const Setup& setup) {
     return rank(setup.self) < setup.settings.nodes.size() ? "" : "self: not among the nodes";
@@ -180,6 +182,11 @@ struct RememberWitness {
     WitnessWord word;
     HB_MESSAGE(RememberWitness, remember_witness, HB_F(word, Spread{}))
 };
+// hb-comm: the witness has answered from there. Its name may not resolve when it is needed next.
+struct RememberWitnessAddress {
+    IpAddress address;
+    HB_MESSAGE(RememberWitnessAddress, remember_witness_address, HB_F(address))
+};
 // A neighbour sent what does not decode or may not be, or does not read: it is to be respawned.
 struct Fault {
     Program neighbour{};
@@ -239,6 +246,6 @@ struct ReloadRequest {
 using DaemonToMaster =
     std::variant<Ready, RememberGeneration, Fault, CallStarted, CallFinished, LeaveDone, Alive,
                  EnlargeBuffer, OpenLine, SettingsPrepared, SettingsAdopted, ReloadRequest,
-                 SetLogLevel, RememberPing, RememberWitness, FilesOrder>;
+                 SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress>;
 
 }  // namespace hb::ipc

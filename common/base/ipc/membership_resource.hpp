@@ -98,8 +98,9 @@ struct WitnessStanding {
     WitnessWord word;
     bool supports_other = false;
     std::optional<MonoTime> voted;  // since when this node has the vote, or had it last
+    bool is_returning = false;      // Q11: it has voted, and does not count for both nodes yet
     HB_MESSAGE(WitnessStanding, witness_standing, HB_F(word, Spread{}), HB_F(supports_other),
-               HB_F(voted))
+               HB_F(voted), HB_F(is_returning))
 };
 // The witness acknowledged our frame sent at `sent` (Q7).
 struct WitnessLease {

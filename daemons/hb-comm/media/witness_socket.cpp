@@ -3,12 +3,15 @@
 #include <fmt/format.h>
 #include <sys/socket.h>
 
+#include <algorithm>
 #include <array>
 #include <cerrno>
 #include <cstring>
 #include <stdexcept>
 #include <utility>
 
+#include "common/config/address_spec.hpp"
+#include "common/net/next_hop.hpp"
 #include "common/runtime/socket_address.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/envelope.hpp"
@@ -19,6 +22,22 @@ namespace hb::comm {
 
 namespace {
 
+constexpr Duration kRouteAgain = 2s;  // a group that moves may take a route along
+
+// Long enough for any answer that would be of use.
+Duration longest_silence(const config::Settings& settings) {
+    return std::max<Duration>(std::clamp<Duration>(settings.deadtime, 1s, 5s),
+                              2 * settings.keepalive);
+}
+
+bool is_of_a_group(const IpAddress& address, const config::Settings& settings) {
+    for (const config::Group& group : settings.groups)
+        for (const config::Resource& resource : group.resources)
+            if (const auto spec = config::address_of(resource); spec && spec->address == address)
+                return true;
+    return false;
+}
+
 wire::KeyRing ring_of_witness(const std::string& key) {
     auto ring = wire::witness_ring(key);
     if (!ring) throw std::runtime_error("witness: " + ring.error().text);
@@ -27,47 +46,91 @@ wire::KeyRing ring_of_witness(const std::string& key) {
 
 }  // namespace
 
-WitnessSocket::WitnessSocket(skeleton::Process& process, config::WitnessHost host,
+WitnessSocket::WitnessSocket(skeleton::Process& process, const ipc::Setup& setup,
                              const std::string& key, OnFrame on_frame)
     : process_(process),
-      host_(std::move(host)),
+      setup_(setup),
+      host_(setup.settings.witness.value_or(config::WitnessHost{})),
       cluster_(wire::witness_cluster(key)),
       keys_(ring_of_witness(key)),
       on_frame_(std::move(on_frame)),
+      remembered_(setup.witness_address),
+      renew_at_(runtime::now() + longest_silence(setup.settings)),
       resolver_(process.loop()),
-      again_(process.loop(), [this]() noexcept { resolve(IpAddress::Family::kV4); }),
       event_(process.loop(), [this](runtime::Readiness) noexcept { drain(); }) {
-    if (const auto address = IpAddress::parse(host_.host))
-        connect_to(*address);
-    else
-        resolve(IpAddress::Family::kV4);
+    if (const auto address = IpAddress::parse(host_.host)) remembered_ = address;
+    if (remembered_) connect_to(*remembered_);
+    look_up();
 }
 
 // ---- where it is
 
+void WitnessSocket::look_up() {
+    if (questions_ > 0 || IpAddress::parse(host_.host)) return;
+    questions_ = 2;
+    resolve(IpAddress::Family::kV4);
+    resolve(IpAddress::Family::kV6);
+}
+
 void WitnessSocket::resolve(IpAddress::Family family) {
-    resolver_.resolve(
+    resolver_.resolve_all(
         host_.host,
-        [this, family](Result<IpAddress> answer) noexcept {
-            if (!answer && family == IpAddress::Family::kV4) return resolve(IpAddress::Family::kV6);
-            again_.arm(runtime::now() +
-                       (answer ? runtime::kResolveAgainKnown : runtime::kResolveAgain));
-            if (!answer) return complain("its name is not resolved: " + answer.error().text);
-            if (address_ != *answer) connect_to(*answer);
+        [this, family](const Result<std::vector<IpAddress>>& answer) noexcept {
+            resolved(family, answer);
         },
         family);
 }
 
+// What is known stays when there is no answer: the name server may be a group that runs nowhere.
+void WitnessSocket::resolved(IpAddress::Family family,
+                             const Result<std::vector<IpAddress>>& answer) {
+    --questions_;
+    if (!answer) {
+        if (questions_ == 0 && !address_)
+            complain("its name is not resolved: " + answer.error().text);
+        return;
+    }
+    const bool is_v4 = family == IpAddress::Family::kV4;
+    std::erase_if(addresses_, [&](const IpAddress& old) { return old.is_v4() == is_v4; });
+    addresses_.insert(answer->begin(), answer->end());
+    const bool has_moved =
+        address_ && address_->is_v4() == is_v4 && !addresses_.contains(*address_);
+    if (!address_ || has_moved) connect_to(answer->front());
+}
+
+void WitnessSocket::try_another_way(MonoTime now) {
+    renew_at_ = now + longest_silence(setup_.settings);
+    look_up();
+    std::set<IpAddress> all = addresses_;
+    if (remembered_) all.insert(*remembered_);
+    if (all.empty()) return;
+    const auto next = address_ ? all.upper_bound(*address_) : all.end();
+    connect_to(next == all.end() ? *all.begin() : *next);
+}
+
+void WitnessSocket::answered(MonoTime now) {
+    complained_ = false;
+    renew_at_ = now + longest_silence(setup_.settings);
+    if (!address_) return;
+    const IpAddress address = *address_;
+    if (std::exchange(remembered_, address) != address) {
+        process_.tell_master(ipc::RememberWitnessAddress{address});
+        process_.logger().log(Level::kInfo, "witness-address",
+                              fmt::format("the witness {} answers at {}, port {}", host_.host,
+                                          address.to_string(), host_.port));
+    }
+    if (now < route_known_until_) return;
+    route_known_until_ = now + kRouteAgain;
+    is_by_group_ = is_of_a_group(next_hop(address).value_or(address), setup_.settings);
+}
+
 void WitnessSocket::connect_to(const IpAddress& address) {
     event_.cancel();
+    address_ = address;
     const runtime::SocketAddress to = runtime::socket_address(address, host_.port, 0);
     socket_ =
         runtime::UniqueFd(::socket(to.any.sa_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     if (!socket_) return complain(std::strerror(errno));
-    if (std::exchange(address_, address) != address)
-        process_.logger().log(Level::kInfo, "witness-address",
-                              fmt::format("the witness {} is asked at {}, port {}", host_.host,
-                                          address.to_string(), host_.port));
     // Without a route there is none yet: the next frame tries again.
     if (::connect(socket_.get(), &to.any, size_of(to)) != 0) {
         complain(std::strerror(errno));
@@ -86,6 +149,7 @@ void WitnessSocket::complain(const std::string& why) {
 // ---- frames
 
 void WitnessSocket::send(FrameHeader header, const WitnessFrame& frame) {
+    if (const MonoTime now = runtime::now(); now >= renew_at_) try_another_way(now);
     if (!socket_ && address_) connect_to(*address_);
     if (!socket_) return;
     header.cluster = cluster_;
@@ -112,8 +176,8 @@ void WitnessSocket::drain() {
         if (!opened || opened->header.cluster != cluster_ || opened->header.parts != 1) continue;
         const auto frame = proto::decode<WitnessFrame>(opened->body);
         if (!frame) continue;
-        complained_ = false;
-        on_frame_(opened->header, *frame);
+        answered(runtime::now());
+        on_frame_(opened->header, *frame, is_by_group_);
     }
 }
 

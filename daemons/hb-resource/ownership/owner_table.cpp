@@ -83,6 +83,7 @@ PlacementInput OwnerTable::placement_input(const Group& g, const View& members,
     in.auto_failback = s.auto_failback && failback_allowed_;
     in.row = g.row;
     in.maintenance = g.maintenance.on && !s.dropped.m1_no_start;
+    in.holds_still = contact_.witness().holds_groups_still();
     in.may_reissue = !contact_.is_lost();
     if (const Member* m = members.find(in.preferred))
         in.preferred_generation = m->incarnation.generation;

@@ -173,6 +173,7 @@ std::optional<Placement> better_than(const Candidate& owner, const PlacementInpu
     if (const Wish wish = wished(in, owner.node); wish.to != nullptr)
         return move_to(wish, in, drop);
     if (unpinned_by_wish(in)) return place(owner, "no longer pinned, by request");
+    if (in.holds_still) return std::nullopt;
     if (const Candidate* c = best_connected(in, owner)) {
         Placement p = place(*c, c->better_reach);
         p.by_reach = true;

@@ -33,6 +33,10 @@ class WitnessSupport {
     [[nodiscard]] std::optional<MonoTime> voted() const {
         return standing_ ? standing_->voted : std::nullopt;
     }
+    // Q11: nothing moves by itself.
+    [[nodiscard]] bool holds_groups_still() const {
+        return standing_ && standing_->is_returning && !known_.s.dropped.q11_stay;
+    }
     // Q7, while the other node does not acknowledge this one.
     [[nodiscard]] bool lets_go_on(MonoTime now) const;
     [[nodiscard]] MonoTime next_deadline() const {

@@ -15,6 +15,7 @@ struct Node {
         s.self = node_id(0);
         s.node_names = {"a", "b"};
         s.deadtime = 1s;
+        s.keepalive = 100ms;
         s.witness = true;
         s.witness_word = word;
         return s;
@@ -23,6 +24,8 @@ struct Node {
     Peers peers = Peers(2);
     MonoTime now = kStart;
     bool disk_works = true;
+    Duration round_trip = 1ms;
+    bool is_by_group = false;
     std::vector<Event> events;
     View view{.id = {.number = 1}, .members = {{node_id(0), {}}, {node_id(1), {}}}};
     Witness witness{settings, peers};
@@ -30,20 +33,23 @@ struct Node {
     explicit Node(WitnessWord word = {}) : settings(with(word)) {}
     Node(const Node&) = delete;
 
-    void other_says(WitnessWord word) {
+    void other_says(WitnessWord word, std::optional<bool> hears_witness = {}) {
         Peer& b = peers[1];
         b.hearing = ipc::Hearing::kHeard;
         b.head.hears_us = true;
         b.published.view = Versioned<ViewTopic>{{}, {}};
         b.published.view->value.witness = word;
+        b.published.view->value.hears_witness = hears_witness;
     }
     void other_is_lost() {
         peers[1].hearing = ipc::Hearing::kSilent;
         view.members = {{node_id(0), {}}};
     }
     void witness_says(WitnessWord word, std::optional<NodeId> vote = {}, bool hears_both = true) {
-        witness.heard(
-            {.received = now, .frame = {.word = word, .vote = vote, .hears_both = hears_both}});
+        witness.heard({.received = now,
+                       .frame = {.word = word, .vote = vote, .hears_both = hears_both},
+                       .acknowledged_sent = now - round_trip,
+                       .is_by_group = is_by_group});
     }
     // One look; the other node has had all that was sent before.
     void look() {
@@ -51,6 +57,15 @@ struct Node {
         const auto word = witness.step(view, kStart, now);
         if (word && disk_works) witness.kept(*word, now, events);
         now += 100ms;
+    }
+    void hears_witness_for_a_while() {
+        for (int i = 0; i < 30; ++i) {
+            witness_says({});
+            look();
+        }
+    }
+    [[nodiscard]] WitnessDoubt doubt() const {
+        return witness.view().value_or(WitnessView{}).doubt;
     }
     [[nodiscard]] std::uint64_t word() const { return witness.word().number; }
 };
@@ -83,6 +98,32 @@ TEST(Witness, CountsWhenAllHaveHeardEachOtherForAWhile) {
         a.look();
     }
     EXPECT_EQ(a.witness.word(), kWith1);
+}
+
+TEST(Witness, DoesNotCountIfItsAnswersComeTooLate) {
+    Node a(kWithout0);
+    a.other_says(kWithout0);
+    a.round_trip = 850ms;
+    a.hears_witness_for_a_while();
+    EXPECT_EQ(a.witness.word(), kWithout0);
+    EXPECT_EQ(a.doubt(), WitnessDoubt::kTooFar);
+}
+
+TEST(Witness, DoesNotCountIfTheOtherNodeDoesNotHearIt) {
+    Node a(kWithout0);
+    a.other_says(kWithout0, false);
+    a.hears_witness_for_a_while();
+    EXPECT_EQ(a.witness.word(), kWithout0);
+    EXPECT_EQ(a.doubt(), WitnessDoubt::kOtherNode);
+}
+
+TEST(Witness, BehindAGroupItCountsWithAWarning) {
+    Node a(kWithout0);
+    a.other_says(kWithout0);
+    a.is_by_group = true;
+    a.hears_witness_for_a_while();
+    EXPECT_EQ(a.witness.word(), kWith1);
+    EXPECT_EQ(a.doubt(), WitnessDoubt::kByGroup);
 }
 
 TEST(Witness, IsSetAsideInStep) {

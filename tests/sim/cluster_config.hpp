@@ -91,6 +91,9 @@ struct ClusterConfig {
     bool far_host = false;             // the last one is behind another interface than the groups
     std::optional<Duration> deadping;  // deadtime
     bool witness = false;              // of two nodes
+    // The history has only faults for which the manual promises one owner, whatever the words of
+    // the nodes are and whether or not a group has an address.
+    bool always_one_owner = false;
     bool health = false;               // every node checks the services of all groups
     bool fencing = false;
     std::optional<Duration> watchdog;     // of every node; its timeout

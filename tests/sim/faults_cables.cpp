@@ -158,6 +158,10 @@ void Faults::witness(FaultKind kind) {
     const bool from_both = prng.chance(400);
     const std::uint64_t how = prng.below(4);
     const NodeId a = any_node();
+    if (from_both && how == 3) {
+        witness->slow_down(prng.between(0ms, cluster_.config().deadtime * 3 / 2));
+        return undo(2 * a_while(), [witness] { witness->slow_down(0ms); });
+    }
     for (std::size_t r = 0; r < cluster_.size(); r++)
         if (from_both || node_id(r) == a) witness->cut(node_id(r), how == 1, how == 2);
     undo(a_while(), [this, witness] {

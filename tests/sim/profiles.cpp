@@ -158,6 +158,43 @@ Profile group_is_back_before_the_word() {
     return p;
 }
 
+Profile cables_fail_again_and_again() {
+    Profile p = scripted_with_witness(scripts::cables_fail_again_and_again);
+    p.adjust = [with_witness = p.adjust](ClusterConfig& c) {
+        with_witness(c);
+        c.always_one_owner = true;
+    };
+    return p;
+}
+
+Profile preferred_node_returns() {
+    Profile p = scripted_with_witness(scripts::preferred_node_returns);
+    p.failback = true;
+    return p;
+}
+
+Profile witness_is_far_away() {
+    return scripted_with_witness(scripts::witness_is_far_away);
+}
+
+Profile witness_is_heard_by_one() {
+    return scripted_with_witness(scripts::witness_is_heard_by_one);
+}
+
+Profile one_group_of_two_has_an_address() {
+    Profile p = scripted(scripts::heartbeats_are_cut);
+    p.adjust = [](ClusterConfig& c) {
+        c.groups.resize(1);
+        c.groups.front().has_address = true;
+        GroupSpec service = c.groups.front();
+        service.name = "service";
+        service.has_address = false;
+        c.groups.push_back(std::move(service));
+        c.always_one_owner = true;
+    };
+    return p;
+}
+
 Profile vote_is_written_late() {
     return scripted_with_witness(scripts::vote_is_written_late);
 }

@@ -15,6 +15,11 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile reboots_while_witness_is_aside();
 [[nodiscard]] Profile owner_is_slow_to_part();
 [[nodiscard]] Profile voted_node_is_cut_off();
+[[nodiscard]] Profile cables_fail_again_and_again();
+[[nodiscard]] Profile preferred_node_returns();
+[[nodiscard]] Profile witness_is_far_away();
+[[nodiscard]] Profile witness_is_heard_by_one();
+[[nodiscard]] Profile one_group_of_two_has_an_address();
 [[nodiscard]] Profile group_is_back_before_the_word();
 [[nodiscard]] Profile vote_is_written_late();
 [[nodiscard]] Profile owner_dies_in_a_flood();

@@ -54,6 +54,16 @@ void owner_is_slow_to_part(Cluster& cluster, Faults& faults);
 void voted_node_is_cut_off(Cluster& cluster, Faults& faults);
 // Q7: B has the vote; A has the group again, and its disk is slow; a cut.
 void group_is_back_before_the_word(Cluster& cluster, Faults& faults);
+// Q11: one node loses all its cables, gets them back, and one loses them again.
+void cables_fail_again_and_again(Cluster& cluster, Faults& faults);
+// Q11: B has the vote; A comes back with a slow disk, and the group is to fail back.
+void preferred_node_returns(Cluster& cluster, Faults& faults);
+// Q12: the answers of the witness take most of a deadtime; B dies.
+void witness_is_far_away(Cluster& cluster, Faults& faults);
+// Q12: B does not get the answers of the witness; A dies.
+void witness_is_heard_by_one(Cluster& cluster, Faults& faults);
+// G12: the heartbeats are cut, and the network of the clients is whole.
+void heartbeats_are_cut(Cluster& cluster, Faults& faults);
 // Q4: the vote for B waits for a full disk; A starts again; a cut; the disk has room.
 void vote_is_written_late(Cluster& cluster, Faults& faults);
 // Q10: A dies while recordings flood the witness.

@@ -93,9 +93,74 @@ void group_is_back_before_the_word(Cluster& cluster, Faults&) {
     cluster.node(kOwner).set_disk(cluster.config().deadtime * 8);
     cut_nodes(cluster, false);
     cluster.witness()->cut(kOwner, true, true);
-    wait_deadtimes(cluster, 200);  // failback
+    cluster.witness()->cut(kOther, false, false);  // so B does not begin the next round
+    wait_deadtimes(cluster, 100);
+    cluster.wish(kOwner, ipc::RequestKind::kTakeover, ipc::Scope::kAll);
+    wait_deadtimes(cluster, 100);
     cut_nodes(cluster, true);
     wait_deadtimes(cluster, 300);
+}
+
+// Each repair lasts anything from a moment to three deadtimes.
+void cables_fail_again_and_again(Cluster& cluster, Faults&) {
+    settle_with_witness(cluster);
+    World& world = cluster.world();
+    for (int time = 0; time < 4; ++time) {
+        const NodeId node = world.prng().chance(700) ? kOwner : kOther;
+        cut_nodes(cluster, true);
+        cluster.witness()->cut(node, false, false);
+        wait_deadtimes(cluster, 300);
+        cut_nodes(cluster, false);
+        cluster.witness()->cut(node, true, true);
+        const Duration longest = cluster.config().deadtime * (world.prng().chance(500) ? 1 : 6) / 2;
+        world.run_until(world.now() + world.prng().between(0ms, longest));
+    }
+}
+
+void preferred_node_returns(Cluster& cluster, Faults&) {
+    take_over_by_vote(cluster);
+    World& world = cluster.world();
+    const Duration d = cluster.config().deadtime;
+    cluster.node(kOwner).set_disk(d / 2);
+    cut_nodes(cluster, false);
+    cluster.witness()->cut(kOwner, true, true);
+    const WorldTime end = world.now() + d * 6;
+    while (world.now() < end && cluster.holders(0) == cluster.config().node_name(kOther))
+        world.run_until(world.now() + d / 50);
+    const WitnessWord word = cluster.node(kOther).witness_word();
+    if (word.step() != WitnessWord::Step::kWith || word != cluster.node(kOwner).witness_word())
+        cluster.violated("Q11 nothing moves", "the group left B before the witness counted again");
+}
+
+void witness_is_far_away(Cluster& cluster, Faults&) {
+    const Duration d = cluster.config().deadtime;
+    cluster.witness()->slow_down(cluster.world().prng().between(d / 10, d));
+    settle_with_witness(cluster);
+    wait_deadtimes(cluster, 300);
+    const std::string before = cluster.holders(0);
+    cluster.node(kOther).power_off();
+    for (int look = 0; look < 40; ++look) {
+        wait_deadtimes(cluster, 5);
+        if (cluster.holders(0) != before)
+            return cluster.violated("Q12 never worse", "the owner stopped when the standby died");
+    }
+}
+
+void witness_is_heard_by_one(Cluster& cluster, Faults&) {
+    settle_with_witness(cluster);
+    cluster.witness()->cut(kOther, true, false);
+    wait_deadtimes(cluster, 300 + static_cast<int>(cluster.world().prng().below(1000)));
+    cluster.node(kOwner).power_off();
+    wait_deadtimes(cluster, 300);
+    if (cluster.holders(0).empty())
+        cluster.violated("Q12 never worse", "no owner, three deadtimes after a power-off");
+}
+
+// Without a witness: the network of the clients is all that is left between the nodes.
+void heartbeats_are_cut(Cluster& cluster, Faults&) {
+    settle_with_witness(cluster);
+    cut_nodes(cluster, true);
+    wait_deadtimes(cluster, 500);
 }
 
 void vote_is_written_late(Cluster& cluster, Faults&) {

@@ -58,6 +58,12 @@ void SimWitness::cut(NodeId node, bool to_witness, bool to_node) {
     ways_.at(rank(node)) = {to_witness, to_node};
 }
 
+void SimWitness::slow_down(Duration by) {
+    cluster_.world().say("witness", "its answers take {} ms longer", to_ms(by));
+    cluster_.disturbed();
+    extra_delay_ = by;
+}
+
 void SimWitness::fill_disk(bool full) {
     if (full == disk_is_full_) return;
     cluster_.world().say("witness", "its disk {}", full ? "is FULL" : "has room");
@@ -78,6 +84,7 @@ void SimWitness::replay(unsigned copies) {
 
 void SimWitness::repair() {
     ways_ = {};
+    extra_delay_ = {};
     fill_disk(false);
     freeze(false);
     boot();
@@ -130,7 +137,7 @@ void SimWitness::carry_out() {
         const auto* send = std::get_if<witness::SendToNode>(&action);
         if (send == nullptr || !ways_.at(rank(send->node)).to_node) continue;
         if (link.loss_per_mille > 0 && world.prng().chance(link.loss_per_mille)) continue;
-        world.after(link.delay.draw(world.prng()),
+        world.after(link.delay.draw(world.prng()) + extra_delay_,
                     [this, node = send->node, header = send->header, frame = send->frame] {
                         if (ways_.at(rank(node)).to_node)
                             cluster_.node(node).witness_arrived(header, frame);

@@ -25,6 +25,8 @@ class SimWitness {
     void freeze(bool frozen);
     // Frames of a node to it, and its answers.
     void cut(NodeId node, bool to_witness, bool to_node);
+    // Its answers take so much longer.
+    void slow_down(Duration by);
     // A ballot is not written.
     void fill_disk(bool full);
     // Another host sends the first frame that arrived here again, and gets the answers.
@@ -49,6 +51,7 @@ class SimWitness {
     witness::Ballot disk_;
     std::array<Way, 2> ways_;
     std::optional<std::pair<FrameHeader, WitnessFrame>> recording_;
+    Duration extra_delay_{};
     bool frozen_ = false;
     bool disk_is_full_ = false;
     std::uint64_t generation_ = 0;  // counts its runs

@@ -10,7 +10,7 @@ namespace hb::sim {
 
 bool promised(const PromiseFacts& f) {
     if (f.holder_off) return false;
-    if (f.fencing || f.same_view || f.remembered || f.heartbeat_heard) return true;
+    if (f.always || f.fencing || f.same_view || f.remembered || f.heartbeat_heard) return true;
     if (f.either_stood_still) return false;
     const bool answers =
         f.has_address && f.service_whole && (f.holder_kernel_speaks || f.holder_claim_speaks);
@@ -75,6 +75,7 @@ PromiseFacts promise_facts(Cluster& cluster, NodeId starter, NodeId holder, std:
     const auto since = [&](WorldTime when, Duration length) { return now - when >= length; };
 
     PromiseFacts f;
+    f.always = config.always_one_owner;
     f.in_maintenance = j.in_maintenance(config.groups.at(group).name);
     f.fencing =
         config.fencing || (config.watchdog && config.watchdog_evidence && !f.in_maintenance);

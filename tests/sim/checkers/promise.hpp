@@ -31,6 +31,7 @@ class Cluster;
 
 struct PromiseFacts {
     // configuration
+    bool always = false;  // ClusterConfig::always_one_owner
     bool fencing = false;
     bool quorum = false;
     bool ping_nodes = false;  // and both nodes remember that one answered (L3)

@@ -210,9 +210,10 @@ struct Report {
     std::uint64_t haresources = 0;
     std::set<MacAddress> macs;  // with which this node answers for addresses of groups
     GroupMap<GroupReport> groups;
+    bool is_removing = false;  // what a reload took out is being stopped, or has failed to stop
     HB_FIELDS(Report, HB_F(incarnation), HB_F(view), HB_F(standby), HB_F(leaving), HB_F(isolated),
               HB_F(thaws), HB_F(quorum_ignored), HB_F(fence_trouble, Shared{}), HB_F(haresources),
-              HB_F(macs, Most{limits::kMacs}),
+              HB_F(macs, Most{limits::kMacs}), HB_F(is_removing),
               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 

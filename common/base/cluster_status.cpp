@@ -82,6 +82,7 @@ class Story {
             nobody(summary);
         others_that_cannot(summary);
         maintenance(summary);
+        summary.course = course();
         if (const Word* holder = find_holder()) summary.transition = holder->report->transition;
         if (!summary.transition && row_ != nullptr) summary.transition = row_->transition;
         return summary;
@@ -129,6 +130,16 @@ class Story {
             if (owner != nullptr && owner->report->state == GroupState::kUnknown) return owner;
         }
         return first_in(GroupState::kUnknown);
+    }
+
+    [[nodiscard]] std::optional<GroupCourse> course() const {
+        const Word* own = word_of(view_.self);
+        if (row_ == nullptr || own == nullptr) return std::nullopt;
+        return GroupCourse{.destination = row_->owner,
+                           .pinned = row_->pinned,
+                           .move_away = own->report->move_away,
+                           .wanted = own->report->wanted,
+                           .move_to = own->report->move_to};
     }
 
     [[nodiscard]] std::string table_says() const {
@@ -371,6 +382,21 @@ NodeSummary compose_node(const NodeView& from, const StatusView& view, MonoTime 
     return to;
 }
 
+// hb-membership may have the new haresources before hb-resource has: then a group of the report is
+// not among the configured ones.
+bool is_removing(const StatusView& view, const std::vector<ConfiguredGroup>& groups) {
+    const auto self = std::ranges::find(view.nodes, view.self, &NodeView::node);
+    if (self == view.nodes.end() || !self->report) return false;
+    const auto& reported = self->report->groups;
+    const auto is_held = [&](const ConfiguredGroup& group) {
+        const auto it = reported.find(group.name);
+        return it != reported.end() && holds(it->second.state);
+    };
+    return self->report->is_removing || std::ranges::count_if(reported, [](const auto& g) {
+                                            return holds(g.second.state);
+                                        }) > std::ranges::count_if(groups, is_held);
+}
+
 }  // namespace
 
 std::string_view fault(const ClusterStatus& status) {
@@ -403,6 +429,7 @@ ClusterStatus compose_status(const StatusView& view, const std::vector<Configure
         status.groups.push_back(Story(view, group).tell());
     if (view.accepted) status.view = view.accepted->id;
     status.installed = view.installed;
+    status.is_removing = is_removing(view, groups);
     return status;
 }
 

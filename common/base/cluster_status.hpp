@@ -63,6 +63,18 @@ struct PingSummary {
               HB_F(answered_ago), HB_F(quality, Spread{}))
 };
 
+// Where a group is going, and what admins have asked for it at the node that was asked. A request
+// that is neither here nor granted by the table was cancelled.
+struct GroupCourse {
+    NodeId destination{};  // the owner that the table names
+    bool pinned = false;
+    bool move_away = false;  // these three as in GroupReport
+    bool wanted = false;
+    std::optional<NodeId> move_to;
+    HB_FIELDS(GroupCourse, HB_F(destination), HB_F(pinned), HB_F(move_away), HB_F(wanted),
+              HB_F(move_to))
+};
+
 struct GroupSummary {
     GroupName name;
     NodeId preferred{};
@@ -87,6 +99,8 @@ struct GroupSummary {
     std::map<NodeId, std::string> ill;  // nodes where a health check of it fails, and why
     std::map<NodeId, std::string> cut_off;  // nodes where no client would reach it, and why
     std::string blocked_by;             // the rule of the protocol that keeps it from being started
+    // None: the table has no row, this node has not reported, or its daemons are older than 0.2.0.
+    std::optional<GroupCourse> course;
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     HB_FIELDS(GroupSummary, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(preferred), HB_F(owner),
               HB_F(state), HB_F(reason, Sentence{limits::kEventTextBytes}), HB_F(age),
@@ -95,7 +109,7 @@ struct GroupSummary {
               HB_F(label, NameOrNone{limits::kGroupNameBytes}), HB_F(unreachable),
               HB_F(cannot_run, Most{limits::kNodes}, Given{}), HB_F(shares),
               HB_F(ill, Most{limits::kNodes}, Given{}), HB_F(blocked_by),
-              HB_F(cut_off, Most{limits::kNodes}, Given{}))
+              HB_F(cut_off, Most{limits::kNodes}, Given{}), HB_F(course))
 };
 
 // The majority rule, as the node that was asked sees it: no group is started where fewer nodes than
@@ -132,9 +146,10 @@ struct ClusterStatus {
     std::vector<PingSummary> pings;         // in the order of ha.cf
     std::optional<QuorumSummary> quorum;    // none: the rule does not apply
     std::optional<WitnessSummary> witness;  // none: ha.cf names none
+    bool is_removing = false;  // what a reload took out of haresources is not gone from this node
     HB_FIELDS(ClusterStatus, HB_F(self), HB_F(nodes, Most{limits::kNodes}),
               HB_F(groups, Most{limits::kGroups}), HB_F(view), HB_F(installed),
-              HB_F(pings, Most{limits::kPingNodes}), HB_F(quorum), HB_F(witness))
+              HB_F(pings, Most{limits::kPingNodes}), HB_F(quorum), HB_F(witness), HB_F(is_removing))
 };
 // All that it names is among its nodes.
 [[nodiscard]] std::string_view fault(const ClusterStatus& status);

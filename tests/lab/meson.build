@@ -94,7 +94,7 @@ lab_stories = {
   'set up': {'file': 'set_up_test.cpp', 'cases': 'SetUpFiles.*'},
   'source address': {'file': 'source_address_test.cpp', 'cases': 'SourceAddress.*'},
   'split heal': {'file': 'split_heal_test.cpp', 'cases': 'Split.*'},
-  'standby': {'file': 'standby_test.cpp', 'cases': 'Standby.*'},
+  'standby': {'file': 'standby_test.cpp', 'cases': 'Standby.*:StandbyOfAService.*'},
   'state disk': {'file': 'state_disk_test.cpp', 'cases': 'StateDisk.*', 'timeout': 180, 'alone': 'StateDisk.that_hangs*'},
   'status page': {'file': 'status_page_test.cpp', 'cases': 'StatusPage.*'},
   'switches': {'file': 'switches_test.cpp', 'cases': 'Switches.*'},

@@ -50,5 +50,77 @@ TEST_F(Standby, is_refused_when_nobody_else_could_have_it) {
     EXPECT_TRUE(node(1).holds(kVip));
 }
 
+// A service whose stop lasts while /run/hold is there, and fails while /run/fail is.
+constexpr const char* kHeldService = R"(#!/bin/sh
+case $1 in
+start) touch /run/held ;;
+stop) while [ -e /run/hold ]; do sleep 0.05; done; [ ! -e /run/fail ] && rm -f /run/held ;;
+status) [ -e /run/held ] && echo running || { echo stopped; exit 3; } ;;
+esac
+)";
+
+class StandbyOfAService : public ClusterTest {
+  protected:
+    void SetUp() override {
+        ClusterConfig config;
+        config.groups.push_back({.preferred = 1, .resources = "held"});
+        prepare_cluster(config);
+        cluster().write_script("/etc/ha.d/resource.d/held", kHeldService);
+        start_cluster();
+        wait_until_it_is("running");
+    }
+    void wait_until_it_is(const std::string& state) {
+        cluster().wait("held is " + state,
+                       [&] { return cluster().group(1, "held").value("state", "") == state; });
+    }
+    void remove_it() {
+        for (const unsigned n : {1U, 2U}) {
+            node(n).write_file("/etc/ha.d/haresources", ClusterConfig().haresources());
+            hactl(n, {"reload"});
+        }
+    }
+};
+
+TEST_F(StandbyOfAService, is_not_done_while_it_stops) {
+    node(1).write_file("/run/hold", "");
+    hactl(1, {"standby", "--stay", "--no-wait"});
+    wait_until_it_is("stopping");
+    EXPECT_THAT(hactl(1, {"standby", "--stay", "--timeout", "1"}, 4),
+                HasSubstr("held: stopping on node1"));
+    node(1).remove_file("/run/hold");
+    hactl(1, {"standby", "--stay"});
+    EXPECT_FALSE(node(1).has_file("/run/held"));
+}
+
+TEST_F(StandbyOfAService, is_not_done_after_its_stop_has_failed) {
+    node(1).write_file("/run/fail", "");
+    hactl(1, {"standby", "held", "--no-wait"});
+    wait_until_it_is("failed");
+    EXPECT_THAT(hactl(1, {"standby", "held", "--timeout", "1"}, 4),
+                HasSubstr("waiting for the stop of 1 group"));
+    node(1).remove_file("/run/fail");
+}
+
+TEST_F(StandbyOfAService, is_not_done_while_it_stops_after_its_removal) {
+    node(1).write_file("/run/hold", "");
+    remove_it();
+    EXPECT_THAT(hactl(1, {"standby", "--stay", "--timeout", "1"}, 4),
+                HasSubstr("removed from haresources has not stopped"));
+    node(1).remove_file("/run/hold");
+    hactl(1, {"standby", "--stay"});
+    EXPECT_FALSE(node(1).has_file("/run/held"));
+}
+
+TEST_F(Standby, that_is_cancelled_says_so_without_waiting_for_its_time_out) {
+    run_cluster();
+    hactl(2, {"standby", "--stay"});
+    const auto waiting =
+        node(1).spawn({"/media/bin/hactl", "standby", "--stay", "--timeout", "3600"}, "hactl");
+    says(1, "wants to go standby");
+    hactl(1, {"active"});
+    ASSERT_TRUE(node(1).wait_exit(*waiting, Cluster::kGenerous));
+    EXPECT_EQ(waiting->exit_code(), 4);
+}
+
 }  // namespace
 }  // namespace hb::lab

@@ -16,6 +16,8 @@ namespace {
 
 std::string unknown(const char* what, const std::string& text,
                     const std::vector<std::string_view>& known) {
+    if (text.empty() && known.empty()) return fmt::format("there is no {}", what);
+    if (text.empty()) return fmt::format("name a {}; there are: {}", what, fmt::join(known, ", "));
     if (known.empty()) return fmt::format("no {} is named {}; there is none", what, text);
     return fmt::format("no {} is named {}; there are: {}{}", what, text, fmt::join(known, ", "),
                        config::did_you_mean(text, known));

@@ -1,6 +1,7 @@
 #include "tools/control/wish.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <vector>
@@ -28,39 +29,79 @@ GroupState state_here(const GroupSummary& group, NodeId self) {
     return it == group.by_node.end() ? GroupState::kUnknown : it->second;
 }
 
-// Is it this node's to give away?
-bool is_ours(const GroupSummary& group, NodeId self) {
+// Also what is stopping, or has failed to stop, is hit by a reboot.
+bool is_here(const GroupSummary& group, NodeId self) {
     const GroupState state = state_here(group, self);
-    return state == GroupState::kStarting || state == GroupState::kRunning;
+    return state != GroupState::kStopped && state != GroupState::kUnknown;
+}
+
+bool moves_groups(ipc::RequestKind kind) {
+    using enum ipc::RequestKind;
+    return kind == kStandby || kind == kTakeover || kind == kMove || kind == kMoveBack;
+}
+
+bool is_at_rest(const GroupSummary& group) {
+    return group.state == GroupState::kRunning || group.state == GroupState::kStopped;
+}
+
+std::string where_it_is(const GroupSummary& group, const ClusterStatus& now) {
+    if (group.state != GroupState::kRunning || !group.owner)
+        return fmt::format("{} runs nowhere", group.shown());
+    return fmt::format("{} runs on {}", group.shown(), now.nodes.at(rank(*group.owner)).name);
+}
+
+// What keeps the group from that node, as far as the status shows it. Empty: nothing.
+std::string obstacle(const GroupSummary& group, NodeId node, const ClusterStatus& now) {
+    const NodeSummary& there = now.nodes.at(rank(node));
+    if (!there.in_view) return there.name + " is not there";
+    if (there.leaving) return there.name + " is leaving";
+    if (there.standby) return there.name + " is on standby";
+    if (there.isolated) return there.name + " is isolated";
+    if (const auto ill = group.ill.find(node); ill != group.ill.end())
+        return fmt::format("its health check fails on {}: {}", there.name, ill->second);
+    for (const auto* reasons : {&group.cannot_run, &group.cut_off})
+        if (const auto reason = reasons->find(node); reason != reasons->end())
+            return fmt::format("{} cannot have it: {}", there.name, reason->second);
+    return {};
 }
 
 }  // namespace
 
-Wish::Wish(ipc::RequestKind kind, ipc::Scope scope, const GroupName& group,
-           const ClusterStatus& before, std::optional<NodeId> target)
-    : kind_(kind), target_(target) {
+Wish::Wish(const ipc::AdminRequest& request, const ClusterStatus& before) : request_(request) {
     for (const GroupSummary& g : before.groups) {
-        if (!in_scope(g, before.self, scope, group)) continue;
-        if (kind == ipc::RequestKind::kStandby && !is_ours(g, before.self)) continue;
+        if (!in_scope(g, before.self, request.scope, request.group)) continue;
         // Its preferred node is away: it was only unpinned.
-        if (kind == ipc::RequestKind::kMoveBack && !before.nodes.at(rank(g.preferred)).in_view)
+        if (request.kind == ipc::RequestKind::kMoveBack &&
+            !before.nodes.at(rank(g.preferred)).in_view)
             continue;
-        groups_.insert(g.name);
+        groups_[g.name] = {g.shown(), is_here(g, before.self)};
     }
+}
+
+// A standby is also about a group that a reload has added since.
+bool Wish::is_open(const GroupSummary& group, NodeId self) const {
+    const bool is_meant = request_.kind == ipc::RequestKind::kStandby
+                              ? in_scope(group, self, request_.scope, request_.group)
+                              : groups_.contains(group.name);
+    return is_meant && !is_fulfilled(group, self);
 }
 
 bool Wish::is_fulfilled(const GroupSummary& group, NodeId self) const {
     const GroupState here = state_here(group, self);
-    switch (kind_) {
-        case ipc::RequestKind::kStandby:
-            return here == GroupState::kStopped && group.owner && *group.owner != self &&
-                   group.state == GroupState::kRunning;
+    switch (request_.kind) {
+        case ipc::RequestKind::kStandby: {
+            const auto meant = groups_.find(group.name);
+            const bool was_here = meant != groups_.end() && meant->second.was_here;
+            const bool runs_elsewhere =
+                group.owner && *group.owner != self && group.state == GroupState::kRunning;
+            return here == GroupState::kStopped && (runs_elsewhere || !was_here);
+        }
         case ipc::RequestKind::kTakeover:
             return here == GroupState::kRunning && group.owner == self;
         case ipc::RequestKind::kCleanup:
             return here != GroupState::kFailed && here != GroupState::kUnknown;
         case ipc::RequestKind::kMove:
-            return group.owner == target_ && group.state == GroupState::kRunning;
+            return group.owner == request_.target && group.state == GroupState::kRunning;
         case ipc::RequestKind::kMoveBack:
             return group.owner == group.preferred && group.state == GroupState::kRunning;
         case ipc::RequestKind::kMaintenanceOn:
@@ -78,48 +119,109 @@ bool Wish::is_fulfilled(const GroupSummary& group, NodeId self) const {
     return true;
 }
 
-std::string Wish::failed(const ClusterStatus& now) const {
-    using enum ipc::RequestKind;
-    const auto refused_by = [&](const GroupSummary& g) -> std::vector<NodeId> {
-        if (kind_ == kMove && target_) return {*target_};
-        if (kind_ == kMoveBack) return {g.preferred};
-        if (kind_ == kTakeover) return {now.self};
-        std::vector<NodeId> others;
+std::optional<NodeId> Wish::destination(const GroupSummary& group, NodeId self) const {
+    if (request_.kind == ipc::RequestKind::kTakeover) return self;
+    if (request_.kind == ipc::RequestKind::kMoveBack) return group.preferred;
+    if (request_.kind == ipc::RequestKind::kMove) return request_.target;
+    return std::nullopt;
+}
+
+// Only for a request that names its group. A group that is gone has left this node as well.
+std::string Wish::removed(const ClusterStatus& now) const {
+    if (request_.scope != ipc::Scope::kGroup || request_.kind == ipc::RequestKind::kStandby)
+        return {};
+    const auto meant = groups_.find(request_.group);
+    if (meant == groups_.end() ||
+        std::ranges::find(now.groups, request_.group, &GroupSummary::name) != now.groups.end())
+        return {};
+    return fmt::format("{} was removed from haresources meanwhile", meant->second.shown);
+}
+
+std::string Wish::failed_start(const GroupSummary& group, const ClusterStatus& now) const {
+    if (group.state != GroupState::kRunning || !group.owner) return {};
+    std::vector<NodeId> wanted;
+    if (const std::optional<NodeId> to = destination(group, now.self))
+        wanted.push_back(*to);
+    else
         for (std::size_t r = 0; r < now.nodes.size(); ++r)
-            if (node_id(r) != now.self && now.nodes[r].in_view) others.push_back(node_id(r));
-        return others;
-    };
-    if (kind_ != kStandby && kind_ != kTakeover && kind_ != kMove && kind_ != kMoveBack) return {};
+            if (node_id(r) != now.self && now.nodes[r].in_view) wanted.push_back(node_id(r));
+    if (wanted.empty() ||
+        !std::ranges::all_of(wanted, [&](NodeId node) { return group.cannot_run.contains(node); }))
+        return {};
+    return fmt::format("{} could not start {}, which runs on {}: {}",
+                       now.nodes.at(rank(wanted[0])).name, group.shown(),
+                       now.nodes.at(rank(*group.owner)).name, group.cannot_run.at(wanted[0]));
+}
+
+// hb-resource drops a wish when the table grants it, and when it gives up. It is judged only when
+// the group has come to rest, so that a failed start is told as one.
+bool Wish::is_cancelled(const GroupSummary& group, const ClusterStatus& now) const {
+    if (!group.course || !is_at_rest(group) || group.owner != group.course->destination)
+        return false;
+    const GroupCourse& course = *group.course;
+    const std::optional<NodeId> to = destination(group, now.self);
+    if (!to)
+        return course.destination == now.self && group.state == GroupState::kRunning &&
+               !course.move_away && !course.move_to && !now.nodes.at(rank(now.self)).standby;
+    const bool stands = course.move_to == to || (course.wanted && *to == now.self);
+    if (stands || course.destination == *to || group.cannot_run.contains(*to)) return false;
+    // A group that is not pinned goes home by auto_failback, without a wish.
+    return request_.kind != ipc::RequestKind::kMoveBack || course.pinned ||
+           !obstacle(group, *to, now).empty();
+}
+
+std::string Wish::why_cancelled(const GroupSummary& group, const ClusterStatus& now) const {
+    if (request_.stay) return "'hactl active' has ended the standby";
+    const std::optional<NodeId> to = destination(group, now.self);
+    std::vector<std::string> obstacles;
+    for (std::size_t r = 0; r < now.nodes.size(); ++r) {
+        if (to ? node_id(r) != *to : node_id(r) == now.self) continue;
+        obstacles.push_back(obstacle(group, node_id(r), now));
+        if (obstacles.back().empty())
+            return fmt::format("'hactl why {}' tells what was decided instead", group.shown());
+    }
+    return fmt::format("{}", fmt::join(obstacles, "; "));
+}
+
+std::string Wish::failed(const ClusterStatus& now) const {
+    if (std::string gone = removed(now); !gone.empty()) return gone;
+    if (!moves_groups(request_.kind)) return {};
     for (const GroupSummary& g : now.groups) {
-        if (!groups_.contains(g.name) || is_fulfilled(g, now.self) ||
-            g.state != GroupState::kRunning || !g.owner)
-            continue;
-        const std::vector<NodeId> wanted = refused_by(g);
-        if (wanted.empty() ||
-            !std::ranges::all_of(wanted, [&](NodeId node) { return g.cannot_run.contains(node); }))
-            continue;
-        return fmt::format("{} could not start {}, which runs on {}: {}",
-                           now.nodes.at(rank(wanted[0])).name, g.shown(),
-                           now.nodes.at(rank(*g.owner)).name, g.cannot_run.at(wanted[0]));
+        if (!is_open(g, now.self)) continue;
+        if (std::string why = failed_start(g, now); !why.empty()) return why;
+        if (g.maintenance && is_at_rest(g))
+            return fmt::format("{}, and is in maintenance: 'hactl maintenance off' comes first",
+                               where_it_is(g, now));
+        if (is_cancelled(g, now))
+            return fmt::format("the request was cancelled, and {}: {}", where_it_is(g, now),
+                               why_cancelled(g, now));
     }
     return {};
 }
 
 std::vector<std::string> Wish::missing(const ClusterStatus& now) const {
     std::vector<std::string> missing;
-    if (kind_ == ipc::RequestKind::kActive && now.nodes.at(rank(now.self)).standby)
-        missing.push_back("this node is still on standby");
-    if (kind_ == ipc::RequestKind::kFence && target_) {
-        const NodeSummary& node = now.nodes.at(rank(*target_));
+    const bool is_on_standby = now.nodes.at(rank(now.self)).standby;
+    if (request_.kind == ipc::RequestKind::kActive && is_on_standby)
+        missing.emplace_back("this node is still on standby");
+    if (request_.stay && !is_on_standby) missing.emplace_back("this node is not on standby");
+    if (request_.kind == ipc::RequestKind::kFence && request_.target) {
+        const NodeSummary& node = now.nodes.at(rank(*request_.target));
         if (node.status != NodeStatus::kDead)
             missing.push_back(fmt::format("{} is still {}", node.name, to_string(node.status)));
     }
+    if (std::string gone = removed(now); !gone.empty()) missing.push_back(std::move(gone));
+    std::size_t still_known = 0;
     for (const GroupSummary& g : now.groups) {
-        if (!groups_.contains(g.name) || is_fulfilled(g, now.self)) continue;
+        still_known += groups_.count(g.name);
+        if (!is_open(g, now.self)) continue;
         missing.push_back(fmt::format("{}: {}{}: {}", g.shown(), to_string(g.state),
                                       g.owner ? " on " + now.nodes.at(rank(*g.owner)).name : "",
                                       g.reason));
     }
+    if (request_.kind == ipc::RequestKind::kStandby && now.is_removing &&
+        (request_.scope == ipc::Scope::kAll || still_known < groups_.size()))
+        missing.emplace_back("what was removed from haresources has not stopped on this node");
     return missing;
 }
 

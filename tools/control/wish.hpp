@@ -1,34 +1,48 @@
 // What a request of an admin makes true in the end, and how far it is. Pure.
 #pragma once
 
+#include <map>
 #include <optional>
-#include <set>
 #include <string>
+#include <vector>
 
 #include "common/base/cluster_status.hpp"
 #include "common/base/ipc/membership_resource.hpp"
 
 namespace hb::control {
 
-// Made from the status just before the request: "give away what runs here" is about what ran then.
+// Made from the status just before the request, and shown statuses from after its answer. A standby
+// is true when nothing of its scope is on this node, and what was here then runs on another one.
 class Wish {
   public:
-    Wish(ipc::RequestKind kind, ipc::Scope scope, const GroupName& group,
-         const ClusterStatus& before, std::optional<NodeId> target = std::nullopt);
+    Wish(const ipc::AdminRequest& request, const ClusterStatus& before);
 
     // Empty when it has come true; else what is still to happen, for people, group by group.
     [[nodiscard]] std::vector<std::string> missing(const ClusterStatus& now) const;
 
-    // Why it will not come true: the node that was to have a group could not start it. Empty: it
-    // may.
+    // Why it will not come true: a start failed, the request was cancelled, or its group was
+    // removed. Empty: it may.
     [[nodiscard]] std::string failed(const ClusterStatus& now) const;
 
   private:
-    [[nodiscard]] bool is_fulfilled(const GroupSummary& group, NodeId self) const;
+    struct Meant {
+        std::string shown;
+        bool was_here = false;
+    };
 
-    ipc::RequestKind kind_;
-    std::optional<NodeId> target_;
-    std::set<GroupName> groups_;  // those that it is about
+    [[nodiscard]] bool is_open(const GroupSummary& group, NodeId self) const;
+    [[nodiscard]] bool is_fulfilled(const GroupSummary& group, NodeId self) const;
+    // None: a standby, for which any other node will do.
+    [[nodiscard]] std::optional<NodeId> destination(const GroupSummary& group, NodeId self) const;
+    [[nodiscard]] std::string removed(const ClusterStatus& now) const;
+    [[nodiscard]] std::string failed_start(const GroupSummary& group,
+                                           const ClusterStatus& now) const;
+    [[nodiscard]] bool is_cancelled(const GroupSummary& group, const ClusterStatus& now) const;
+    [[nodiscard]] std::string why_cancelled(const GroupSummary& group,
+                                            const ClusterStatus& now) const;
+
+    ipc::AdminRequest request_;
+    std::map<GroupName, Meant> groups_;  // those of its scope when it was made
 };
 
 }  // namespace hb::control

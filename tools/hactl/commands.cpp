@@ -216,14 +216,14 @@ ExitCode run_request(const RequestOptions& options) {
     if (!about) return fail({ExitCode::kRefused, "refused: " + about.error()});
     // A fence device may take its time to say how it is.
     const Duration patience = options.kind == ipc::RequestKind::kFenceTest ? options.timeout : 0s;
-    const auto answer = client->request({.id = 0,
-                                         .kind = options.kind,
-                                         .scope = about->scope,
-                                         .group = about->group,
-                                         .stay = options.stay,
-                                         .target = target,
-                                         .force = options.force},
-                                        patience);
+    const ipc::AdminRequest request{.id = 0,
+                                    .kind = options.kind,
+                                    .scope = about->scope,
+                                    .group = about->group,
+                                    .stay = options.stay,
+                                    .target = target,
+                                    .force = options.force};
+    const auto answer = client->request(request, patience);
     if (!answer) return fail(answer.error());
     if (options.kind == ipc::RequestKind::kFenceTest && !answer->ok)
         return fail({ExitCode::kRefused, answer->text});
@@ -235,8 +235,7 @@ ExitCode run_request(const RequestOptions& options) {
     }
     print(answer->text + "\n");
     if (!options.wait) return ExitCode::kDone;
-    return wait(options, Wish(options.kind, about->scope, about->group, *before, target),
-                std::move(*client));
+    return wait(options, Wish(request, *before), std::move(*client));
 }
 
 }  // namespace hb::hactl

@@ -44,16 +44,18 @@ int carry_out(Mover mover, const Move& move, Duration timeout) {
     const auto before = client->status();
     if (!before) return fail(mover, before.error());
     if (mover == Mover::kStandby) fmt::print("Going standby [{}].\n", move.word);
-    const auto answer = client->request(
-        {.id = 0, .kind = move.kind, .scope = move.scope, .group = {}, .target = {}});
+    const ipc::AdminRequest request{
+        .id = 0, .kind = move.kind, .scope = move.scope, .group = {}, .target = {}};
+    const auto answer = client->request(request);
     if (!answer) return fail(mover, answer.error());
     if (!answer->ok) return fail(mover, {ExitCode::kRefused, "refused: " + answer->text});
     fmt::print("{}\n", answer->text);
     std::fflush(stdout);
-    const auto waited = control::wait_for(
-        kRunDir, std::move(*client), control::Wish(move.kind, move.scope, {}, *before), timeout);
+    const auto waited =
+        control::wait_for(kRunDir, std::move(*client), control::Wish(request, *before), timeout);
     if (!waited) return fail(mover, waited.error());
     if (waited->missing.empty()) return code(ExitCode::kDone);
+    if (!waited->failed.empty()) return fail(mover, {ExitCode::kNotYet, waited->failed});
     fmt::print(stderr, "{}: accepted, but not done yet:\n", name_of(mover));
     for (const std::string& line : waited->missing)
         fmt::print(stderr, "  {}\n", line);

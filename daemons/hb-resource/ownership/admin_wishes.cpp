@@ -45,8 +45,13 @@ void AdminWishes::go_standby_for_good(const ipc::AdminRequest& r) {
 void AdminWishes::standby(const ipc::AdminRequest& r) {
     if (r.stay) return go_standby_for_good(r);
     Count n;
+    std::size_t not_stopped = 0;
     for (auto& [name, g] : known_.groups) {
-        if (!g.is_ours() || !known_.in_scope(g, r)) continue;
+        if (!known_.in_scope(g, r)) continue;
+        if (!g.is_ours()) {
+            if (g.is_active()) not_stopped++;
+            continue;
+        }
         if (g.maintenance.on) {
             n.maintained++;
         } else if (!known_.another_is_eligible(name)) {
@@ -61,6 +66,8 @@ void AdminWishes::standby(const ipc::AdminRequest& r) {
     if (n.asked == 0 && n.maintained > 0) return outbox_.answer(r, false, kInMaintenance);
     if (n.asked == 0 && n.refused > 0)
         return outbox_.answer(r, false, "no other node can take the resources: standby refused");
+    if (n.asked == 0 && not_stopped > 0)
+        return outbox_.answer(r, true, "waiting for the stop of " + number_of_groups(not_stopped));
     if (n.asked == 0) return outbox_.answer(r, true, fmt::format("no {} run here", resources(r)));
     outbox_.say(
         Level::kInfo, "standby",

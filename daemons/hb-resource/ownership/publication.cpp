@@ -46,6 +46,7 @@ Report Publication::make(MonoTime now) const {
     r.fence_trouble = cut(fencing_.trouble());
     r.haresources =
         known_.retired.empty() && !maintenance_.keeps_removed_groups() ? known_.s.haresources : 0;
+    r.is_removing = !known_.retired.empty();
     r.groups.reserve(known_.groups.size());
     for (const auto& [name, g] : known_.groups) {
         const std::set<MacAddress>& macs = g.addresses.macs;

@@ -347,5 +347,24 @@ TEST(GroupStory, WhoLeftItRunningInMaintenance) {
     EXPECT_EQ(s.look().reason.find("node1"), std::string::npos);
 }
 
+TEST(GroupStory, HasTheTablesOwnerAndTheWishesOfThisNode) {
+    Scene s;
+    EXPECT_EQ(s.look().course, std::nullopt);
+    s.row(kA, "preferred node");
+    s.group(kA).move_away = true;
+    s.group(kB).wanted = true;
+    EXPECT_EQ(s.look().course, (GroupCourse{.destination = kA, .wanted = true}));
+}
+
+TEST(GroupStory, ARemovedGroupCountsUntilItHasStoppedHere) {
+    Scene s;
+    EXPECT_FALSE(compose_status(s.view, {}, kNow).is_removing);
+    s.state(kB, GroupState::kRunning);
+    EXPECT_FALSE(compose_status(s.view, {{kWeb, kA}}, kNow).is_removing);
+    EXPECT_TRUE(compose_status(s.view, {}, kNow).is_removing);
+    s.node(kB).report = Report{.is_removing = true};
+    EXPECT_TRUE(compose_status(s.view, {}, kNow).is_removing);
+}
+
 }  // namespace
 }  // namespace hb

@@ -26,8 +26,9 @@ TEST(Names, OfGroups) {
     EXPECT_EQ(found(status, "wbe"),
               "? no group is named wbe; there are: web, IPaddr2::10.0.0.50/24; did you mean "
               "'web'?");
-    EXPECT_EQ(found(status, "").substr(0, 1), "?");
+    EXPECT_EQ(found(status, ""), "? name a group; there are: web, IPaddr2::10.0.0.50/24");
     status.groups.clear();
+    EXPECT_EQ(found(status, ""), "? there is no group");
     EXPECT_EQ(found(status, "web"), "? no group is named web; there is none");
 }
 

@@ -1,5 +1,6 @@
 #include "tools/control/wish.hpp"
 
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include "tests/unit/tools/control/scene.hpp"
@@ -9,6 +10,18 @@ namespace {
 
 using ipc::RequestKind;
 using ipc::Scope;
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+Wish wish_of(RequestKind kind, Scope scope, const GroupName& group, const ClusterStatus& before,
+             std::optional<NodeId> target = std::nullopt) {
+    return {{.kind = kind, .scope = scope, .group = group, .target = target}, before};
+}
+
+Wish lasting_standby(const ClusterStatus& before) {
+    return {{.kind = RequestKind::kStandby, .scope = Scope::kAll, .stay = true}, before};
+}
 
 void place(ClusterStatus& status, std::size_t group, std::optional<NodeId> owner, GroupState a,
            GroupState b) {
@@ -29,7 +42,7 @@ ClusterStatus all_here() {
 
 TEST(Wish, StandbyIsAboutWhatRanHere) {
     ClusterStatus now = two_nodes();
-    const Wish wish(RequestKind::kStandby, Scope::kAll, {}, now);
+    const Wish wish = wish_of(RequestKind::kStandby, Scope::kAll, {}, now);
     EXPECT_EQ(
         wish.missing(now),
         (std::vector<std::string>{"10.0.0.5: running on node1: table of node1: preferred node"}));
@@ -45,19 +58,19 @@ TEST(Wish, StandbyOfAScope) {
     for (const auto& [scope, moved] :
          {std::pair(Scope::kLocal, 0), std::pair(Scope::kForeign, 1)}) {
         ClusterStatus now = all_here();
-        const Wish wish(RequestKind::kStandby, scope, {}, now);
+        const Wish wish = wish_of(RequestKind::kStandby, scope, {}, now);
         EXPECT_EQ(wish.missing(now).size(), 1U);
         place(now, static_cast<std::size_t>(moved), kB, kOff, kOn);
         EXPECT_TRUE(wish.missing(now).empty());
     }
-    const Wish one(RequestKind::kStandby, Scope::kGroup, "10.0.0.6", all_here());
+    const Wish one = wish_of(RequestKind::kStandby, Scope::kGroup, "10.0.0.6", all_here());
     EXPECT_EQ(one.missing(all_here()).size(), 1U);
 }
 
 TEST(Wish, TakeoverIsDoneWhenAllRunsHere) {
     ClusterStatus now = all_here();
     place(now, 1, kB, kOff, kOn);
-    const Wish wish(RequestKind::kTakeover, Scope::kAll, {}, now);
+    const Wish wish = wish_of(RequestKind::kTakeover, Scope::kAll, {}, now);
     EXPECT_EQ(wish.missing(now).size(), 1U);
     place(now, 1, kA, GroupState::kStarting, kOff);
     EXPECT_EQ(wish.missing(now).size(), 1U);
@@ -68,7 +81,7 @@ TEST(Wish, TakeoverIsDoneWhenAllRunsHere) {
 TEST(Wish, ActiveEndsTheStandby) {
     ClusterStatus now = two_nodes();
     now.nodes[0].standby = true;
-    const Wish wish(RequestKind::kActive, Scope::kAll, {}, now);
+    const Wish wish = wish_of(RequestKind::kActive, Scope::kAll, {}, now);
     EXPECT_EQ(wish.missing(now), (std::vector<std::string>{"this node is still on standby"}));
     now.nodes[0].standby = false;
     EXPECT_TRUE(wish.missing(now).empty());
@@ -77,7 +90,7 @@ TEST(Wish, ActiveEndsTheStandby) {
 TEST(Wish, CleanupIsDoneWhenTheAgentsHaveAnswered) {
     ClusterStatus now = all_here();
     place(now, 0, kA, GroupState::kFailed, kOff);
-    const Wish wish(RequestKind::kCleanup, Scope::kGroup, "10.0.0.5", now);
+    const Wish wish = wish_of(RequestKind::kCleanup, Scope::kGroup, "10.0.0.5", now);
     EXPECT_EQ(wish.missing(now).size(), 1U);
     place(now, 0, std::nullopt, GroupState::kUnknown, kOff);
     EXPECT_EQ(wish.missing(now).size(), 1U);
@@ -90,8 +103,8 @@ TEST(Wish, MaintenanceIsTrueWhenAllKnow) {
         ClusterStatus now = two_nodes();
         for (GroupSummary& g : now.groups)
             g.maintenance = !on;
-        const Wish wish(on ? RequestKind::kMaintenanceOn : RequestKind::kMaintenanceOff,
-                        Scope::kAll, {}, now);
+        const Wish wish = wish_of(on ? RequestKind::kMaintenanceOn : RequestKind::kMaintenanceOff,
+                                  Scope::kAll, {}, now);
         EXPECT_EQ(wish.missing(now).size(), 2U);
         for (GroupSummary& g : now.groups)
             g.maintenance = on;
@@ -103,14 +116,14 @@ TEST(Wish, MaintenanceIsTrueWhenAllKnow) {
 }
 
 TEST(Wish, QuorumIgnoreIsTrueAtOnce) {
-    const Wish wish(RequestKind::kQuorumIgnore, Scope::kAll, {}, two_nodes());
+    const Wish wish = wish_of(RequestKind::kQuorumIgnore, Scope::kAll, {}, two_nodes());
     EXPECT_TRUE(wish.missing(two_nodes()).empty());
 }
 
 TEST(Wish, IsOverWhenTheOtherNodeCouldNotStartIt) {
     ClusterStatus now = two_nodes();
-    const Wish standby(RequestKind::kStandby, Scope::kGroup, "10.0.0.5", now);
-    const Wish move(RequestKind::kMove, Scope::kGroup, "10.0.0.5", now, kB);
+    const Wish standby = wish_of(RequestKind::kStandby, Scope::kGroup, "10.0.0.5", now);
+    const Wish move = wish_of(RequestKind::kMove, Scope::kGroup, "10.0.0.5", now, kB);
     EXPECT_EQ(standby.failed(now), "");
     now.groups[0].cannot_run[kB] = "start failed: nginx.service";
     place(now, 0, kA, GroupState::kStarting, kOff);
@@ -120,6 +133,114 @@ TEST(Wish, IsOverWhenTheOtherNodeCouldNotStartIt) {
         EXPECT_EQ(wish->failed(now),
                   "node2 could not start 10.0.0.5, which runs on node1: start failed: "
                   "nginx.service");
+}
+
+TEST(Wish, StandbyWaitsForWhatIsStoppingOrHasFailedToStop) {
+    for (const GroupState here : {GroupState::kStopping, GroupState::kFailed}) {
+        ClusterStatus now = two_nodes();
+        now.nodes[0].standby = true;
+        place(now, 0, kA, here, kOff);
+        for (const Wish& wish :
+             {lasting_standby(now), wish_of(RequestKind::kStandby, Scope::kAll, {}, now)}) {
+            ClusterStatus later = now;
+            EXPECT_EQ(wish.missing(later).size(), 1U);
+            place(later, 0, kB, kOff, kOff);
+            EXPECT_EQ(wish.missing(later).size(), 1U) << "it has to run there";
+            place(later, 0, kB, kOff, kOn);
+            EXPECT_THAT(wish.missing(later), IsEmpty());
+        }
+    }
+}
+
+TEST(Wish, StandbyWaitsForWhatIsNotKnownOrCameAfterTheLook) {
+    ClusterStatus now = two_nodes();
+    place(now, 0, std::nullopt, kOff, kOff);
+    const Wish wish = lasting_standby(now);
+    EXPECT_THAT(wish.missing(now), ElementsAre("this node is not on standby"));
+    now.nodes[0].standby = true;
+    EXPECT_THAT(wish.missing(now), IsEmpty());
+    for (const GroupState here : {GroupState::kUnknown, GroupState::kStarting}) {
+        place(now, 0, kA, here, kOff);
+        EXPECT_EQ(wish.missing(now).size(), 1U);
+    }
+}
+
+TEST(Wish, StandbyWaitsForTheStopOfARemovedGroup) {
+    ClusterStatus now = two_nodes();
+    const Wish one = wish_of(RequestKind::kStandby, Scope::kGroup, "10.0.0.5", now);
+    const Wish other = wish_of(RequestKind::kStandby, Scope::kGroup, "10.0.0.6", now);
+    now.groups.erase(now.groups.begin());
+    now.is_removing = true;
+    const Wish all = wish_of(RequestKind::kStandby, Scope::kAll, {}, now);
+    EXPECT_EQ(one.missing(now).size(), 1U);
+    EXPECT_EQ(all.missing(now).size(), 1U);
+    EXPECT_THAT(other.missing(now), IsEmpty());
+    now.is_removing = false;
+    EXPECT_THAT(one.missing(now), IsEmpty());
+    EXPECT_THAT(all.missing(now), IsEmpty());
+}
+
+TEST(Wish, ForAGroupThatIsRemovedFails) {
+    for (const RequestKind kind : {RequestKind::kMove, RequestKind::kMoveBack,
+                                   RequestKind::kTakeover, RequestKind::kMaintenanceOn}) {
+        ClusterStatus now = two_nodes();
+        const Wish wish = wish_of(kind, Scope::kGroup, "10.0.0.5", now, kB);
+        now.groups.erase(now.groups.begin());
+        EXPECT_EQ(wish.missing(now).size(), 1U);
+        EXPECT_EQ(wish.failed(now), "10.0.0.5 was removed from haresources meanwhile");
+    }
+}
+
+TEST(Wish, AMoveIsCancelledWhenItIsNeitherAskedForNorGranted) {
+    ClusterStatus now = two_nodes();
+    const Wish wish = wish_of(RequestKind::kMove, Scope::kGroup, "10.0.0.5", now, kB);
+    EXPECT_EQ(wish.failed(now), "") << "older daemons do not tell";
+    now.groups[0].course = {.destination = kA, .move_to = kB};
+    EXPECT_EQ(wish.failed(now), "");
+    now.groups[0].course = {.destination = kB};
+    EXPECT_EQ(wish.failed(now), "");
+    now.groups[0].course = {.destination = kA};
+    EXPECT_THAT(wish.failed(now), HasSubstr("'hactl why 10.0.0.5'"));
+    now.nodes[1].standby = true;
+    EXPECT_EQ(wish.failed(now),
+              "the request was cancelled, and 10.0.0.5 runs on node1: node2 is on standby");
+}
+
+TEST(Wish, ATakeoverAndAStandbyAreCancelledToo) {
+    ClusterStatus now = two_nodes();
+    const Wish takeover = wish_of(RequestKind::kTakeover, Scope::kAll, {}, now);
+    const Wish standby = wish_of(RequestKind::kStandby, Scope::kAll, {}, now);
+    const Wish lasting = lasting_standby(now);
+    now.groups[0].course = {.destination = kA, .move_away = true};
+    now.groups[1].course = {.destination = kB, .wanted = true};
+    EXPECT_EQ(takeover.failed(now), "");
+    EXPECT_EQ(standby.failed(now), "");
+    now.groups[0].course = {.destination = kA};
+    now.groups[1].course = {.destination = kB};
+    now.nodes[1].in_view = false;
+    EXPECT_THAT(takeover.failed(now), HasSubstr("cancelled, and 10.0.0.6 runs on node2"));
+    EXPECT_THAT(standby.failed(now), HasSubstr("runs on node1: node2 is not there"));
+    EXPECT_THAT(lasting.failed(now), HasSubstr("'hactl active' has ended the standby"));
+    now.nodes[0].standby = true;
+    EXPECT_EQ(lasting.failed(now), "");
+}
+
+TEST(Wish, AFailbackWaitsUnlessSomethingKeepsTheGroupAway) {
+    ClusterStatus now = all_here();
+    const Wish wish = wish_of(RequestKind::kMoveBack, Scope::kAll, {}, now);
+    now.groups[1].course = {.destination = kA};
+    EXPECT_EQ(wish.failed(now), "");
+    now.groups[1].ill[kB] = "no answer";
+    EXPECT_THAT(wish.failed(now), HasSubstr("its health check fails on node2: no answer"));
+}
+
+TEST(Wish, MaintenanceEndsTheWaitButNotWhatIsUnderWay) {
+    ClusterStatus now = two_nodes();
+    const Wish wish = lasting_standby(now);
+    now.groups[0].maintenance = true;
+    EXPECT_THAT(wish.failed(now), HasSubstr("10.0.0.5 runs on node1, and is in maintenance"));
+    place(now, 0, kB, kOff, GroupState::kStarting);
+    EXPECT_EQ(wish.failed(now), "");
 }
 
 }  // namespace

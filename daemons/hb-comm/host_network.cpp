@@ -61,7 +61,7 @@ HostNetwork::HostNetwork(skeleton::Process& process, const ipc::Setup& setup)
       plans_(plan_links(by_kernel_names(setup.settings.media))),
       logs_bad_frames_(setup.settings.log_badpack),
       bad_frames_timer_(process.loop(), [this]() noexcept { tell_bad_frames(); }),
-      interfaces_(process.loop(),
+      interfaces_(process.loop(), setup.settings,
                   [this](const std::string& name) noexcept { interface_changed(name); }),
       probes_(process, interfaces_.table(),
               wire::askers_mark(wire::cluster_digest(setup.settings.nodes)),
@@ -141,6 +141,7 @@ std::string HostNetwork::keys_cut_off(const wire::KeyRing& fresh) const {
 }
 
 void HostNetwork::adopt_settings(const ipc::Setup& /*before*/) {
+    interfaces_.configure(setup_.settings);
     if (!setup_.keys) return;
     auto ring = ring_of(setup_);
     if (!ring)

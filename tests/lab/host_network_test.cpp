@@ -62,20 +62,45 @@ TEST_F(HostNetwork, comes_late_and_clients_do_not_notice) {
     EXPECT_EQ(client.report().lost(), 0U);
 }
 
-class HeartbeatNetwork : public HostNetwork, public ::testing::WithParamInterface<const char*> {};
+class HeartbeatNetwork : public HostNetwork, public ::testing::WithParamInterface<const char*> {
+  protected:
+    static ClusterConfig with_its_media() {
+        const std::string kind = GetParam();
+        ClusterConfig config;
+        config.media = {kind + " eth1"};
+        if (kind == "mcast") config.media = {"mcast eth1 239.0.0.42 694 1 0"};
+        if (kind == "ucast") config.media = {"ucast eth1 10.77.1.1", "ucast eth1 10.77.1.2"};
+        return config;
+    }
+};
 
 TEST_P(HeartbeatNetwork, is_restarted) {
     const std::string kind = GetParam();
-    ClusterConfig config;
-    config.media = {kind + " eth1"};
-    if (kind == "mcast") config.media = {"mcast eth1 239.0.0.42 694 1 0"};
-    if (kind == "ucast") config.media = {"ucast eth1 10.77.1.1", "ucast eth1 10.77.1.2"};
-    run_cluster(config);
+    run_cluster(with_its_media());
     // To one that they know by its address the others find back only there.
     shell(1, fmt::format("ip addr flush dev eth1; sleep 0.1; ip addr add {}/24 brd + dev eth1",
                          kind == "ucast" ? "10.77.1.1" : "10.77.1.51"));
     EXPECT_TRUE(stays([&] { return !lab().log().find("node2", "is dead", log_); }));
     cluster().wait_all_active();
+}
+
+TEST_P(HeartbeatNetwork, is_restarted_under_an_address_of_another_subnet) {
+    ClusterConfig config = with_its_media();
+    config.groups.push_back({.preferred = 1, .resources = "192.0.2.10/24/eth1"});
+    run_cluster(config);
+    // node2 takes nothing from an address to which it has no route on that interface.
+    shell(2, "echo 1 >/proc/sys/net/ipv4/conf/eth1/rp_filter");
+    shell(1, "ip addr del 10.77.1.1/24 dev eth1; ip addr add 10.77.1.1/24 brd + dev eth1");
+    EXPECT_TRUE(stays([&] { return !lab().log().find("node2", "is dead", log_); }));
+    cluster().respawn(1, "hb-comm");
+    EXPECT_TRUE(stays([&] { return !lab().log().find("node2", "is dead", log_); }));
+}
+
+TEST_P(HeartbeatNetwork, has_another_netmask_on_each_node) {
+    prepare_cluster(with_its_media());
+    shell(2, "ip -4 addr flush dev eth1; ip addr add 10.77.1.2/25 brd + dev eth1");
+    start_cluster();
+    hactl(1, {"status", "--check"});
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, HeartbeatNetwork, ::testing::Values("bcast", "mcast", "ucast"),

@@ -1,4 +1,5 @@
-// bcast: to the broadcast address of the interface, read again whenever its addresses change.
+// bcast: to every host on the link of the interface, by 255.255.255.255. The broadcast address of a
+// subnet would reach only nodes that have the same subnet and netmask at that moment.
 #include <fmt/format.h>
 
 #include "daemons/hb-comm/media/udp_medium.hpp"
@@ -18,9 +19,8 @@ class Bcast final : public UdpMedium {
                         plan().port, plan().interface));
         return {};
     }
-    // Without an address the limited broadcast still reaches this link.
     std::vector<runtime::SocketAddress> destinations() const override {
-        return {to(interface().broadcast.value_or(IpAddress::v4(0xffffffff)))};
+        return {to(IpAddress::v4(INADDR_BROADCAST))};
     }
 };
 

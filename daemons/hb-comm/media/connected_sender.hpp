@@ -14,7 +14,7 @@ namespace hb::comm {
 
 class ConnectedSender {
   public:
-    // `socket` is bound like the medium's own. The kernel chooses its source address now.
+    // `socket` is bound to the medium's interface and port, and to its source address.
     void connect(runtime::UniqueFd socket, const runtime::SocketAddress& to);
     void close() { socket_.reset(); }
 

@@ -8,11 +8,13 @@
 namespace hb::comm {
 namespace {
 
-void add_address(const KernelAddress& own, InterfaceState& state) {
+// They come by their age. After a restart of the network those of groups are the older ones.
+void add_address(const KernelAddress& own, const std::set<IpAddress>& of_groups,
+                 InterfaceState& state) {
     if (own.address.is_v4()) {
-        if (state.address) return;
-        state.address = own.address;
-        state.broadcast = own.broadcast ? own.broadcast : broadcast_of(own.address, own.prefix);
+        if (!state.address ||
+            (of_groups.contains(*state.address) && !of_groups.contains(own.address)))
+            state.address = own.address;
     } else if (!state.link_local && (own.flags & (IFA_F_TENTATIVE | IFA_F_DADFAILED)) == 0) {
         state.link_local = own.address;
     }
@@ -38,7 +40,7 @@ std::vector<std::string> InterfaceTable::refresh() {
     });
     for (const KernelAddress* own : kernel_.addresses_by_age())
         if (const auto at = by_index.find(own->link); at != by_index.end())
-            add_address(*own, at->second);
+            add_address(*own, group_addresses_, at->second);
     kernel_.for_each_route([&](const KernelRoute& route) {
         if (const auto at = by_index.find(route.link); at != by_index.end())
             add_route(route, at->second);

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/base/infiniband_port.hpp"
@@ -20,8 +21,7 @@ struct InterfaceState {
     bool carrier = false;  // up, and the other end of the cable is there
     MacAddress mac;
     std::optional<InfinibandPort> infiniband;
-    std::optional<IpAddress> address;     // first of IPv4
-    std::optional<IpAddress> broadcast;   // of that address
+    std::optional<IpAddress> address;     // first of IPv4; one of a group only if it has no other
     std::optional<IpAddress> gateway;     // default route with the lowest metric through it
     std::optional<IpAddress> link_local;  // first of IPv6
     std::optional<IpAddress> gateway_v6;
@@ -31,6 +31,8 @@ struct InterfaceState {
 class InterfaceTable {
   public:
     void apply(const KernelUpdate& update) { kernel_.apply(update); }
+    // Counts from the next refresh() on.
+    void set_group_addresses(std::set<IpAddress> all) { group_addresses_ = std::move(all); }
     [[nodiscard]] bool synced() const { return kernel_.synced(); }
     // What was applied counts from now on, unless more is to come. The interfaces that changed by
     // it.
@@ -48,6 +50,7 @@ class InterfaceTable {
 
   private:
     KernelTable kernel_;
+    std::set<IpAddress> group_addresses_;
     std::map<std::string, InterfaceState> states_;
 };
 

@@ -2,14 +2,25 @@
 
 #include <stdexcept>
 
+#include "common/config/address_spec.hpp"
+
 namespace hb::comm {
 namespace {
 
 constexpr Duration kFirstAnswer = 5s;
 
+std::set<IpAddress> addresses_of_groups(const config::Settings& settings) {
+    std::set<IpAddress> all;
+    for (const config::Group& group : settings.groups)
+        for (const config::Resource& resource : group.resources)
+            if (const auto spec = config::address_of(resource)) all.insert(spec->address);
+    return all;
+}
+
 }  // namespace
 
-InterfaceWatch::InterfaceWatch(runtime::EventLoop& loop, OnChange on_change)
+InterfaceWatch::InterfaceWatch(runtime::EventLoop& loop, const config::Settings& settings,
+                               OnChange on_change)
     : on_change_(std::move(on_change)), tell_(loop, [this]() noexcept {
           for (const std::string& name : table_.refresh())
               on_change_(name);
@@ -25,7 +36,13 @@ InterfaceWatch::InterfaceWatch(runtime::EventLoop& loop, OnChange on_change)
     while (!table_.synced())
         if (!kernel_->wait(kFirstAnswer))
             throw std::runtime_error("netlink: the kernel does not answer");
+    table_.set_group_addresses(addresses_of_groups(settings));
     table_.refresh();
+}
+
+void InterfaceWatch::configure(const config::Settings& settings) {
+    table_.set_group_addresses(addresses_of_groups(settings));
+    tell_.schedule();
 }
 
 }  // namespace hb::comm

@@ -8,6 +8,7 @@
 #include <memory>
 #include <string>
 
+#include "common/config/settings.hpp"
 #include "common/net/kernel_watch.hpp"
 #include "common/runtime/events.hpp"
 #include "daemons/hb-comm/media/interface_table.hpp"
@@ -19,7 +20,10 @@ class InterfaceWatch {
     using OnChange = std::move_only_function<void(const std::string& interface) noexcept>;
 
     // Throws std::runtime_error when the kernel does not answer.
-    InterfaceWatch(runtime::EventLoop& loop, OnChange on_change);
+    InterfaceWatch(runtime::EventLoop& loop, const config::Settings& settings, OnChange on_change);
+
+    // After a reload: groups may have other addresses.
+    void configure(const config::Settings& settings);
 
     [[nodiscard]] const InterfaceTable& table() const { return table_; }
 

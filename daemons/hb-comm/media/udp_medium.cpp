@@ -28,6 +28,29 @@ constexpr int kMediumBytes = 1024 * 1024;
 constexpr std::size_t kDatagramBatches = 8;
 constexpr int kLeastMtuV6 = 1280;  // RFC 8200: every link carries it
 
+// The control message by which a datagram of an unbound socket gets its source address.
+class SourceMessage {
+  public:
+    SourceMessage(const IpAddress& source, int interface) {
+        in_pktinfo info{};
+        info.ipi_ifindex = interface;
+        info.ipi_spec_dst.s_addr = htonl(source.v4_host_order());
+        cmsghdr head{};
+        head.cmsg_len = CMSG_LEN(sizeof info);
+        head.cmsg_level = IPPROTO_IP;
+        head.cmsg_type = IP_PKTINFO;
+        std::memcpy(bytes_.data(), &head, sizeof head);
+        std::memcpy(bytes_.data() + CMSG_LEN(0), &info, sizeof info);
+    }
+    void add_to(msghdr& header) {
+        header.msg_control = bytes_.data();
+        header.msg_controllen = bytes_.size();
+    }
+
+  private:
+    alignas(cmsghdr) std::array<char, CMSG_SPACE(sizeof(in_pktinfo))> bytes_{};
+};
+
 }  // namespace
 
 UdpMedium::UdpMedium(const MediumContext& context, LinkId id, const LinkPlan& plan,
@@ -54,10 +77,16 @@ Result<void> UdpMedium::set(int socket, int level, int option, int value, const 
     return failure(fmt::format("{}: {}", what, std::strerror(errno)));
 }
 
-Result<runtime::UniqueFd> UdpMedium::open_socket() {
-    const runtime::SocketAddress any =
-        to(IpAddress{.family = is_v6() ? IpAddress::Family::kV6 : IpAddress::Family::kV4});
-    runtime::UniqueFd fd(::socket(any.any.sa_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+// For broadcasts and multicasts the kernel would take the first address of the interface, which may
+// be one of a group. A peer drops such frames while it has that address too, and so may its reverse
+// path filter. A unicast has the address of its route, and IPv6 avoids those of groups by itself.
+std::optional<IpAddress> UdpMedium::source() const {
+    return is_v6() || is_ucast(plan().kind) ? std::nullopt : interface_.address;
+}
+
+Result<runtime::UniqueFd> UdpMedium::open_socket(const IpAddress& local) {
+    const runtime::SocketAddress at = to(local);
+    runtime::UniqueFd fd(::socket(at.any.sa_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     if (!fd) return failure(fmt::format("socket: {}", std::strerror(errno)));
     const int s = fd.get();
     const std::string& device = plan().interface;
@@ -73,7 +102,7 @@ Result<runtime::UniqueFd> UdpMedium::open_socket() {
     // Best effort: the kernel's limits may be lower. The master is asked for more.
     ::setsockopt(s, SOL_SOCKET, SO_RCVBUF, &kMediumBytes, sizeof kMediumBytes);
     ::setsockopt(s, SOL_SOCKET, SO_SNDBUF, &kMediumBytes, sizeof kMediumBytes);
-    if (::bind(s, &any.any, size_of(any)) != 0)
+    if (::bind(s, &at.any, size_of(at)) != 0)
         return failure(fmt::format("bind to port {}: {}", plan().port, std::strerror(errno)));
     return fd;
 }
@@ -123,7 +152,7 @@ void UdpMedium::interface_changed(const InterfaceState& state) {
 
 void UdpMedium::try_open() {
     if (interface_.index == 0 || socket_) return;
-    auto fd = open_socket();
+    auto fd = open_socket({.family = is_v6() ? IpAddress::Family::kV6 : IpAddress::Family::kV4});
     if (fd)
         if (auto ready = prepare(fd->get()); !ready) fd = std::unexpected(ready.error());
     if (!fd) {
@@ -144,9 +173,10 @@ void UdpMedium::try_open() {
 // the main socket. Until it is connected, it could also take a unicast of a link on the same port.
 void UdpMedium::connect_sender() {
     sender_.close();
-    if (plan().kind != config::MediumKind::kBcast || plan().shares_port || !interface_.broadcast)
+    if (plan().kind != config::MediumKind::kBcast || plan().shares_port || !interface_.address)
         return;
-    if (auto fd = open_socket()) sender_.connect(std::move(*fd), destinations().front());
+    if (auto fd = open_socket(*interface_.address))
+        sender_.connect(std::move(*fd), destinations().front());
 }
 
 void UdpMedium::close() {
@@ -194,6 +224,8 @@ void UdpMedium::write() {
     constexpr std::size_t kBatch = 32;
     std::array<mmsghdr, kBatch> headers;
     std::array<iovec, kBatch> iov;
+    std::optional<SourceMessage> from;
+    if (const std::optional<IpAddress> own = source()) from.emplace(*own, interface_.index);
     while (waiting_.frame && socket_) {
         const std::size_t all = waiting_.frame->size() * waiting_.to.size();
         std::size_t n = 0;
@@ -206,6 +238,7 @@ void UdpMedium::write() {
             headers[n].msg_hdr.msg_namelen = size_of(waiting_.to[at % waiting_.to.size()]);
             headers[n].msg_hdr.msg_iov = &iov[n];
             headers[n].msg_hdr.msg_iovlen = 1;
+            if (from) from->add_to(headers[n].msg_hdr);
         }
         if (n == 0) {
             waiting_ = {};
@@ -217,6 +250,8 @@ void UdpMedium::write() {
             waiting_.next += static_cast<std::size_t>(sent);
         } else if (errno == EAGAIN) {
             return event_.watch(socket_.get(), Interest::kBoth);
+        } else if (from && (errno == ENETUNREACH || errno == EINVAL)) {
+            from.reset();  // the address has gone, and the kernel's report is not read yet
         } else if (errno != EINTR) {
             complain(errno);
             ++waiting_.next;  // another destination may be reachable

@@ -4,6 +4,7 @@
 // what its socket needs.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -42,7 +43,8 @@ class UdpMedium : public Medium {
         std::size_t next = 0;  // part-major: part next / to.size() for to[next % to.size()]
     };
 
-    [[nodiscard]] Result<runtime::UniqueFd> open_socket();
+    [[nodiscard]] Result<runtime::UniqueFd> open_socket(const IpAddress& local);
+    [[nodiscard]] std::optional<IpAddress> source() const;
     [[nodiscard]] Result<void> set_options_v4(int socket) const;
     [[nodiscard]] Result<void> set_options_v6(int socket) const;
     void try_open();

@@ -64,7 +64,6 @@ TEST_F(Interfaces, State) {
     EXPECT_TRUE(s.carrier);
     EXPECT_EQ(s.mac, kMac0);
     EXPECT_EQ(s.address, ip("10.0.0.1"));
-    EXPECT_EQ(s.broadcast, ip("10.0.0.255"));
     EXPECT_EQ(s.gateway, ip("10.0.0.253"));
     EXPECT_FALSE(table.state("eth1").carrier);
     EXPECT_FALSE(table.state("eth1").address);
@@ -89,16 +88,19 @@ TEST_F(Interfaces, OfIpv6TheLinkLocalAddressAndTheGateway) {
     EXPECT_EQ(table.state("eth0").gateway, ip("10.0.0.253"));
     EXPECT_EQ(table.state("eth0").address, ip("10.0.0.1"));
     EXPECT_FALSE(table.state("eth1").address);
-    EXPECT_FALSE(table.state("eth1").broadcast);
     apply({AddressGone{address("fe80::1", 64)}});
     EXPECT_FALSE(table.state("eth0").link_local);
 }
 
-TEST_F(Interfaces, BroadcastIsTheKernelsElseThePrefixes) {
-    KernelAddress own = address("10.0.0.1", 24);
-    own.broadcast = ip("10.0.0.127");
-    apply({AddressSeen{own}});
-    EXPECT_EQ(table.state("eth0").broadcast, ip("10.0.0.127"));
+TEST_F(Interfaces, TheHostsOwnAddressCountsBeforeAnOlderOneOfAGroup) {
+    table.set_group_addresses({ip("192.0.2.10")});
+    apply({AddressSeen{address("192.0.2.10", 24)}, AddressGone{address("10.0.0.1", 24)}});
+    EXPECT_EQ(table.state("eth0").address, ip("192.0.2.10"));
+    EXPECT_THAT(apply({AddressSeen{address("10.0.0.1", 24)}}), ElementsAre("eth0"));
+    EXPECT_EQ(table.state("eth0").address, ip("10.0.0.1"));
+}
+
+TEST(BroadcastOf, APrefix) {
     EXPECT_EQ(broadcast_of(ip("10.0.0.1"), 24), ip("10.0.0.255"));
     EXPECT_EQ(broadcast_of(ip("10.0.0.1"), 30), ip("10.0.0.3"));
     EXPECT_EQ(broadcast_of(ip("10.0.0.1"), 8), ip("10.255.255.255"));
@@ -112,7 +114,7 @@ TEST_F(Interfaces, ChangesAndDeletions) {
            AddressGone{address("10.0.0.1", 16)}});  // another prefix: another address
     EXPECT_EQ(table.state("eth0").address, ip("10.0.0.1"));
     EXPECT_THAT(apply({AddressGone{address("10.0.0.1", 24)}}), ElementsAre("eth0"));
-    EXPECT_EQ(table.state("eth0").broadcast, ip("10.9.255.255"));
+    EXPECT_EQ(table.state("eth0").address, ip("10.9.0.1"));
     apply({RouteGone{gateway("10.0.0.253", 50)}});
     EXPECT_EQ(table.state("eth0").gateway, ip("10.0.0.254"));
     apply({RouteSeen{gateway("10.0.0.252", 100), /*replaces=*/true}});

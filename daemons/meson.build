@@ -25,6 +25,7 @@ core_sources += files(
   'hb-resource/addresses/address_agent.cpp', 'hb-resource/addresses/address_batches.cpp',
   'hb-resource/addresses/address_hold.cpp', 'hb-resource/addresses/address_order.cpp',
   'hb-resource/addresses/address_words.cpp', 'hb-resource/addresses/announce_schedule.cpp',
+  'hb-resource/addresses/announce_rounds.cpp',
   'hb-resource/addresses/findif.cpp',
   'hb-resource/groups/call_pacer.cpp', 'hb-resource/groups/group_agents.cpp',
   'hb-resource/groups/group_monitor.cpp', 'hb-resource/groups/group_runner.cpp',

@@ -264,6 +264,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](LeaveAlone& m) { agents_->leave_alone(m.group, m.on); },
             [&](Remember& m) { remember(m.memory); },
             [&](AnnounceGroup& m) { agents_->announce(m.group); },
+            [&](KeepAnnouncing& m) { agents_->keep_announcing(m.on); },
             [&](LeaveDone& m) {
                 forget_groups(m);
                 host_.tell_master(ipc::LeaveDone{m.all_stopped});

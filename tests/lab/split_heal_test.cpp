@@ -29,5 +29,29 @@ TEST_F(Split, of_everything_ends_with_one_owner_that_announces_itself) {
     EXPECT_EQ(arp().owner(kVip), node(1).mac(Cable::kService));
 }
 
+// The other node takes the addresses on its side and dies there, so the two never meet again.
+TEST_F(Split, that_the_other_owner_does_not_survive_ends_with_announcements_too) {
+    two_owners_are_allowed();
+    ClusterConfig config;
+    config.groups = {
+        {.preferred = 1, .resources = "10.77.0.100/24/eth0 IPv6addr::fd77::100/64/eth0"}};
+    run_cluster(config);
+    lab().split({1}, {2});
+    cluster().wait("node2 has the address", [&] { return node(2).holds(kVip); });
+    node(2).power_off();
+    lab().heal();
+    // Its successor knows nothing of the repetitions that follow a start.
+    cluster().respawn(1, "hb-resource");
+    const std::size_t before = arp().announcements().size();
+    for (const char* address : {kVip, kVipV6})
+        cluster().wait(std::string("node1 announces ") + address, [&] {
+            const std::vector<Announcement> all = arp().announcements();
+            for (std::size_t i = before; i < all.size(); ++i)
+                if (all[i].address == address && all[i].mac == node(1).mac(Cable::kService))
+                    return true;
+            return false;
+        });
+}
+
 }  // namespace
 }  // namespace hb::lab

@@ -154,6 +154,14 @@ void AddressAgent::announce(const config::AddressSpec& spec, Out& out) {
         out.emplace_back(each);
 }
 
+std::vector<config::AddressSpec> AddressAgent::held_addresses() const {
+    std::vector<config::AddressSpec> all;
+    all.reserve(held_.size());
+    for (const auto& [address, held] : held_)
+        all.push_back(held.spec);
+    return all;
+}
+
 std::vector<Announce> AddressAgent::announcements(const config::AddressSpec& spec) const {
     std::vector<Announce> all;
     for (const KernelAddress& each : there(spec))

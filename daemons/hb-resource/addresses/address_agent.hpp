@@ -83,6 +83,7 @@ class AddressAgent {
     // It is not held any more: other programs may remove it. It stays as it is.
     void let_be(const config::AddressSpec& spec) { held_.erase(spec.address); }
     void announce(const config::AddressSpec& spec, Out& out);
+    [[nodiscard]] std::vector<config::AddressSpec> held_addresses() const;
     // What announce() says; nothing where the address is not, or cannot be announced.
     [[nodiscard]] std::vector<Announce> announcements(const config::AddressSpec& spec) const;
 

@@ -23,10 +23,12 @@ constexpr Duration kBusyDeadlineCheck = 50ms;
 AddressService::AddressService(runtime::EventLoop& loop, Callbacks callbacks)
     : callbacks_(std::move(callbacks)),
       turn_end_(loop, [this]() noexcept { end_turn(); }),
-      timer_(loop, [this]() noexcept {
-          agent_.on_deadline(runtime::now(), actions_);
-          act();
-      }) {}
+      timer_(loop,
+             [this]() noexcept {
+                 agent_.on_deadline(runtime::now(), actions_);
+                 act();
+             }),
+      rounds_timer_(loop, [this]() noexcept { announce_the_next(); }) {}
 
 Result<std::unique_ptr<AddressService>> AddressService::open(runtime::EventLoop& loop,
                                                              Callbacks callbacks) {
@@ -90,6 +92,18 @@ void AddressService::announce(const config::AddressSpec& spec) {
     look();
     agent_.announce(spec, actions_);
     act();
+}
+
+void AddressService::keep_announcing(bool on) {
+    rounds_.turn(on, runtime::now());
+    rounds_timer_.arm(rounds_.next_deadline());
+}
+
+void AddressService::announce_the_next() noexcept {
+    if (const auto due = rounds_.take_due(runtime::now(), [&] { return agent_.held_addresses(); }))
+        for (const Announce& each : agent_.announcements(*due))
+            announcer_->repeat(each);
+    rounds_timer_.arm(rounds_.next_deadline());
 }
 
 // What the kernel has said by now counts, not what the loop happens to have read.

@@ -15,6 +15,7 @@
 #include "common/runtime/events.hpp"
 #include "daemons/hb-resource/addresses/address_agent.hpp"
 #include "daemons/hb-resource/addresses/address_batches.hpp"
+#include "daemons/hb-resource/addresses/announce_rounds.hpp"
 #include "daemons/hb-resource/addresses/announcer.hpp"
 #include "daemons/hb-resource/addresses/client_reset.hpp"
 #include "daemons/hb-resource/addresses/netlink_socket.hpp"
@@ -40,6 +41,8 @@ class AddressService {
     void hold(const config::AddressSpec& spec);
     void let_be(const config::AddressSpec& spec);
     void announce(const config::AddressSpec& spec);
+    // All that are held, again and again (AnnounceRounds).
+    void keep_announcing(bool on);
 
     // The kernel's table is complete: place() means something.
     [[nodiscard]] bool synced() const { return agent_.kernel().synced(); }
@@ -63,6 +66,7 @@ class AddressService {
     void carry_out(const AddressAction& action);
     void answered(std::uint32_t request, int error);
     void end_turn() noexcept;
+    void announce_the_next() noexcept;
     void reset_clients_of(const std::vector<AddressRequest>& batch);
 
     Callbacks callbacks_;
@@ -76,6 +80,8 @@ class AddressService {
     std::unique_ptr<Announcer> announcer_;
     runtime::Defer turn_end_;
     runtime::Timer timer_;
+    AnnounceRounds rounds_;
+    runtime::Timer rounds_timer_;
 };
 
 }  // namespace hb::resource

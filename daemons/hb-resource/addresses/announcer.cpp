@@ -109,6 +109,12 @@ void Announcer::stop(const IpAddress& address) {
     timer_.arm(schedule_.next_deadline());
 }
 
+void Announcer::repeat(const Announce& announce) {
+    Packets packets(std::vector{DueAnnounce{announce, AnnounceForm::kBoth}});
+    if (const int count = packets.send(socket_.get(), 0); count > 0)
+        sent_ += static_cast<std::uint64_t>(count);
+}
+
 void Announcer::more_to_come(bool more) {
     schedule_.more_to_come(more);
     timer_.arm(schedule_.next_deadline());

@@ -40,6 +40,8 @@ class Announcer {
 
     void start(const Announce& announce);
     void stop(const IpAddress& address);
+    // Once, now, in both forms. The caller paces it, and repeats what does not leave.
+    void repeat(const Announce& announce);
     // Other addresses are on their way, to be announced before these are in their second form.
     void more_to_come(bool more);
     // Sends what is due now, without waiting for the loop to run the timer.

@@ -67,6 +67,7 @@ class GroupAgents {
     virtual void stop(const GroupName& group);
     void ask(const GroupName& group);
     virtual void announce(const GroupName& group) = 0;
+    virtual void keep_announcing(bool /*on*/) {}
     // Maintenance: asked for its status, and not touched.
     virtual void leave_alone(const GroupName& group, bool on);
     // Earlier restarts in place count no more: an admin has looked at it.

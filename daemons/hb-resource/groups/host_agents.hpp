@@ -47,6 +47,7 @@ class HostAgents final : public GroupAgents {
     void regroup(const config::Settings& settings, const config::Regrouping& change) override;
     void configure(const config::Settings& settings, bool other_ping_nodes) override;
     void announce(const GroupName& group) override;
+    void keep_announcing(bool on) override { addresses_->keep_announcing(on); }
     void leave_alone(const GroupName& group, bool on) override;
 
   private:

@@ -83,6 +83,13 @@ void AddressClaims::forget_conflicts(MonoTime now) {
     }
 }
 
+// A node that has to let go says nothing: the others may be about to take its addresses.
+void AddressClaims::announce_while_a_node_is_missing() {
+    const bool on = known_.view && known_.view->members.size() < known_.s.node_names.size() &&
+                    !contact_.is_lost();
+    if (std::exchange(keeps_announcing_, on) != on) outbox_.after_publish(KeepAnnouncing{on});
+}
+
 // ---- what is claimed
 
 // Where it is not known what an earlier life of this process published, too.

@@ -45,6 +45,7 @@ class AddressClaims {
     [[nodiscard]] bool has_unread() const { return questions_.has_unread(); }
 
     void forget_conflicts(MonoTime now);
+    void announce_while_a_node_is_missing();
     // What an earlier life of this process held stays claimed until the kernel was asked. Before it
     // is known what that is nothing is claimed, and nothing starts.
     [[nodiscard]] bool are_known(MonoTime now) const;
@@ -87,6 +88,7 @@ class AddressClaims {
     const OwnerTable& table_;
     AddressQuestions questions_;
     std::optional<ipc::Watch> last_;
+    bool keeps_announcing_ = false;
     bool comm_there_ = false;
     bool resend_ = false;  // hb-comm is another one, or asks anew
 };

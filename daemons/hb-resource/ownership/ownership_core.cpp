@@ -124,6 +124,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     watchdog.note_letting_go(now);
     fencing.decide(now);
     starting.name_strangers();
+    claims.announce_while_a_node_is_missing();
 
     outbox.release_before(out);
     if (std::optional<Memory> memory = maintenance.news())

@@ -176,6 +176,9 @@ struct Remember {  // all of it, instead of what was remembered before
 struct AnnounceGroup {  // gratuitous ARP again, for an owner that stays
     GroupName group;
 };
+struct KeepAnnouncing {  // all addresses of this node, every few seconds (L7)
+    bool on = false;
+};
 // Nothing more will be stopped, every heard peer knows: the process may exit.
 struct LeaveDone {
     bool all_stopped = true;  // false: a stop failed
@@ -184,7 +187,8 @@ struct LeaveDone {
 using OwnershipAction =
     std::variant<ipc::ResourceHello, ipc::Publish, ipc::AdminAnswer, ipc::Watch, ipc::FenceWishes,
                  ipc::FenceRequest, StartGroup, StopGroup, AskGroup, GroupReleased, CompleteGroup,
-                 ForgetRestarts, LeaveAlone, Remember, AnnounceGroup, LeaveDone, Event>;
+                 ForgetRestarts, LeaveAlone, Remember, AnnounceGroup, KeepAnnouncing, LeaveDone,
+                 Event>;
 
 class OwnershipCore {
   public:

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "daemons/hb-resource/addresses/announce_rounds.hpp"
 #include "daemons/hb-resource/addresses/announce_schedule.hpp"
 #include "daemons/hb-resource/addresses/announcer.hpp"
 
@@ -169,6 +170,45 @@ TEST(AnnounceSchedule, AThousandAddressesArePacedAndFirstOnesGoFirst) {
         EXPECT_LT(all[i].first, 20ms);
     }
     EXPECT_EQ(all[1000].second, 5000U);
+}
+
+// The first `turns` of them, as (time, host), with so many addresses.
+std::vector<std::pair<Duration, std::uint32_t>> turns_of(std::uint32_t addresses, unsigned turns) {
+    std::vector<config::AddressSpec> held;
+    for (std::uint32_t i = 1; i <= addresses; i++)
+        held.push_back({.address = announce(i).address});
+    AnnounceRounds rounds;
+    rounds.turn(true, MonoTime{0s});
+    std::vector<std::pair<Duration, std::uint32_t>> all;
+    while (turns-- > 0) {
+        const MonoTime now = rounds.next_deadline();
+        if (const auto due = rounds.take_due(now, [&] { return held; }))
+            all.emplace_back(now - MonoTime{0s}, due->address.v4_host_order() & 0xffff);
+    }
+    return all;
+}
+
+TEST(AnnounceRounds, SpreadTheAddressesOverThreeSeconds) {
+    EXPECT_THAT(turns_of(2, 3),
+                ElementsAre(std::pair(3000ms, 1U), std::pair(4500ms, 2U), std::pair(6000ms, 1U)));
+    EXPECT_TRUE(turns_of(0, 3).empty());
+}
+
+TEST(AnnounceRounds, OfManyAddressesTakeLongerAndLeaveNoneOut) {
+    const auto all = turns_of(1000, 1001);
+    for (std::size_t i = 1; i < all.size(); i++) {
+        EXPECT_EQ(all[i].first - all[i - 1].first, AnnounceRounds::kLeastStep);
+        EXPECT_EQ(all[i].second, i % 1000 + 1);
+    }
+}
+
+TEST(AnnounceRounds, EndWhenTheyAreTurnedOff) {
+    AnnounceRounds rounds;
+    rounds.turn(true, MonoTime{10s});
+    rounds.turn(true, MonoTime{12s});
+    EXPECT_EQ(rounds.next_deadline(), MonoTime{13s});
+    rounds.turn(false, MonoTime{12s});
+    EXPECT_EQ(rounds.next_deadline(), kForever);
 }
 
 TEST(ArpPackets, AreWhatTheRfcsSay) {

@@ -280,6 +280,18 @@ TEST(Ownership, WhatRunsIsAnnouncedAgainWhenNodesComeTogether) {
     }
 }
 
+TEST(Ownership, AddressesAreAnnouncedAgainAndAgainWhileANodeIsMissing) {
+    Scene a(kA);
+    a.runs();
+    EXPECT_FALSE(a.did<KeepAnnouncing>());
+    for (const bool is_missing : {true, false}) {
+        a.enter(is_missing ? a.view_of(2, kA, {kA}) : a.view_of(3, kA, {kA, kB}));
+        const auto said = a.took<KeepAnnouncing>();
+        ASSERT_EQ(said.size(), 1U);
+        EXPECT_EQ(said[0].on, is_missing);
+    }
+}
+
 TEST(Ownership, GateStaysClosedWhileTheAddressIsAnswered) {
     Scene b(kB);
     b.both_up();

@@ -74,6 +74,27 @@ void check_clients(const Settings& settings, Diagnostics& diagnostics) {
     }
 }
 
+// These lines are accepted, but a pair that relies on them is less safe than its admin believes.
+void check_drbd(const Settings& settings, Diagnostics& diagnostics) {
+    for (const RespawnLine& line : settings.respawn) {
+        const std::string program = line.command.substr(0, line.command.find_first_of(" \t"));
+        if (program.substr(program.rfind('/') + 1) != "dopd") continue;
+        diagnostics.warning(line.position,
+                            "dopd is not started, and ha-suite has no drbd-peer-outdater: if that "
+                            "is the fence-peer handler in drbd.conf, DRBD refuses every takeover "
+                            "from a dead node. Keep Heartbeat on such a pair, or give DRBD another "
+                            "handler");
+    }
+    for (const Group& group : settings.groups)
+        for (const Resource& resource : group.resources)
+            if (resource.type == "drbddisk")
+                diagnostics.warning(
+                    resource.position,
+                    "drbddisk is run as a plain script: ha-suite does not know which copy of DRBD "
+                    "is up to date, and may start the group on an old one. Look at 'drbdadm "
+                    "status' before a move, and set 'auto_failback off'");
+}
+
 // What an agent of ours finds odd about this host: at the resource's word.
 void check_host(const Resource& resource, Diagnostics& diagnostics) {
     const BuiltInAgent* agent = find_built_in(resource.type);
@@ -296,6 +317,7 @@ void check_port(const Settings& settings, Diagnostics& diagnostics) {
 void check_system(const Settings& settings, const AgentDirectories& directories,
                   Diagnostics& diagnostics) {
     check_clients(settings, diagnostics);
+    check_drbd(settings, diagnostics);
     check_access(settings, diagnostics);
     check_hooks(settings, directories.rc_d, diagnostics);
     check_health(settings, directories, diagnostics);

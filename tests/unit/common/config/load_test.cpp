@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <fstream>
 
 #include "common/config/check_exposure.hpp"
 #include "common/config/check_system.hpp"
@@ -138,6 +139,31 @@ TEST_F(Directory, InterfacesThatAreNotHereAreNamedOnce) {
     EXPECT_FALSE(found.has_errors()) << "they may come";
     check_any_medium(s, found);
     EXPECT_TRUE(found.has_errors());
+}
+
+TEST_F(Directory, LinesOfDrbdGetAWarning) {
+    write("resource.d/drbddisk", "#!/bin/sh\n", 0755);
+    Settings s = parse_ha_cf(
+                     "node node1\nrespawn hacluster /usr/lib/heartbeat/dopd -d\n"
+                     "respawn hacluster /usr/lib/heartbeat/ccm\n")
+                     .settings;
+    Diagnostics found;
+    parse_haresources("node1 drbddisk::r0\n", s, found);
+    check_system(s, {.resource_d = dir_ + "/resource.d"}, found);
+    const std::string said = listing(found.sorted());
+    EXPECT_TRUE(said.contains("ha.cf:2:19: warning: dopd is not started")) << said;
+    EXPECT_TRUE(said.contains("haresources:1:7: warning: drbddisk is run as")) << said;
+    EXPECT_FALSE(said.contains("ha.cf:3")) << said;
+    EXPECT_FALSE(found.has_errors()) << said;
+}
+
+TEST(Unit, IsOrderedAfterWhatHeartbeatsUnitIs) {
+    std::ifstream unit(HB_SOURCE_ROOT "/systemd/ha-suite.service.in");
+    std::string after;
+    for (std::string line; std::getline(unit, line);)
+        if (line.starts_with("After=")) after += " " + line.substr(line.find('=') + 1) + " ";
+    EXPECT_TRUE(after.contains(" network.target ")) << after;
+    EXPECT_TRUE(after.contains(" drbd.service ")) << after;
 }
 
 TEST_F(Directory, SystemIsAskedForScriptsProgramsAndUsers) {

@@ -22,6 +22,7 @@
 #include "common/config/command_words.hpp"
 #include "common/config/fence_types.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/own_ucast.hpp"
 #include "common/config/rc_scripts.hpp"
 #include "common/config/script_facts.hpp"
 
@@ -333,10 +334,27 @@ void check_any_medium(const Settings& settings, Diagnostics& diagnostics) {
     const auto may_work = [&here](const Medium& medium) {
         return medium.kind == MediumKind::kSerial || here.contains(medium.interface);
     };
-    if (settings.media.empty() || std::ranges::any_of(settings.media, may_work)) return;
-    diagnostics.error(settings.media[0].position,
-                      "no medium of ha.cf is on this host: it would hear no other node, and run "
-                      "groups that run there");
+    if (settings.media.empty()) return;
+    if (std::ranges::none_of(settings.media, may_work))
+        return diagnostics.error(settings.media[0].position,
+                                 "no medium of ha.cf is on this host: it would hear no other node, "
+                                 "and run groups that run there");
+    const std::vector<const Medium*> futile = lines_to_itself(settings, look_at_this_host());
+    const bool reaches_a_peer = std::ranges::any_of(settings.media, [&](const Medium& medium) {
+        return may_work(medium) && std::ranges::find(futile, &medium) == futile.end();
+    });
+    for (const Medium* line : futile) {
+        const std::string text = fmt::format(
+            "{} is this host itself, so its heartbeats {}. Write a line for each node: then the "
+            "same ha.cf suits all of them",
+            printable(line->peer),
+            reaches_a_peer ? fmt::format("on {} would reach no other node", line->interface)
+                           : "would reach no other node, and groups would run twice");
+        if (reaches_a_peer)
+            diagnostics.warning(line->position, text);
+        else
+            diagnostics.error(line->position, text);
+    }
 }
 
 }  // namespace hb::config

@@ -15,7 +15,7 @@ void check_system(const Settings& settings, const AgentDirectories& directories,
                   Diagnostics& diagnostics);
 
 // For whoever looks before the start, on the host that the files are for: without any medium a node
-// is alone, and runs what its peers run.
+// is alone, and runs what its peers run. So is one whose `ucast` lines name only itself.
 void check_any_medium(const Settings& settings, Diagnostics& diagnostics);
 
 }  // namespace hb::config

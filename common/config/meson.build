@@ -3,7 +3,7 @@ common_sources += files(
   'check_exposure.cpp', 'command_words.cpp', 'compare.cpp', 'coverage.cpp', 'diagnostic.cpp', 'directives.cpp', 'encoding.cpp', 'fence_types.cpp', 'file_set.cpp', 'find_agent.cpp', 'ha_cf.cpp',
   'ha_cf_fencing.cpp', 'ha_cf_groups.cpp', 'ha_cf_health.cpp', 'ha_cf_lists.cpp', 'ha_cf_media.cpp', 'ha_cf_values.cpp',
   'haresources.cpp', 'interpreter.cpp', 'lexer.cpp', 'load.cpp', 'look_alikes.cpp',
-  'ocf_call.cpp', 'ocf_times.cpp', 'public_keys.cpp', 'rc_scripts.cpp', 'redaction.cpp', 'regroup.cpp',
+  'ocf_call.cpp', 'ocf_times.cpp', 'own_ucast.cpp', 'public_keys.cpp', 'rc_scripts.cpp', 'redaction.cpp', 'regroup.cpp',
   'reload_plan.cpp', 'script_environment.cpp', 'script_facts.cpp', 'settings.cpp',
   'suggest.cpp', 'validate.cpp', 'values.cpp', 'agents/signals.cpp',
 )

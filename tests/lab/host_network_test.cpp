@@ -106,6 +106,24 @@ TEST_P(HeartbeatNetwork, has_another_netmask_on_each_node) {
 INSTANTIATE_TEST_SUITE_P(Each, HeartbeatNetwork, ::testing::Values("bcast", "mcast", "ucast"),
                          [](const auto& medium) { return std::string(medium.param); });
 
+// As many pairs of Heartbeat have it: each ha.cf names only the other node.
+TEST_F(HostNetwork, is_not_cut_by_the_ucast_line_of_the_other_node) {
+    ClusterConfig config;
+    config.media = {"ucast eth1 10.77.1.2"};
+    prepare_cluster(config);
+    const std::string for_node1 = node(1).read_file("/etc/ha.d/ha.cf");
+    shell(2, "sed -i s/10.77.1.2/10.77.1.1/ /etc/ha.d/ha.cf");
+    start_cluster();
+    const auto refusal = HasSubstr("10.77.1.2 is this host itself");
+    EXPECT_THAT(hactl(1, {"apply", "--force"}, 6), refusal);
+    node(2).write_file("/etc/ha.d/ha.cf", for_node1);
+    EXPECT_THAT(hactl(2, {"check"}, 6), refusal);
+    EXPECT_THAT(hactl(2, {"reload"}, 6), refusal);
+    node(2).write_file("/etc/ha.d/ha.cf", for_node1 + "ucast eth1 10.77.1.1\n");
+    hactl(2, {"reload"});
+    cluster().wait_all_active();
+}
+
 // A switch that runs the spanning tree lights a port at once and forwards half a minute later.
 class LatePort : public HostNetwork {
   protected:

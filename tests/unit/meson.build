@@ -76,6 +76,7 @@ pure_tests = files(
   'daemons/hb-membership/witness_test.cpp', 'daemons/hb-resource/witness_support_test.cpp',
   'daemons/hb-witness/witness_core_test.cpp', 'common/wire/sealed_text_test.cpp',
   'common/wire/witness_key_test.cpp',
+  'common/config/own_ucast_test.cpp',
 )
 joined_tests = []
 together = []

@@ -1,5 +1,5 @@
 // What `hactl init` and `hactl join` read once the other host has proved itself, as each of the
-// four messages. No name leads out of the directory or adds a line to ha.cf, keys are never open,
+// five messages. No name leads out of the directory or adds a line to ha.cf, keys are never open,
 // what is printed is plain text, and what is taken can be said again.
 #include <algorithm>
 #include <cstdint>
@@ -59,6 +59,10 @@ int fuzz_join_talk(const std::uint8_t* data, std::size_t size) {
         HB_ASSERT(std::ranges::all_of(*problems, hb::is_plain_text));
         HB_ASSERT(parse_problems(problems_message(*problems)) == problems);
     }
-    HB_ASSERT(!parse_start(message) || message.contains("true"));
+    HB_ASSERT(parse_trial(message).size() <= message.size());
+    if (const auto heard = parse_heard(message))
+        HB_ASSERT(parse_heard(heard_message(*heard)) == heard);
+    const auto start = parse_start(message);
+    HB_ASSERT(start ? message.contains("true") : hb::is_plain_text(start.error().text));
     return 0;
 }

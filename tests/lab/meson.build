@@ -91,7 +91,7 @@ lab_stories = {
   'secrets': {'file': 'secrets_test.cpp', 'cases': 'Secrets.*'},
   'self': {'file': ['self_test.cpp', 'disk_self_test.cpp'], 'cases': 'Lab*.*', 'alone': '*'},  # the lab itself
   'serial': {'file': 'serial_test.cpp', 'cases': 'Serial.*', 'timeout': 300, 'parts': 3, 'long': true, 'alone': 'Serial.carries_large_state*'},
-  'set up': {'file': 'set_up_test.cpp', 'cases': 'SetUpFiles.*'},
+  'set up': {'file': 'set_up_test.cpp', 'cases': 'SetUpFiles.*:FreshHosts.*'},
   'source address': {'file': 'source_address_test.cpp', 'cases': 'SourceAddress.*'},
   'split heal': {'file': 'split_heal_test.cpp', 'cases': 'Split.*'},
   'standby': {'file': 'standby_test.cpp', 'cases': 'Standby.*:StandbyOfAService.*'},

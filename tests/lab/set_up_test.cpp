@@ -1,5 +1,6 @@
 // `hactl init`, `join`, `import` and `witness add` write files that are no more readable than those
-// that they come from, and strangers at the port of `init` keep nobody out.
+// that they come from, and strangers at the port of `init` keep nobody out. `init` and `join`
+// check what they are given before they write anything.
 #include <sstream>
 
 #include "tests/lab/cluster_test.hpp"
@@ -21,8 +22,9 @@ class SetUpFiles : public ClusterTest {
         return shell(n, "stat --dereference --printf '%a %G, ' " + names);
     }
     // Starts `hactl init` on node1, and returns the words for the other host.
-    Argv invite() {
-        shell(1, "/media/bin/hactl init --no-start </dev/null >/run/init.out 2>&1 &");
+    Argv invite(const std::string& wanted = {}) {
+        shell(1,
+              "/media/bin/hactl init --no-start " + wanted + " </dev/null >/run/init.out 2>&1 &");
         std::string said;
         cluster().wait("init prints its line", [&] {
             if (node(1).has_file("/run/init.out")) said = node(1).read_file("/run/init.out");
@@ -79,6 +81,76 @@ TEST_F(SetUpFiles, witness_add_leaves_ha_cf_to_those_who_read_it) {
     shell(1, "chgrp haclient ha.cf; chmod 640 ha.cf");
     hactl(1, {"witness", "add", "10.77.0.9"});
     EXPECT_EQ(modes(1, "ha.cf witness.key"), "640 haclient, 600 root, ");
+}
+
+class FreshHosts : public SetUpFiles {
+  protected:
+    void SetUp() override {
+        SetUpFiles::SetUp();
+        for (const unsigned n : {1U, 2U})
+            shell(n, "rm ha.cf haresources authkeys");
+    }
+    void nothing_was_written() {
+        for (const unsigned n : {1U, 2U})
+            EXPECT_FALSE(node(n).has_file("/etc/ha.d/ha.cf")) << "node" << n;
+    }
+};
+
+TEST_F(FreshHosts, init_names_all_that_is_wrong_in_one_run) {
+    const std::string said =
+        hactl(1,
+              {"init", "--address", "10.77.0.1/24", "10.77.0.2/24", "IPv6addr::fd77::2/64",
+               "10.99.0.5/24", "nothing.service", "--heartbeat", "eht0"},
+              6);
+    for (const char* problem :
+         {"10.77.0.1 is an address of node1 itself", "10.77.0.2 is in use", "fd77::2 is in use",
+          "10.99.0.5 is in no network of node1", "nothing.service", "--heartbeat eht0"})
+        EXPECT_THAT(said, HasSubstr(problem));
+    EXPECT_THAT(hactl(1, {"init", "--address", "nginx"}, 6), HasSubstr("'nginx' is no IP address"));
+    nothing_was_written();
+}
+
+TEST_F(FreshHosts, the_address_has_to_fit_the_second_host_too) {
+    const Argv words = invite("--address 10.77.0.100/24");
+    shell(2, "ip addr add 10.77.0.100/24 dev eth0");
+    EXPECT_THAT(hactl(2, words, 3), HasSubstr("10.77.0.100 is an address of node2 itself"));
+    nothing_was_written();
+}
+
+TEST_F(FreshHosts, a_closed_port_is_found_before_anything_is_written) {
+    const Argv words = invite("--address 10.77.0.100/24");
+    for (const unsigned n : {1U, 2U}) {
+        node(n).block_heartbeats(Direction::kIn);
+        EXPECT_THAT(hactl(2, words, 3), HasSubstr("in the firewall of " + node(n).name()));
+        nothing_was_written();
+        node(n).open_firewall();
+    }
+    EXPECT_THAT(node(1).read_file("/run/init.out"), HasSubstr("has to let in tcp/694"));
+    EXPECT_THAT(hactl(2, words), HasSubstr("both ways: udp/694 on eth0, udp/694 on eth1"));
+}
+
+TEST_F(FreshHosts, one_silent_link_of_two_is_a_warning) {
+    node(2).pull(Cable::kHeartbeat, Carrier::kKept);
+    EXPECT_THAT(hactl(2, invite("--address 10.77.0.100/24")),
+                HasSubstr("warning: udp/694 on eth1"));
+}
+
+TEST_F(FreshHosts, the_files_suit_three_nodes_and_a_second_init_ignores_nothing) {
+    hactl(2, invite("--address 10.77.0.100/24"));
+    shell(1, "sed -i 's/^node .*/& node3/' ha.cf");
+    hactl(1, {"check"});
+    EXPECT_THAT(hactl(1, {"init", "--address", "10.77.0.101/24"}, 6),
+                HasSubstr("does not have --address 10.77.0.101/24"));
+}
+
+TEST_F(SetUpFiles, a_host_joins_one_whose_suite_runs_but_not_under_its_own) {
+    start_cluster();
+    shell(2, "echo '# other' >>ha.cf");
+    const Argv words = invite();
+    EXPECT_THAT(hactl(2, words, 6), HasSubstr("runs on this host with other files"));
+    cluster().stop(2);
+    EXPECT_THAT(hactl(2, words), HasSubstr("both ways: udp/694 on eth1"));
+    nothing_moved();
 }
 
 }  // namespace

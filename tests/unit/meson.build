@@ -76,7 +76,7 @@ pure_tests = files(
   'daemons/hb-membership/witness_test.cpp', 'daemons/hb-resource/witness_support_test.cpp',
   'daemons/hb-witness/witness_core_test.cpp', 'common/wire/sealed_text_test.cpp',
   'common/wire/witness_key_test.cpp',
-  'common/config/own_ucast_test.cpp',
+  'common/config/own_ucast_test.cpp', 'tools/hactl/link_verdict_test.cpp', 'tools/hactl/wanted_checks_test.cpp',
 )
 joined_tests = []
 together = []
@@ -110,7 +110,7 @@ foreach folder, names : {
   'daemons/hb-role': ['role_scripts'],
   'daemons/hb-web': ['content_policy', 'http_reply', 'incidents', 'metrics', 'page'],
   'tools/control': ['local_interfaces', 'names', 'wish'],
-  'tools/hactl': ['first_files', 'join_talk', 'journal_entry',
+  'tools/hactl': ['first_files', 'join_talk', 'journal_entry', 'link_verdict', 'wanted_checks',
     'json', 'nagios', 'net_filter', 'net_packets', 'net_report', 'show',
     'timeline', 'usage', 'why', 'why_json'],
   'tools/heartbeat': ['cl_status', 'cl_status_question', 'send_arp', 'standby_words'],

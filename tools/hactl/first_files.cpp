@@ -8,6 +8,8 @@
 #include <cctype>
 #include <string_view>
 
+#include "common/config/address_spec.hpp"
+
 namespace hb::hactl {
 
 namespace {
@@ -15,11 +17,12 @@ namespace {
 // Networks of this host alone.
 constexpr std::array<std::string_view, 5> kInside = {"docker", "br-", "veth", "virbr", "lxc"};
 
+// A third node brings quorum, for which deadtime has to be five times keepalive.
 constexpr const char* kHaCf =
     "node {} {}\n"
     "bcast {}\n"
     "\n"
-    "keepalive 250ms\n"
+    "keepalive 200ms\n"
     "deadtime 1s\n"
     "warntime 500ms\n"
     "initdead 12s\n"
@@ -43,13 +46,18 @@ std::string label_of(const Wanted& wanted) {
     return {};
 }
 
+// Their netmasks may differ. Every interface has a link-local address, wherever it leads.
+bool is_neighbour(const control::LocalAddress& one, const control::LocalAddress& other) {
+    return !config::is_link_local(one.address) && in_network(other.address, one) &&
+           in_network(one.address, other);
+}
+
 const control::LocalInterface* same_network(const control::LocalInterface& one,
                                             const std::vector<control::LocalInterface>& among) {
     for (const control::LocalAddress& address : one.addresses)
         for (const control::LocalInterface& other : among)
             for (const control::LocalAddress& there : other.addresses)
-                if (there.prefix == address.prefix && in_network(there.address, address))
-                    return &other;
+                if (is_neighbour(address, there)) return &other;
     return nullptr;
 }
 
@@ -78,6 +86,9 @@ Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here,
             std::ranges::find(wanted.heartbeats, way.name) == wanted.heartbeats.end())
             continue;
         const control::LocalInterface* const other = same_network(way, ways);
+        if (other == nullptr && !wanted.heartbeats.empty())
+            return failure(fmt::format("--heartbeat {0}: {1} is not in the network of {0}",
+                                       way.name, there.name));
         if (other == nullptr) continue;
         ours.push_back(way.name);
         theirs.push_back(other->name);

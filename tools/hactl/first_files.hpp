@@ -37,7 +37,7 @@ struct FirstFiles {
     std::string haresources;
 };
 
-// Fails when the hosts share no network.
+// Fails when the hosts share no network, or not one that is wanted.
 [[nodiscard]] Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here,
                                              const HostFacts& there);
 

@@ -9,14 +9,15 @@
 #include <iostream>
 
 #include "common/config/load.hpp"
-#include "common/runtime/file_access.hpp"
 #include "common/runtime/socket_address.hpp"
-#include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "tools/control/line_door.hpp"
 #include "tools/control/private_line.hpp"
+#include "tools/hactl/address_in_use.hpp"
 #include "tools/hactl/files.hpp"
+#include "tools/hactl/link_trial.hpp"
 #include "tools/hactl/set_up.hpp"
+#include "tools/hactl/wanted_checks.hpp"
 
 namespace hb::hactl {
 
@@ -51,6 +52,10 @@ Result<runtime::UniqueFd> listen_at(std::uint16_t port) {
     return errno_failure(fmt::format("tcp/{}", port));
 }
 
+void add_problems(std::vector<std::string>& all, const std::vector<std::string>& more) {
+    all.insert(all.end(), more.begin(), more.end());
+}
+
 class Invitation {
   public:
     Invitation(const InitOptions& options, HostFacts here, Files there_already)
@@ -62,12 +67,9 @@ class Invitation {
     // What stands in the way before the other host is invited.
     [[nodiscard]] std::vector<std::string> problems() {
         if (const auto message = files_message(files_); !message) return {message.error().text};
-        if (!is_new()) return check_files(files_, options_.config_dir).problems;
-        HostFacts other = here_;
-        other.name = "the-other-host";
-        const auto files = compose(other);
-        return files ? check_files(files->first, options_.config_dir).problems
-                     : std::vector{files.error().text};
+        std::vector<std::string> all = is_new() ? problems_of_new_files() : problems_of_old_files();
+        add_problems(all, LinkTrial(settings_).problems());
+        return all;
     }
 
     void print_line() const {
@@ -79,6 +81,9 @@ class Invitation {
         if (options_.port != kSetUpPort) host += fmt::format(":{}", options_.port);
         fmt::print("On the other host, as root, within 15 minutes:\n\n  hactl join {} {}\n\n", host,
                    secret_);
+        fmt::print("Until then, the firewall of this host has to let in tcp/{}.\n", options_.port);
+        if (const std::string ports = heartbeat_ports(settings_); !ports.empty())
+            fmt::print("For heartbeats, both firewalls have to let in {}.\n", ports);
         std::fflush(stdout);
     }
 
@@ -112,9 +117,52 @@ class Invitation {
 
     [[nodiscard]] bool is_new() const { return files_.empty(); }
 
+    std::vector<std::string> problems_of_old_files() {
+        Checked checked = check_files(files_, options_.config_dir);
+        settings_ = std::move(checked.settings);
+        if (const auto ignored = not_configured(options_.wanted, settings_); !ignored.empty())
+            checked.problems.push_back(fmt::format(
+                "the configuration in {0} does not have {1}. Edit it and run 'hactl apply'; or, to "
+                "begin again, stop ha-suite on both hosts and remove {0}/ha.cf",
+                options_.config_dir, fmt::join(ignored, ", ")));
+        return checked.problems;
+    }
+
+    // This host stands in for the other one, which is not known yet.
+    std::vector<std::string> problems_of_new_files() {
+        std::vector<std::string> all = heartbeat_problems(options_.wanted, here_);
+        Wanted wanted = options_.wanted;
+        if (!all.empty()) wanted.heartbeats.clear();  // so that the rest is checked in this run
+        if (const auto address = config::parse_address_spec(wanted.address); !address) {
+            all.push_back(
+                fmt::format("--address: {}. It is written like 10.0.0.5/24", address.error().text));
+            return all;
+        }
+        const auto files = compose(wanted, {"the-other-host", here_.interfaces});
+        if (!files) {
+            all.push_back(files.error().text);
+            return all;
+        }
+        Checked checked = check_files(files->first, options_.config_dir);
+        settings_ = std::move(checked.settings);
+        add_problems(all, checked.problems);
+        add_problems(all, problems_on(here_));
+        add_problems(all, addresses_in_use(group_addresses(settings_), here_));
+        add_problems(all, write_problems(files->first, options_.config_dir, options_.run_dir));
+        return all;
+    }
+
+    [[nodiscard]] std::vector<std::string> problems_on(const HostFacts& host) const {
+        std::vector<std::string> all;
+        for (const config::AddressSpec& spec : group_addresses(settings_))
+            add_problems(all, address_problems(spec, host));
+        return all;
+    }
+
     // Of this host, and of the other one.
-    [[nodiscard]] Result<std::pair<Files, Files>> compose(const HostFacts& other) const {
-        const auto made = first_files(options_.wanted, here_, other);
+    [[nodiscard]] Result<std::pair<Files, Files>> compose(const Wanted& wanted,
+                                                          const HostFacts& other) const {
+        const auto made = first_files(wanted, here_, other);
         if (!made) return std::unexpected(made.error());
         const auto with = [&](const std::string& ha_cf) {
             return Files{{"ha.cf", {ha_cf, true}},
@@ -127,7 +175,11 @@ class Invitation {
     Result<std::pair<Files, Files>> files_for(const HostFacts& other) const {
         if (other.name == here_.name)
             return failure(fmt::format("both hosts are named {}: see 'uname -n'", other.name));
-        if (is_new()) return compose(other);
+        if (is_new()) {
+            const std::vector<std::string> problems = problems_on(other);
+            if (!problems.empty()) return failure(fmt::format("{}", fmt::join(problems, "; ")));
+            return compose(options_.wanted, other);
+        }
         const config::Loaded loaded = config::load_directory(options_.config_dir);
         if (!loaded.settings.find_node(other.name))
             return failure(fmt::format("ha.cf here names {}, and not {}",
@@ -142,7 +194,10 @@ class Invitation {
         if (!said) return std::unexpected(said.error());
         const auto other = parse_joiner(*said);
         const auto files = other ? files_for(other->facts) : std::unexpected(other.error());
-        const auto offer = files ? files_message(files->second) : std::unexpected(files.error());
+        const std::string trial =
+            other && other->tries_links ? control::PrivateLine::new_secret() : "";
+        const auto offer =
+            files ? files_message(files->second, trial) : std::unexpected(files.error());
         if (!offer) {
             const auto ignored = line.send(refusal_message(offer.error().text), by());
             return std::unexpected(offer.error());
@@ -154,6 +209,9 @@ class Invitation {
         if (!problems->empty())
             return failure(
                 fmt::format("{} cannot use these files: {}", other->facts.name, problems->front()));
+        if (!trial.empty())
+            if (auto tried = try_links(line, files->first, trial, other->facts.name); !tried)
+                return tried;
         if (is_new()) {
             if (auto written = write_files(files->first, options_.config_dir); !written)
                 return written;
@@ -162,6 +220,25 @@ class Invitation {
         fmt::print("{} has joined\n", other->facts.name);
         if (!other->keeps_closed) warn_of_open_copies(other->facts.name);
         return line.send(start_message(), by());
+    }
+
+    // Two nodes that do not hear each other would each wait for the other, and then both start.
+    Result<void> try_links(control::PrivateLine& line, const Files& files, const std::string& word,
+                           const std::string& other) const {
+        const config::Settings settings = check_files(files, options_.config_dir).settings;
+        const auto heard = LinkTrial(settings).run(line, control::LineEnd::kListens, word);
+        if (!heard) return std::unexpected(heard.error());
+        const LinkVerdict verdict = judge_links(settings, *heard, here_.name, other);
+        if (!verdict.is_hopeless) {
+            print_verdict(verdict, "init");
+            return {};
+        }
+        const std::string why = fmt::format(
+            "no heartbeat would get through. {}. Nothing was changed, and the same line works "
+            "again",
+            fmt::join(verdict.faults, ". "));
+        const auto ignored = line.send(refusal_message(why), runtime::now() + kTalk);
+        return failure(why);
     }
 
     void warn_of_open_copies(const std::string& host) const {
@@ -175,21 +252,11 @@ class Invitation {
 
     const InitOptions& options_;
     HostFacts here_;
-    Files files_;  // empty: they are made when the other host is known
+    Files files_;                // empty: they are made when the other host is known
+    config::Settings settings_;  // of those files, as far as they are known before that
     std::string secret_;
     std::string keys_ = new_authkeys("xchacha20-poly1305", 1);
 };
-
-Files read_files(const std::string& config_dir) {
-    Files files;
-    for (const std::string_view name : kGivenFiles) {
-        const std::string path = fmt::format("{}/{}", config_dir, name);
-        const bool is_open = runtime::mode_for_copy(path) == runtime::kOpenFile;
-        if (const auto text = runtime::read_state_file(path); text && *text)
-            files.emplace(name, GivenFile{**text, is_open});
-    }
-    return files;
-}
 
 }  // namespace
 
@@ -211,6 +278,7 @@ ExitCode run_init(InitOptions options) {
                            ExitCode::kUsage);
     Invitation invitation(options, std::move(*here), there.contains("ha.cf") ? there : Files{});
     if (const std::vector<std::string> problems = invitation.problems(); !problems.empty()) {
+        std::fflush(stdout);
         for (const std::string& problem : problems)
             fmt::print(stderr, "{}\n", problem);
         return ExitCode::kBadConfig;

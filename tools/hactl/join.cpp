@@ -12,6 +12,7 @@
 
 #include "common/runtime/system_clock.hpp"
 #include "tools/control/private_line.hpp"
+#include "tools/hactl/link_trial.hpp"
 #include "tools/hactl/set_up.hpp"
 
 namespace hb::hactl {
@@ -69,14 +70,42 @@ Result<runtime::UniqueFd> connect_to(const Place& place) {
         place.host, place.port, std::strerror(error)));
 }
 
+struct Offer {
+    Files files;
+    std::string trial;  // the word for a LinkTrial; empty: the first host makes none
+};
+
 // What the first host has for this one.
-Result<Files> ask_for_files(control::PrivateLine& line, const HostFacts& here) {
+Result<Offer> ask_for_files(control::PrivateLine& line, const HostFacts& here) {
     const MonoTime by = runtime::now() + kTalk;
     if (auto sent = line.send(joiner_message(here), by); !sent)
         return std::unexpected(sent.error());
     const auto answer = line.receive(by);
     if (!answer) return std::unexpected(answer.error());
-    return parse_files(*answer);
+    auto files = parse_files(*answer);
+    if (!files) return std::unexpected(files.error());
+    return Offer{std::move(*files), parse_trial(*answer)};
+}
+
+// Tries the links, and waits for the first host's word to go on.
+ExitCode agree_to_start(control::PrivateLine& line, const std::string& trial,
+                        const config::Settings& settings, const HostFacts& here) {
+    LinkVerdict verdict;
+    if (!trial.empty()) {
+        const auto heard = LinkTrial(settings).run(line, control::LineEnd::kConnects, trial);
+        if (!heard) return cannot_join(heard.error().text, ExitCode::kLost);
+        verdict = judge_links(settings, *heard, here.name, "the first host");
+    }
+    const auto said = line.receive(runtime::now() + kTalk);
+    if (!said) return cannot_join(said.error().text, ExitCode::kLost);
+    if (const auto start = parse_start(*said); !start)
+        return cannot_join(start.error().text,
+                           verdict.is_hopeless ? ExitCode::kRefused : ExitCode::kLost);
+    print_verdict(verdict, "join");
+    const bool all_work = verdict.working.size() == settings.media.size();
+    if (const std::string ports = heartbeat_ports(settings); !all_work && !ports.empty())
+        fmt::print("For heartbeats, both firewalls have to let in {}.\n", ports);
+    return ExitCode::kDone;
 }
 
 }  // namespace
@@ -90,19 +119,21 @@ ExitCode run_join(const JoinOptions& options) {
     auto line = control::PrivateLine::begin(std::move(*socket), options.secret,
                                             control::LineEnd::kConnects, runtime::now() + kTalk);
     if (!line) return cannot_join(line.error().text, ExitCode::kRefused);
-    const auto files = ask_for_files(*line, *here);
-    if (!files) return cannot_join(files.error().text, ExitCode::kRefused);
-    const Checked checked = check_files(*files, options.config_dir);
-    const MonoTime by = runtime::now() + kTalk;
-    const auto sent = line->send(problems_message(checked.problems), by);
+    const auto offer = ask_for_files(*line, *here);
+    if (!offer) return cannot_join(offer.error().text, ExitCode::kRefused);
+    Checked checked = check_files(offer->files, options.config_dir);
+    for (const std::vector<std::string>& more :
+         {write_problems(offer->files, options.config_dir, options.run_dir),
+          LinkTrial(checked.settings).problems()})
+        checked.problems.insert(checked.problems.end(), more.begin(), more.end());
+    const auto sent = line->send(problems_message(checked.problems), runtime::now() + kTalk);
     for (const std::string& problem : checked.problems)
         fmt::print(stderr, "{}\n", problem);
     if (!checked.problems.empty()) return ExitCode::kBadConfig;
-    const auto start = sent ? line->receive(by) : std::unexpected(sent.error());
-    if (!start) return cannot_join(start.error().text, ExitCode::kLost);
-    if (const auto said = parse_start(*start); !said)
-        return cannot_join(said.error().text, ExitCode::kLost);
-    if (const auto written = write_files(*files, options.config_dir); !written)
+    if (!sent) return cannot_join(sent.error().text, ExitCode::kLost);
+    const ExitCode agreed = agree_to_start(*line, offer->trial, checked.settings, *here);
+    if (agreed != ExitCode::kDone) return agreed;
+    if (const auto written = write_files(offer->files, options.config_dir); !written)
         return cannot_join(written.error().text, ExitCode::kRefused);
     if (options.no_start) return ExitCode::kDone;
     return start_suite(checked.settings, options.run_dir);

@@ -61,12 +61,16 @@ std::string joiner_message(const HostFacts& facts) {
                               {"can_arp", one.can_arp},
                               {"addresses", addresses}});
     }
-    return message_of({{"name", facts.name}, {"interfaces", interfaces}, {"keeps_closed", true}});
+    return message_of({{"name", facts.name},
+                       {"interfaces", interfaces},
+                       {"keeps_closed", true},
+                       {"tries_links", true}});
 }
 
 Result<Joiner> parse_joiner(std::string_view message) try {
     const Talk talk = Talk::parse(message);
-    Joiner joiner{{talk.at("name"), {}}, talk.value("keeps_closed", false)};
+    Joiner joiner{
+        {talk.at("name"), {}}, talk.value("keeps_closed", false), talk.value("tries_links", false)};
     if (!is_one_word(joiner.facts.name))
         return failure("the name of the other host has to be one word: see 'uname -n'");
     for (const Talk& one : talk.at("interfaces")) {
@@ -79,7 +83,7 @@ Result<Joiner> parse_joiner(std::string_view message) try {
     return failure(kAnotherVersion);
 }
 
-Result<std::string> files_message(const Files& files) {
+Result<std::string> files_message(const Files& files, const std::string& trial) {
     Talk texts = Talk::object();
     Talk open = Talk::array();
     for (const auto& [name, file] : files) {
@@ -88,7 +92,7 @@ Result<std::string> files_message(const Files& files) {
             return failure(name + " has to be in UTF-8, its comments too: iconv converts it");
         if (file.is_open) open.push_back(name);
     }
-    return message_of({{"files", texts}, {"open", open}});
+    return message_of({{"files", texts}, {"open", open}, {"trial", trial}});
 }
 
 std::string refusal_message(const std::string& why) {
@@ -112,6 +116,13 @@ Result<Files> parse_files(std::string_view message) try {
     return failure(kAnotherVersion);
 }
 
+std::string parse_trial(std::string_view message) try {
+    constexpr std::size_t kMostWordBytes = 64;
+    return Talk::parse(message).value("trial", std::string()).substr(0, kMostWordBytes);
+} catch (const Talk::exception&) {
+    return {};
+}
+
 std::string problems_message(const std::vector<std::string>& problems) {
     return message_of({{"problems", problems}});
 }
@@ -127,12 +138,24 @@ Result<std::vector<std::string>> parse_problems(std::string_view message) try {
     return failure(kAnotherVersion);
 }
 
+std::string heard_message(const std::vector<bool>& links) {
+    return message_of({{"heard", links}});
+}
+
+Result<std::vector<bool>> parse_heard(std::string_view message) try {
+    return Talk::parse(message).at("heard").get<std::vector<bool>>();
+} catch (const Talk::exception&) {
+    return failure(kAnotherVersion);
+}
+
 std::string start_message() {
     return message_of({{"start", true}});
 }
 
 Result<void> parse_start(std::string_view message) try {
-    if (!Talk::parse(message).at("start").get<bool>()) return failure(kAnotherVersion);
+    const Talk talk = Talk::parse(message);
+    if (talk.contains("refused")) return failure(sentence_in(talk.at("refused")));
+    if (!talk.at("start").get<bool>()) return failure(kAnotherVersion);
     return {};
 } catch (const Talk::exception&) {
     return failure(kAnotherVersion);

@@ -1,10 +1,12 @@
 // What `hactl init` and `hactl join` say to each other over a PrivateLine. It is JSON, one message
 // each way in turn:
-//   second  {"name", "interfaces": [...], "keeps_closed": true}
-//   first   {"files": {"ha.cf": text, ...}, "open": [names]}, or {"refused": why}
+//   second  {"name", "interfaces": [...], "keeps_closed": true, "tries_links": true}
+//   first   {"files": {"ha.cf": text, ...}, "open": [names], "trial": word}, or {"refused": why}
 //   second  {"problems": [...]}: the errors of these files on its own host; none: it takes them
-//   first   {"start": true}
-// Version 0.1.0 says neither "keeps_closed" nor "open".
+//   both    {"heard": [true, false, ...]}, after a LinkTrial with that word
+//   first   {"start": true}, or {"refused": why}
+// Version 0.1.0 says none of "keeps_closed", "tries_links", "open" and "trial". With it there is no
+// trial.
 //
 // Pure. A message of another form is an error, and what is printed of one is plain text.
 #pragma once
@@ -36,18 +38,24 @@ using Files = std::map<std::string, GivenFile>;  // by name
 struct Joiner {
     HostFacts facts;
     bool keeps_closed = true;  // false: it lets every user read all files but the keys
+    bool tries_links = true;
 };
 [[nodiscard]] std::string joiner_message(const HostFacts& facts);
 [[nodiscard]] Result<Joiner> parse_joiner(std::string_view message);
 
 // Fails for a file that is not in UTF-8, which JSON cannot carry.
-[[nodiscard]] Result<std::string> files_message(const Files& files);
+[[nodiscard]] Result<std::string> files_message(const Files& files, const std::string& trial = {});
 [[nodiscard]] std::string refusal_message(const std::string& why);
 // The error of a refusal is its reason.
 [[nodiscard]] Result<Files> parse_files(std::string_view message);
+// Of the same message. Empty: there is no trial.
+[[nodiscard]] std::string parse_trial(std::string_view message);
 
 [[nodiscard]] std::string problems_message(const std::vector<std::string>& problems);
 [[nodiscard]] Result<std::vector<std::string>> parse_problems(std::string_view message);
+
+[[nodiscard]] std::string heard_message(const std::vector<bool>& links);
+[[nodiscard]] Result<std::vector<bool>> parse_heard(std::string_view message);
 
 [[nodiscard]] std::string start_message();
 [[nodiscard]] Result<void> parse_start(std::string_view message);

@@ -1,11 +1,14 @@
 #include "tools/hactl/set_up.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdio>
+#include <cstring>
 #include <filesystem>
 #include <set>
 #include <thread>
@@ -84,6 +87,38 @@ Checked check_files(const Files& files, const std::string& config_dir) {
     return checked;
 }
 
+Files read_files(const std::string& config_dir) {
+    Files files;
+    for (const std::string_view name : kGivenFiles) {
+        const std::string path = fmt::format("{}/{}", config_dir, name);
+        const bool is_open = runtime::mode_for_copy(path) == runtime::kOpenFile;
+        if (const auto text = runtime::read_state_file(path); text && *text)
+            files.emplace(name, GivenFile{**text, is_open});
+    }
+    return files;
+}
+
+std::vector<std::string> write_problems(const Files& files, const std::string& config_dir,
+                                        const std::string& run_dir) {
+    std::vector<std::string> problems;
+    std::error_code error;
+    fs::path nearest = fs::absolute(config_dir, error);
+    while (!fs::exists(nearest, error) && nearest.has_relative_path())
+        nearest = nearest.parent_path();
+    if (::access((nearest / ".").c_str(), W_OK) != 0)
+        problems.push_back(fmt::format("{}: {}: the files need a directory that can be written",
+                                       nearest.string(), std::strerror(errno)));
+    const Files there = read_files(config_dir);
+    const auto is_there = [&](const Files::value_type& file) {
+        const auto found = there.find(file.first);
+        return found != there.end() && found->second.text == file.second.text;
+    };
+    if (!std::ranges::all_of(files, is_there) && control::Client::connect(run_dir))
+        problems.emplace_back(
+            "ha-suite runs on this host with other files: 'systemctl stop ha-suite' comes first");
+    return problems;
+}
+
 Result<void> write_files(const Files& files, const std::string& config_dir) {
     std::error_code error;
     // Who can write to the directory can run commands as root.
@@ -102,6 +137,13 @@ Result<void> write_files(const Files& files, const std::string& config_dir) {
             fmt::print("{0} is kept as {0}.before-join\n", path);
     }
     return {};
+}
+
+void print_verdict(const LinkVerdict& verdict, const char* command) {
+    if (!verdict.working.empty())
+        fmt::print("Heartbeats get through both ways: {}\n", fmt::join(verdict.working, ", "));
+    for (const std::string& fault : verdict.faults)
+        fmt::print(stderr, "hactl {}: warning: {}\n", command, fault);
 }
 
 ExitCode start_suite(const config::Settings& settings, const std::string& run_dir) {

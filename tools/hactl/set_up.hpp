@@ -12,6 +12,7 @@
 #include "tools/control/exit_code.hpp"
 #include "tools/hactl/first_files.hpp"
 #include "tools/hactl/join_talk.hpp"
+#include "tools/hactl/link_verdict.hpp"
 
 namespace hb::hactl {
 
@@ -48,9 +49,19 @@ struct Checked {
 };
 // As this host would read them.
 [[nodiscard]] Checked check_files(const Files& files, const std::string& config_dir);
+// Those of kGivenFiles that are there.
+[[nodiscard]] Files read_files(const std::string& config_dir);
+// What keeps write_files() from working, or its files from being used: a directory that cannot be
+// written, a suite that runs with other files.
+[[nodiscard]] std::vector<std::string> write_problems(const Files& files,
+                                                      const std::string& config_dir,
+                                                      const std::string& run_dir);
 // Others of these names are kept beside them, as NAME.before-join. A file that is not open is for
 // root alone, and none becomes more readable than the one that it replaces.
 [[nodiscard]] Result<void> write_files(const Files& files, const std::string& config_dir);
+
+// Of a trial that lets the set-up go on. `command`: "init" or "join".
+void print_verdict(const LinkVerdict& verdict, const char* command);
 
 // Units of groups are no longer started at boot; the suite is, and now. Then waits for the groups,
 // and says how the cluster is.

@@ -285,6 +285,7 @@ TEST(Ownership, AddressesAreAnnouncedAgainAndAgainWhileANodeIsMissing) {
     a.runs();
     EXPECT_FALSE(a.did<KeepAnnouncing>());
     for (const bool is_missing : {true, false}) {
+        a.forget();
         a.enter(is_missing ? a.view_of(2, kA, {kA}) : a.view_of(3, kA, {kA, kB}));
         const auto said = a.took<KeepAnnouncing>();
         ASSERT_EQ(said.size(), 1U);

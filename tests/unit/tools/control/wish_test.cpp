@@ -218,7 +218,7 @@ TEST(Wish, ATakeoverAndAStandbyAreCancelledToo) {
     now.groups[0].course = {.destination = kA};
     now.groups[1].course = {.destination = kB};
     now.nodes[1].in_view = false;
-    EXPECT_THAT(takeover.failed(now), HasSubstr("cancelled, and 10.0.0.6 runs on node2"));
+    EXPECT_THAT(takeover.failed(now), HasSubstr("cancelled, and 10.0.0.6 runs nowhere"));
     EXPECT_THAT(standby.failed(now), HasSubstr("runs on node1: node2 is not there"));
     EXPECT_THAT(lasting.failed(now), HasSubstr("'hactl active' has ended the standby"));
     now.nodes[0].standby = true;

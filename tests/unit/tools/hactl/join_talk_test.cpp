@@ -39,5 +39,14 @@ TEST(JoinTalk, NamesAFileThatIsNotInUtf8) {
                 testing::StartsWith("ha.cf has to be in UTF-8"));
 }
 
+TEST(JoinTalk, HasNoTrialWithAnOlderHost) {
+    EXPECT_FALSE(parse_joiner(R"({"name":"b","interfaces":[]})").value().tries_links);
+    EXPECT_EQ(parse_trial(R"({"files":{"ha.cf":"a"}})"), "");
+    EXPECT_TRUE(parse_joiner(joiner_message({"b", {}})).value().tries_links);
+    EXPECT_EQ(parse_trial(files_message({}, "word").value()), "word");
+    EXPECT_EQ(parse_heard(heard_message({true, false})), (std::vector{true, false}));
+    EXPECT_FALSE(parse_heard(R"({"heard":["yes"]})"));
+}
+
 }  // namespace
 }  // namespace hb::hactl

@@ -1,0 +1,40 @@
+#include "tools/hactl/link_verdict.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "common/config/parser.hpp"
+
+namespace hb::hactl {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+LinkVerdict verdict_of(const std::string& media, const HeardLinks& heard) {
+    return judge_links(config::parse_ha_cf(media).settings, heard, "one", "two");
+}
+
+TEST(LinkVerdict, NamesTheHostThatDoesNotHear) {
+    const LinkVerdict verdict =
+        verdict_of("bcast eth0 eth1 eth2\n", {{true, false, false}, {false, true, false}});
+    EXPECT_THAT(verdict.faults, ElementsAre(HasSubstr("eth0 of one: two does not hear one"),
+                                            HasSubstr("eth1 of one: one does not hear two"),
+                                            HasSubstr("one and two do not hear each other")));
+    EXPECT_TRUE(verdict.is_hopeless);
+}
+
+TEST(LinkVerdict, HasHopeInALinkThatWorksOrWasNotTried) {
+    const LinkVerdict one_works = verdict_of("bcast eth0 eth1\n", {{false, true}, {false, true}});
+    EXPECT_THAT(one_works.working, ElementsAre("udp/694 on eth1"));
+    EXPECT_FALSE(one_works.is_hopeless);
+    EXPECT_FALSE(verdict_of("ucast eth1 10.0.0.2\nbcast eth0\n", {{false}, {false}}).is_hopeless);
+}
+
+TEST(HeartbeatPorts, AreNamedOnceForEachLink) {
+    const char* const media = "udpport 700\nucast eth0 a\nucast eth0 b\nserial /dev/ttyS0\n";
+    EXPECT_EQ(heartbeat_ports(config::parse_ha_cf(media).settings), "udp/700 on eth0");
+}
+
+}  // namespace
+}  // namespace hb::hactl

@@ -1,0 +1,69 @@
+#include "tools/hactl/wanted_checks.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "common/config/parser.hpp"
+
+namespace hb::hactl {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+HostFacts host_one() {
+    const auto own = [](const char* address, unsigned prefix) {
+        return control::LocalAddress{IpAddress::parse(address).value(), prefix, ""};
+    };
+    return {"one",
+            {{.name = "lo", .up = true, .addresses = {own("10.0.0.80", 32)}},
+             {.name = "eth0",
+              .up = true,
+              .can_arp = true,
+              .addresses = {own("10.0.0.1", 24), own("fd00::1", 64)}},
+             {.name = "eth1", .can_arp = true}}};
+}
+
+std::vector<std::string> problems_of(const char* address) {
+    return address_problems(config::parse_address_spec(address).value(), host_one());
+}
+
+TEST(WantedAddress, Fits) {
+    for (const char* address : {"10.0.0.5", "10.0.0.5/24", "10.0.0.5/32", "10.0.0.5/16/eth0",
+                                "10.0.0.80/24", "192.0.2.1/24/eth0", "fd00::5/64"})
+        EXPECT_THAT(problems_of(address), IsEmpty()) << address;
+}
+
+TEST(WantedAddress, IsRefusedWithTheReason) {
+    for (const auto& [address, reason] :
+         {std::pair("10.0.0.1/24", "10.0.0.1 is an address of one itself, on eth0"),
+          std::pair("fd00::1/64", "fd00::1 is an address of one itself"),
+          std::pair("10.9.0.5/24", "is in no network of one (eth0 has 10.0.0.1/24, eth0 has fd00"),
+          std::pair("10.0.0.5/24/eth7", "one has no interface eth7"),
+          std::pair("192.0.2.1/24/eth1", "eth1 of one is down"),
+          std::pair("10.0.0.0", "the network's own or its broadcast address"),
+          std::pair("10.0.0.255", "the network's own or its broadcast address"),
+          std::pair("10.0.0.5/8", "write 10.0.0.5/24")})
+        EXPECT_THAT(problems_of(address), ElementsAre(HasSubstr(reason))) << address;
+}
+
+TEST(WantedHeartbeats, AreOnInterfacesThatCanCarryThem) {
+    EXPECT_THAT(heartbeat_problems({.heartbeats = {"eth0", "eth1", "eht0"}}, host_one()),
+                ElementsAre(HasSubstr("--heartbeat eth1:"), HasSubstr("--heartbeat eht0:")));
+}
+
+TEST(WantedAgain, IsComparedWithWhatIsConfigured) {
+    config::Settings settings = config::parse_ha_cf("node one two\nbcast eth0\n").settings;
+    config::Diagnostics found;
+    config::parse_haresources("one web = 10.0.0.5/24 nginx.service\n", settings, found);
+    EXPECT_THAT(not_configured({}, settings), IsEmpty());
+    EXPECT_THAT(not_configured({"10.0.0.5/24", {"nginx.service"}, "web", {"eth0"}}, settings),
+                IsEmpty());
+    EXPECT_THAT(
+        not_configured({"10.0.0.6/24", {"db.service"}, "db", {"eth1"}}, settings),
+        ElementsAre("--address 10.0.0.6/24", "db.service", "--name db", "--heartbeat eth1"));
+}
+
+}  // namespace
+}  // namespace hb::hactl

@@ -1,0 +1,55 @@
+#include "tools/hactl/address_in_use.hpp"
+
+#include <fmt/format.h>
+
+#include <optional>
+#include <tuple>
+
+#include "common/runtime/system_clock.hpp"
+#include "tools/hactl/net_listen.hpp"
+#include "tools/hactl/wanted_checks.hpp"
+
+namespace hb::hactl {
+
+namespace {
+
+constexpr int kTimesAsked = 3;
+constexpr Duration kAnswerWithin = 200ms;
+
+// For an address of another subnet it asks from 0.0.0.0, or a router with proxy ARP would answer.
+std::optional<IpAddress> asker_for(const IpAddress& address,
+                                   const control::LocalInterface& interface) {
+    for (const control::LocalAddress& own : interface.addresses)
+        if (address.is_v4() ? control::in_network(address, own)
+                            : config::is_link_local(own.address))
+            return own.address;
+    return address.is_v4() ? std::optional(IpAddress::v4(0)) : std::nullopt;
+}
+
+}  // namespace
+
+std::vector<std::string> addresses_in_use(const std::vector<config::AddressSpec>& addresses,
+                                          const HostFacts& here) {
+    auto listener = NetListener::open();
+    if (!listener || addresses.empty()) return {};
+    for (int round = 0; round < kTimesAsked; round++) {
+        for (const config::AddressSpec& spec : addresses) {
+            const control::LocalInterface* const interface = interface_for(spec, here);
+            if (interface == nullptr || !interface->can_arp) continue;
+            if (const auto asker = asker_for(spec.address, *interface))
+                std::ignore = listener->ask(*interface, *asker, spec.address);
+        }
+        listener->listen(runtime::now() + kAnswerWithin, [](const HeardPacket&) {});
+    }
+    std::vector<std::string> problems;
+    for (const config::AddressSpec& spec : addresses)
+        if (const control::LocalInterface* const interface = interface_for(spec, here))
+            for (const MacAddress& mac : listener->answers(interface->index, spec.address))
+                problems.push_back(fmt::format(
+                    "{} is in use: {} answers for it on {}. Choose a free address, or first take "
+                    "it off that host",
+                    spec.address.to_string(), mac.to_string(), interface->name));
+    return problems;
+}
+
+}  // namespace hb::hactl

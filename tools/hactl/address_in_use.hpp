@@ -1,0 +1,18 @@
+// Asks the network whether another host has an address that is to become a group's. Needs root, and
+// blocks for less than a second.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/config/address_spec.hpp"
+#include "tools/hactl/first_files.hpp"
+
+namespace hb::hactl {
+
+// A sentence for each address that a host answers for. One that cannot be asked for counts as free:
+// the suite asks again before it takes it.
+[[nodiscard]] std::vector<std::string> addresses_in_use(
+    const std::vector<config::AddressSpec>& addresses, const HostFacts& here);
+
+}  // namespace hb::hactl

@@ -1,0 +1,30 @@
+// What `hactl init` and `hactl join` say of the ports of a configuration, and of their trial
+// (link_trial.hpp). Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/config/settings.hpp"
+
+namespace hb::hactl {
+
+// For each `bcast` link, in the order of ha.cf: whether the other host was heard on it.
+struct HeardLinks {
+    std::vector<bool> here;
+    std::vector<bool> there;
+};
+
+struct LinkVerdict {
+    std::vector<std::string> working;  // "udp/694 on eth0"
+    std::vector<std::string> faults;   // a sentence for each of the others
+    bool is_hopeless = false;          // no link works both ways, and no other medium is left
+};
+
+[[nodiscard]] LinkVerdict judge_links(const config::Settings& settings, const HeardLinks& heard,
+                                      const std::string& here, const std::string& there);
+
+// "udp/694 on eth0, udp/694 on eth1". Empty: there are only serial lines.
+[[nodiscard]] std::string heartbeat_ports(const config::Settings& settings);
+
+}  // namespace hb::hactl

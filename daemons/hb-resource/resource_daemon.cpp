@@ -253,6 +253,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](ipc::FenceRequest& m) { to_fence(m); },
             [&](StartGroup& m) { agents_->start(m.group); },
             [&](StopGroup& m) { agents_->stop(m.group); },
+            [&](EndStart& m) { agents_->end_start(m.group); },
             [&](AskGroup& m) { agents_->ask(m.group); },
             [&](GroupReleased& m) {
                 agents_->release(m.group);

@@ -189,6 +189,25 @@ TEST_F(GroupAgentsTest, AHungScriptIsKilledWithItsChildren) {
     EXPECT_FALSE(has("10.0.0.5"));
 }
 
+TEST_F(GroupAgentsTest, AStartThatIsEndedIsStoppedAndHasNotFailed) {
+    settings_.call_times = {{.kind = config::CallKind::kStart, .time = 1h}};
+    open();
+    dir_.write("hang-start", "");
+    for (int round = 0; round < 2; round++) {
+        agents_->start(name_);
+        until([&] { return std::filesystem::exists(dir_ / "sleeper"); });
+        std::filesystem::remove(dir_ / "sleeper");
+        agents_->stop(name_);
+        agents_->end_start(name_);
+        const GroupDone done = result();
+        EXPECT_EQ(done.answer, Answer::kStopped);
+        EXPECT_FALSE(done.after_start);
+        EXPECT_THAT(calls(), ElementsAre("svc a b status", "svc a b start", "svc a b stop"));
+        EXPECT_THAT(running_, IsEmpty());
+        EXPECT_FALSE(has("10.0.0.5"));
+    }
+}
+
 // Whose end is kept from its parent, as that of a process that hangs in the kernel is.
 TEST_F(GroupAgentsTest, AStatusThatSurvivesItsKillIsAnsweredWithoutIt) {
     settings_.call_times = {{.kind = config::CallKind::kStatus, .time = 500ms}};

@@ -96,6 +96,10 @@ void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation
     });
 }
 
+void KernelAgents::cancel(std::uint64_t id) {
+    node_.kernel().end_start(id);
+}
+
 // ---- places
 
 void KernelAgents::look_at_places() {

@@ -33,7 +33,7 @@ class KernelAgents final : public resource::GroupAgents {
         const config::Settings& settings, const config::Group& group) const override;
     void has_resources(const config::Group& group, const GroupName& whole) override;
     void run(std::uint64_t id, const resource::RunOperation& operation) override;
-    void cancel(std::uint64_t) override {}
+    void cancel(std::uint64_t id) override;
     [[nodiscard]] bool acts() const;
 
     Node& node_;

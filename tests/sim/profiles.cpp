@@ -355,6 +355,22 @@ Profile slow_stops_of_a_minority() {
     return p;
 }
 
+namespace {
+
+void slow_starts(ClusterConfig& c) {
+    c.agents.start = {c.deadtime / 2, c.deadtime * 3, 0ns, 0};
+    c.agents.timeout = c.deadtime * 6;
+}
+
+}  // namespace
+
+Profile slow_starts_of_a_minority() {
+    Profile p = quorum_islands();
+    p.faults = weights({{F::kAllCables, 8}, {F::kCutNode, 3}, {F::kMove, 6}, {F::kDies, 3}});
+    p.adjust = slow_starts;
+    return p;
+}
+
 Profile ping_islands() {
     Profile p = base(
         2, 2,
@@ -496,6 +512,14 @@ Profile there_and_back() {
     Profile p = scripted(scripts::there_and_back);
     p.nodes_high = 3;
     p.adjust = [](ClusterConfig& c) { c.link.delay = {c.deadtime / 100, c.deadtime / 15, 0ns, 0}; };
+    return p;
+}
+
+Profile cut_off_while_starting() {
+    Profile p = scripted(scripts::cut_off_while_starting);
+    p.nodes_low = p.nodes_high = 3;
+    p.quorum = true;
+    p.adjust = slow_starts;
     return p;
 }
 

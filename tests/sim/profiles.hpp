@@ -34,6 +34,7 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile old_frames();
 [[nodiscard]] Profile quorum_islands();
 [[nodiscard]] Profile slow_stops_of_a_minority();
+[[nodiscard]] Profile slow_starts_of_a_minority();
 [[nodiscard]] Profile ping_islands();
 [[nodiscard]] Profile mute_pings();
 [[nodiscard]] Profile fabric();
@@ -55,6 +56,7 @@ Profile regroupings();
 [[nodiscard]] Profile one_of_many_dies();
 [[nodiscard]] Profile there_and_back();
 [[nodiscard]] Profile killed_while_starting();
+[[nodiscard]] Profile cut_off_while_starting();
 [[nodiscard]] Profile ack_before_view();
 [[nodiscard]] Profile ack_of_the_dead();
 [[nodiscard]] Profile deadtime_grows_behind_a_cut();

@@ -120,6 +120,28 @@ void killed_while_starting(Cluster& cluster, Faults&) {
     wait(cluster, part(cluster, 150, 200));
 }
 
+void cut_off_while_starting(Cluster& cluster, Faults&) {
+    settle(cluster);
+    wait(cluster, cluster.config().longest_start());
+    const std::string owner = cluster.holders(0);
+    if (owner.size() != 1) return;
+    const NodeId from = node_id(static_cast<std::size_t>(owner[0] - 'a'));
+    const std::uint64_t history = cluster.world().prng().below(3);
+    const NodeId starter = history == 0 ? from : node_id((rank(from) + 1) % cluster.size());
+    SimKernel& kernel = cluster.node(starter).kernel();
+    if (history == 0)
+        kernel.dies(0, cluster.config().groups[0].resources - 1);
+    else
+        all_groups(cluster, starter, ipc::RequestKind::kTakeover);
+    for (int n = 0; n < 200 && !kernel.start_under_way(0); n++)
+        wait(cluster, cluster.config().deadtime / 50);
+    if (history == 2) all_groups(cluster, from, ipc::RequestKind::kTakeover);
+    wait(cluster, part(cluster, 5, 30));
+    cluster.set_all_cables(starter, false);
+    wait(cluster, part(cluster, 400, 600));
+    cluster.set_all_cables(starter, true);
+}
+
 void starts_fail_and_kills(Cluster& cluster, Faults&) {
     for (const NodeId n : {kA, kB})
         cluster.node(n).kernel().faults(0).start_fails = true;

@@ -16,6 +16,9 @@ void off_and_back_behind_a_cut(Cluster& cluster, Faults& faults);
 void there_and_back(Cluster& cluster, Faults& faults);
 // Claims: hb-resource dies while it starts a group, heartbeats cut, its master slow.
 void killed_while_starting(Cluster& cluster, Faults& faults);
+// L10: a node loses all cables during a slow start: after a move, after a move that was taken back,
+// or in a restart in place.
+void cut_off_while_starting(Cluster& cluster, Faults& faults);
 // T9.3: A waits for a lease, B starts alone, the heartbeats come back.
 void ack_before_view(Cluster& cluster, Faults& faults);
 // X1: the same, and B's hb-membership dies right behind its new view.

@@ -162,6 +162,17 @@ void SimKernel::finish(std::uint64_t number) {
     call.done(call.result);
 }
 
+void SimKernel::end_start(std::uint64_t id) {
+    for (Call& call : calls_) {
+        if (call.result.id != id || call.operation != Operation::kStart) continue;
+        world_.say(who_, "the start of resource {} of group {} is killed", call.resource,
+                   config_.groups[call.group].name);
+        call.effective = false;
+        call.result.outcome = OperationDone::Outcome::kTimeout;
+        later(Duration::zero(), [this, number = call.number] { finish(number); });
+    }
+}
+
 void SimKernel::kill_calls() {
     if (!calls_.empty()) world_.say(who_, "{} unfinished agent calls killed", calls_.size());
     calls_.clear();

@@ -65,6 +65,8 @@ class SimKernel {
 
     // ---- agents
     void run(const resource::RunOperation& operation, Done done);
+    // Kills the start with this id, of the hb-resource that lives: what it did stays done.
+    void end_start(std::uint64_t id);
     void kill_calls();  // what they did stays done
     void set_frozen(bool frozen);
     AgentFaults& faults(std::size_t group) { return faults_.at(group); }

@@ -69,6 +69,12 @@ void GroupAgents::stop(const GroupName& group) {
     carry_out(actions);
 }
 
+void GroupAgents::end_start(const GroupName& group) {
+    std::vector<RunnerAction> actions;
+    groups_.at(group).runner->end_start(actions);
+    carry_out(actions);
+}
+
 void GroupAgents::ask(const GroupName& group) {
     std::vector<RunnerAction> actions;
     groups_.at(group).runner->ask(clock_.now(), actions);
@@ -188,7 +194,6 @@ void GroupAgents::carry_out(std::vector<RunnerAction>& actions) {
         } else if (const auto* trouble = std::get_if<GroupTrouble>(&action)) {
             results_.emplace_back(*trouble);
         } else if (const auto* cancelled = std::get_if<CancelOperation>(&action)) {
-            // Its answer still comes, and is ignored.
             for (const auto& [id, caller] : callers_)
                 if (caller.id == cancelled->id && caller.group == cancelled->group) {
                     cancel(id);

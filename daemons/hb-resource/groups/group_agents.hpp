@@ -65,6 +65,8 @@ class GroupAgents {
 
     virtual void start(const GroupName& group);
     virtual void stop(const GroupName& group);
+    // Its stop does not wait for a call that is starting a resource: that call is ended.
+    void end_start(const GroupName& group);
     void ask(const GroupName& group);
     virtual void announce(const GroupName& group) = 0;
     virtual void keep_announcing(bool /*on*/) {}
@@ -85,7 +87,8 @@ class GroupAgents {
     virtual void has_resources(const config::Group& group, const GroupName& whole) = 0;
     // answer() follows, with this id, once; inside, or later.
     virtual void run(std::uint64_t id, const RunOperation& operation) = 0;
-    virtual void cancel(std::uint64_t id) = 0;  // of no use any more
+    // Of a status or a start, which is to end as soon as it can. It is still answered.
+    virtual void cancel(std::uint64_t id) = 0;
     // The group runs: from now on, notice when another program removes one of its resources.
     virtual void keep_running(const GroupName& /*group*/) {}
 

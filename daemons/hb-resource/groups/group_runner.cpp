@@ -94,6 +94,20 @@ void GroupRunner::stop(MonoTime now, std::vector<RunnerAction>& out) {
     }
 }
 
+void GroupRunner::end_start(std::vector<RunnerAction>& out) {
+    if (!wanted_.stop || std::exchange(wanted_.at_once, true)) return;
+    for (const auto& [id, resource] : step_.waiting_for) {
+        if (phase_ == Phase::kStarting && !settings_.resources[resource].together)
+            out.emplace_back(
+                Event{"resource-start-ended",
+                      Level::kWarn,
+                      fmt::format("Ending the start of {}: another node may take its group soon",
+                                  word(resource)),
+                      {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
+        out.emplace_back(CancelOperation{id, settings_.group});
+    }
+}
+
 void GroupRunner::ask(MonoTime now, std::vector<RunnerAction>& out) {
     if (phase_ == Phase::kIdle)
         begin_ask(now, out);
@@ -128,7 +142,7 @@ void GroupRunner::begin_stop(std::size_t last_wave, MonoTime now, std::vector<Ru
         phase_ = Phase::kStopping;
         problem_.clear();
     }
-    wanted_.stop = false;
+    wanted_.stop = wanted_.at_once = false;
     restart_ = {};
     change_ = {};
     stop_problem_.clear();
@@ -178,6 +192,7 @@ void GroupRunner::handle(const OperationDone& done, MonoTime now, std::vector<Ru
 
 void GroupRunner::note(std::size_t resource, const OperationDone& done) {
     using Outcome = OperationDone::Outcome;
+    if (wanted_.at_once) return;  // what a cancelled call came to says nothing of the resource
     bool good = false;
     switch (phase_) {
         case Phase::kStarting:

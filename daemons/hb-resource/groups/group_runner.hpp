@@ -4,7 +4,8 @@
 // One call at a time, except that neighbours marked `together` (addresses: one netlink batch) are
 // called at once and waited for together: a *wave*. A failed start undoes the group (stops what was
 // started, right to left, the failed one first). A stop asked for during a start lets the running
-// calls end (or run into their deadline), then stops. A failed stop is retried (stop_retries,
+// calls end (or run into their deadline), then stops; end_start() cuts them short, which is no
+// failure of the start. A failed stop is retried (stop_retries,
 // 1 s apart), then the group is `failed`, and nothing left of what did not stop is touched: an
 // address stays while something that was started after it may still use it. Idempotent: a stop of
 // what is stopped succeeds.
@@ -51,7 +52,8 @@ struct RunOperation {  // answered by OperationDone with the same id
     Duration interval{};  // of a status that is asked again and again
     bool operator==(const RunOperation&) const = default;
 };
-// The answer is of no use any more. It may still come, and is ignored.
+// The call is to end now. The answer of a status is ignored; that of a start is waited for, because
+// until then the resource may still come up.
 struct CancelOperation {
     std::uint64_t id = 0;
     GroupName group;
@@ -105,6 +107,7 @@ class GroupRunner {
     // answered then: the start's own answer says more.
     void start(MonoTime now, std::vector<RunnerAction>& out);
     void stop(MonoTime now, std::vector<RunnerAction>& out);
+    void end_start(std::vector<RunnerAction>& out);          // after stop()
     void ask(MonoTime now, std::vector<RunnerAction>& out);  // status of every resource
     void handle(const OperationDone& done, MonoTime now, std::vector<RunnerAction>& out);
     void on_deadline(MonoTime now, std::vector<RunnerAction>& out);
@@ -181,6 +184,7 @@ class GroupRunner {
     };
     struct Wanted {  // asked for while calls of something else were under way
         bool stop = false;
+        bool at_once = false;  // the stop: those calls were cancelled
         bool start = false;
         bool ask = false;
     };

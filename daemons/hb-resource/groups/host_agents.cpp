@@ -258,6 +258,12 @@ void HostAgents::run_script(std::uint64_t id, const RunOperation& operation,
     scripts_.run(std::move(script));
 }
 
+// The kernel answers for an address at once.
+void HostAgents::cancel(std::uint64_t id) {
+    scripts_.cancel(id);
+    units_.cancel(id);
+}
+
 void HostAgents::ended(OperationDone done) {
     if (auto call = calls_.extract(done.id); !call.empty()) {
         const auto& [word, group, operation] = call.mapped();

@@ -84,7 +84,7 @@ class HostAgents final : public GroupAgents {
     void run(std::uint64_t id, const RunOperation& operation) override;
     void run_script(std::uint64_t id, const RunOperation& operation,
                     const config::FoundAgent& agent, const Resource& resource);
-    void cancel(std::uint64_t id) override { scripts_.cancel(id); }
+    void cancel(std::uint64_t id) override;
     void ended(OperationDone done);
     void look_at_places() noexcept;
     void unit_changed(const GroupName& group, const std::string& word) noexcept;

@@ -165,14 +165,20 @@ void ScriptAgent::run(ScriptOperation operation) {
 
 void ScriptAgent::cancel(std::uint64_t id) {
     const auto found = calls_.find(id);
-    if (found == calls_.end() || found->second->operation.operation != Operation::kStatus) return;
+    if (found == calls_.end() || found->second->operation.operation == Operation::kStop) return;
     Call& call = *found->second;
     call.is_cancelled = true;
     if (call.process) return call.process->end(Duration::zero());
     if (!call.is_waiting) return;
     call.is_waiting = false;
     pacer_.ended(id);
-    finish(call, Outcome::kTimeout, "not wanted any more");
+    finish_cancelled(call, false);
+}
+
+// Of a start that was cut short anything may be left; of one that had not begun, nothing.
+void ScriptAgent::finish_cancelled(Call& call, bool was_starting) {
+    const bool refused = call.operation.operation == Operation::kStart && !was_starting;
+    finish(call, refused ? Outcome::kFailed : Outcome::kTimeout, "not wanted any more", refused);
 }
 
 void ScriptAgent::call(Call& call, Operation verb) {
@@ -337,6 +343,7 @@ void ScriptAgent::ended(Call& call, const runtime::ExitStatus& end) {
         call.is_over = true;
         return deliver_.schedule();
     }
+    if (call.is_cancelled) return finish_cancelled(call, call.verb == Operation::kStart);
     if (call.operation.ocf) return ocf_ended(call, end);
     if (call.verb == Operation::kStatus) return status_ended(call, end);
     if (end.ok()) return finish(call, Outcome::kOk, "");

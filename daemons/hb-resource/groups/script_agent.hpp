@@ -81,7 +81,7 @@ class ScriptAgent {
         environment_ = std::move(environment);
     }
     void run(ScriptOperation operation);
-    // A status that is not waited for any more is killed. Others are left alone.
+    // A status or a start is killed, with all that it has started. A stop is left alone.
     void cancel(std::uint64_t id);
 
   private:
@@ -100,6 +100,7 @@ class ScriptAgent {
     void status_ended(Call& call, const runtime::ExitStatus& status);
     void finish(Call& call, OperationDone::Outcome outcome, std::string detail,
                 bool refused = false);
+    void finish_cancelled(Call& call, bool was_starting);
     void deliver() noexcept;
     void say(const Call& call, Level level, std::string id, std::string text);
 

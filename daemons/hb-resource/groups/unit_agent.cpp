@@ -165,6 +165,12 @@ void UnitAgent::run(UnitOperation operation) {
     watch();
 }
 
+void UnitAgent::cancel(std::uint64_t id) {
+    const auto found = calls_.find(id);
+    if (found == calls_.end() || found->second->operation.operation != Operation::kStart) return;
+    finish(id, Outcome::kUnknown, "not wanted any more");
+}
+
 // ---- the bus
 
 bool UnitAgent::connect() {

@@ -57,6 +57,8 @@ class UnitAgent {
     UnitAgent& operator=(const UnitAgent&) = delete;
 
     void run(UnitOperation operation);
+    // A start is answered without waiting for its job, which the job of a stop then replaces.
+    void cancel(std::uint64_t id);
 
   private:
     struct Call;

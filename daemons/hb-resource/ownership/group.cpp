@@ -15,7 +15,7 @@ void Group::enter(GroupState state) {
             changes.stop_waits = false;
             return;
         case GroupState::kStopping:
-            changes.incomplete = gate.weak_evidence = false;
+            changes.incomplete = gate.weak_evidence = start_ended = false;
             return;
         case GroupState::kStopped:
             trouble.clear();

@@ -110,6 +110,7 @@ class Group {
     std::uint64_t pinned_generation = 0;
     LetGo let_go = LetGo::kNone;     // while stopping without a row
     bool let_go_when_known = false;  // L5: after a pause, as soon as it is known what is here
+    bool start_ended = false;        // L10: its agents were told so during this stop
     bool hide_stopping = false;      // test only (L5 dropped)
     GroupWishes wishes;
     GroupStarts starts;

@@ -150,7 +150,10 @@ using OwnershipInput =
 struct StartGroup {
     GroupName group;
 };
-struct StopGroup {  // also interrupts a start under way
+struct StopGroup {  // a call that is starting a resource goes to its end first
+    GroupName group;
+};
+struct EndStart {  // after StopGroup: there is no time to wait for such a call (L10)
     GroupName group;
 };
 struct AskGroup {  // what is here? (after a respawn; after cleanup)
@@ -186,9 +189,9 @@ struct LeaveDone {
 
 using OwnershipAction =
     std::variant<ipc::ResourceHello, ipc::Publish, ipc::AdminAnswer, ipc::Watch, ipc::FenceWishes,
-                 ipc::FenceRequest, StartGroup, StopGroup, AskGroup, GroupReleased, CompleteGroup,
-                 ForgetRestarts, LeaveAlone, Remember, AnnounceGroup, KeepAnnouncing, LeaveDone,
-                 Event>;
+                 ipc::FenceRequest, StartGroup, StopGroup, EndStart, AskGroup, GroupReleased,
+                 CompleteGroup, ForgetRestarts, LeaveAlone, Remember, AnnounceGroup, KeepAnnouncing,
+                 LeaveDone, Event>;
 
 class OwnershipCore {
   public:

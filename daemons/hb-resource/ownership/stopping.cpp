@@ -16,9 +16,11 @@ void Stopping::after_pause(Duration gap, bool all_held) {
         if (!g.is_active() || (!all_held && !between) || maintenance_.may_keep(g)) continue;
         any = true;
         if (g.changes.held_back) g.let_go_when_known = true;
+        end_start(g);
         if (g.state() == GroupState::kStopping || g.state() == GroupState::kFailed) continue;
         stop(g, LetGo::kStoodStill,
              fmt::format("this host paused for {} ms: another node may have taken it", to_ms(gap)));
+        end_start(g);
         g.hide_stopping = known_.s.dropped.l5_before_frame;
     }
     if (any)
@@ -47,6 +49,14 @@ void Stopping::stop(Group& g, LetGo why, std::string reason) {
         g.changes.stop_waits = waits_ = true;
 }
 
+// L10. Peers do not wait for the report of this node, only for a time. The stop may have been asked
+// for earlier, for a move; and a group that runs may be restarting a resource.
+void Stopping::end_start(Group& g) {
+    if (g.state() != GroupState::kStopping || g.changes.stop_waits) return;
+    if (known_.s.dropped.l10_end_start || std::exchange(g.start_ended, true)) return;
+    outbox_.after_publish(EndStart{g.settings.name});
+}
+
 bool Stopping::may_go_on(const Group& g) const {
     return !contact_.is_lost() && !known_.departure.is_asked() &&
            (!g.row || g.row->owner == known_.s.self);
@@ -57,6 +67,10 @@ void Stopping::stop_what_must(MonoTime now) {
     for (auto& [name, g] : known_.groups)
         if (g.state() == GroupState::kRunning || g.state() == GroupState::kStarting)
             stop_if_it_must(g, counts, now);
+    if (!contact_.is_lost()) return;
+    for (auto* all : {&known_.groups, &known_.retired})
+        for (auto& [name, g] : *all)
+            if (!maintenance_.may_keep(g)) end_start(g);
 }
 
 void Stopping::stop_if_it_must(Group& g, std::optional<OwnerTable::Loads>& counts, MonoTime now) {

@@ -1,4 +1,4 @@
-// Stopping: when this node lets go of a group (T8, T11, T12, L2, L3, L5).
+// Stopping: when this node lets go of a group (T8, T11, T12, L2, L3, L5, L10).
 #pragma once
 
 #include <string>
@@ -35,6 +35,7 @@ class Stopping {
 
   private:
     void stop_if_it_must(Group& g, std::optional<OwnerTable::Loads>& counts, MonoTime now);
+    void end_start(Group& g);
     void give_away(Group& g, const OwnerTable::Loads& counts, MonoTime now);
 
     Situation& known_;

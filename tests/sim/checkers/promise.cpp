@@ -85,10 +85,12 @@ PromiseFacts promise_facts(Cluster& cluster, NodeId starter, NodeId holder, std:
     const Duration least = config.least_deadtime();
     const Duration budget = least / 4 - least / 50 + config.handover;
     const AgentFaults& faults = j.kernel().faults(group);
-    f.stops_in_time =
-        config.longest_start() + config.longest_stop() + config.channel.longest() * 4 <= budget &&
-        !faults.stop_fails && !faults.hangs && !stop_failed(j, config.groups.at(group).name) &&
-        since(j.kernel().last_bad_call(group), config.agents.stop_retry + d);
+    // A start is ended (L10), and the answers of that call and of the stops take their time.
+    const Duration start = std::min(config.longest_start(), config.channel.longest() * 5);
+    f.stops_in_time = start + config.longest_stop() + config.channel.longest() * 4 <= budget &&
+                      !faults.stop_fails && !faults.hangs &&
+                      !stop_failed(j, config.groups.at(group).name) &&
+                      since(j.kernel().last_bad_call(group), config.agents.stop_retry + d);
     if (i.membership() != nullptr && j.membership() != nullptr) {
         const auto& mine = i.membership()->accepted();
         f.same_view = mine && mine == j.membership()->accepted() && i.resource() != nullptr &&

@@ -36,7 +36,7 @@ struct PromiseFacts {
     bool quorum = false;
     bool ping_nodes = false;  // and both nodes remember that one answered (L3)
     bool has_address = true;
-    bool stops_in_time = true;  // longest start + stop of its agents <= d/4, and none fails
+    bool stops_in_time = true;  // the longest stop of its agents <= d/4, and none fails
     // the two
     bool same_view = false;
     bool holder_off = false;            // no power: it holds nothing

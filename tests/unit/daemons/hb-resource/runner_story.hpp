@@ -6,6 +6,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -41,9 +42,9 @@ class Story {
               return settings;
           }()) {}
 
-    // "start", "stop", "ask", "leave-alone on", "wait" (to the deadline), "look a" (something
-    // happened to it), "change abX" (a reload: a and b stay, c has gone, X is new), "complete", or
-    // an answer: "a ok", "b failed", ... Returns what the runner said to it.
+    // "start", "stop", "end-start", "ask", "leave-alone on", "wait" (to the deadline), "look a"
+    // (something happened to it), "change abX" (a reload: a and b stay, c has gone, X is new),
+    // "complete", or an answer: "a ok", "b failed", ... Returns what the runner said to it.
     std::string say(const std::string& words) {
         std::vector<RunnerAction> out;
         std::istringstream in(words);
@@ -54,6 +55,8 @@ class Story {
             runner_.start(now_, out);
         else if (who == "stop")
             runner_.stop(now_, out);
+        else if (who == "end-start")
+            runner_.end_start(out);
         else if (who == "ask")
             runner_.ask(now_, out);
         else if (who == "leave-alone")
@@ -138,6 +141,7 @@ class Story {
                 const char resource = static_cast<char>('a' + run->resource);
                 EXPECT_FALSE(calls_.contains(resource)) << "two calls at once for " << resource;
                 calls_[resource] = run->id;
+                if (run->operation == Operation::kStart) starts_.insert(run->id);
                 add(fmt::format("{} {}", to_string(run->operation), resource));
             } else if (const auto* done = std::get_if<GroupDone>(&action)) {
                 detail = done->detail;
@@ -152,7 +156,7 @@ class Story {
                     continue;
                 }
                 add(fmt::format("cancel {}", call->first));
-                calls_.erase(call);
+                if (!starts_.contains(cancel->id)) calls_.erase(call);
             } else if (const auto* trouble = std::get_if<GroupTrouble>(&action)) {
                 add("! " + trouble->text);
             } else {
@@ -168,6 +172,7 @@ class Story {
     GroupRunner runner_;
     MonoTime now_{1000s};
     std::map<char, std::uint64_t> calls_;
+    std::set<std::uint64_t> starts_;  // answered also when they were cancelled
 };
 
 }  // namespace hb::resource::test

@@ -266,6 +266,19 @@ TEST_F(UnitAgentTest, DoesNotWaitLongerThanItsDeadline) {
     EXPECT_EQ(call(Operation::kStart, "good.service").outcome, Outcome::kOk) << "and goes on";
 }
 
+TEST_F(UnitAgentTest, AStartThatIsCancelledDoesNotWaitForItsJob) {
+    agent_->run({.id = ++id_,
+                 .operation = Operation::kStart,
+                 .unit = "slow.service",
+                 .word = "slow.service",
+                 .group = "g",
+                 .timeout = 30s});
+    agent_->cancel(id_);
+    while (done_.empty())
+        loop_.poll();
+    EXPECT_EQ(done_.front().outcome, Outcome::kUnknown);
+}
+
 TEST_F(UnitAgentTest, AStartThatWasSkippedHasFailed) {
     const OperationDone skipped = call(Operation::kStart, "skipped.service");
     EXPECT_EQ(skipped.outcome, Outcome::kFailed);

@@ -12,7 +12,7 @@ constexpr const char* kThing = R"sh(#!/bin/sh
 mode=$1; action=$2
 state=/run/thing.$mode
 here() { [ "$(uname -n)" = node1 ]; }
-status() { if [ -e "$state" ]; then echo running; : > "$state.seen"; else echo stopped; fi; }
+status() { if [ -e "$state" ]; then echo running; echo >> "$state"; else echo stopped; fi; }
 case $action-$mode in
     start-fails-here) here && { echo "cannot start, it says"; exit 7; } ;;
     start-fails)      exit 1 ;;
@@ -25,7 +25,8 @@ case $action-$mode in
     start-errors)     yes "an error of many" | head -c 30000000 >&2 ;;
     start-endless)    head -c 20000000 /dev/zero | tr '\0' x ;;
     start-reads)      cat; read -r line || echo "nobody answers" ;;
-    start-lazy)       exit 0 ;;
+    start-lazy)       here && exit 0 ;;
+    status-brief)     here && [ -s "$state" ] && rm "$state" ;;
     start-odd-code)   here && exit 255 ;;
     start-binary)     head -c 300000 /dev/urandom ;;
     stop-stays)       here && { echo "will not"; exit 1; } ;;
@@ -69,7 +70,8 @@ const Row kStarted[] = {
     {"errors", 1, "running", "thing::errors: an error of many"},
     {"endless", 1, "running", "thing::endless: xxxxxxxx"},
     {"reads", 1, "running", "thing::reads: nobody answers"},
-    {"lazy", 1, "running", "thing::lazy was started well and its status does not say that it runs"},
+    {"lazy", 2, "running", "thing::lazy has failed (not running) right after its start"},
+    {"brief", 2, "running", "thing::brief has failed (not running)"},
     {"odd-code", 2, "running", "Return code 255 from /etc/ha.d/resource.d/thing"},
     {"binary", 1, "running", "Running /etc/ha.d/resource.d/thing binary start"},
     {"liar", 1, "running", "thing::liar was started well and its status does not say that it runs"},
@@ -113,6 +115,13 @@ class Scripts : public ClusterTest {
                    (g["owner"].is_string() && g["owner"] == fmt::format("node{}", owner));
         });
     }
+    // Each status that finds it adds a line. The third comes after its first second, and the fourth
+    // when that one was judged.
+    void wait_until_it_has_stayed_up(unsigned n, const std::string& mode) {
+        cluster().wait(mode + " has stayed up", [&] {
+            return is_up(n, mode) && node(n).read_file("/run/thing." + mode).size() >= 4;
+        });
+    }
     [[nodiscard]] bool is_up(unsigned n, const std::string& mode) {
         return node(n).has_file("/run/thing." + mode);
     }
@@ -151,8 +160,7 @@ TEST_F(Scripts, come_to_the_end_that_the_manual_says) {
     // It dies again and again: it moves, and where that happens everywhere it has failed.
     for (unsigned n : {1U, 2U}) {
         for (int i = 1; i <= 3; i++) {
-            cluster().wait("it was seen running", [&] { return is_up(n, "worn.seen"); });
-            cluster().wait("it is up", [&] { return is_up(n, "worn"); });
+            wait_until_it_has_stayed_up(n, "worn");
             wait_group("worn", n, "running");
             const std::size_t mark = lab().log().mark();
             node(n).remove_file("/run/thing.worn");

@@ -46,6 +46,7 @@ class GroupAgentsTest : public testing::Test, protected netns::GroupsInTest {
   protected:
     GroupAgentsTest() {
         netns::new_network("ip addr add 10.0.0.1/16 brd + dev eth0");
+        settings_.monitoring.interval = {};  // no calls but those that a test asks for
         dir_.write("resource.d/svc", kService, 0755);
         dir_.write("ha.cf", "node node1 node2\nbcast eth0\nauto_failback on\nlogfacility none\n");
         dir_.write("haresources", "node1 10.0.0.5/16/eth0 10.0.0.6/16/eth0 svc::a::b\n");

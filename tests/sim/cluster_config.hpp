@@ -44,6 +44,7 @@ struct AgentTimes {
     Duration monitor{300ms};
     unsigned restarts = 2;
     Duration restart_window{20s};
+    bool are_scripts = false;  // services: their status is not trusted from the beginning
 };
 
 // What is dropped at the level of the simulator, where the rule is carried out by the world around
@@ -55,6 +56,7 @@ struct WorldRulesDropped {
     bool g8_both_forms = false;   // nodes ask for addresses only from 0.0.0.0
     bool q4_disk = false;         // the witness forgets its ballot
     bool g9_nodes_only = false;   // whoever asks is taken for a node that wants the address
+    bool t10_shows = false;       // a script that says "stopped" after its start is not believed
     bool t4_made = false;         // a check that could not be made counts as failed
 };
 

@@ -68,9 +68,11 @@ resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
                                .restarts = agents.restarts,
                                .restart_window = agents.restart_window};
     for (const config::Resource& r : group.resources)
-        s.resources.push_back({.word = r.word,
-                               .alone = r.type == kAddressType,
-                               .monitor = {.interval = agents.monitor, .trusted = true}});
+        s.resources.push_back(
+            {.word = r.word,
+             .alone = r.type == kAddressType,
+             .monitor = {.interval = agents.monitor,
+                         .trusted = r.type == kAddressType || !agents.are_scripts}});
     return s;
 }
 

@@ -523,6 +523,15 @@ Profile cut_off_while_starting() {
     return p;
 }
 
+Profile service_ends_at_once() {
+    Profile p = scripted(scripts::service_ends_at_once);
+    p.adjust = [](ClusterConfig& c) {
+        c.agents.are_scripts = true;
+        c.groups[0].resources = 2;
+    };
+    return p;
+}
+
 Profile killed_while_starting() {
     Profile p = scripted(scripts::killed_while_starting);
     p.adjust = [](ClusterConfig& c) {

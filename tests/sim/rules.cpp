@@ -140,6 +140,8 @@ const std::vector<Rule>& start_rules() {
         {"t10-count", "a respawned hb-resource tries at once what has failed on every node",
          "T10 ever more slowly", [](C& c) { c.drop_resource.t10_count = true; },
          p::starts_fail_and_kills},
+        {"t10-shows", "a service dies before its first status: its group runs without it, for ever",
+         "rest", [](C& c) { c.drop_world.t10_shows = true; }, p::service_ends_at_once},
     };
     return all;
 }

@@ -142,6 +142,14 @@ void cut_off_while_starting(Cluster& cluster, Faults&) {
     cluster.set_all_cables(starter, true);
 }
 
+void service_ends_at_once(Cluster& cluster, Faults&) {
+    settle(cluster);
+    const NodeId broken = cluster.holders(0) == "a" ? kB : kA;
+    cluster.node(broken).kernel().faults(0).ends_at_once = true;
+    all_groups(cluster, broken, ipc::RequestKind::kTakeover);
+    wait(cluster, 10s + cluster.config().deadtime * 4);
+}
+
 void starts_fail_and_kills(Cluster& cluster, Faults&) {
     for (const NodeId n : {kA, kB})
         cluster.node(n).kernel().faults(0).start_fails = true;

@@ -19,6 +19,8 @@ void killed_while_starting(Cluster& cluster, Faults& faults);
 // L10: a node loses all cables during a slow start: after a move, after a move that was taken back,
 // or in a restart in place.
 void cut_off_while_starting(Cluster& cluster, Faults& faults);
+// T10: the group is moved to a node where its service ends as soon as its start has succeeded.
+void service_ends_at_once(Cluster& cluster, Faults& faults);
 // T9.3: A waits for a lease, B starts alone, the heartbeats come back.
 void ack_before_view(Cluster& cluster, Faults& faults);
 // X1: the same, and B's hb-membership dies right behind its new view.

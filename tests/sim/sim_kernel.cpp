@@ -158,6 +158,11 @@ void SimKernel::finish(std::uint64_t number) {
     if (call.operation == Operation::kStatus && call.result.outcome == OperationDone::Outcome::kOk)
         call.result.outcome = up_[call.group][call.resource] ? OperationDone::Outcome::kRunning
                                                              : OperationDone::Outcome::kNotRunning;
+    if (call.result.outcome == OperationDone::Outcome::kNotRunning && !config_.drop_world.t10_shows)
+        call.result.hint = OperationDone::Hint::kSaidStopped;
+    if (call.operation == Operation::kStart && faults_[call.group].ends_at_once &&
+        call.resource + 1 == up_[call.group].size())
+        dies(call.group, call.resource);
     changed_(call.group);
     call.done(call.result);
 }

@@ -24,10 +24,11 @@ struct AgentFaults {
     bool hangs = false;
     bool status_fails = false;
     bool status_hangs = false;
+    bool ends_at_once = false;  // a start succeeds, and its service is gone before anybody looks
     std::optional<std::size_t> only;  // this resource; none: all of the group
     std::optional<unsigned> times;    // so often, then it repairs itself; none: sticky
     [[nodiscard]] bool any() const {
-        return start_fails || stop_fails || hangs || status_fails || status_hangs;
+        return start_fails || stop_fails || hangs || status_fails || status_hangs || ends_at_once;
     }
 };
 

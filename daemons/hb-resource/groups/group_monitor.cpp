@@ -11,7 +11,9 @@ GroupMonitor::GroupMonitor(std::vector<MonitorSettings> resources, unsigned rest
                            Duration restart_window)
     : allowed_restarts_(restarts), restart_window_(restart_window) {
     for (const MonitorSettings& settings : resources)
-        resources_.push_back({.settings = settings, .restarts = {}});
+        resources_.push_back({.settings = settings,
+                              .stage = settings.trusted ? Stage::kUp : Stage::kAwaited,
+                              .restarts = {}});
 }
 
 void GroupMonitor::configure(const std::vector<MonitorSettings>& resources, unsigned restarts,
@@ -26,19 +28,31 @@ void GroupMonitor::configure(const std::vector<MonitorSettings>& resources, unsi
         if (!active_ || r.settings.interval == before) continue;
         if (r.settings.interval == Duration::zero())
             r.due = kForever;
-        else if (before == Duration::zero() || r.due != kForever)  // else its status is of no use
+        else
             r.due = std::min(r.due, now + r.settings.interval);
     }
 }
 
+void GroupMonitor::started(std::size_t resource) {
+    Resource& r = resources_.at(resource);
+    if (!r.settings.trusted)
+        r.stage = Stage::kAwaited;
+    else if (r.settings.is_service)
+        r.stage = Stage::kYoung;
+}
+
 void GroupMonitor::begin(MonoTime now, bool seen) {
     active_ = true;
+    begun_ = now;
     for (Resource& r : resources_) {
         r.asking = false;
         r.again = false;
         r.doubts = 0;
         r.credible = r.credible || seen || r.settings.trusted;
-        const Duration pause = r.credible ? r.settings.interval : kFirstLook;
+        if (seen) r.stage = Stage::kUp;
+        Duration pause = r.settings.interval;
+        if (r.stage == Stage::kYoung) pause = std::min(pause, kFirstLook);
+        if (r.stage == Stage::kAwaited) pause = Duration::zero();  // it may be gone in a moment
         r.due = r.settings.interval > Duration::zero() ? now + pause : kForever;
     }
 }
@@ -82,27 +96,61 @@ GroupMonitor::Verdict GroupMonitor::answered(std::size_t resource, Health health
         r.due = kForever;
         return Verdict::kUndecided;
     }
-    if (health == Health::kRunning) {
-        r.credible = true;
-        r.doubts = 0;
-        r.due = std::exchange(r.again, false) ? now : now + r.settings.interval;
-        return Verdict::kFine;
-    }
+    if (health == Health::kRunning) return runs(r, now);
     if (health == Health::kNotAsked) {
         r.due = now + std::min(r.settings.interval, kSecondLook);
         return Verdict::kUndecided;
     }
-    r.doubts++;
-    if (!r.credible) {
-        r.due = r.doubts < 2 ? now + kSecondLook : kForever;
-        return r.doubts < 2 ? Verdict::kUndecided : Verdict::kNotMonitored;
+    if (r.stage == Stage::kAwaited) return does_not_show(r, health, now);
+    if (r.stage == Stage::kUnheeded && health != Health::kSaidStopped) {
+        r.due = now + r.settings.interval;
+        return Verdict::kUndecided;
     }
-    if (health == Health::kNoAnswer && r.doubts < 2) {
+    return does_not_run(r, health, now);
+}
+
+GroupMonitor::Verdict GroupMonitor::runs(Resource& r, MonoTime now) const {
+    r.credible = true;
+    r.doubts = 0;
+    r.due = std::exchange(r.again, false) ? now : now + r.settings.interval;
+    if (r.stage != Stage::kUp && now < begun_ + kFirstLook) {
+        r.stage = Stage::kYoung;
+        r.due = std::min(r.due, begun_ + kFirstLook);
+    } else {
+        r.stage = Stage::kUp;
+        r.died_young = false;
+    }
+    return Verdict::kFine;
+}
+
+GroupMonitor::Verdict GroupMonitor::does_not_show(Resource& r, Health health, MonoTime now) const {
+    const MonoTime limit = begun_ + std::max(r.settings.interval, kFirstLook + kSecondLook);
+    if (now < limit) {
+        r.due =
+            now < begun_ + kFirstLook ? begun_ + kFirstLook : std::min(now + kSecondLook, limit);
+        return Verdict::kUndecided;
+    }
+    if (!r.credible && health != Health::kSaidStopped) {
+        r.stage = Stage::kUnheeded;
+        r.due = now + r.settings.interval;
+        return Verdict::kNotMonitored;
+    }
+    if (health == Health::kNoAnswer) return does_not_run(r, health, now);
+    r.stage = Stage::kUp;
+    r.due = kForever;
+    return Verdict::kStartFailed;
+}
+
+GroupMonitor::Verdict GroupMonitor::does_not_run(Resource& r, Health health, MonoTime now) {
+    if (++r.doubts < 2 && health == Health::kNoAnswer) {
         r.due = now + std::min(r.settings.interval, kSecondLook);
         return Verdict::kUndecided;
     }
     r.due = kForever;
-    return Verdict::kFailed;
+    const bool was_young = std::exchange(r.stage, Stage::kUp) == Stage::kYoung;
+    const bool dies_young = was_young && health != Health::kNoAnswer;
+    return std::exchange(r.died_young, dies_young) && dies_young ? Verdict::kStartFailed
+                                                                 : Verdict::kFailed;
 }
 
 MonoTime GroupMonitor::next_deadline() const {
@@ -127,8 +175,10 @@ std::size_t GroupMonitor::restarts(std::size_t resource) const {
 }
 
 void GroupMonitor::forget_restarts() {
-    for (Resource& r : resources_)
+    for (Resource& r : resources_) {
         r.restarts.clear();
+        r.died_young = false;
+    }
 }
 
 }  // namespace hb::resource

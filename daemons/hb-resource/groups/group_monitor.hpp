@@ -3,9 +3,16 @@
 //
 // A resource that says "not running" has failed. One that gives no answer in time has failed only
 // when it does so twice in a row: a busy host is no reason to restart a service. One that could not
-// be asked (systemd is away) is asked again, however long that takes. A resource script
-// (not `trusted`) must have said "running" once before: scripts without a usable status exist, and
-// are left alone, with one warning. Others are believed from the beginning.
+// be asked (systemd is away) is asked again, however long that takes.
+//
+// A service is looked at closely after its start, because a daemon that cannot work often ends just
+// after its start has succeeded. One that ends in its first second is restarted once; if it does so
+// again, its start has failed.
+//
+// A resource script (not `trusted`) may return before its service shows, so it has one interval to
+// say "running". If it does not, its start has failed, provided that it has said "running" earlier
+// or says outright that it is stopped. Scripts without a usable status exist: nothing is done about
+// their answers until one says either.
 //
 // It counts restarts in place, too: more than `restarts` of one resource within `restart_window`
 // are not allowed.
@@ -20,16 +27,24 @@
 namespace hb::resource {
 
 struct MonitorSettings {
-    Duration interval{};  // zero: not monitored
-    bool trusted = true;  // its status keeps a contract (built in, OCF, systemd)
+    Duration interval{};      // zero: not monitored
+    bool trusted = true;      // its status keeps a contract (built in, OCF, systemd)
+    bool is_service = false;  // a process, which may end by itself; every script counts as one
 };
 
 // What the status of a resource came to.
-enum class Health : std::uint8_t { kRunning, kNotRunning, kFailed, kNoAnswer, kNotAsked };
+enum class Health : std::uint8_t {
+    kRunning,
+    kNotRunning,
+    kSaidStopped,  // by a script, outright
+    kFailed,
+    kNoAnswer,
+    kNotAsked,
+};
 
 class GroupMonitor {
   public:
-    // A script may need a moment after its start to be seen running.
+    // What runs so long after its start has come up.
     static constexpr Duration kFirstLook = 1s;
     static constexpr Duration kSecondLook = 2s;
 
@@ -40,6 +55,8 @@ class GroupMonitor {
     void configure(const std::vector<MonitorSettings>& resources, unsigned restarts,
                    Duration restart_window, MonoTime now);
 
+    // Its start has succeeded, and begin() follows.
+    void started(std::size_t resource);
     // The group runs from now on. `seen`: every status has just said so.
     void begin(MonoTime now, bool seen);
     // It is stopped, restarted or asked otherwise: answers that are still out mean nothing.
@@ -54,8 +71,9 @@ class GroupMonitor {
     enum class Verdict : std::uint8_t {
         kFine,
         kUndecided,     // asked again soon
-        kNotMonitored,  // its status is of no use: never asked again before the next start
+        kNotMonitored,  // its status is of no use so far; said once after each start
         kFailed,
+        kStartFailed,  // it did not come up, or did not stay up: no restart would help
     };
     [[nodiscard]] Verdict answered(std::size_t resource, Health health, MonoTime now);
     [[nodiscard]] MonoTime next_deadline() const;  // kForever: none
@@ -69,8 +87,16 @@ class GroupMonitor {
     void forget_restarts();
 
   private:
+    enum class Stage : std::uint8_t {
+        kAwaited,   // a script has not said "running" since its start
+        kUnheeded,  // ... for so long that it is not monitored
+        kYoung,     // in its first second
+        kUp,
+    };
     struct Resource {
         MonitorSettings settings;
+        Stage stage = Stage::kUp;
+        bool died_young = false;  // after its last start
         MonoTime due = kForever;
         bool asking = false;
         bool again = false;     // to be asked once more, whatever the answer that is still out
@@ -78,7 +104,12 @@ class GroupMonitor {
         unsigned doubts = 0;    // answers in a row that decided nothing
         std::deque<MonoTime> restarts;
     };
+    [[nodiscard]] Verdict runs(Resource& r, MonoTime now) const;
+    [[nodiscard]] Verdict does_not_show(Resource& r, Health health, MonoTime now) const;
+    [[nodiscard]] static Verdict does_not_run(Resource& r, Health health, MonoTime now);
+
     std::vector<Resource> resources_;
+    MonoTime begun_{};
     unsigned allowed_restarts_;
     Duration restart_window_;
     bool active_ = false;

@@ -19,6 +19,25 @@ std::vector<MonitorSettings> monitor_settings(const std::vector<RunnerResource>&
     return result;
 }
 
+Health health_of(const OperationDone& done) {
+    using enum OperationDone::Outcome;
+    switch (done.outcome) {
+        case kOk:
+        case kRunning:
+            return Health::kRunning;
+        case kNotRunning:
+            if (done.hint == OperationDone::Hint::kSaidStopped) return Health::kSaidStopped;
+            return Health::kNotRunning;
+        case kFailed:
+            return Health::kFailed;
+        case kTimeout:
+            return Health::kNoAnswer;
+        case kUnknown:
+            return Health::kNotAsked;
+    }
+    HB_UNREACHABLE();
+}
+
 std::string times(std::size_t count) {
     return count == 1 ? "once" : fmt::format("{} times", count);
 }
@@ -198,6 +217,7 @@ void GroupRunner::note(std::size_t resource, const OperationDone& done) {
         case Phase::kStarting:
             good = done.outcome == Outcome::kOk || done.outcome == Outcome::kRunning;
             if (good) too_slow_.erase(resource);
+            if (good) monitor_.started(resource);
             if (done.outcome == Outcome::kTimeout) too_slow_[resource]++;
             break;
         case Phase::kStopping:
@@ -330,14 +350,8 @@ void GroupRunner::end_monitoring(std::vector<RunnerAction>& out) {
 
 void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTime now,
                          std::vector<RunnerAction>& out) {
-    using Outcome = OperationDone::Outcome;
-    const Health health = done.outcome == Outcome::kOk || done.outcome == Outcome::kRunning
-                              ? Health::kRunning
-                          : done.outcome == Outcome::kNotRunning ? Health::kNotRunning
-                          : done.outcome == Outcome::kTimeout    ? Health::kNoAnswer
-                          : done.outcome == Outcome::kUnknown    ? Health::kNotAsked
-                                                                 : Health::kFailed;
-    switch (monitor_.answered(resource, health, now)) {
+    const std::string problem = done.detail.empty() ? to_string(done.outcome) : done.detail;
+    switch (monitor_.answered(resource, health_of(done), now)) {
         case GroupMonitor::Verdict::kFine:
             if (restarts_too_often(resource, done.restarted, now, out))
                 return failed(resource, "it ends again and again", now, out);
@@ -345,21 +359,41 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
         case GroupMonitor::Verdict::kUndecided:
             return;
         case GroupMonitor::Verdict::kNotMonitored:
-            if (warned_of_.insert(resource).second)
-                out.emplace_back(Event{
-                    "resource-not-monitored",
-                    Level::kWarn,
-                    fmt::format("{} was started well and its status does not say that it runs "
-                                "({}): it is not monitored",
-                                word(resource), to_string(done.outcome)),
-                    {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
-            return;
-        case GroupMonitor::Verdict::kFailed: {
-            const std::string problem = done.detail.empty() ? to_string(done.outcome) : done.detail;
+            return not_monitored(resource, done, out);
+        case GroupMonitor::Verdict::kFailed:
             return left_alone_ ? only_say(resource, problem, now, out)
                                : failed(resource, problem, now, out);
-        }
+        case GroupMonitor::Verdict::kStartFailed:
+            return left_alone_ ? only_say(resource, problem, now, out)
+                               : did_not_come_up(resource, problem, now, out);
     }
+}
+
+void GroupRunner::not_monitored(std::size_t resource, const OperationDone& done,
+                                std::vector<RunnerAction>& out) {
+    ill_[resource] = word(resource) + " is not monitored: its status does not say that it runs";
+    out.emplace_back(GroupTrouble{settings_.group, ill_[resource]});
+    if (!warned_of_.insert(resource).second) return;
+    out.emplace_back(
+        Event{"resource-not-monitored",
+              Level::kWarn,
+              fmt::format("{} was started well and its status does not say that it runs "
+                          "({}): it is not monitored",
+                          word(resource), to_string(done.outcome)),
+              {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
+}
+
+void GroupRunner::did_not_come_up(std::size_t resource, const std::string& problem, MonoTime now,
+                                  std::vector<RunnerAction>& out) {
+    problem_ = fmt::format("{}: {} right after its start", word(resource), problem);
+    out.emplace_back(Event{
+        "resource-failed",
+        Level::kError,
+        fmt::format("{} has failed ({}) right after its start: giving up its group", word(resource),
+                    problem),
+        {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
+    phase_ = Phase::kUndoing;
+    begin_stop(waves_.size(), now, out);
 }
 
 bool GroupRunner::restarts_too_often(std::size_t resource, std::uint32_t restarted, MonoTime now,

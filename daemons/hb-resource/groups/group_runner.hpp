@@ -13,7 +13,8 @@
 // While the group runs its resources are asked for their status now and then (GroupMonitor). One
 // that failed is restarted in place: everything right of it is stopped, then it, then all are
 // started again; a resource that stands `alone` is just started again. All that time the group
-// counts as running. A restart that fails, or one too many, undoes the group like a failed start.
+// counts as running. A restart that fails, one too many, or a service that does not stay up after
+// its start undoes the group like a failed start.
 // Whoever wants to stop the group does not wait for a status: it is cancelled. A group that is left
 // alone (maintenance) is asked, and what failed is said and not touched.
 //
@@ -73,6 +74,11 @@ struct OperationDone {
     std::string detail;
     bool refused = false;         // a start that the agent did not even try: nothing was changed
     std::uint32_t restarted = 0;  // a status: so often since the last one, by the service manager
+    // What else a status has found out.
+    enum class Hint : std::uint8_t {
+        kNone,
+        kSaidStopped,  // not running, and a script has said so outright
+    } hint{};
 };
 using RunnerAction = std::variant<RunOperation, CancelOperation, GroupDone, GroupTrouble, Event>;
 
@@ -159,6 +165,10 @@ class GroupRunner {
                                           MonoTime now, std::vector<RunnerAction>& out);
     void failed(std::size_t resource, const std::string& problem, MonoTime now,
                 std::vector<RunnerAction>& out);
+    void did_not_come_up(std::size_t resource, const std::string& problem, MonoTime now,
+                         std::vector<RunnerAction>& out);
+    void not_monitored(std::size_t resource, const OperationDone& done,
+                       std::vector<RunnerAction>& out);
     void only_say(std::size_t resource, const std::string& problem, MonoTime now,
                   std::vector<RunnerAction>& out);
     void well_again(std::size_t resource, std::vector<RunnerAction>& out);
@@ -214,7 +224,7 @@ class GroupRunner {
     bool worn_out_ = false;
     bool in_part_ = false;  // found so: what is right of the present wave may be up, too
     bool left_alone_ = false;
-    std::map<std::size_t, std::string> ill_;  // resources that failed while left alone, and how
+    std::map<std::size_t, std::string> ill_;  // what is wrong with resources that are not touched
     std::string problem_;       // the first thing that went wrong in a start or an ask
     std::string stop_problem_;  // in the latest try of a stop
 };

@@ -10,6 +10,7 @@
 #include "common/config/script_facts.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-resource/groups/call_settings.hpp"
+#include "daemons/hb-resource/groups/script_rules.hpp"
 
 namespace hb::resource {
 
@@ -22,6 +23,13 @@ constexpr Duration kPlacesPause = 50ms;
 bool is_trusted(const config::Resource& resource, const config::AgentDirectories& directories) {
     const auto found = config::find_agent(resource, directories);
     return found && found->kind != config::AgentKind::kScript;
+}
+
+// What is built in leaves no process behind that could end.
+bool is_service(const config::Resource& resource, const config::AgentDirectories& directories) {
+    const auto found = config::find_agent(resource, directories);
+    return found && found->kind != config::AgentKind::kBuiltIn &&
+           found->path != directories.hb_agent;
 }
 
 config::CallTimes asked_for(const config::Resource& resource,
@@ -95,7 +103,8 @@ RunnerSettings HostAgents::runner_settings(const config::Settings& settings,
              .monitor = {.interval = has_status(resource, directories_)
                                          ? monitor_interval(settings.monitoring, resource)
                                          : Duration::zero(),
-                         .trusted = is_trusted(resource, directories_)},
+                         .trusted = is_trusted(resource, directories_),
+                         .is_service = is_service(resource, directories_)},
              .start_timeout = times.start,
              .stop_timeout = times.stop,
              .status_timeout = times.status});
@@ -122,6 +131,9 @@ HostAgents::Resource HostAgents::make_resource(const config::Resource& written) 
         made.address = *address;
     }
     made.has_status = has_status(written, directories_);
+    if (const auto agent = config::find_agent(written, directories_);
+        agent && agent->kind == config::AgentKind::kScript)
+        made.has_word_for_running = has_word_for_running(config::script_text(agent->path));
     return made;
 }
 
@@ -242,6 +254,7 @@ void HostAgents::run_script(std::uint64_t id, const RunOperation& operation,
                            .word = resource.written.word,
                            .group = operation.group,
                            .is_init_script = config::is_init_script(agent, directories_),
+                           .has_word_for_running = resource.has_word_for_running,
                            .never_came_up = started_.never_came_up(resource.written.word),
                            .error_when_stopped = started_.error_when_stopped(resource.written.word),
                            .timeout = operation.timeout,

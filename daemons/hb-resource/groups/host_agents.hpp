@@ -55,11 +55,12 @@ class HostAgents final : public GroupAgents {
         config::Resource written;
         config::AddressSpec address;
         bool is_address = false;
-        bool has_status = true;           // of a script: it can be asked without doing harm
-        std::string mount_point;          // of a file system
-        std::optional<IpAddress> source;  // of IPsrcaddr
-        bool was_source = false;          // a route has it, as far as is known
-        std::uint64_t source_losses = 0;  // of routes that had it, as last seen
+        bool has_status = true;             // of a script: it can be asked without doing harm
+        bool has_word_for_running = false;  // of a script, in its text
+        std::string mount_point;            // of a file system
+        std::optional<IpAddress> source;    // of IPsrcaddr
+        bool was_source = false;            // a route has it, as far as is known
+        std::uint64_t source_losses = 0;    // of routes that had it, as last seen
     };
     struct Group {
         std::vector<Resource> resources;

@@ -405,7 +405,11 @@ void ScriptAgent::status_ended(Call& call, const runtime::ExitStatus& status) {
             // A probe asks whether something is here.
             if (call.operation.interval == Duration::zero() && says_between(call.output))
                 return finish(call, Outcome::kRunning, "");
-            return finish(call, running ? Outcome::kRunning : Outcome::kNotRunning, "");
+            finish(call, running ? Outcome::kRunning : Outcome::kNotRunning, "");
+            if (!status.signalled &&
+                surely_says_stopped(call.output, status.code, call.operation.has_word_for_running))
+                finished_.back().hint = OperationDone::Hint::kSaidStopped;
+            return;
         case Operation::kStart:
             if (status.timed_out)
                 return finish(call, Outcome::kTimeout, "its status: " + status.to_string());

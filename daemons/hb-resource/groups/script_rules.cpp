@@ -30,6 +30,11 @@ bool contains_not_running(std::string_view output) {
     return !found.empty() && contains_running({found.end(), output.end()});
 }
 
+bool has_words_for_stopped(std::string_view output) {
+    return contains_not_running(output) || contains(output, "stopped") ||
+           contains(output, "Stopped");
+}
+
 // The state in what `systemctl status` prints, "active (running) since ..."; empty: that is not
 // what it is. The unit's log lines come after it.
 std::string_view unit_state(std::string_view output) {
@@ -65,8 +70,33 @@ bool says_between(std::string_view output) {
 bool says_stopped(std::string_view output, int exit_code) {
     if (says_running(output) || says_between(output)) return false;
     if (!unit_state(output).empty()) return true;
-    return contains_not_running(output) || contains(output, "stopped") ||
-           contains(output, "Stopped") || exit_code == kLsbNotRunning;
+    return has_words_for_stopped(output) || exit_code == kLsbNotRunning;
+}
+
+bool surely_says_stopped(std::string_view output, int exit_code, bool has_word_for_running) {
+    // A unit that has done its work and ended is inactive, too.
+    if (const std::string_view state = unit_state(output); !state.empty())
+        return state.starts_with("failed");
+    if (says_running(output)) return false;
+    // LSB's 1 and 2: "program is dead", and has left a file behind.
+    if (exit_code >= 1 && exit_code <= kLsbNotRunning)
+        return has_words_for_stopped(output) || contains(output, "dead");
+    return exit_code == 0 && has_word_for_running && has_words_for_stopped(output);
+}
+
+bool has_word_for_running(std::string_view text) {
+    constexpr std::string_view kStem = "unning";
+    constexpr std::size_t kDenial = std::string_view("not r").size();
+    while (!text.empty()) {
+        std::string_view line = take_until(text, '\n');
+        line = line.substr(0, line.find('#'));
+        for (auto at = line.find(kStem); at != std::string_view::npos;
+             at = line.find(kStem, at + 1)) {
+            const std::size_t from = at - std::min(at, kDenial);
+            if (says_running(line.substr(from, at - from + kStem.size()))) return true;
+        }
+    }
+    return false;
 }
 
 }  // namespace hb::resource

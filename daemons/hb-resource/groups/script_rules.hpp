@@ -19,4 +19,12 @@ namespace hb::resource {
 // message or an error do not.
 [[nodiscard]] bool says_stopped(std::string_view output, int exit_code);
 
+// Is "stopped" to be believed of a script that has never said "running"? It has to say so in words,
+// because many exit with 3 for a word that they do not know. And one that always prints "stopped",
+// so that its start is always run, has neither LSB's exit code nor the other word in its text.
+[[nodiscard]] bool surely_says_stopped(std::string_view output, int exit_code,
+                                       bool has_word_for_running);
+// Of the text of a script.
+[[nodiscard]] bool has_word_for_running(std::string_view text);
+
 }  // namespace hb::resource

@@ -73,7 +73,8 @@ class Story {
             runner_.handle({.id = take_call(who[0]),
                             .outcome = outcome(what),
                             .detail = "",
-                            .restarted = what == "restarted" ? 1U : 0U},
+                            .restarted = what == "restarted" ? 1U : 0U,
+                            .hint = hint(what)},
                            now_, out);
         return hear(out);
     }
@@ -121,11 +122,16 @@ class Story {
         return id;
     }
 
+    static OperationDone::Hint hint(const std::string& word) {
+        if (word == "said-stopped") return OperationDone::Hint::kSaidStopped;
+        return OperationDone::Hint::kNone;
+    }
+
     static Outcome outcome(const std::string& word) {
         if (word == "ok") return Outcome::kOk;
         if (word == "running" || word == "restarted") return Outcome::kRunning;
         if (word == "unknown") return Outcome::kUnknown;
-        if (word == "not-running") return Outcome::kNotRunning;
+        if (word == "not-running" || word == "said-stopped") return Outcome::kNotRunning;
         if (word == "timeout") return Outcome::kTimeout;
         EXPECT_EQ(word, "failed");
         return Outcome::kFailed;

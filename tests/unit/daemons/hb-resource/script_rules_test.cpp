@@ -88,5 +88,21 @@ TEST(ScriptRules, GiveScriptsTheirEnvironment) {
         EXPECT_THAT(environment, Contains(expected));
 }
 
+TEST(ScriptRules, StoppedIsBelievedOnlyOfAScriptThatCanSayOtherwise) {
+    EXPECT_TRUE(surely_says_stopped("stopped\n", 3, false));
+    EXPECT_TRUE(surely_says_stopped("db is not running ... failed!\n", 1, false));
+    EXPECT_TRUE(surely_says_stopped("db dead but pid file exists\n", 1, false));
+    EXPECT_TRUE(surely_says_stopped("stopped\n", 0, true));
+    EXPECT_FALSE(surely_says_stopped("stopped\n", 0, false));
+    EXPECT_FALSE(surely_says_stopped("", 3, true));
+    EXPECT_FALSE(surely_says_stopped("Usage: db {start|stop}\n", 3, true));
+    EXPECT_TRUE(surely_says_stopped("Loaded: loaded\nActive: failed (Result: signal)\n", 3, false));
+    EXPECT_FALSE(surely_says_stopped("Loaded: loaded\nActive: inactive (dead)\n", 3, true));
+
+    EXPECT_TRUE(has_word_for_running("alive || echo not running\n! alive || echo Running\n"));
+    EXPECT_TRUE(has_word_for_running("alive && echo running || echo 'not running'"));
+    EXPECT_FALSE(has_word_for_running("# It is never running.\nstatus) echo 'NOT running';;\n"));
+}
+
 }  // namespace
 }  // namespace hb::resource

@@ -190,6 +190,9 @@ class Story {
                 summary.reason +=
                     fmt::format("{}it goes back to {} when the switch passes packets to that node",
                                 summary.reason.empty() ? "" : "; ", word.node->name);
+            if (r.state == GroupState::kStopped && !r.trouble.empty())
+                summary.reason += fmt::format("{}on {}, {}", summary.reason.empty() ? "" : "; ",
+                                              word.node->name, r.trouble);
             if (word.node->node == summary.owner || !r.start_failed || r.reason.empty() ||
                 summary.reason.find(r.reason) != std::string::npos)
                 continue;

@@ -209,6 +209,35 @@ TEST_F(GroupAgentsTest, AStartThatIsEndedIsStoppedAndHasNotFailed) {
     }
 }
 
+TEST_F(GroupAgentsTest, WhatAnotherProgramStartsIsStoppedAndWhatIsTheHostsStays) {
+    settings_.monitoring.interval = 50ms;
+    must("ip addr add 10.0.0.5/32 dev lo");
+    open();
+    EXPECT_EQ(ask().answer, Answer::kStopped);
+    must("ip addr add 10.0.0.6/16 dev eth0 valid_lft 600 preferred_lft 600");
+    for (int round = 0; round < 2; round++) {
+        must("ip addr add 10.0.0.5/16 dev eth0");
+        dir_.write("up", "");
+        until([&] { return !has("10.0.0.5") && !std::filesystem::exists(dir_ / "up"); });
+    }
+    EXPECT_THAT(log_, HasSubstr("svc::a::b runs on this node, where its group is stopped"));
+    EXPECT_TRUE(has("10.0.0.6"));
+    EXPECT_THAT(must("ip addr show dev lo"), HasSubstr("10.0.0.5"));
+    EXPECT_THAT(done_, IsEmpty()) << "the state of the group is not touched";
+}
+
+TEST_F(GroupAgentsTest, AnIpv6AddressThatAnotherProgramAddsIsRemoved) {
+    settings_.monitoring.interval = 1h;
+    const std::string word = "IPv6addr::fd77::5/64/eth0";
+    GroupsInTest::open(word, {{.type = "IPv6addr", .args = {"fd77::5/64/eth0"}, .word = word}},
+                       {.self = node_id(0), .config_dir = dir_.string()});
+    EXPECT_EQ(ask().answer, Answer::kStopped);
+    for (int round = 0; round < 2; round++) {
+        must("ip addr add fd77::5/64 dev eth0 nodad");
+        until([&] { return !must("ip -6 addr show dev eth0").contains("fd77::5"); });
+    }
+}
+
 // Whose end is kept from its parent, as that of a process that hangs in the kernel is.
 TEST_F(GroupAgentsTest, AStatusThatSurvivesItsKillIsAnsweredWithoutIt) {
     settings_.call_times = {{.kind = config::CallKind::kStatus, .time = 500ms}};

@@ -44,6 +44,7 @@ struct AgentTimes {
     Duration monitor{300ms};
     unsigned restarts = 2;
     Duration restart_window{20s};
+    bool copies_are_watched = false;
     bool are_scripts = false;  // services: their status is not trusted from the beginning
 };
 

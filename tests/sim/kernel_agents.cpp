@@ -15,6 +15,7 @@ KernelAgents::KernelAgents(Node& node, runtime::Clock& clock, const config::Sett
     for (const GroupSpec& g : node.cluster().config().groups)
         for (std::size_t r = 0; r < g.resources; r++)
             in_kernel_[g.word(r)] = {g.name, r};
+    dropped_ = node.cluster().config().drop_resource;
     begin(settings, retired);
 }
 
@@ -72,7 +73,10 @@ resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
             {.word = r.word,
              .alone = r.type == kAddressType,
              .monitor = {.interval = agents.monitor,
-                         .trusted = r.type == kAddressType || !agents.are_scripts}});
+                         .trusted = r.type == kAddressType || !agents.are_scripts},
+             .identity = r.word,
+             .copies = agents.copies_are_watched ? resource::Copies::kAsked
+                                                 : resource::Copies::kIgnored});
     return s;
 }
 

@@ -532,6 +532,17 @@ Profile service_ends_at_once() {
     return p;
 }
 
+Profile others_start_and_stop() {
+    Profile p = scripted(scripts::others_start_and_stop);
+    p.nodes_high = 3;
+    p.max_groups = 2;
+    p.adjust = [](ClusterConfig& c) {
+        c.agents.copies_are_watched = true;
+        c.agents.stop = {1ms, c.deadtime / 2, 0ns, 0};
+    };
+    return p;
+}
+
 Profile killed_while_starting() {
     Profile p = scripted(scripts::killed_while_starting);
     p.adjust = [](ClusterConfig& c) {

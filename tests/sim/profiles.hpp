@@ -58,6 +58,7 @@ Profile regroupings();
 [[nodiscard]] Profile killed_while_starting();
 [[nodiscard]] Profile cut_off_while_starting();
 [[nodiscard]] Profile service_ends_at_once();
+[[nodiscard]] Profile others_start_and_stop();
 [[nodiscard]] Profile ack_before_view();
 [[nodiscard]] Profile ack_of_the_dead();
 [[nodiscard]] Profile deadtime_grows_behind_a_cut();

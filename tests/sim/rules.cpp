@@ -204,6 +204,14 @@ const std::vector<Rule>& maintenance_rules() {
          [](C& c) { c.drop_resource.m4_keepers = true; }, p::upgrades},
         {"m5", "all suites restart and forget the maintenance: failback moves the group",
          "M5 remembered", [](C& c) { c.drop_resource.m5_remember = true; }, p::upgrades},
+        {"c1", "a service that was started on the standby runs twice for good", "rest",
+         [](C& c) { c.agents.copies_are_watched = false; }, p::others_start_and_stop},
+        {"c2", "what an admin starts by hand in maintenance is stopped",
+         "C2 no copy is stopped in maintenance",
+         [](C& c) { c.drop_resource.c2_maintenance = true; }, p::others_start_and_stop},
+        {"c3", "the stop of a copy hits the service that its group has just started",
+         "order within a group", [](C& c) { c.drop_resource.c3_waits = true; },
+         p::others_start_and_stop},
     };
     return all;
 }

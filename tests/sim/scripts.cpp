@@ -150,6 +150,30 @@ void service_ends_at_once(Cluster& cluster, Faults&) {
     wait(cluster, 10s + cluster.config().deadtime * 4);
 }
 
+void others_start_and_stop(Cluster& cluster, Faults& faults) {
+    settle(cluster);
+    Prng& prng = cluster.world().prng();
+    const ClusterConfig& config = cluster.config();
+    for (int n = 0; n < 12 && !cluster.world().stopped(); n++) {
+        Node& node = cluster.node(prng.index(cluster.size()));
+        const std::size_t group = prng.index(config.groups.size());
+        SimKernel& kernel = node.kernel();
+        cluster.disturbed();
+        if (node.resource()->state(config.groups[group].name) == GroupState::kStopped)
+            kernel.start_copy(group, prng.index(config.groups[group].resources));
+        else if (kernel.all_up(group))
+            kernel.dies(group, config.groups[group].resources - 1);
+        const std::uint64_t then = prng.below(6);
+        if (then == 0) faults.inject(FaultKind::kMaintenance);
+        if (then == 1) faults.inject(FaultKind::kMaintenanceOff);
+        // Until the copy is being stopped, if it is: the group is asked for just then.
+        for (int step = 0; step < 100 && !kernel.change_under_way(group); step++)
+            wait(cluster, config.agents.monitor / 10);
+        if (then >= 4) all_groups(cluster, node.id(), ipc::RequestKind::kTakeover);
+        wait(cluster, part(cluster, 0, 200));
+    }
+}
+
 void starts_fail_and_kills(Cluster& cluster, Faults&) {
     for (const NodeId n : {kA, kB})
         cluster.node(n).kernel().faults(0).start_fails = true;

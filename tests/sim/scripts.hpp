@@ -21,6 +21,9 @@ void killed_while_starting(Cluster& cluster, Faults& faults);
 void cut_off_while_starting(Cluster& cluster, Faults& faults);
 // T10: the group is moved to a node where its service ends as soon as its start has succeeded.
 void service_ends_at_once(Cluster& cluster, Faults& faults);
+// C1 to C3: other programs start resources where they are stopped and stop them where they run,
+// among moves and maintenance.
+void others_start_and_stop(Cluster& cluster, Faults& faults);
 // T9.3: A waits for a lease, B starts alone, the heartbeats come back.
 void ack_before_view(Cluster& cluster, Faults& faults);
 // X1: the same, and B's hb-membership dies right behind its new view.

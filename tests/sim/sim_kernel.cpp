@@ -146,6 +146,7 @@ void SimKernel::take_effect(std::uint64_t number) {
     Call* call = find(number);
     if (call == nullptr || !call->effective) return;
     call->effective = false;
+    copies_.erase({call->group, call->resource});
     set(call->group, call->resource, call->operation == Operation::kStart);
 }
 
@@ -156,8 +157,10 @@ void SimKernel::finish(std::uint64_t number) {
     Call call = std::move(*found);
     std::erase_if(calls_, [&](const Call& c) { return c.number == number; });
     if (call.operation == Operation::kStatus && call.result.outcome == OperationDone::Outcome::kOk)
-        call.result.outcome = up_[call.group][call.resource] ? OperationDone::Outcome::kRunning
-                                                             : OperationDone::Outcome::kNotRunning;
+        call.result.outcome =
+            up_[call.group][call.resource] || copies_.contains({call.group, call.resource})
+                ? OperationDone::Outcome::kRunning
+                : OperationDone::Outcome::kNotRunning;
     if (call.result.outcome == OperationDone::Outcome::kNotRunning && !config_.drop_world.t10_shows)
         call.result.hint = OperationDone::Hint::kSaidStopped;
     if (call.operation == Operation::kStart && faults_[call.group].ends_at_once &&
@@ -206,7 +209,14 @@ void SimKernel::dies(std::size_t group, std::size_t resource) {
     set(group, resource, false);
 }
 
+void SimKernel::start_copy(std::size_t group, std::size_t resource) {
+    world_.say(who_, "another program STARTS resource {} of group {}", resource,
+               config_.groups[group].name);
+    copies_.emplace(group, resource);
+}
+
 void SimKernel::power_off() {
+    copies_.clear();
     boot_++;
     frozen_ = false;
     when_thawed_.clear();

@@ -9,6 +9,8 @@
 #include <functional>
 #include <list>
 #include <optional>
+#include <set>
+#include <utility>
 #include <vector>
 
 #include "daemons/hb-resource/groups/group_runner.hpp"
@@ -81,6 +83,12 @@ class SimKernel {
     void cancel_clean_up() { clean_ups_++; }  // somebody started the suite before it was done
     // Behind everybody's back.
     void dies(std::size_t group, std::size_t resource);
+    // Another program starts it where the suite has nothing of the group. That is not the suite's
+    // doing, so up() and holds() do not count it until a start has taken it over.
+    void start_copy(std::size_t group, std::size_t resource);
+    [[nodiscard]] bool has_copy(std::size_t group) const {
+        return std::ranges::any_of(copies_, [&](const auto& copy) { return copy.first == group; });
+    }
     void add_by_hand(std::size_t group, std::size_t resource) { set(group, resource, true); }
     void remove_by_hand(std::size_t group, std::size_t resource) { set(group, resource, false); }
 
@@ -129,7 +137,8 @@ class SimKernel {
     std::vector<AgentFaults> faults_;
     std::vector<WorldTime> bad_call_;
     std::vector<WorldTime> bad_status_;
-    std::vector<std::vector<WorldTime>> deaths_;  // as up_
+    std::vector<std::vector<WorldTime>> deaths_;            // as up_
+    std::set<std::pair<std::size_t, std::size_t>> copies_;  // group and resource
     std::list<Call> calls_;
     std::uint64_t next_call_ = 1;
     std::uint64_t boot_ = 0;  // of the machine: what was planned before a power-off never happens

@@ -98,6 +98,20 @@ def reload_rereads_the_keys_and_touches_nothing(cluster):
 
 
 @case
+def a_unit_that_is_started_on_the_standby_is_stopped(cluster):
+    owner = cluster.settle()
+    standby = cluster.nodes[cluster.other(owner)]
+    for _ in range(2):
+        began = time.monotonic()
+        standby.run('systemctl', 'start', c.DAEMON)
+        cluster.journal(standby.name, 'copy-found', began)
+        cluster.poll(lambda: standby.show(c.DAEMON, 'ActiveState') == 'inactive' or None, c.PATIENCE,
+                     'the copy is stopped')
+        check(not cluster.scripts(began), f'the group was touched: {cluster.scripts(began)}')
+    check(cluster.owner() == owner, 'the group has moved')
+
+
+@case
 def stop_hands_over_before_it_returns(cluster):
     owner = cluster.settle()
     node, heir = cluster.nodes[owner], cluster.other(owner)

@@ -75,7 +75,7 @@ pure_tests = files(
   'daemons/hb-resource/publication_test.cpp', 'daemons/hb-resource/watchdog_rules_test.cpp',
   'daemons/hb-membership/witness_test.cpp', 'daemons/hb-resource/witness_support_test.cpp',
   'daemons/hb-witness/witness_core_test.cpp', 'common/wire/sealed_text_test.cpp',
-  'common/wire/witness_key_test.cpp',
+  'common/wire/witness_key_test.cpp', 'daemons/hb-resource/copy_watch_test.cpp',
   'common/config/own_ucast_test.cpp', 'tools/hactl/link_verdict_test.cpp', 'tools/hactl/wanted_checks_test.cpp',
 )
 joined_tests = []

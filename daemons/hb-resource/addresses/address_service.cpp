@@ -52,6 +52,9 @@ Result<std::unique_ptr<AddressService>> AddressService::open(runtime::EventLoop&
                        const bool was_synced = self->synced();
                        self->agent_.handle(update, runtime::now(), self->actions_);
                        self->act();
+                       if (const auto* seen = std::get_if<AddressSeen>(&update);
+                           seen != nullptr && self->callbacks_.on_address)
+                           self->callbacks_.on_address(seen->address.address);
                        if (!was_synced && self->synced())
                            self->callbacks_.on_synced();
                        else

@@ -52,6 +52,7 @@ void GroupAgents::begin(const config::Settings& settings,
 // ---- what is asked of a group
 
 void GroupAgents::start(const GroupName& group) {
+    suspend_copies(group);
     std::vector<RunnerAction> actions;
     groups_.at(group).runner->start(clock_.now(), actions);
     carry_out(actions);
@@ -64,6 +65,7 @@ void GroupAgents::stop(const GroupName& group) {
         const auto* done = std::get_if<GroupDone>(&news);
         return done != nullptr && done->group == group;
     });
+    suspend_copies(group);
     std::vector<RunnerAction> actions;
     groups_.at(group).runner->stop(clock_.now(), actions);
     carry_out(actions);
@@ -76,12 +78,14 @@ void GroupAgents::end_start(const GroupName& group) {
 }
 
 void GroupAgents::ask(const GroupName& group) {
+    suspend_copies(group);
     std::vector<RunnerAction> actions;
     groups_.at(group).runner->ask(clock_.now(), actions);
     carry_out(actions);
 }
 
 void GroupAgents::leave_alone(const GroupName& group, bool on) {
+    copies_.leave_alone(group, on && !dropped_.c2_maintenance, clock_.now());
     std::vector<RunnerAction> actions;
     groups_.at(group).runner->leave_alone(on, clock_.now(), actions);
     carry_out(actions);
@@ -95,6 +99,24 @@ void GroupAgents::look(const GroupName& group, std::size_t resource) {
     std::vector<RunnerAction> actions;
     groups_.at(group).runner->look(resource, clock_.now(), actions);
     carry_out(actions);
+}
+
+// ---- copies
+
+void GroupAgents::watch_copies(const GroupName& group) {
+    std::vector<RunnerAction> actions;
+    copies_.has(groups_.at(group).runner->settings(), clock_.now(), actions);
+    carry_out(actions, /*of_copies=*/true);
+}
+
+void GroupAgents::suspend_copies(const GroupName& group) {
+    std::vector<RunnerAction> actions;
+    copies_.suspend(group, actions);
+    carry_out(actions, /*of_copies=*/true);
+}
+
+void GroupAgents::look_for_copy(const std::string& identity) {
+    if (copies_.hurry(identity, clock_.now())) work_.arm(clock_.now());
 }
 
 // ---- a reload
@@ -123,6 +145,7 @@ void GroupAgents::add(const config::Settings& settings, const config::Group& gro
     }
     made.words = words_of(group);
     made.released = false;
+    watch_copies(group.name);
 }
 
 void GroupAgents::regroup(const config::Settings& settings, const config::Regrouping& change) {
@@ -152,6 +175,8 @@ void GroupAgents::change(const config::Settings& settings, const config::Group& 
     std::vector<RunnerAction> actions;
     group.runner->change(runner_settings(settings, to), fresh, actions);
     carry_out(actions);
+    watch_copies(to.name);
+    arm_timer();
 }
 
 void GroupAgents::complete(const GroupName& group) {
@@ -162,6 +187,10 @@ void GroupAgents::complete(const GroupName& group) {
 
 void GroupAgents::release(const GroupName& group) {
     if (const auto it = groups_.find(group); it != groups_.end()) it->second.released = true;
+    std::vector<RunnerAction> actions;
+    copies_.forget(group, clock_.now(), actions);
+    carry_out(actions, /*of_copies=*/true);
+    arm_timer();
 }
 
 bool GroupAgents::is_released(const GroupName& group) const {
@@ -171,34 +200,32 @@ bool GroupAgents::is_released(const GroupName& group) const {
 void GroupAgents::configure(const config::Settings& settings, bool /*other_ping_nodes*/) {
     for (const config::Group& group : settings.groups)
         if (const auto known = groups_.find(group.name);
-            known != groups_.end() && !known->second.released)
+            known != groups_.end() && !known->second.released) {
             known->second.runner->configure(runner_settings(settings, group), clock_.now());
+            watch_copies(group.name);
+        }
     arm_timer();
 }
 
 // ---- runners and their calls
 
-void GroupAgents::carry_out(std::vector<RunnerAction>& actions) {
+void GroupAgents::carry_out(std::vector<RunnerAction>& actions, bool of_copies) {
+    if (of_copies && actions.empty()) return;
     for (const RunnerAction& action : actions) {
         if (const auto* operation = std::get_if<RunOperation>(&action)) {
-            const std::uint64_t id = next_id_++;
-            callers_.emplace(id, Caller{operation->group, operation->id});
-            run(id, *operation);
+            call(*operation);
         } else if (const auto* done = std::get_if<GroupDone>(&action)) {
+            const GroupRunner& runner = *groups_.at(done->group).runner;
+            copies_.stands(done->group, runner.is_stopped(), clock_.now());
             // Found running or started: from now on it is kept so. Here and not later: the next
             // word may be a stop.
-            if (done->answer == GroupAnswer::kRunning &&
-                !groups_.at(done->group).runner->left_alone())
+            if (done->answer == GroupAnswer::kRunning && !runner.left_alone())
                 keep_running(done->group);
             results_.emplace_back(*done);
         } else if (const auto* trouble = std::get_if<GroupTrouble>(&action)) {
             results_.emplace_back(*trouble);
         } else if (const auto* cancelled = std::get_if<CancelOperation>(&action)) {
-            for (const auto& [id, caller] : callers_)
-                if (caller.id == cancelled->id && caller.group == cancelled->group) {
-                    cancel(id);
-                    break;
-                }
+            call_off(*cancelled, of_copies);
         } else {
             callbacks_.on_event(std::get<Event>(action));
         }
@@ -206,22 +233,70 @@ void GroupAgents::carry_out(std::vector<RunnerAction>& actions) {
     work_.arm(clock_.now());
 }
 
+void GroupAgents::call(const RunOperation& operation) {
+    const std::uint64_t id = next_id_++;
+    const RunnerSettings& settings = groups_.at(operation.group).runner->settings();
+    callers_.emplace(id,
+                     Caller{operation.group, operation.id, operation.of_copy, operation.operation,
+                            settings.resources.at(operation.resource).identity});
+    if (operation.operation == Operation::kStart)
+        copies_.starts(operation.group, operation.resource);
+    if (has_to_wait(id))
+        waiting_.emplace(id, operation);
+    else
+        run(id, operation);
+}
+
+// C3: else the stop of a copy would hit what the group has just started.
+bool GroupAgents::has_to_wait(std::uint64_t id) const {
+    const Caller& caller = callers_.at(id);
+    return !caller.of_copy && !dropped_.c3_waits &&
+           copies_.is_stopping(caller.group, caller.identity);
+}
+
+void GroupAgents::call_off(const CancelOperation& cancelled, bool of_copy) {
+    for (const auto& [id, caller] : callers_) {
+        if (caller.id != cancelled.id || caller.group != cancelled.group ||
+            caller.of_copy != of_copy)
+            continue;
+        if (waiting_.erase(id) == 0) return cancel(id);
+        return answer({id, OperationDone::Outcome::kUnknown, "not wanted any more"});
+    }
+}
+
 void GroupAgents::answer(OperationDone done) {
     answers_.push_back(std::move(done));
     work_.arm(clock_.now());
 }
 
+void GroupAgents::hand_over(OperationDone done) {
+    using Outcome = OperationDone::Outcome;
+    const auto caller = callers_.extract(done.id);
+    HB_ASSERT(!caller.empty());
+    const Caller& who = caller.mapped();
+    const MonoTime now = clock_.now();
+    done.id = who.id;
+    std::vector<RunnerAction> actions;
+    if (who.of_copy) {
+        copies_.handle(done, now, actions);
+    } else {
+        if (done.outcome == Outcome::kNotRunning ||
+            (who.operation == Operation::kStop && done.outcome == Outcome::kOk))
+            copies_.seen_stopped(who.identity, who.operation == Operation::kStatus, now);
+        groups_.at(who.group).runner->handle(done, now, actions);
+    }
+    carry_out(actions, who.of_copy);
+}
+
 // Answers to runners, results to the daemon: from here only, so nothing runs inside itself.
 void GroupAgents::work() noexcept {
-    for (OperationDone& done : std::exchange(answers_, {})) {
-        const auto caller = callers_.find(done.id);
-        HB_ASSERT(caller != callers_.end());
-        const Caller who = std::move(caller->second);
-        callers_.erase(caller);
-        done.id = who.id;
-        std::vector<RunnerAction> actions;
-        groups_.at(who.group).runner->handle(done, clock_.now(), actions);
-        carry_out(actions);
+    for (OperationDone& done : std::exchange(answers_, {}))
+        hand_over(std::move(done));
+    for (auto& [id, operation] : std::exchange(waiting_, {})) {
+        if (has_to_wait(id))
+            waiting_.emplace(id, std::move(operation));
+        else
+            run(id, operation);
     }
     if (!results_.empty()) tell();
     arm_timer();
@@ -263,11 +338,14 @@ void GroupAgents::wake_runners() noexcept {
         group.runner->on_deadline(now, actions);
         carry_out(actions);
     }
+    std::vector<RunnerAction> looks;
+    copies_.on_deadline(now, looks);
+    carry_out(looks, /*of_copies=*/true);
     arm_timer();
 }
 
 void GroupAgents::arm_timer() {
-    MonoTime next = kForever;
+    MonoTime next = copies_.next_deadline();
     for (const auto& [name, group] : groups_)
         next = std::min(next, group.runner->next_deadline());
     runner_timer_.arm(next);

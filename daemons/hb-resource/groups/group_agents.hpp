@@ -1,5 +1,6 @@
 // GroupAgents: the groups of this node, with one GroupRunner each. It owns no process and no
-// socket: HostAgents runs the agents of a real host, the simulator those of its own.
+// socket: HostAgents runs the agents of a real host, the simulator those of its own. One CopyWatch
+// looks at the groups that are stopped.
 //
 // Starts and stops of any number of groups go on side by side. on_done is never called inside
 // start(), stop() or ask(); everything else may be called inside a callback.
@@ -21,6 +22,7 @@
 #include "common/config/regroup.hpp"
 #include "common/config/settings.hpp"
 #include "common/runtime/clock.hpp"
+#include "daemons/hb-resource/groups/copy_watch.hpp"
 #include "daemons/hb-resource/groups/group_runner.hpp"
 #include "daemons/hb-resource/ownership/ownership_core.hpp"
 
@@ -95,10 +97,13 @@ class GroupAgents {
     void answer(OperationDone done);
     // Something may have happened to that resource.
     void look(const GroupName& group, std::size_t resource);
+    // Something may have started the resource of this identity.
+    void look_for_copy(const std::string& identity);
     [[nodiscard]] bool is_released(const GroupName& group) const;
 
     runtime::Clock& clock_;
     Callbacks callbacks_;
+    TestOnlyRulesDropped dropped_;
 
   private:
     struct Group {
@@ -110,10 +115,19 @@ class GroupAgents {
     struct Caller {  // of an operation under way
         GroupName group;
         std::uint64_t id = 0;
+        bool of_copy = false;
+        Operation operation{};
+        std::string identity;
     };
     void add(const config::Settings& settings, const config::Group& group);
     void change(const config::Settings& settings, const config::Group& to);
-    void carry_out(std::vector<RunnerAction>& actions);
+    void watch_copies(const GroupName& group);
+    void suspend_copies(const GroupName& group);
+    void carry_out(std::vector<RunnerAction>& actions, bool of_copies = false);
+    void call(const RunOperation& operation);
+    void call_off(const CancelOperation& cancelled, bool of_copy);
+    [[nodiscard]] bool has_to_wait(std::uint64_t id) const;
+    void hand_over(OperationDone done);
     void work() noexcept;
     void tell() noexcept;
     [[nodiscard]] std::vector<GroupDone> next_results();
@@ -122,6 +136,8 @@ class GroupAgents {
 
     std::map<GroupName, Group> groups_;
     std::map<std::uint64_t, Caller> callers_;
+    CopyWatch copies_;
+    std::map<std::uint64_t, RunOperation> waiting_;  // for the stop of a copy (C3), by our ids
     std::uint64_t next_id_ = 1;
     std::vector<OperationDone> answers_;  // with our ids, not given to runners yet
     std::deque<News> results_;            // not told yet

@@ -541,6 +541,7 @@ void GroupRunner::finish(GroupAnswer answer, bool after_start, MonoTime now,
     step_.tries = 0;
     restart_ = {};
     change_ = {};
+    ended_stopped_ = answer == GroupAnswer::kStopped;
     in_part_ = answer == GroupAnswer::kPartial || answer == GroupAnswer::kFailed;
     out.emplace_back(GroupDone{.group = settings_.group,
                                .answer = answer,

@@ -50,7 +50,8 @@ struct RunOperation {  // answered by OperationDone with the same id
     std::size_t resource = 0;  // index in the group
     Operation operation{};
     Duration timeout{};
-    Duration interval{};  // of a status that is asked again and again
+    Duration interval{};   // of a status that is asked again and again
+    bool of_copy = false;  // by CopyWatch: the group is stopped here
     bool operator==(const RunOperation&) const = default;
 };
 // The call is to end now. The answer of a status is ignored; that of a start is waited for, because
@@ -78,9 +79,18 @@ struct OperationDone {
     enum class Hint : std::uint8_t {
         kNone,
         kSaidStopped,  // not running, and a script has said so outright
+        kChanging,     // running, to a probe: systemd is starting or stopping it
     } hint{};
 };
 using RunnerAction = std::variant<RunOperation, CancelOperation, GroupDone, GroupTrouble, Event>;
+
+// How CopyWatch finds a resource that runs while its group is stopped.
+enum class Copies : std::uint8_t {
+    kIgnored,
+    kAsked,    // by a status that has to show first that it works
+    kUnit,     // systemd tells
+    kAddress,  // the kernel tells
+};
 
 struct RunnerResource {
     std::string word;  // for log lines
@@ -91,6 +101,8 @@ struct RunnerResource {
     std::optional<Duration> start_timeout;  // none: that of all resources
     std::optional<Duration> stop_timeout;
     std::optional<Duration> status_timeout;
+    std::string identity = {};  // equal for one thing on the host, however groups write it
+    Copies copies{};
 };
 
 struct RunnerSettings {
@@ -134,6 +146,9 @@ class GroupRunner {
     void forget_restarts() { monitor_.forget_restarts(); }
     [[nodiscard]] MonoTime next_deadline() const;  // kForever: none
     [[nodiscard]] bool idle() const { return phase_ == Phase::kIdle; }
+    // Nothing of the group is here, as the last stop or ask has shown.
+    [[nodiscard]] bool is_stopped() const { return idle() && ended_stopped_; }
+    [[nodiscard]] const RunnerSettings& settings() const { return settings_; }
 
   private:
     // kClearing: stopping what has to be restarted.
@@ -222,6 +237,7 @@ class GroupRunner {
     std::map<std::size_t, unsigned> too_slow_;       // starts in a row whose time was over
     std::set<std::size_t> warned_of_;                // resources whose status is of no use
     bool worn_out_ = false;
+    bool ended_stopped_ = false;
     bool in_part_ = false;  // found so: what is right of the present wave may be up, too
     bool left_alone_ = false;
     std::map<std::size_t, std::string> ill_;  // what is wrong with resources that are not touched

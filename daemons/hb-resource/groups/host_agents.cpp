@@ -32,6 +32,24 @@ bool is_service(const config::Resource& resource, const config::AgentDirectories
            found->path != directories.hb_agent;
 }
 
+std::string identity_of(const config::Resource& resource,
+                        const config::AgentDirectories& directories) {
+    if (const auto spec = config::address_of(resource)) return spec->address.to_string();
+    const auto found = config::find_agent(resource, directories);
+    return found && found->kind == config::AgentKind::kUnit ? found->unit : resource.word;
+}
+
+// Of the other built-in agents no other program makes a copy: a route that is like ours is the
+// host's own.
+Copies copies_of(const config::Resource& resource, const config::AgentDirectories& directories) {
+    if (config::address_of(resource)) return Copies::kAddress;
+    const auto found = config::find_agent(resource, directories);
+    if (found && found->kind == config::AgentKind::kUnit) return Copies::kUnit;
+    if (found && found->path == directories.hb_agent && found->type != "Filesystem")
+        return Copies::kIgnored;
+    return Copies::kAsked;
+}
+
 config::CallTimes asked_for(const config::Resource& resource,
                             const config::AgentDirectories& directories) {
     const auto agent = config::find_agent(resource, directories);
@@ -107,7 +125,9 @@ RunnerSettings HostAgents::runner_settings(const config::Settings& settings,
                          .is_service = is_service(resource, directories_)},
              .start_timeout = times.start,
              .stop_timeout = times.stop,
-             .status_timeout = times.status});
+             .status_timeout = times.status,
+             .identity = identity_of(resource, directories_),
+             .copies = copies_of(resource, directories_)});
     }
     return runner;
 }
@@ -124,6 +144,7 @@ void HostAgents::configure(const config::Settings& settings, bool other_ping_nod
 HostAgents::Resource HostAgents::make_resource(const config::Resource& written) const {
     Resource made{
         .written = written,
+        .identity = identity_of(written, directories_),
         .mount_point = parameter_of(written, directories_, "Filesystem", "directory"),
         .source = IpAddress::parse(parameter_of(written, directories_, "IPsrcaddr", "ipaddress"))};
     if (const auto address = config::address_of(written)) {
@@ -179,7 +200,11 @@ Result<std::unique_ptr<HostAgents>> HostAgents::open(runtime::EventLoop& loop,
                  if (self->places_timer_.armed() == kForever)
                      self->places_timer_.arm(runtime::now() + kPlacesPause);
              },
-         .on_synced = [self]() noexcept { self->look_at_places(); }});
+         .on_synced = [self]() noexcept { self->look_at_places(); },
+         .on_address =
+             [self](const IpAddress& address) noexcept {
+                 self->look_for_copy(address.to_string());
+             }});
     if (!addresses) return std::unexpected(addresses.error());
     agents->addresses_ = std::move(*addresses);
     if (auto done = agents->watch_mounts(); !done) return std::unexpected(done.error());
@@ -210,9 +235,12 @@ void HostAgents::keep_running(const GroupName& group) {
 
 void HostAgents::run(std::uint64_t id, const RunOperation& operation) {
     const Resource& resource = groups_.at(operation.group).resources[operation.resource];
-    if (!resource.is_address)
+    // What was started here does not change by a copy, and its errors are no news.
+    if (!resource.is_address && !operation.of_copy)
         calls_[id] = {resource.written.word, operation.group, operation.operation};
     if (resource.is_address) {
+        if (operation.of_copy && is_hosts_own(resource.address))
+            return ended({id, OperationDone::Outcome::kUnknown, "it is the host's own"});
         addresses_->run(
             {id, operation.operation, resource.address, runtime::now() + operation.timeout});
         return;
@@ -220,8 +248,11 @@ void HostAgents::run(std::uint64_t id, const RunOperation& operation) {
     // Looked for each time: it may have been put there, or taken away, since.
     const auto agent = config::find_agent(resource.written, directories_);
     if (!agent) {
-        callbacks_.on_event(
-            {"script-missing", Level::kError, agent.error().text, {{"HB_GROUP", operation.group}}});
+        if (!operation.of_copy)
+            callbacks_.on_event({"script-missing",
+                                 Level::kError,
+                                 agent.error().text,
+                                 {{"HB_GROUP", operation.group}}});
         return ended({id, OperationDone::Outcome::kFailed, agent.error().text});
     }
     if (operation.operation == Operation::kStatus && !resource.has_status)
@@ -259,6 +290,7 @@ void HostAgents::run_script(std::uint64_t id, const RunOperation& operation,
                            .error_when_stopped = started_.error_when_stopped(resource.written.word),
                            .timeout = operation.timeout,
                            .interval = operation.interval};
+    script.is_quiet = operation.of_copy && operation.operation == Operation::kStatus;
     script.knows_better =
         script.is_init_script && !config::find_unit(resource.written.type, directories_);
     const GroupName& whole = groups_.at(operation.group).whole;
@@ -269,6 +301,17 @@ void HostAgents::run_script(std::uint64_t id, const RunOperation& operation,
                                                        resource.written.word),
                       .parameters = agent.parameters};
     scripts_.run(std::move(script));
+}
+
+// A lease or a router has given it to the host, or it is where LVS keeps it: on a dummy or a
+// tunnel.
+bool HostAgents::is_hosts_own(const config::AddressSpec& spec) const {
+    const KernelTable& kernel = addresses_->kernel();
+    return std::ranges::any_of(kernel.find(spec.address), [&](const KernelAddress& found) {
+        const KernelLink* const link = kernel.link(found.link);
+        const bool is_hidden = link != nullptr && !link->can_arp && link->name != "lo";
+        return found.valid.has_value() || (is_hidden && spec.interface.empty());
+    });
 }
 
 // The kernel answers for an address at once.
@@ -292,8 +335,11 @@ void HostAgents::unit_changed(const GroupName& group, const std::string& word) n
     const auto known = groups_.find(group);
     if (known == groups_.end()) return;
     const std::vector<Resource>& resources = known->second.resources;
-    for (std::size_t i = 0; i < resources.size(); i++)
-        if (resources[i].written.word == word) look(group, i);
+    for (std::size_t i = 0; i < resources.size(); i++) {
+        if (resources[i].written.word != word) continue;
+        look(group, i);
+        look_for_copy(resources[i].identity);
+    }
 }
 
 // ---- mounts
@@ -327,6 +373,7 @@ void HostAgents::mount_changed(const std::string& directory) noexcept {
         for (std::size_t i = 0; i < group.resources.size(); i++) {
             if (group.resources[i].mount_point != directory) continue;
             look(name, i);
+            look_for_copy(group.resources[i].identity);
         }
 }
 

@@ -53,6 +53,7 @@ class HostAgents final : public GroupAgents {
   private:
     struct Resource {
         config::Resource written;
+        std::string identity;
         config::AddressSpec address;
         bool is_address = false;
         bool has_status = true;             // of a script: it can be asked without doing harm
@@ -85,6 +86,7 @@ class HostAgents final : public GroupAgents {
     void run(std::uint64_t id, const RunOperation& operation) override;
     void run_script(std::uint64_t id, const RunOperation& operation,
                     const config::FoundAgent& agent, const Resource& resource);
+    [[nodiscard]] bool is_hosts_own(const config::AddressSpec& spec) const;
     void cancel(std::uint64_t id) override;
     void ended(OperationDone done);
     void look_at_places() noexcept;

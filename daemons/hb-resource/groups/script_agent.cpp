@@ -403,8 +403,11 @@ void ScriptAgent::status_ended(Call& call, const runtime::ExitStatus& status) {
         case Operation::kStatus:
             if (status.timed_out) return finish(call, Outcome::kTimeout, status.to_string());
             // A probe asks whether something is here.
-            if (call.operation.interval == Duration::zero() && says_between(call.output))
-                return finish(call, Outcome::kRunning, "");
+            if (call.operation.interval == Duration::zero() && says_between(call.output)) {
+                finish(call, Outcome::kRunning, "");
+                finished_.back().hint = OperationDone::Hint::kChanging;
+                return;
+            }
             finish(call, running ? Outcome::kRunning : Outcome::kNotRunning, "");
             if (!status.signalled &&
                 surely_says_stopped(call.output, status.code, call.operation.has_word_for_running))
@@ -441,6 +444,7 @@ void ScriptAgent::deliver() noexcept {
 }
 
 void ScriptAgent::say(const Call& call, Level level, std::string id, std::string text) {
+    if (call.operation.is_quiet && level != Level::kCrit) level = Level::kDebug;
     callbacks_.on_event(
         {std::move(id), level, std::move(text), {{"HB_GROUP", call.operation.group}}});
 }

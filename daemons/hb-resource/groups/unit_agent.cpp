@@ -429,12 +429,13 @@ void UnitAgent::answer(Call& call) {
             call.restarted = *call.facts.restarts - known->second;
         restarts_[call.operation.unit] = *call.facts.restarts;
     }
-    finish(call.operation.id, said.outcome, std::move(said.detail));
+    finish(call.operation.id, said.outcome, std::move(said.detail), said.hint);
 }
 
 // ---- ends
 
-void UnitAgent::finish(std::uint64_t id, Outcome outcome, std::string detail) {
+void UnitAgent::finish(std::uint64_t id, Outcome outcome, std::string detail,
+                       OperationDone::Hint hint) {
     const auto found = calls_.find(id);
     if (found == calls_.end() || found->second->is_answered()) return;
     const bool asked = found->second->operation.operation == Operation::kStatus;
@@ -445,7 +446,8 @@ void UnitAgent::finish(std::uint64_t id, Outcome outcome, std::string detail) {
     finished_.push_back({.id = id,
                          .outcome = outcome,
                          .detail = std::move(detail),
-                         .restarted = found->second->restarted});
+                         .restarted = found->second->restarted,
+                         .hint = hint});
     found->second->slot.reset();
     found->second->deadline = kForever;
     deliver_.schedule();

@@ -78,7 +78,8 @@ class UnitAgent {
     void ask_property(Call& call);
     void answer(Call& call);
     void job_removed(const std::string& job, const std::string& result);
-    void finish(std::uint64_t id, OperationDone::Outcome outcome, std::string detail);
+    void finish(std::uint64_t id, OperationDone::Outcome outcome, std::string detail,
+                OperationDone::Hint hint = {});
     void process() noexcept;
     void watch() noexcept;
     void deadlines() noexcept;

@@ -43,7 +43,8 @@ UnitAnswer unit_answer(UnitQuestion question, const std::string& unit, const Uni
                                   : fmt::format("unit {} is {}", unit, active);
     switch (question) {
         case UnitQuestion::kProbe:
-            if (is_up(active) || is_between(active)) return {Outcome::kRunning, ""};
+            if (is_between(active)) return {Outcome::kRunning, "", OperationDone::Hint::kChanging};
+            if (is_up(active)) return {Outcome::kRunning, ""};
             return {Outcome::kNotRunning, state};
         case UnitQuestion::kMonitor:
             if (waits_for_restart(facts)) return {Outcome::kFailed, state};

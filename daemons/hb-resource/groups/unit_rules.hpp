@@ -30,6 +30,7 @@ enum class UnitProperty : std::uint8_t { kActive = 1, kSub, kCondition, kRestart
 struct UnitAnswer {
     OperationDone::Outcome outcome{};
     std::string detail;
+    OperationDone::Hint hint{};
 };
 [[nodiscard]] UnitAnswer unit_answer(UnitQuestion question, const std::string& unit,
                                      const UnitFacts& facts);

@@ -179,6 +179,10 @@ void MaintenanceChecker::stops(NodeId node, const GroupName& group) {
 void MaintenanceChecker::called(NodeId node, const resource::RunOperation& operation) {
     if (operation.operation == resource::Operation::kStatus) return;
     if (!left_alone(node, operation.group)) return;
+    if (operation.of_copy)
+        return cluster_.violated("C2 no copy is stopped in maintenance",
+                                 fmt::format("{} stops a copy of {}",
+                                             cluster_.config().node_name(node), operation.group));
     const auto& g = cluster_.node(node).resource()->published()->groups.at(operation.group);
     if (g.state != GroupState::kRunning) return;
     const auto since = since_.find({node, operation.group});

@@ -56,6 +56,8 @@ std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& stand
         const auto& report = n->resource()->published();
         if (!report || !report->groups.contains(spec.name)) return n->name() + " says nothing";
         const GroupReport& g = report->groups.at(spec.name);
+        if (n->kernel().has_copy(index))
+            return fmt::format("C1: a copy of {} runs on {}", spec.name, n->name());
         if (g.move_away) return "L5: move-away left over on " + n->name();
         if (g.maintenance.on) return "M1: maintenance left over on " + n->name();
         if (g.move_to) return "L5: a move left over on " + n->name();

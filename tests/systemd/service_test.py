@@ -112,6 +112,18 @@ def a_unit_that_is_started_on_the_standby_is_stopped(cluster):
 
 
 @case
+def others_may_restart_a_unit_of_the_group(cluster):
+    owner = cluster.nodes[cluster.settle()]
+    began = time.monotonic()
+    for _ in range(16):
+        owner.run('systemctl', 'reset-failed', c.DAEMON)  # systemd's own limit on starts
+        owner.run('systemctl', 'restart', c.DAEMON)
+    owner.run('sh', '-c', f'systemctl stop {c.DAEMON} && systemctl start {c.DAEMON}')
+    check(cluster.owner() == owner.name, 'the group has moved')
+    check(not cluster.scripts(began), f'the group was touched: {cluster.scripts(began)}')
+
+
+@case
 def stop_hands_over_before_it_returns(cluster):
     owner = cluster.settle()
     node, heir = cluster.nodes[owner], cluster.other(owner)

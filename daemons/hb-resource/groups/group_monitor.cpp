@@ -48,6 +48,7 @@ void GroupMonitor::begin(MonoTime now, bool seen) {
         r.asking = false;
         r.again = false;
         r.doubts = 0;
+        r.ended_at.reset();
         r.credible = r.credible || seen || r.settings.trusted;
         if (seen) r.stage = Stage::kUp;
         Duration pause = r.settings.interval;
@@ -112,6 +113,7 @@ GroupMonitor::Verdict GroupMonitor::answered(std::size_t resource, Health health
 GroupMonitor::Verdict GroupMonitor::runs(Resource& r, MonoTime now) const {
     r.credible = true;
     r.doubts = 0;
+    r.ended_at.reset();
     r.due = std::exchange(r.again, false) ? now : now + r.settings.interval;
     if (r.stage != Stage::kUp && now < begun_ + kFirstLook) {
         r.stage = Stage::kYoung;
@@ -142,6 +144,11 @@ GroupMonitor::Verdict GroupMonitor::does_not_show(Resource& r, Health health, Mo
 }
 
 GroupMonitor::Verdict GroupMonitor::does_not_run(Resource& r, Health health, MonoTime now) {
+    if (health == Health::kEndedInOrder) {
+        r.ended_at = r.ended_at.value_or(now);
+        r.due = std::exchange(r.again, false) ? now : *r.ended_at + kSecondLook;
+        if (now < *r.ended_at + kSecondLook) return Verdict::kUndecided;
+    }
     if (++r.doubts < 2 && health == Health::kNoAnswer) {
         r.due = now + std::min(r.settings.interval, kSecondLook);
         return Verdict::kUndecided;

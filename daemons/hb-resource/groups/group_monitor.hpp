@@ -3,7 +3,8 @@
 //
 // A resource that says "not running" has failed. One that gives no answer in time has failed only
 // when it does so twice in a row: a busy host is no reason to restart a service. One that could not
-// be asked (systemd is away) is asked again, however long that takes.
+// be asked (systemd is away) is asked again, however long that takes. A unit that ended in order
+// gets a moment, because whoever stopped it may be about to start it.
 //
 // A service is looked at closely after its start, because a daemon that cannot work often ends just
 // after its start has succeeded. One that ends in its first second is restarted once; if it does so
@@ -20,6 +21,7 @@
 
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <vector>
 
 #include "common/base/time.hpp"
@@ -36,7 +38,8 @@ struct MonitorSettings {
 enum class Health : std::uint8_t {
     kRunning,
     kNotRunning,
-    kSaidStopped,  // by a script, outright
+    kSaidStopped,   // by a script, outright
+    kEndedInOrder,  // a unit that was stopped, and has not failed
     kFailed,
     kNoAnswer,
     kNotAsked,
@@ -96,7 +99,8 @@ class GroupMonitor {
     struct Resource {
         MonitorSettings settings;
         Stage stage = Stage::kUp;
-        bool died_young = false;  // after its last start
+        std::optional<MonoTime> ended_at;  // in order
+        bool died_young = false;           // after its last start
         MonoTime due = kForever;
         bool asking = false;
         bool again = false;     // to be asked once more, whatever the answer that is still out

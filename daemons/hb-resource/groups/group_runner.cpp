@@ -27,6 +27,7 @@ Health health_of(const OperationDone& done) {
             return Health::kRunning;
         case kNotRunning:
             if (done.hint == OperationDone::Hint::kSaidStopped) return Health::kSaidStopped;
+            if (done.hint == OperationDone::Hint::kEndedInOrder) return Health::kEndedInOrder;
             return Health::kNotRunning;
         case kFailed:
             return Health::kFailed;

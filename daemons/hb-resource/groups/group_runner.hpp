@@ -78,8 +78,9 @@ struct OperationDone {
     // What else a status has found out.
     enum class Hint : std::uint8_t {
         kNone,
-        kSaidStopped,  // not running, and a script has said so outright
-        kChanging,     // running, to a probe: systemd is starting or stopping it
+        kSaidStopped,   // not running, and a script has said so outright
+        kChanging,      // running, to a probe: systemd is starting or stopping it
+        kEndedInOrder,  // not running, to the monitor: its start may be the next command
     } hint{};
 };
 using RunnerAction = std::variant<RunOperation, CancelOperation, GroupDone, GroupTrouble, Event>;

@@ -408,6 +408,8 @@ void ScriptAgent::status_ended(Call& call, const runtime::ExitStatus& status) {
                 finished_.back().hint = OperationDone::Hint::kChanging;
                 return;
             }
+            if (says_job_runs(call.output))
+                return finish(call, Outcome::kUnknown, "systemd is starting or stopping it");
             finish(call, running ? Outcome::kRunning : Outcome::kNotRunning, "");
             if (!status.signalled &&
                 surely_says_stopped(call.output, status.code, call.operation.has_word_for_running))

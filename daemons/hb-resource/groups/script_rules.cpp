@@ -67,6 +67,10 @@ bool says_between(std::string_view output) {
     return begins_with_any(unit_state(output), {"activating", "deactivating"});
 }
 
+bool says_job_runs(std::string_view output) {
+    return says_between(output) && !unit_state(output).starts_with("activating (auto-restart");
+}
+
 bool says_stopped(std::string_view output, int exit_code) {
     if (says_running(output) || says_between(output)) return false;
     if (!unit_state(output).empty()) return true;

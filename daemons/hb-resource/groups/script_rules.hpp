@@ -15,6 +15,9 @@ namespace hb::resource {
 // systemd is starting or stopping the unit behind the script, or waits to restart it.
 [[nodiscard]] bool says_between(std::string_view output);
 
+// ... and not because its process has ended: somebody restarts it.
+[[nodiscard]] bool says_job_runs(std::string_view output);
+
 // Does it say outright that nothing runs, in words or by LSB's exit code 3? Silence, a usage
 // message or an error do not.
 [[nodiscard]] bool says_stopped(std::string_view output, int exit_code);

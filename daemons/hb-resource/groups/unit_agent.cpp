@@ -56,7 +56,7 @@ bool is_away(sd_bus_message* message) {
 
 struct PropertyName {
     const char* interface;
-    const char* name;
+    const char* name;  // null: all of them
 };
 
 PropertyName property_name(UnitProperty property) {
@@ -69,8 +69,33 @@ PropertyName property_name(UnitProperty property) {
             return {kUnit, "ConditionResult"};
         case UnitProperty::kRestarts:
             return {kService, "NRestarts"};
+        case UnitProperty::kJob:
+            return {kUnit, nullptr};
     }
     HB_UNREACHABLE();
+}
+
+// The state is read again with the job: a job that ends between two questions would leave the
+// picture of an inactive unit that nobody is going to start.
+void read_state_and_job(sd_bus_message* message, UnitFacts& facts) {
+    facts.has_job = false;
+    if (sd_bus_message_enter_container(message, 'a', "{sv}") <= 0) return;
+    while (sd_bus_message_enter_container(message, 'e', "sv") > 0) {
+        const char* name = nullptr;
+        const char* text = nullptr;
+        std::uint32_t job = 0;
+        if (sd_bus_message_read(message, "s", &name) < 0) return;
+        if (std::strcmp(name, "ActiveState") == 0) {
+            if (sd_bus_message_read(message, "v", "s", &text) < 0) return;
+            facts.active = text;
+        } else if (std::strcmp(name, "Job") == 0) {
+            if (sd_bus_message_read(message, "v", "(uo)", &job, &text) < 0) return;
+            facts.has_job = job != 0;
+        } else if (sd_bus_message_skip(message, "v") < 0) {
+            return;
+        }
+        if (sd_bus_message_exit_container(message) < 0) return;
+    }
 }
 
 // What cannot be read is taken to be harmless, but for the state itself.
@@ -95,6 +120,10 @@ bool read_property(sd_bus_message* message, UnitProperty property, UnitFacts& fa
         case UnitProperty::kRestarts:
             if (!is_error) (void)sd_bus_message_read(message, "v", "u", &number);
             facts.restarts = number;
+            return true;
+        case UnitProperty::kJob:
+            facts.has_job = false;
+            if (!is_error) read_state_and_job(message, facts);
             return true;
     }
     HB_UNREACHABLE();
@@ -403,11 +432,12 @@ void UnitAgent::ask_property(Call& call) {
         next_property(call.question(), call.facts, call.operation.unit.ends_with(".service"));
     if (!call.asked) return answer(call);
     const PropertyName property = property_name(*call.asked);
+    const bool all = property.name == nullptr;
     sd_bus_slot* slot = nullptr;
     const int rc = sd_bus_call_method_async(
-        bus_.get(), &slot, kSystemd, call.path.c_str(), kProperties, "Get",
+        bus_.get(), &slot, kSystemd, call.path.c_str(), kProperties, all ? "GetAll" : "Get",
         [](sd_bus_message* m, void* c, sd_bus_error* e) { return on_property(m, c, e); }, &call,
-        "ss", property.interface, property.name);
+        all ? "s" : "ss", property.interface, property.name);
     sent(call, rc, slot);
 }
 

@@ -25,6 +25,9 @@ bool waits_for_restart(const UnitFacts& facts) {
 std::optional<UnitProperty> next_property(UnitQuestion question, const UnitFacts& facts,
                                           bool is_service) {
     if (!facts.active) return UnitProperty::kActive;
+    if (!is_up(*facts.active) && !is_between(*facts.active) && question != UnitQuestion::kProbe &&
+        !facts.has_job)
+        return UnitProperty::kJob;
     if (*facts.active == "activating" && !facts.sub) return UnitProperty::kSub;
     if (*facts.active == "inactive" && question == UnitQuestion::kAfterStart && !facts.condition)
         return UnitProperty::kCondition;
@@ -49,8 +52,13 @@ UnitAnswer unit_answer(UnitQuestion question, const std::string& unit, const Uni
         case UnitQuestion::kMonitor:
             if (waits_for_restart(facts)) return {Outcome::kFailed, state};
             if (is_up(active) || is_between(active)) return {Outcome::kRunning, ""};
+            // Between the two halves of a restart a unit is inactive, or has even failed to stop.
+            if (facts.has_job.value_or(false)) return {Outcome::kUnknown, state};
+            if (active == "inactive")
+                return {Outcome::kNotRunning, state, OperationDone::Hint::kEndedInOrder};
             return {Outcome::kNotRunning, state};
         case UnitQuestion::kAfterStart:
+            if (facts.has_job.value_or(false)) return {Outcome::kOk, ""};  // a restart, already
             if (!facts.condition.value_or(true))
                 return {Outcome::kFailed,
                         fmt::format("systemd skipped the start: a condition of unit {} is not met "

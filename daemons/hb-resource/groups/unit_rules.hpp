@@ -19,9 +19,10 @@ struct UnitFacts {
     std::optional<std::string> sub;         // SubState
     std::optional<bool> condition;          // ConditionResult
     std::optional<std::uint32_t> restarts;  // NRestarts, of a service
+    std::optional<bool> has_job;            // Job, at the same instant as `active`
 };
 
-enum class UnitProperty : std::uint8_t { kActive = 1, kSub, kCondition, kRestarts };
+enum class UnitProperty : std::uint8_t { kActive = 1, kSub, kCondition, kRestarts, kJob };
 
 // What has to be read before the question can be answered; none: it can.
 [[nodiscard]] std::optional<UnitProperty> next_property(UnitQuestion question,

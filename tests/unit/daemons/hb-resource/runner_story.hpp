@@ -124,6 +124,7 @@ class Story {
 
     static OperationDone::Hint hint(const std::string& word) {
         if (word == "said-stopped") return OperationDone::Hint::kSaidStopped;
+        if (word == "ended") return OperationDone::Hint::kEndedInOrder;
         return OperationDone::Hint::kNone;
     }
 
@@ -131,7 +132,8 @@ class Story {
         if (word == "ok") return Outcome::kOk;
         if (word == "running" || word == "restarted") return Outcome::kRunning;
         if (word == "unknown") return Outcome::kUnknown;
-        if (word == "not-running" || word == "said-stopped") return Outcome::kNotRunning;
+        if (word == "not-running" || word == "said-stopped" || word == "ended")
+            return Outcome::kNotRunning;
         if (word == "timeout") return Outcome::kTimeout;
         EXPECT_EQ(word, "failed");
         return Outcome::kFailed;

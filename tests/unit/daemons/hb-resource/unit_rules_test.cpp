@@ -49,6 +49,15 @@ TEST(UnitRules, ASkippedStartHasFailedAndSaysWhy) {
     EXPECT_THAT(answer.detail, HasSubstr("a condition of unit x.service is not met here"));
 }
 
+TEST(UnitRules, AUnitThatWaitsForItsJobHasNotFailed) {
+    for (const char* active : {"inactive", "failed"}) {
+        const UnitFacts facts{.active = active, .has_job = true};
+        EXPECT_EQ(unit_answer(UnitQuestion::kMonitor, "x.service", facts).outcome,
+                  Outcome::kUnknown);
+        EXPECT_EQ(unit_answer(UnitQuestion::kAfterStart, "x.service", facts).outcome, Outcome::kOk);
+    }
+}
+
 TEST(UnitRules, NoMoreIsReadThanTheAnswerNeeds) {
     UnitFacts facts;
     EXPECT_EQ(next_property(UnitQuestion::kMonitor, facts, true), UnitProperty::kActive);
@@ -58,6 +67,9 @@ TEST(UnitRules, NoMoreIsReadThanTheAnswerNeeds) {
     facts.active = "activating";
     EXPECT_EQ(next_property(UnitQuestion::kMonitor, facts, true), UnitProperty::kSub);
     facts.active = "inactive";
+    EXPECT_EQ(next_property(UnitQuestion::kProbe, facts, true), std::nullopt);
+    EXPECT_EQ(next_property(UnitQuestion::kMonitor, facts, true), UnitProperty::kJob);
+    facts.has_job = false;
     EXPECT_EQ(next_property(UnitQuestion::kMonitor, facts, true), std::nullopt);
     EXPECT_EQ(next_property(UnitQuestion::kAfterStart, facts, true), UnitProperty::kCondition);
 }

@@ -95,7 +95,7 @@ daemon_sources += files(
   'hb-resource/groups/groups_file.cpp', 'hb-resource/groups/host_agents.cpp',
   'hb-resource/groups/mount_watch.cpp', 'hb-resource/groups/release_all.cpp',
   'hb-resource/groups/script_agent.cpp', 'hb-resource/groups/started_here.cpp',
-  'hb-resource/groups/unit_agent.cpp',
+  'hb-resource/groups/routing_watch.cpp', 'hb-resource/groups/unit_agent.cpp',
   'hb-resource/ownership/memory_file.cpp',
   'hb-ipfail/main.cpp',
   'hb-fence/agent_rules.cpp', 'hb-fence/fence_agents.cpp', 'hb-fence/main.cpp',

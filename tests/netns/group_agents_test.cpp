@@ -77,6 +77,19 @@ class GroupAgentsTest : public testing::Test, protected netns::GroupsInTest {
              .limits = limits});
     }
 
+    static config::Resource routing(const std::string& type, const std::string& words) {
+        return {.type = type, .args = {words}, .word = type + "::" + words};
+    }
+    // `entries`, and the service to their right.
+    void open_with_routing(std::vector<config::Resource> entries) {
+        entries.push_back({.type = "svc", .word = "svc"});
+        GroupsInTest::open(
+            "g", entries,
+            {.self = node_id(0),
+             .config_dir = dir_.string(),
+             .directories = {.resource_d = dir_ / "resource.d", .hb_agent = HB_AGENT}});
+    }
+
     const TestDirectory dir_;
 };
 
@@ -236,6 +249,42 @@ TEST_F(GroupAgentsTest, AnIpv6AddressThatAnotherProgramAddsIsRemoved) {
         must("ip addr add fd77::5/64 dev eth0 nodad");
         until([&] { return !must("ip -6 addr show dev eth0").contains("fd77::5"); });
     }
+}
+
+TEST_F(GroupAgentsTest, RoutesAndRulesArePutBackAndNothingIsRestarted) {
+    settings_.monitoring = {.interval = 1h, .restarts = 0};
+    open_with_routing({routing("VirtualRoute", "default,via,10.0.0.9,table,7"),
+                       routing("VirtualRule", "[from,fd77::5,table,7,priority,9]")});
+    EXPECT_EQ(start().answer, Answer::kRunning);
+    // The last one takes the route along, of which the kernel says nothing.
+    for (const char* loss :
+         {"ip route flush table 7; ip -6 rule del priority 9", "ip -6 rule del priority 9",
+          "ip link set eth0 down; ip link set eth0 up"}) {
+        must(loss);
+        until([&] {
+            const std::string all = must("ip route show table all; ip -6 rule");
+            return all.contains("default via 10.0.0.9") && all.contains("from fd77::5");
+        });
+    }
+    EXPECT_THAT(calls(), Not(testing::Contains("svc stop")));
+    EXPECT_THAT(done_, IsEmpty());
+    EXPECT_EQ(stop().answer, Answer::kStopped);
+    EXPECT_THAT(must("ip route show table all; ip -6 rule"), Not(HasSubstr("proto 94")));
+}
+
+TEST_F(GroupAgentsTest, ARouteOfTwoGroupsGoesWithTheLastOfThem) {
+    const config::Resource route = routing("VirtualRoute", "192.0.2.0/24,via,10.0.0.9");
+    settings_.groups = {{.name = "other", .resources = {route}}};
+    open_with_routing({route});
+    agents_->start("other");
+    EXPECT_EQ(result().answer, Answer::kRunning);
+    EXPECT_EQ(ask().answer, Answer::kStopped) << "the route is that of the other group";
+    EXPECT_EQ(start().answer, Answer::kRunning);
+    agents_->stop("other");
+    EXPECT_EQ(result().answer, Answer::kStopped);
+    EXPECT_THAT(must("ip route"), HasSubstr("192.0.2.0/24"));
+    EXPECT_EQ(stop().answer, Answer::kStopped);
+    EXPECT_THAT(must("ip route"), Not(HasSubstr("192.0.2.0/24")));
 }
 
 // Whose end is kept from its parent, as that of a process that hangs in the kernel is.

@@ -13,7 +13,7 @@ void GroupsInTest::open(const GroupName& name, const std::vector<config::Resourc
                         const HostAgents::Spec& spec) {
     name_ = name;
     settings_.nodes = {"node1", "node2"};
-    settings_.groups = {{.name = name, .preferred = node_id(0), .resources = resources}};
+    settings_.groups.push_back({.name = name, .preferred = node_id(0), .resources = resources});
     auto opened = HostAgents::open(
         loop_, settings_, spec,
         {.on_done =

@@ -12,7 +12,7 @@
 namespace hb::netns {
 
 struct GroupsInTest {
-    // The only group of node1.
+    // A group of node1, besides those that `settings_` has.
     void open(const GroupName& name, const std::vector<config::Resource>& resources,
               const resource::HostAgents::Spec& spec);
     void until(const std::function<bool()>& holds);

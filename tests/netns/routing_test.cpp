@@ -66,6 +66,26 @@ TEST_F(Routing, AnEqualRouteOfTheHostStays) {
     EXPECT_EQ(kernel(), before);
 }
 
+TEST_F(Routing, AnEqualRuleOfTheHostIsNotOurs) {
+    netns::must(
+        "ip rule add from 10.0.0.5 table 7 priority 9; ip -6 rule add from fd77::5 table 7 "
+        "priority 9");
+    const std::string before = kernel();
+    for (const char* entry :
+         {"rule=from,10.0.0.5,table,7,priority,9", "rule=[from,fd77::5,table,7,priority,9]",
+          "rule=from,10.0.0.5,table,7,priority,9,protocol,static"}) {
+        expect(7, "monitor", entry);
+        expect(0, "start", entry);
+        EXPECT_NE(kernel(), before) << entry;
+        std::filesystem::remove_all("/run/resource-agents");  // the kernel alone tells
+        expect(0, "monitor", entry);
+        expect(0, "stop", entry);
+        expect(7, "monitor", entry);
+        expect(0, "stop", entry);
+        EXPECT_EQ(kernel(), before) << entry;
+    }
+}
+
 TEST_F(Routing, ARouteThatIsGoneDoesNotRunAndStops) {
     const std::string entry = "route=192.0.2.0/24,dev,eth0";
     expect(0, "start", entry);

@@ -4,6 +4,9 @@
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
+#include <algorithm>
+
+#include "common/base/text.hpp"
 #include "common/runtime/program.hpp"
 #include "daemons/hb-resource/agents/marker.hpp"
 
@@ -16,6 +19,7 @@ class RoutingEntry {
         : commands_(*(call["route"].empty()
                           ? config::routing_commands(config::RoutingKind::kRule, call["rule"])
                           : config::routing_commands(config::RoutingKind::kRoute, call["route"]))),
+          is_rule_(call["route"].empty()),
           is_optional_(call.yes("optional")),
           unlisted_("routing", call) {}
 
@@ -52,9 +56,23 @@ class RoutingEntry {
     }
 
     // ip fails where the interface or the table does not exist; then the entry does not either.
-    [[nodiscard]] bool is_listed() const { return !ip(commands_.list).value_or("").empty(); }
+    [[nodiscard]] bool is_listed() const {
+        std::vector<std::string> words = commands_.list;
+        if (!is_rule_) return !ip(std::move(words)).value_or("").empty();
+        // Not every ip selects rules by their protocol, and an equal rule of the host is not ours.
+        const auto keyword = std::ranges::find_if(
+            words, [](const std::string& word) { return word == "proto" || word == "protocol"; });
+        const std::string protocol = *(keyword + 1);
+        words.erase(keyword, keyword + 2);
+        words.insert(words.begin(), "-details");
+        if (whole_number<unsigned>(protocol)) words.insert(words.begin(), "-Numeric");
+        std::string listed = ip(std::move(words)).value_or("");
+        std::ranges::replace(listed, '\n', ' ');
+        return listed.contains(fmt::format(" proto {} ", protocol));
+    }
 
     config::RoutingCommands commands_;
+    bool is_rule_;
     bool is_optional_;
     // Started without an entry to watch: it is optional and was refused, or the host has its equal.
     Marker unlisted_;

@@ -241,10 +241,24 @@ void GroupAgents::call(const RunOperation& operation) {
                             settings.resources.at(operation.resource).identity});
     if (operation.operation == Operation::kStart)
         copies_.starts(operation.group, operation.resource);
-    if (has_to_wait(id))
+    const RunnerResource& resource = settings.resources[operation.resource];
+    if (operation.operation == Operation::kStop && resource.is_guarded &&
+        another_needs(operation.group, resource.identity))
+        answer({id, OperationDone::Outcome::kOk, ""});
+    else if (has_to_wait(id))
         waiting_.emplace(id, operation);
     else
         run(id, operation);
+}
+
+bool GroupAgents::another_needs(const GroupName& group, const std::string& identity) const {
+    for (const auto& [name, other] : groups_) {
+        if (name == group || other.released) continue;
+        const std::vector<RunnerResource>& resources = other.runner->settings().resources;
+        for (std::size_t i = 0; i < resources.size(); i++)
+            if (resources[i].identity == identity && other.runner->may_need(i)) return true;
+    }
+    return false;
 }
 
 // C3: else the stop of a copy would hit what the group has just started.

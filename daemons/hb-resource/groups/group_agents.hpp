@@ -126,6 +126,7 @@ class GroupAgents {
     void carry_out(std::vector<RunnerAction>& actions, bool of_copies = false);
     void call(const RunOperation& operation);
     void call_off(const CancelOperation& cancelled, bool of_copy);
+    [[nodiscard]] bool another_needs(const GroupName& group, const std::string& identity) const;
     [[nodiscard]] bool has_to_wait(std::uint64_t id) const;
     void hand_over(OperationDone done);
     void work() noexcept;

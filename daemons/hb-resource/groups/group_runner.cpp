@@ -86,6 +86,7 @@ void GroupRunner::start(MonoTime now, std::vector<RunnerAction>& out) {
             HB_ASSERT(!wanted_.stop);
             return;
         case Phase::kAsking:
+        case Phase::kPuttingBack:
             wanted_.start = true;
             return;
         case Phase::kStopping:
@@ -101,6 +102,7 @@ void GroupRunner::stop(MonoTime now, std::vector<RunnerAction>& out) {
             return;
         case Phase::kStarting:
         case Phase::kAsking:
+        case Phase::kPuttingBack:
             wanted_.stop = true;
             wanted_.start = false;
             return;
@@ -177,8 +179,7 @@ void GroupRunner::begin_ask(MonoTime now, std::vector<RunnerAction>& out) {
     change_ = {};
     phase_ = Phase::kAsking;
     problem_.clear();
-    found_.running = 0;
-    found_.unknown = 0;
+    found_ = {};
     step_.wave = 0;
     if (waves_.empty()) return finish(GroupAnswer::kStopped, false, now, out);
     call_wave(Operation::kStatus, out);
@@ -200,8 +201,11 @@ void GroupRunner::call_wave(Operation operation, std::vector<RunnerAction>& out)
 }
 
 void GroupRunner::handle(const OperationDone& done, MonoTime now, std::vector<RunnerAction>& out) {
-    if (const auto asked = statuses_.extract(done.id))
-        return health(asked.mapped(), done, now, out);
+    if (const auto asked = statuses_.extract(done.id)) {
+        if (phase_ != Phase::kPuttingBack) return health(asked.mapped(), done, now, out);
+        guard_.statuses.emplace_back(asked.mapped(), done);
+        return;
+    }
     const auto waiting = step_.waiting_for.find(done.id);
     if (waiting == step_.waiting_for.end()) return;
     const std::size_t resource = waiting->second;
@@ -216,6 +220,7 @@ void GroupRunner::note(std::size_t resource, const OperationDone& done) {
     bool good = false;
     switch (phase_) {
         case Phase::kStarting:
+        case Phase::kPuttingBack:
             good = done.outcome == Outcome::kOk || done.outcome == Outcome::kRunning;
             if (good) too_slow_.erase(resource);
             if (good) monitor_.started(resource);
@@ -229,6 +234,8 @@ void GroupRunner::note(std::size_t resource, const OperationDone& done) {
         case Phase::kAsking:
             good = done.outcome == Outcome::kRunning || done.outcome == Outcome::kNotRunning;
             if (done.outcome == Outcome::kRunning) found_.running++;
+            if (done.outcome == Outcome::kRunning && settings_.resources[resource].is_shared)
+                found_.shared++;
             if (!good) found_.unknown++;
             break;
         case Phase::kIdle:
@@ -236,7 +243,8 @@ void GroupRunner::note(std::size_t resource, const OperationDone& done) {
     }
     if (good) return;
     step_.failed.push_back(resource);
-    const bool stopping = phase_ != Phase::kStarting && phase_ != Phase::kAsking;
+    const bool stopping =
+        phase_ != Phase::kStarting && phase_ != Phase::kAsking && phase_ != Phase::kPuttingBack;
     std::string& problem = stopping ? stop_problem_ : problem_;
     if (problem.empty())
         problem = fmt::format("{}: {}", word(resource),
@@ -253,6 +261,8 @@ void GroupRunner::wave_ended(MonoTime now, std::vector<RunnerAction>& out) {
             return stop_wave_ended(now, out);
         case Phase::kAsking:
             return ask_wave_ended(now, out);
+        case Phase::kPuttingBack:
+            return put_back_ended(now, out);
         case Phase::kIdle:
             HB_UNREACHABLE();
     }
@@ -317,7 +327,7 @@ void GroupRunner::ask_wave_ended(MonoTime now, std::vector<RunnerAction>& out) {
     using Answer = GroupAnswer;
     if (found_.running == settings_.resources.size())
         return finish(Answer::kRunning, false, now, out);
-    if (found_.running == 0 && found_.unknown == 0)
+    if (found_.running == found_.shared && found_.unknown == 0)
         return finish(Answer::kStopped, false, now, out);
     if (problem_.empty())
         problem_ =
@@ -344,6 +354,8 @@ void GroupRunner::look(std::size_t resource, MonoTime now, std::vector<RunnerAct
 
 void GroupRunner::end_monitoring(std::vector<RunnerAction>& out) {
     ill_.clear();
+    guard_.statuses.clear();
+    guard_.failing_since.clear();
     for (const auto& [id, resource] : std::exchange(statuses_, {}))
         out.emplace_back(CancelOperation{id, settings_.group});
     monitor_.end();
@@ -354,6 +366,7 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
     const std::string problem = done.detail.empty() ? to_string(done.outcome) : done.detail;
     switch (monitor_.answered(resource, health_of(done), now)) {
         case GroupMonitor::Verdict::kFine:
+            guard_.failing_since.erase(resource);
             if (restarts_too_often(resource, done.restarted, now, out))
                 return failed(resource, "it ends again and again", now, out);
             return well_again(resource, out);
@@ -362,6 +375,8 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
         case GroupMonitor::Verdict::kNotMonitored:
             return not_monitored(resource, done, out);
         case GroupMonitor::Verdict::kFailed:
+            if (!left_alone_ && settings_.resources[resource].is_guarded)
+                return put_back(resource, now, out);
             return left_alone_ ? only_say(resource, problem, now, out)
                                : failed(resource, problem, now, out);
         case GroupMonitor::Verdict::kStartFailed:
@@ -435,6 +450,55 @@ void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoT
                            count == 1 ? "" : "s");
     phase_ = Phase::kUndoing;
     begin_stop(waves_.size(), now, out);
+}
+
+// ---- routes and rules
+
+void GroupRunner::put_back(std::size_t resource, MonoTime now, std::vector<RunnerAction>& out) {
+    GrowingPause& pause = guard_.pauses[resource];
+    if (now < pause.ends()) return monitor_.look_again(resource, pause.ends());
+    pause.begin(now);
+    out.emplace_back(Event{"resource-put-back",
+                           Level::kWarn,
+                           fmt::format("{} is gone: putting it back", word(resource)),
+                           {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
+    phase_ = Phase::kPuttingBack;
+    problem_.clear();
+    step_.wave = wave_of(resource);
+    call_wave(Operation::kStart, out);
+}
+
+void GroupRunner::put_back_ended(MonoTime now, std::vector<RunnerAction>& out) {
+    const std::size_t resource = waves_[step_.wave].begin;
+    const bool has_failed = !std::exchange(step_.failed, {}).empty();
+    phase_ = Phase::kIdle;
+    if (wanted_.stop) return begin_stop(waves_.size(), now, out);
+    if (std::exchange(wanted_.start, false)) {
+        in_part_ = true;
+        return begin_start(now, out);
+    }
+    if (std::exchange(wanted_.ask, false)) return begin_ask(now, out);
+    if (!has_failed) guard_.failing_since.erase(resource);
+    // Its address or its link may be gone for a moment, too.
+    if (has_failed && !left_alone_ &&
+        now - guard_.failing_since.try_emplace(resource, now).first->second >= kPutBackPatience) {
+        phase_ = Phase::kUndoing;
+        return begin_stop(waves_.size(), now, out);
+    }
+    monitor_.look_again(resource, has_failed ? guard_.pauses[resource].ends() : now);
+    while (phase_ == Phase::kIdle && !guard_.statuses.empty()) {
+        const auto [asked, done] = std::move(guard_.statuses.front());
+        guard_.statuses.pop_front();
+        health(asked, done, now, out);
+    }
+}
+
+bool GroupRunner::may_need(std::size_t resource) const {
+    if (phase_ == Phase::kStopping || phase_ == Phase::kUndoing)
+        return step_.wave > wave_of(resource);
+    if (phase_ == Phase::kStarting && !in_part_ && !change_.is_starting && !restart_.resource)
+        return step_.wave >= wave_of(resource);
+    return !is_stopped();
 }
 
 // ---- while it is left alone
@@ -565,6 +629,7 @@ void GroupRunner::change(RunnerSettings settings, const std::vector<bool>& fresh
     find_waves();
     monitor_ = make_monitor();
     warned_of_.clear();
+    guard_ = {};
     change_.fresh.clear();
     too_slow_.clear();
     change_.waits = it_runs;

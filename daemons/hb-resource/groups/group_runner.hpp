@@ -18,6 +18,9 @@
 // Whoever wants to stop the group does not wait for a status: it is cancelled. A group that is left
 // alone (maintenance) is asked, and what failed is said and not touched.
 //
+// A `guarded` resource is put back while everything else goes on, after growing pauses, and that is
+// no restart. Only when it cannot be put back for kPutBackPatience is the group undone.
+//
 // A reload may give it other resources (change()): those that stay are not touched, and not looked
 // at, until complete(), which starts the new ones of a group that runs, left to right. That they
 // fail undoes the group.
@@ -27,10 +30,12 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <utility>
 #include <variant>
 #include <vector>
 
@@ -39,6 +44,7 @@
 #include "common/base/time.hpp"
 #include "daemons/hb-resource/groups/group_monitor.hpp"
 #include "daemons/hb-resource/groups/group_result.hpp"
+#include "daemons/hb-resource/groups/growing_pause.hpp"
 
 namespace hb::resource {
 
@@ -104,6 +110,8 @@ struct RunnerResource {
     std::optional<Duration> status_timeout;
     std::string identity = {};  // equal for one thing on the host, however groups write it
     Copies copies{};
+    bool is_guarded = false;  // a route or a rule
+    bool is_shared = false;   // guarded, and in another group too: it says nothing of this one
 };
 
 struct RunnerSettings {
@@ -121,6 +129,8 @@ struct RunnerSettings {
 
 class GroupRunner {
   public:
+    static constexpr Duration kPutBackPatience = 10s;
+
     explicit GroupRunner(RunnerSettings settings);
     // Only when nothing is being stopped (T9: the state is `stopped`). An ask under way is not
     // answered then: the start's own answer says more.
@@ -149,11 +159,21 @@ class GroupRunner {
     [[nodiscard]] bool idle() const { return phase_ == Phase::kIdle; }
     // Nothing of the group is here, as the last stop or ask has shown.
     [[nodiscard]] bool is_stopped() const { return idle() && ended_stopped_; }
+    // The group may have started this resource, and its stop has not come to it.
+    [[nodiscard]] bool may_need(std::size_t resource) const;
     [[nodiscard]] const RunnerSettings& settings() const { return settings_; }
 
   private:
     // kClearing: stopping what has to be restarted.
-    enum class Phase : std::uint8_t { kIdle, kStarting, kStopping, kUndoing, kAsking, kClearing };
+    enum class Phase : std::uint8_t {
+        kIdle,
+        kStarting,
+        kStopping,
+        kUndoing,
+        kAsking,
+        kClearing,
+        kPuttingBack
+    };
     struct Wave {  // resources [begin, end)
         std::size_t begin = 0;
         std::size_t end = 0;
@@ -188,6 +208,8 @@ class GroupRunner {
     void only_say(std::size_t resource, const std::string& problem, MonoTime now,
                   std::vector<RunnerAction>& out);
     void well_again(std::size_t resource, std::vector<RunnerAction>& out);
+    void put_back(std::size_t resource, MonoTime now, std::vector<RunnerAction>& out);
+    void put_back_ended(MonoTime now, std::vector<RunnerAction>& out);
     void begin_restart(std::size_t resource, std::vector<RunnerAction>& out);
     [[nodiscard]] const std::string& word(std::size_t resource) const {
         return settings_.resources[resource].word;
@@ -206,6 +228,7 @@ class GroupRunner {
     };
     struct Found {  // by an ask
         std::size_t running = 0;
+        std::size_t shared = 0;   // of those
         std::size_t unknown = 0;  // resources whose status could not be had
     };
     struct Wanted {  // asked for while calls of something else were under way
@@ -217,6 +240,11 @@ class GroupRunner {
     struct Restart {  // in place
         std::optional<std::size_t> resource;
         bool alone = false;
+    };
+    struct Guard {
+        std::map<std::size_t, GrowingPause> pauses;                  // by resource
+        std::map<std::size_t, MonoTime> failing_since;               // to be put back
+        std::deque<std::pair<std::size_t, OperationDone>> statuses;  // that came meanwhile
     };
     struct Change {                   // by a reload, of a group that runs
         bool waits = false;           // for complete()
@@ -231,6 +259,7 @@ class GroupRunner {
     Found found_;
     Wanted wanted_;
     Restart restart_;
+    Guard guard_;
     Change change_;
     std::uint64_t next_id_ = 1;
     GroupMonitor monitor_;

@@ -32,9 +32,35 @@ bool is_service(const config::Resource& resource, const config::AgentDirectories
            found->path != directories.hb_agent;
 }
 
+// "route WORDS" or "rule WORDS"; empty: it is neither.
+std::string routing_entry(const config::Resource& resource,
+                          const config::AgentDirectories& directories) {
+    const bool is_route = resource.type == "VirtualRoute";
+    if (!is_route && resource.type != "VirtualRule") return {};
+    const auto found = config::find_agent(resource, directories);
+    if (!found || found->path != directories.hb_agent) return {};
+    const char* const name = is_route ? "route" : "rule";
+    const auto words =
+        std::ranges::find(found->parameters, name, &std::pair<std::string, std::string>::first);
+    return words == found->parameters.end() ? std::string()
+                                            : fmt::format("{} {}", name, words->second);
+}
+
+bool is_in_another_group(const std::string& entry, const GroupName& name,
+                         const config::Settings& settings,
+                         const config::AgentDirectories& directories) {
+    return std::ranges::any_of(settings.groups, [&](const config::Group& group) {
+        return group.name != name &&
+               std::ranges::any_of(group.resources, [&](const config::Resource& other) {
+                   return routing_entry(other, directories) == entry;
+               });
+    });
+}
+
 std::string identity_of(const config::Resource& resource,
                         const config::AgentDirectories& directories) {
     if (const auto spec = config::address_of(resource)) return spec->address.to_string();
+    if (std::string entry = routing_entry(resource, directories); !entry.empty()) return entry;
     const auto found = config::find_agent(resource, directories);
     return found && found->kind == config::AgentKind::kUnit ? found->unit : resource.word;
 }
@@ -114,6 +140,7 @@ RunnerSettings HostAgents::runner_settings(const config::Settings& settings,
         const bool is_address = config::address_of(resource).has_value();
         const config::CallTimes times =
             call_times(settings, resource, asked_for(resource, directories_));
+        const std::string entry = routing_entry(resource, directories_);
         runner.resources.push_back(
             {.word = resource.word,
              .together = is_address,
@@ -127,7 +154,10 @@ RunnerSettings HostAgents::runner_settings(const config::Settings& settings,
              .stop_timeout = times.stop,
              .status_timeout = times.status,
              .identity = identity_of(resource, directories_),
-             .copies = copies_of(resource, directories_)});
+             .copies = copies_of(resource, directories_),
+             .is_guarded = !entry.empty(),
+             .is_shared =
+                 !entry.empty() && is_in_another_group(entry, group.name, settings, directories_)});
     }
     return runner;
 }
@@ -151,6 +181,7 @@ HostAgents::Resource HostAgents::make_resource(const config::Resource& written) 
         made.is_address = true;
         made.address = *address;
     }
+    made.is_routing = !routing_entry(written, directories_).empty();
     made.has_status = has_status(written, directories_);
     if (const auto agent = config::find_agent(written, directories_);
         agent && agent->kind == config::AgentKind::kScript)
@@ -177,6 +208,8 @@ void HostAgents::regroup(const config::Settings& settings, const config::Regroup
     GroupAgents::regroup(settings, change);
     if (auto done = watch_mounts(); !done)
         callbacks_.on_event({"mounts-unwatched", Level::kError, done.error().text, {}});
+    if (auto done = watch_routing(); !done)
+        callbacks_.on_event({"routing-unwatched", Level::kError, done.error().text, {}});
 }
 
 Result<std::unique_ptr<HostAgents>> HostAgents::open(runtime::EventLoop& loop,
@@ -208,6 +241,8 @@ Result<std::unique_ptr<HostAgents>> HostAgents::open(runtime::EventLoop& loop,
     if (!addresses) return std::unexpected(addresses.error());
     agents->addresses_ = std::move(*addresses);
     if (auto done = agents->watch_mounts(); !done) return std::unexpected(done.error());
+    if (auto done = agents->watch_routing(); !done)
+        self->callbacks_.on_event({"routing-unwatched", Level::kError, done.error().text, {}});
     return agents;
 }
 
@@ -231,6 +266,7 @@ void HostAgents::keep_running(const GroupName& group) {
         if (resource.is_address) addresses_->hold(resource.address);
         if (!resource.mount_point.empty() && mounts_) mounts_->expect(resource.mount_point);
     }
+    if (std::exchange(groups_.at(group).may_have_lost_routing, false)) look_at_routing(group);
 }
 
 void HostAgents::run(std::uint64_t id, const RunOperation& operation) {
@@ -378,6 +414,28 @@ void HostAgents::mount_changed(const std::string& directory) noexcept {
 }
 
 // ---- routes
+
+Result<void> HostAgents::watch_routing() {
+    const bool any = std::ranges::any_of(groups_, [](const auto& group) {
+        return std::ranges::any_of(group.second.resources, &Resource::is_routing);
+    });
+    if (!any || routing_) return {};
+    auto opened = RoutingWatch::open(loop_, [this]() noexcept {
+        for (auto& [name, group] : groups_) {
+            group.may_have_lost_routing = true;
+            look_at_routing(name);
+        }
+    });
+    if (!opened) return std::unexpected(opened.error());
+    routing_ = std::move(*opened);
+    return {};
+}
+
+void HostAgents::look_at_routing(const GroupName& name) {
+    const std::vector<Resource>& resources = groups_.at(name).resources;
+    for (std::size_t i = 0; i < resources.size(); i++)
+        if (resources[i].is_routing) look(name, i);
+}
 
 // The kernel takes routes away with the address that is their source; others change them. As with
 // mounts, it may be our own doing.

@@ -17,6 +17,7 @@
 #include "daemons/hb-resource/addresses/address_service.hpp"
 #include "daemons/hb-resource/groups/group_agents.hpp"
 #include "daemons/hb-resource/groups/mount_watch.hpp"
+#include "daemons/hb-resource/groups/routing_watch.hpp"
 #include "daemons/hb-resource/groups/script_agent.hpp"
 #include "daemons/hb-resource/groups/started_here.hpp"
 #include "daemons/hb-resource/groups/unit_agent.hpp"
@@ -56,6 +57,7 @@ class HostAgents final : public GroupAgents {
         std::string identity;
         config::AddressSpec address;
         bool is_address = false;
+        bool is_routing = false;            // a route or a rule
         bool has_status = true;             // of a script: it can be asked without doing harm
         bool has_word_for_running = false;  // of a script, in its text
         std::string mount_point;            // of a file system
@@ -67,7 +69,8 @@ class HostAgents final : public GroupAgents {
         std::vector<Resource> resources;
         GroupPlaces places;
         bool places_told = false;
-        GroupName whole;                 // of a removed part: whose it was
+        bool may_have_lost_routing = false;  // while it was started, and not monitored
+        GroupName whole;                     // of a removed part: whose it was
         std::set<std::string> lives_on;  // interfaces; of an address without a place the last known
     };
     struct Call {  // of an agent, which is judged by its answer
@@ -93,6 +96,8 @@ class HostAgents final : public GroupAgents {
     void unit_changed(const GroupName& group, const std::string& word) noexcept;
     [[nodiscard]] Result<void> watch_mounts();
     void mount_changed(const std::string& directory) noexcept;
+    [[nodiscard]] Result<void> watch_routing();
+    void look_at_routing(const GroupName& name);
     void look_at_sources();
     void look_at_carrier();
     [[nodiscard]] GroupPlaces places_of(const GroupName& name, const Group& group) const;
@@ -106,10 +111,11 @@ class HostAgents final : public GroupAgents {
     ScriptAgent scripts_;
     UnitAgent units_;
     std::unique_ptr<AddressService> addresses_;
-    std::unique_ptr<MountWatch> mounts_;  // null: there are no file systems
-    std::set<std::string> mount_points_;  // that it watches
-    std::set<std::string> no_carrier_;    // as told
-    std::uint64_t links_seen_ = 0;        // for that
+    std::unique_ptr<MountWatch> mounts_;     // null: there are no file systems
+    std::set<std::string> mount_points_;     // that it watches
+    std::unique_ptr<RoutingWatch> routing_;  // null: there are no routes or rules
+    std::set<std::string> no_carrier_;       // as told
+    std::uint64_t links_seen_ = 0;           // for that
     PingWays ping_ways_;
     runtime::Timer places_timer_;
 };

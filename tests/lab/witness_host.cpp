@@ -105,6 +105,13 @@ void WitnessHost::kill() {
     pid_ = -1;
 }
 
+std::optional<int> WitnessHost::reap() {
+    int status = 0;
+    if (pid_ <= 0 || ::waitpid(pid_, &status, WNOHANG) != pid_) return std::nullopt;
+    pid_ = -1;
+    return exit_code_of(status);
+}
+
 void WitnessHost::connect(bool connected) const {
     network_.run({"ip", "link", "set", "eth0", connected ? "up" : "down"});
     if (connected) network_.run({"ip", "route", "replace", "default", "via", "10.88.0.254"});

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <filesystem>
+#include <optional>
 #include <string>
 
 #include "tests/lab/cluster.hpp"
@@ -39,6 +40,8 @@ class WitnessHost {
     void add_again() const { run(line_); }
     void start();
     void kill();  // SIGKILL
+    // The exit code, once, if it has ended without kill().
+    [[nodiscard]] std::optional<int> reap();
     // Another machine under the same address: it gets the key, and knows no ballot.
     void replace();
     // Its cable.

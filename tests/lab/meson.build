@@ -32,6 +32,15 @@ lab_dep = declare_dependency(link_with: [lab_lib, lab_os_lib], include_directori
 # What `ha-lab scenario` tells (tools/ha-lab).
 scenario_files = files('narrator.cpp', 'scenario_needs.cpp', 'scenarios.cpp', 'scenarios_rolling.cpp')
 
+# The plans and judges of `ha-lab chaos`. They need no lab, and the unit tests use them too.
+chaos_core_files = []
+foreach name : ['circumstances', 'judge_commands', 'judge_groups', 'judge_processes', 'judge_status', 'judges',
+    'kinds', 'plan', 'service', 'story']
+  chaos_core_files += files('../../tools/ha-lab/chaos' / name + '.cpp')
+endforeach
+chaos_core_dep = declare_dependency(dependencies: common_dep,
+  link_with: static_library('chaos_core', chaos_core_files, dependencies: [common_dep, pch_dep]))
+
 if not get_option('tests')
   subdir_done()
 endif

@@ -64,6 +64,7 @@ pure_tests = files(
   'daemons/hb-resource/source_core_test.cpp', 'daemons/hb-resource/started_here_test.cpp',
   'daemons/hb-resource/unit_rules_test.cpp', 'proto/codec_test.cpp', 'proto/refusal_test.cpp',
   'tools/control/local_interfaces_test.cpp',
+  'tools/ha-lab/chaos_judges_test.cpp', 'tools/ha-lab/chaos_plan_test.cpp',
   'common/net/crowd_test.cpp', 'tools/hactl/join_talk_test.cpp', 'tools/hactl/journal_entry_test.cpp',
   'tools/control/wish_test.cpp', 'tools/hactl/json_test.cpp', 'tools/hactl/net_test.cpp',
   'tools/hactl/nagios_test.cpp', 'tools/hactl/show_test.cpp', 'tools/hactl/timeline_test.cpp',
@@ -133,7 +134,7 @@ unit_test = executable('unit_test', joined_tests,
   override_options: 'unity=off',
   build_by_default: false,  # tools/check builds it for the sanitizers
   cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root())],
-  dependencies: [tested_dep, health_dep, codecs_dep, gtest_main_dep, gmock_dep],
+  dependencies: [tested_dep, health_dep, chaos_core_dep, codecs_dep, gtest_main_dep, gmock_dep],
 )
 foreach part : range(4)
   test('unit @0@'.format(part + 1), unit_test, suite: 'unit', protocol: 'gtest', timeout: 120,

@@ -1,0 +1,287 @@
+// Each judge of `ha-lab chaos` fires, and is silent where the manual makes an exception.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tools/ha-lab/chaos/circumstances.hpp"
+#include "tools/ha-lab/chaos/judges.hpp"
+#include "tools/ha-lab/chaos/story.hpp"
+
+namespace hb::chaos {
+namespace {
+
+constexpr Profile kPair = kProfiles[0];
+constexpr Profile kWithWitness = kProfiles[1];
+constexpr Profile kThree = kProfiles[2];
+
+Scene scene_at_rest(unsigned nodes) {
+    Scene scene;
+    scene.services = {{"web", {1}}, {"jobs", {2}}};
+    scene.addresses = {{"web", {1}}};
+    for (unsigned node = 1; node <= nodes; ++node)
+        scene.looks.push_back({.node = node,
+                               .answered = true,
+                               .members = nodes,
+                               .running = {{"web", 1}, {"jobs", 2}}});
+    return scene;
+}
+
+// A round from 10 s to 60 s. Both groups run where they are preferred.
+struct Case {
+    explicit Case(const Profile& profile) {
+        record.profile = profile;
+        record.auto_failback = false;
+        const Scene rest = scene_at_rest(profile.nodes);
+        record.rounds = {{{0s, 10s}, false, rest}, {{10s, 60s}, profile.witness, rest}};
+        record.runs = {{"web", false, 1, {1s}}, {"jobs", false, 2, {1s}}};
+    }
+
+    Case& did(const char* kind, unsigned node, Span span, const char* group = "web") {
+        const Step step{.kind = find_kind(kind),
+                        .node = node,
+                        .other = node == 1 ? 2U : 1U,
+                        .group = group,
+                        .choice = "hb-comm"};
+        record.acts.push_back({step, span});
+        return *this;
+    }
+    // On node1.
+    Case& asked(const char* kind, Span span, std::optional<int> exit_code) {
+        did(kind, 1, span);
+        record.commands.push_back({record.acts.back().step, false, 1, kind, span, exit_code});
+        return *this;
+    }
+    Case& ran(const char* group, unsigned node, Span span) {
+        record.runs.push_back({group, false, node, span});
+        return *this;
+    }
+    Case& stopped_web(Span stop) {
+        record.runs[0].stop_began = stop.from;
+        record.runs[0].span.until = stop.until;
+        return *this;
+    }
+    Case& stalled(Span span) {
+        record.stalls.push_back(span);
+        return *this;
+    }
+    // Each second, node2 gives the status of a cluster at rest.
+    Case& said_all_well(Span span) {
+        Look look = record.rounds[0].last.looks[1];
+        for (Time at = span.from; at <= span.until; at += 1s) {
+            look.span = {at, at};
+            record.looks.push_back(look);
+        }
+        return *this;
+    }
+
+    // The names of the judges that fire.
+    [[nodiscard]] std::string verdict() const {
+        std::string names;
+        for (const Violation& violation : judge(record))
+            names += (names.empty() ? "" : ", ") + std::string(violation.judge);
+        return names;
+    }
+
+    Record record;
+};
+
+// node2 starts web while node1, which a fault has hit, still has it.
+Case web_twice(const Profile& profile, const char* fault) {
+    Case c(profile);
+    c.did(fault, 1, {12s, 19s}).ran("web", 2, {17s, 19s});
+    return c;
+}
+
+TEST(ChaosJudges, a_cluster_at_rest_passes) {
+    for (const Profile& profile : kProfiles)
+        EXPECT_EQ(Case(profile).said_all_well({10s, 60s}).verdict(), "");
+}
+
+TEST(ChaosJudges, two_runs_break_the_promise_of_a_majority_or_a_witness) {
+    EXPECT_EQ(web_twice(kThree, "all-cables").verdict(), "two runs");
+    EXPECT_EQ(web_twice(kWithWitness, "all-cables").verdict(), "two runs");
+    EXPECT_EQ(web_twice(kPair, "all-cables").verdict(), "");
+}
+
+TEST(ChaosJudges, a_pair_protects_a_group_only_by_an_address_that_answers) {
+    EXPECT_EQ(web_twice(kPair, "firewall").verdict(), "two runs");
+    EXPECT_EQ(web_twice(kPair, "service-cable").verdict(), "two runs");
+    EXPECT_EQ(web_twice(kPair, "service-cable").did("heartbeat-cable", 2, {13s, 19s}).verdict(),
+              "");
+    EXPECT_EQ(Case(kPair).did("firewall", 1, {12s, 19s}).ran("jobs", 1, {17s, 19s}).verdict(), "");
+}
+
+TEST(ChaosJudges, a_witness_that_was_lost_promises_nothing) {
+    Case lost = web_twice(kWithWitness, "all-cables");
+    EXPECT_EQ(lost.did("kill-witness", 1, {10s, 11s}).verdict(), "");
+    Case aside = web_twice(kWithWitness, "all-cables");
+    aside.record.rounds[1].witness_counts = false;
+    EXPECT_EQ(aside.verdict(), "");
+}
+
+TEST(ChaosJudges, a_slow_stop_excuses_two_runs_and_a_late_one_does_not) {
+    EXPECT_EQ(web_twice(kThree, "all-cables").stopped_web({14s, 18s}).verdict(), "");
+    EXPECT_EQ(web_twice(kThree, "all-cables").stopped_web({16s, 18s}).verdict(), "two runs");
+    EXPECT_EQ(web_twice(kThree, "all-cables").stopped_web({18s, 22s}).verdict(), "two runs");
+    EXPECT_EQ(web_twice(kThree, "all-cables").stopped_web({16s, 17s}).verdict(), "");
+}
+
+TEST(ChaosJudges, only_what_came_before_in_the_same_round_excuses) {
+    const auto with_copy = [](Time at, const char* group) {
+        return web_twice(kThree, "all-cables").did("stray-service", 2, {at, at}, group).verdict();
+    };
+    EXPECT_EQ(with_copy(17s, "web"), "");
+    EXPECT_EQ(with_copy(17s, "jobs"), "two runs");
+    EXPECT_EQ(with_copy(18s, "web"), "two runs");
+    EXPECT_EQ(with_copy(13s, "web"), "two runs");  // that step started nothing
+    EXPECT_EQ(web_twice(kWithWitness, "split").did("kill-witness", 1, {8s, 9s}).verdict(),
+              "two runs");
+}
+
+TEST(ChaosJudges, a_machine_that_stalls_is_no_fault_of_the_suite) {
+    EXPECT_EQ(web_twice(kThree, "all-cables").stalled({13s, 16s}).verdict(), "");
+    EXPECT_EQ(web_twice(kThree, "all-cables").stalled({30s, 33s}).verdict(), "two runs");
+    EXPECT_EQ(Case(kPair).stopped_web({20s, 20s}).stalled({16s, 19s}).verdict(), "");
+}
+
+TEST(ChaosJudges, the_groups_of_a_lost_node_are_taken_over) {
+    Case c(kPair);
+    c.did("power-off", 1, {12s, 30s}).stopped_web({12s, 12s});
+    EXPECT_EQ(c.verdict(), "no takeover");
+    EXPECT_EQ(Case(c).ran("web", 2, {15s}).verdict(), "");
+    EXPECT_EQ(Case(c).did("maintenance", 2, {11s, 30s}).verdict(), "");
+}
+
+TEST(ChaosJudges, a_stop_needs_a_cause) {
+    const auto after = [](const char* kind, const char* group) {
+        return Case(kPair).did(kind, 1, {12s, 13s}, group).stopped_web({14s, 14s}).verdict();
+    };
+    EXPECT_EQ(after("kill-daemon", "web"), "needless stop");
+    EXPECT_EQ(after("key-rotate", "web"), "needless stop");
+    EXPECT_EQ(after("move", "jobs"), "needless stop");
+    EXPECT_EQ(after("move", "web"), "");
+    EXPECT_EQ(after("kill-master", "jobs"), "");
+}
+
+TEST(ChaosJudges, a_round_ends_with_a_whole_cluster) {
+    const std::vector<void (*)(Scene&)> flaws = {
+        [](Scene& s) { s.services["web"] = {}; },
+        [](Scene& s) { s.services["jobs"] = {1, 2}; },
+        [](Scene& s) { s.addresses["web"] = {2}; },
+        [](Scene& s) { s.looks[0].answered = false; },
+        [](Scene& s) { s.looks[0].members = 1; },
+        [](Scene& s) { s.looks[1].running["web"] = 2; },
+        [](Scene& s) { s.looks[1].problems = {"files-differ"}; },
+        [](Scene& s) { s.keys_agree = false; },
+        [](Scene& s) { s.witness_is_due = true; },
+        [](Scene& s) { s.without_last_edit = {2}; },
+        [](Scene& s) { s.unfinished = {"apply"}; }};
+    for (std::size_t n = 0; n < flaws.size(); ++n) {
+        Case c(kPair);
+        flaws[n](c.record.rounds[1].last);
+        EXPECT_EQ(c.verdict(), "no recovery") << n;
+    }
+    Case advised(kPair);
+    advised.record.rounds[1].last.looks[0].problems = {"may-run-twice", "link-flaps"};
+    EXPECT_EQ(advised.verdict(), "");
+}
+
+TEST(ChaosJudges, a_copy_is_left_to_the_admin_only_beside_a_start_of_another_group) {
+    Case c(kThree);
+    c.did("stray-service", 2, {12s, 12s});
+    EXPECT_FALSE(copy_is_left_alone(c.record, c.record.acts[0]));
+    c.did("stray-service", 3, {12s, 12s}).ran("jobs", 3, {14s});
+    EXPECT_TRUE(copy_is_left_alone(c.record, c.record.acts[1]));
+}
+
+TEST(ChaosJudges, success_of_a_move_or_a_standby_is_true) {
+    for (const char* kind : {"move", "standby-stay"}) {
+        SCOPED_TRACE(kind);
+        EXPECT_EQ(Case(kPair).asked(kind, {12s, 14s}, 0).verdict(), "exit code");
+        EXPECT_EQ(Case(kPair).asked(kind, {12s, 14s}, 4).verdict(), "");
+        EXPECT_EQ(Case(kPair).asked(kind, {12s, 14s}, 0).stopped_web({12s, 16s}).verdict(),
+                  "exit code");
+        Case done(kPair);
+        done.asked(kind, {12s, 14s}, 0).stopped_web({12s, 13s}).ran("web", 2, {13s});
+        EXPECT_EQ(done.verdict(), "");
+    }
+}
+
+TEST(ChaosJudges, nothing_moves_in_maintenance) {
+    Case c(kPair);
+    c.asked("maintenance", {12s, 13s}, 0).asked("maintenance", {20s, 21s}, 0);
+    c.record.commands[1].is_undo = true;
+    c.did("move", 1, {16s, 16s});
+    EXPECT_EQ(Case(c).stopped_web({17s, 17s}).verdict(), "exit code");
+    EXPECT_EQ(Case(c).stopped_web({21s, 21s}).verdict(), "");
+}
+
+TEST(ChaosJudges, a_rotation_that_succeeds_has_reached_every_node) {
+    Case c(kPair);
+    EXPECT_EQ(c.asked("key-rotate", {12s, 13s}, 0).verdict(), "");
+    c.record.commands[0].keys_agree = false;
+    EXPECT_EQ(c.verdict(), "exit code");
+}
+
+TEST(ChaosJudges, a_command_ends_with_a_code_of_the_manual) {
+    EXPECT_EQ(Case(kPair).asked("reload", {12s}, std::nullopt).verdict(), "exit code");
+    EXPECT_EQ(Case(kPair).asked("reload", {12s, 13s}, 134).verdict(), "exit code");
+    EXPECT_EQ(Case(kPair).asked("reload", {12s, 13s}, 1).verdict(), "exit code");
+    EXPECT_EQ(Case(kPair).did("stop", 1, {11s, 14s}).asked("reload", {12s, 13s}, 1).verdict(), "");
+}
+
+TEST(ChaosJudges, a_status_may_lag_but_not_for_long) {
+    Case dead(kPair);
+    dead.record.runs[0].span.until = 12s;
+    EXPECT_EQ(Case(dead).said_all_well({10s, 16s}).verdict(), "");
+    EXPECT_EQ(Case(dead).said_all_well({10s, 30s}).verdict(), "untrue status");
+    Case cut(kPair);
+    cut.said_all_well({10s, 30s});
+    EXPECT_EQ(Case(cut).did("heartbeat-cable", 1, {12s, 16s}).verdict(), "");
+    EXPECT_EQ(Case(cut).did("heartbeat-cable", 1, {12s, 20s}).verdict(), "untrue status");
+}
+
+TEST(ChaosJudges, a_daemon_is_replaced_only_after_it_was_killed) {
+    Case c(kPair);
+    c.record.sightings = {{12s, 1, 1, "hb-comm", 5}, {13s, 1, 1, "hb-comm", 9}};
+    EXPECT_EQ(c.verdict(), "crash");
+    EXPECT_EQ(Case(c).did("kill-daemon", 2, {12s, 12s}).verdict(), "crash");
+    EXPECT_EQ(Case(c).did("kill-daemon", 1, {12s, 12s}).verdict(), "");
+    c.record.sightings[1].start = 2;
+    EXPECT_EQ(c.verdict(), "");
+    c.record.deaths = {{12s, "hb-master of node1", 139}};
+    EXPECT_EQ(c.verdict(), "crash");
+}
+
+TEST(ChaosJudges, a_leak_rises_round_after_round) {
+    const auto grows = [](std::int64_t Sighting::* figure,
+                          const std::vector<std::int64_t>& values) {
+        Record record;
+        for (const std::int64_t value : values) {
+            Sighting seen{1s, 1, 1, "hb-comm", 5};
+            seen.*figure = value;
+            record.rounds.push_back({.at_rest = {seen}});
+        }
+        return !judge_growth(record).empty();
+    };
+    EXPECT_TRUE(grows(&Sighting::descriptors, {10, 11, 13, 14}));
+    EXPECT_TRUE(grows(&Sighting::descriptors, {10, 40}));
+    EXPECT_FALSE(grows(&Sighting::descriptors, {10, 14, 14, 15}));
+    EXPECT_TRUE(grows(&Sighting::kilobytes, {2000, 2600, 3200, 3800}));
+    EXPECT_FALSE(grows(&Sighting::kilobytes, {2000, 3000, 3004, 3008}));
+}
+
+TEST(ChaosStory, tells_faults_runs_and_violations_in_the_order_of_time) {
+    const Case c = web_twice(kThree, "split");
+    EXPECT_THAT(
+        tell_history(c.record, judge(c.record)),
+        ::testing::HasSubstr(
+            "   10.000  --- round 1\n"
+            "   12.000  the switches part node1 from the other nodes\n"
+            "   17.000      node2 starts web\n"
+            "   17.000  !!! two runs: the service of web on node2 ran beside the service of "
+            "web on node1 for 2000 ms\n"
+            "   19.000  the switches are whole again\n"));
+}
+
+}  // namespace
+}  // namespace hb::chaos

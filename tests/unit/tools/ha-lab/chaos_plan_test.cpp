@@ -1,0 +1,98 @@
+// The table of kinds, the planner and the diaries of `ha-lab chaos`.
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tools/ha-lab/chaos/plan.hpp"
+#include "tools/ha-lab/chaos/service.hpp"
+#include "tools/ha-lab/chaos/story.hpp"
+
+namespace hb::chaos {
+namespace {
+
+constexpr unsigned kRounds = 300;
+
+TEST(ChaosKinds, every_row_is_complete) {
+    for (const Kind& kind : kinds()) {
+        SCOPED_TRACE(kind.name);
+        const Step step{.kind = &kind, .group = "web", .choice = "some"};
+        EXPECT_EQ(find_kind(kind.name), &kind);
+        EXPECT_TRUE(kind.begin != nullptr || !kind.command.empty());
+        EXPECT_FALSE(step.beginning().empty());
+        const bool ends = kind.repair != nullptr || !kind.undo.empty() || kind.interrupts;
+        EXPECT_EQ(ends, kind.length != Length::kNone);
+        EXPECT_EQ(ends, !step.ending().empty());
+        EXPECT_TRUE(kind.repair == nullptr || !kind.occupies.empty());
+        for (const std::string_view name : {kind.brings, kind.taken_back_by})
+            EXPECT_TRUE(name.empty() || find_kind(name) != nullptr);
+    }
+}
+
+TEST(ChaosPlan, follows_from_profile_and_seed) {
+    const auto told = [](std::size_t profile, std::uint64_t seed, unsigned rounds) {
+        return tell_plan(make_plan(kProfiles.at(profile), seed, rounds));
+    };
+    EXPECT_EQ(told(0, 7, 4), told(0, 7, 4));
+    EXPECT_NE(told(0, 7, 4), told(0, 8, 4));
+    EXPECT_NE(told(0, 7, 4), told(1, 7, 4));
+    EXPECT_TRUE(told(0, 7, 4).starts_with(told(0, 7, 2)));
+}
+
+TEST(ChaosPlan, uses_every_kind_that_fits_and_no_other) {
+    for (const Profile& profile : kProfiles) {
+        std::set<const Kind*> used;
+        for (const std::vector<Step>& round : make_plan(profile, 1, kRounds).rounds)
+            for (const Step& step : round) {
+                used.insert(step.kind);
+                ASSERT_TRUE(step.node >= 1 && step.node <= profile.nodes);
+                ASSERT_TRUE(step.other >= 1 && step.other <= profile.nodes);
+                ASSERT_NE(step.node, step.other);
+            }
+        for (const Kind& kind : kinds())
+            EXPECT_EQ(used.contains(&kind), kind.fits == nullptr || kind.fits(profile))
+                << kind.name << " in " << profile.name;
+    }
+}
+
+TEST(ChaosPlan, faults_overlap_and_come_back_but_never_share_a_repair) {
+    unsigned overlaps = 0;
+    unsigned returns = 0;
+    for (const std::vector<Step>& round : make_plan(kProfiles[1], 2, kRounds).rounds)
+        for (auto first = round.begin(); first != round.end(); ++first)
+            for (auto second = first + 1; second != round.end(); ++second) {
+                const Time pause = second->at - (first->at + first->lasts);
+                const std::string thing = first->fill(first->kind->occupies);
+                const bool is_same =
+                    !thing.empty() && thing == second->fill(second->kind->occupies);
+                ASSERT_LE(first->at, second->at);
+                ASSERT_FALSE(is_same && pause <= 0s) << thing;
+                overlaps += pause < 0s ? 1U : 0U;
+                returns += is_same && pause < kDeadtime ? 1U : 0U;
+            }
+    EXPECT_GT(overlaps, kRounds);
+    EXPECT_GT(returns, kRounds / 5);
+}
+
+TEST(ChaosPlan, a_kind_can_be_left_out) {
+    const Plan plan = make_plan(kProfiles[0], 1, 20);
+    EXPECT_TRUE(tell_plan(plan).contains("loses power"));
+    const std::string told = tell_plan(without(plan, {"power-off"}));
+    EXPECT_FALSE(told.contains("loses power"));
+    EXPECT_TRUE(told.contains("loses all cables"));
+}
+
+TEST(ChaosDiary, tells_from_when_until_when_the_service_ran) {
+    const std::string diary = "100.50 started\n101.00 stopping\n102.25 stopped\n" +
+                              line_of_loss(103s) + "104.00 started\n" + line_of_loss(105'007ms) +
+                              "106.00 started\n";
+    const std::vector<chaos::Run> runs = read_diary(diary, "web", 2, 100s);
+    ASSERT_EQ(runs.size(), 3U);
+    EXPECT_EQ(runs[0].span.from.count(), 500);
+    EXPECT_EQ(runs[0].stop_began.count(), 1000);
+    EXPECT_EQ(runs[0].span.until.count(), 2250);
+    EXPECT_EQ(runs[1].span.until.count(), 5007);
+    EXPECT_TRUE(runs[1].stop_began == kNever);
+    EXPECT_TRUE(runs[2].span.until == kNever);
+}
+
+}  // namespace
+}  // namespace hb::chaos

@@ -1,0 +1,60 @@
+#include "tools/ha-lab/chaos/circumstances.hpp"
+
+#include <algorithm>
+
+namespace hb::chaos {
+
+Circumstances::Circumstances(const Record& record, Time at)
+    : record_(record), round_(&record.rounds.at(0)) {
+    at += kClockTick;
+    for (const Round& round : record.rounds)
+        if (round.span.from <= at) round_ = &round;
+    for (const Act& act : record.acts) {
+        if (act.span.from < round_->span.from || act.span.from > at) continue;
+        acts_.push_back(&act);
+        effects_ |= act.step.kind->effects;
+    }
+    // The cluster may answer a stall at the end of one round in the next.
+    const Span watched{round_->span.from - 2 * kDeadtime, at};
+    stalled_ = std::ranges::any_of(record.stalls, [&](Span stall) { return stall.meets(watched); });
+}
+
+bool Circumstances::has_on(unsigned node, Effects any) const {
+    return std::ranges::any_of(
+        acts_, [&](const Act* act) { return act->step.node == node && act->step.kind->has(any); });
+}
+
+bool Circumstances::has_for(std::string_view group, Effects any) const {
+    return std::ranges::any_of(acts_, [&](const Act* act) {
+        return act->step.group == group && act->step.kind->has(any);
+    });
+}
+
+bool Circumstances::has_copy_of(std::string_view group) const {
+    for (const Act* act : acts_) {
+        if (act->step.group != group || !act->step.kind->has(kStartsCopy)) continue;
+        // The lab hears of a new address a little after it was added.
+        const Span during{act->span.from - kClockTick, act->span.until + kDeadtime / 4};
+        for (const Run& run : record_.runs)
+            if (run.group == group && run.node == act->step.node &&
+                during.meets({run.span.from, run.span.from}))
+                return true;
+    }
+    return false;
+}
+
+bool had_service(const Record& record, std::string_view group, unsigned node, Span span) {
+    return std::ranges::any_of(record.runs, [&](const Run& run) {
+        return !run.is_address && run.group == group && run.node == node && run.span.meets(span);
+    });
+}
+
+bool copy_is_left_alone(const Record& record, const Act& act) {
+    const Time round_began = Circumstances(record, act.span.from).round().span.from;
+    return std::ranges::any_of(record.runs, [&](const Run& run) {
+        return run.node == act.step.node && run.group != act.step.group &&
+               run.span.from >= round_began - kDeadtime && run.span.until == kNever;
+    });
+}
+
+}  // namespace hb::chaos

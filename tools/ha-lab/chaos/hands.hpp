@@ -1,0 +1,51 @@
+// What a fault or an admin can do to a cluster. The table of kinds is written in these terms, so
+// that it needs no lab; the Stage carries them out.
+//
+// Every call is allowed at any time. What is done to the cables, the firewall or the disk of a node
+// that is off is in effect when it boots; anything else is not done to such a node.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace hb::chaos {
+
+class Hands {
+  public:
+    enum class Wire { kService, kHeartbeat };
+
+    virtual ~Hands() = default;
+
+    virtual void pull(unsigned node, Wire wire, bool keeps_carrier) = 0;
+    virtual void plug(unsigned node, Wire wire) = 0;
+    virtual void drop_heartbeats(unsigned node, bool inbound, bool outbound) = 0;
+    // From those nodes; if the list is empty, from all others.
+    virtual void split(unsigned node, std::vector<unsigned> from) = 0;
+    virtual void heal() = 0;
+
+    virtual void power_off(unsigned node) = 0;
+    virtual void boot(unsigned node) = 0;
+
+    // If that was hb-master, the suite is cleaned up and started again, as systemd does it.
+    virtual void kill(unsigned node, const std::string& daemon) = 0;
+    // After these two the suite stays away until start_suite().
+    virtual void kill_everything(unsigned node) = 0;
+    virtual void stop_suite(unsigned node) = 0;
+    virtual void start_suite(unsigned node) = 0;
+
+    virtual void connect_witness(bool connected) = 0;
+    virtual void run_witness(bool runs) = 0;
+
+    // The script of the services (service.hpp) reads such a condition. An empty value ends it.
+    virtual void set_condition(unsigned node, const std::string& name,
+                               const std::string& value) = 0;
+    // Calls that script behind the suite's back.
+    virtual void call_service(unsigned node, const std::string& group, const std::string& verb) = 0;
+    // Adds or removes the address of a group behind the suite's back.
+    virtual void set_address(unsigned node, const std::string& group, bool present) = 0;
+
+    // Replaces a spare group in haresources by a new one.
+    virtual void edit_files(unsigned node) = 0;
+};
+
+}  // namespace hb::chaos

@@ -1,0 +1,105 @@
+// The judges of where groups run.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "tools/ha-lab/chaos/circumstances.hpp"
+#include "tools/ha-lab/chaos/judges.hpp"
+
+namespace hb::chaos {
+namespace {
+
+const Group& group_of(const Run& run) {
+    return *std::ranges::find(kGroups, run.group, &Group::name);
+}
+
+std::string part_of(const Run& run) {
+    return fmt::format("the {} of {} on node{}", run.is_address ? "address" : "service", run.group,
+                       run.node);
+}
+
+// The node was already stopping the group when the other one began, and took longer than it may.
+bool stopped_too_slowly(const Record& record, const Run& first, Time second_began) {
+    return std::ranges::any_of(record.runs, [&](const Run& run) {
+        return run.group == first.group && run.node == first.node && run.span.meets(first.span) &&
+               run.stop_began <= second_began && run.span.until + kDeadtime >= second_began &&
+               run.span.until - run.stop_began > kLongestSafeStop;
+    });
+}
+
+// The tables of docs/promises.md, for a group that one node has when a second one begins it.
+bool never_is_promised(const Record& record, const Run& first, const Run& second) {
+    const Circumstances so_far(record, second.span.from);
+    if (so_far.machine_stalled() || so_far.has_copy_of(first.group)) return false;
+    const bool is_cut = so_far.heartbeats_were_cut();
+    const bool is_abandoned = so_far.has_on(first.node, kAbandonsGroups);
+    const bool is_unheard = is_cut || so_far.has_on(first.node, kEndsSuite);
+    // With no evidence configured, a node asks the network for the address.
+    const bool address_answers = !group_of(first).address.empty() && !so_far.has(kHidesAddress);
+    if (address_answers || !is_unheard) return true;
+    if (is_abandoned) return false;
+    if (so_far.has(kMaintains) && so_far.has(kLosesMemory)) return false;
+    if (!is_cut) return true;
+    const bool has_majority_rule =
+        record.profile.nodes > 2 || (so_far.round().witness_counts && !so_far.has(kLosesWitness));
+    return has_majority_rule && !stopped_too_slowly(record, first, second.span.from);
+}
+
+bool stop_has_cause(const Record& record, const Run& run) {
+    const Circumstances so_far(record, run.stop_began);
+    // A failback may come long after its cause. At the start of the cluster it is the only one.
+    if (record.auto_failback && run.node != group_of(run).preferred) return true;
+    return so_far.machine_stalled() || so_far.has(kMovesAny) ||
+           so_far.has_for(run.group, kMovesGroup);
+}
+
+}  // namespace
+
+Violations judge_two_runs(const Record& record) {
+    Violations found;
+    std::set<std::string> told;  // once for each group: its address and its service go together
+    for (const Run& second : record.runs)
+        for (const Run& first : record.runs) {
+            if (first.group != second.group || first.node == second.node) continue;
+            const Time until = std::min(first.span.until, second.span.until);
+            if (first.span.from > second.span.from || until - second.span.from <= kClockTick)
+                continue;
+            if (!never_is_promised(record, first, second) || !told.insert(first.group).second)
+                continue;
+            const std::string length =
+                until == kNever ? "until the end"
+                                : fmt::format("for {} ms", (until - second.span.from).count());
+            found.push_back({second.span.from, fmt::format("{} ran beside {} {}", part_of(second),
+                                                           part_of(first), length)});
+        }
+    return found;
+}
+
+Violations judge_takeovers(const Record& record) {
+    Violations found;
+    for (const Act& act : record.acts) {
+        const Time due = act.span.from + kTakeoverLimit;
+        if (!act.step.kind->has(kIsTakenOver) || act.span.until < due) continue;
+        const Circumstances so_far(record, due);
+        if (so_far.acts().size() > 1 || so_far.machine_stalled()) continue;
+        for (const Group& group : kGroups) {
+            bool runs = false;
+            for (unsigned node = 1; node <= record.profile.nodes; ++node)
+                runs |= node != act.step.node && had_service(record, group.name, node, {due, due});
+            if (runs) continue;
+            found.push_back({due, fmt::format("{} ms after node{} was lost, no other node runs {}",
+                                              kTakeoverLimit.count(), act.step.node, group.name)});
+        }
+    }
+    return found;
+}
+
+Violations judge_stops(const Record& record) {
+    Violations found;
+    for (const Run& run : record.runs)
+        if (run.stop_began != kNever && !stop_has_cause(record, run))
+            found.push_back({run.stop_began, part_of(run) + " was stopped without a cause"});
+    return found;
+}
+
+}  // namespace hb::chaos

@@ -1,0 +1,122 @@
+// The judges that compare what the nodes say with what is so.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "tools/ha-lab/chaos/circumstances.hpp"
+#include "tools/ha-lab/chaos/judges.hpp"
+
+namespace hb::chaos {
+namespace {
+
+// A status may be behind by a deadtime, or by the interval of the monitor. The rest is for a busy
+// machine.
+constexpr Time kLongestLag = 3 * kDeadtime;
+
+// The manual says that a whole cluster may have these: the first as long as it has no witness, the
+// others for minutes after a repair.
+bool is_advice(const std::string& problem) {
+    return problem == "may-run-twice" || problem == "link-flaps" || problem == "link-loses";
+}
+
+std::set<std::string> untruths(const Record& record, const Look& look) {
+    std::set<std::string> found;
+    if (!look.answered) return found;
+    const Circumstances so_far(record, look.span.until);
+    if (so_far.machine_stalled()) return found;
+    // A service that is restarted again and again may be dead at each look.
+    const Span lately{look.span.from - 1s, look.span.until};
+    for (const Group& group : kGroups) {
+        const auto said = look.running.find(std::string(group.name));
+        if (said == look.running.end() || look.maintained.contains(said->first)) continue;
+        if (!had_service(record, group.name, said->second, lately))
+            found.insert(fmt::format("that {} runs on node{}", group.name, said->second));
+    }
+    if (!std::ranges::all_of(look.problems, is_advice)) return found;
+    for (const Act* act : so_far.acts())
+        if (act->step.kind->has(kIsProblem) && act->span.until > look.span.until)
+            found.insert("that all is well, although " + act->step.beginning());
+    return found;
+}
+
+std::set<unsigned> nodes_with(const std::map<std::string, std::set<unsigned>>& parts,
+                              std::string_view group) {
+    const auto found = parts.find(std::string(group));
+    return found == parts.end() ? std::set<unsigned>{} : found->second;
+}
+
+void look_at_group(const Scene& scene, const Group& group, std::vector<std::string>& amiss) {
+    const std::set<unsigned> nodes = nodes_with(scene.services, group.name);
+    if (nodes.size() != 1) {
+        amiss.push_back(nodes.empty() ? fmt::format("{} runs nowhere", group.name)
+                                      : fmt::format("{} runs on node{}", group.name,
+                                                    fmt::join(nodes, " and node")));
+        return;
+    }
+    const unsigned owner = *nodes.begin();
+    if (!group.address.empty() && nodes_with(scene.addresses, group.name) != nodes)
+        amiss.push_back(fmt::format("the address of {} is not on node{} alone", group.name, owner));
+    for (const Look& look : scene.looks) {
+        const auto said = look.running.find(std::string(group.name));
+        if (look.answered && (said == look.running.end() || said->second != owner))
+            amiss.push_back(fmt::format("node{} does not say that {} runs on node{}", look.node,
+                                        group.name, owner));
+    }
+}
+
+}  // namespace
+
+Violations judge_status(const Record& record) {
+    Violations found;
+    for (unsigned node = 1; node <= record.profile.nodes; ++node) {
+        std::map<std::string, Time> since;  // what the node has said at every look from then on
+        std::set<std::string> told;
+        for (const Look& look : record.looks) {
+            if (look.node != node) continue;
+            const std::set<std::string> untrue = untruths(record, look);
+            std::erase_if(since, [&](const auto& old) { return !untrue.contains(old.first); });
+            for (const std::string& words : untrue) {
+                const Time lag =
+                    look.span.from - since.emplace(words, look.span.until).first->second;
+                if (lag < kLongestLag || !told.insert(words).second) continue;
+                found.push_back({look.span.from, fmt::format("for {} ms node{} has said {}",
+                                                             lag.count(), node, words)});
+            }
+        }
+    }
+    return found;
+}
+
+std::vector<std::string> what_is_amiss(const Scene& scene) {
+    std::vector<std::string> amiss;
+    for (const Look& look : scene.looks) {
+        if (!look.answered)
+            amiss.push_back(fmt::format("node{} does not answer", look.node));
+        else if (look.members != scene.looks.size())
+            amiss.push_back(fmt::format("node{} is not together with all others", look.node));
+        else if (scene.witness_is_due && !look.witness_counts)
+            amiss.push_back(fmt::format("the witness does not count for node{}", look.node));
+        for (const std::string& problem : look.problems)
+            if (!is_advice(problem))
+                amiss.push_back(fmt::format("node{} names the problem {}", look.node, problem));
+    }
+    for (const Group& group : kGroups)
+        look_at_group(scene, group, amiss);
+    if (!scene.keys_agree) amiss.emplace_back("the nodes have different keys");
+    for (const unsigned node : scene.without_last_edit)
+        amiss.push_back(fmt::format("haresources of node{} lacks the last edit", node));
+    for (const std::string& words : scene.unfinished)
+        amiss.push_back(fmt::format("'hactl {}' does not get through", words));
+    return amiss;
+}
+
+Violations judge_recovery(const Record& record) {
+    Violations found;
+    for (const Round& round : record.rounds)
+        if (const std::vector<std::string> amiss = what_is_amiss(round.last); !amiss.empty())
+            found.push_back({round.span.until, fmt::format("{}", fmt::join(amiss, "; "))});
+    return found;
+}
+
+}  // namespace hb::chaos

@@ -1,0 +1,43 @@
+// The judges of a history. Each holds the record to one promise of the users' manual, and is silent
+// where the manual makes an exception. They are pure, and know the suite from outside only.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tools/ha-lab/chaos/record.hpp"
+
+namespace hb::chaos {
+
+struct Violation {
+    Time at{};
+    std::string text;
+    std::string_view judge;  // judge() fills it in
+};
+using Violations = std::vector<Violation>;
+
+// All judges. The earliest violation comes first.
+[[nodiscard]] Violations judge(const Record& record);
+
+// Two nodes never have a group at once, where docs/promises.md says "never".
+[[nodiscard]] Violations judge_two_runs(const Record& record);
+// The groups of a node that is lost, with nothing else amiss, are taken over.
+[[nodiscard]] Violations judge_takeovers(const Record& record);
+// No group is stopped without a cause.
+[[nodiscard]] Violations judge_stops(const Record& record);
+// When all is repaired, the cluster comes to rest.
+[[nodiscard]] Violations judge_recovery(const Record& record);
+// Commands end, with an exit code of hactl(8) that is true.
+[[nodiscard]] Violations judge_exit_codes(const Record& record);
+// No status goes on saying what is not so.
+[[nodiscard]] Violations judge_status(const Record& record);
+// No process of the suite ends by itself.
+[[nodiscard]] Violations judge_crashes(const Record& record);
+// No daemon gains descriptors or memory round after round.
+[[nodiscard]] Violations judge_growth(const Record& record);
+
+// In what the scene differs from a whole cluster at rest; empty: in nothing.
+[[nodiscard]] std::vector<std::string> what_is_amiss(const Scene& scene);
+
+}  // namespace hb::chaos

@@ -1,0 +1,332 @@
+#include "tools/ha-lab/chaos/kinds.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+namespace hb::chaos {
+namespace {
+
+using Wire = Hands::Wire;
+
+bool has_witness(const Profile& profile) {
+    return profile.witness;
+}
+
+bool has_third_node(const Profile& profile) {
+    return profile.nodes > 2;
+}
+
+// The condition has the name of the kind.
+void begin_condition(Hands& h, const Step& s) {
+    h.set_condition(s.node, std::string(s.kind->name), s.choice.empty() ? "yes" : s.choice);
+}
+
+void end_condition(Hands& h, const Step& s) {
+    h.set_condition(s.node, std::string(s.kind->name), "");
+}
+
+void edit_files(Hands& h, const Step& s) {
+    h.edit_files(s.node);
+}
+
+void start_suite(Hands& h, const Step& s) {
+    h.start_suite(s.node);
+}
+
+void heal(Hands& h, const Step& /*step*/) {
+    h.heal();
+}
+
+const std::vector<Remedy> kCleanUp = {{"no-takeover", "cleanup"}, {"group-failed", "cleanup"}};
+
+const std::vector<Kind> kKinds = {
+    // --- the network
+    {.name = "all-cables",
+     .weight = 9,
+     .effects = kMovesAny | kCutsHeartbeats | kHidesAddress | kIsTakenOver | kIsProblem,
+     .length = Length::kAny,
+     .occupies = "the cables of {node}",
+     .choices = {"kept", "lost"},
+     .told = "{node} loses all cables, carrier {choice}",
+     .begin =
+         [](Hands& h, const Step& s) {
+             h.pull(s.node, Wire::kHeartbeat, s.choice == "kept");
+             h.pull(s.node, Wire::kService, s.choice == "kept");
+         },
+     .told_repair = "{node} has its cables again",
+     .repair =
+         [](Hands& h, const Step& s) {
+             h.plug(s.node, Wire::kService);
+             h.plug(s.node, Wire::kHeartbeat);
+         }},
+    // The way to the witness begins with this cable.
+    {.name = "service-cable",
+     .effects = kMovesAny | kCutsServiceLink | kHidesAddress | kLosesWitness | kIsProblem,
+     .length = Length::kAny,
+     .occupies = "the cables of {node}",
+     .choices = {"kept", "lost"},
+     .told = "{node} loses its service cable, carrier {choice}",
+     .begin = [](Hands& h, const Step& s) { h.pull(s.node, Wire::kService, s.choice == "kept"); },
+     .told_repair = "{node} has its service cable again",
+     .repair = [](Hands& h, const Step& s) { h.plug(s.node, Wire::kService); }},
+    {.name = "heartbeat-cable",
+     .effects = kCutsOtherLink | kIsProblem,
+     .length = Length::kAny,
+     .occupies = "the cables of {node}",
+     .choices = {"kept", "lost"},
+     .told = "{node} loses its heartbeat cable, carrier {choice}",
+     .begin = [](Hands& h, const Step& s) { h.pull(s.node, Wire::kHeartbeat, s.choice == "kept"); },
+     .told_repair = "{node} has its heartbeat cable again",
+     .repair = [](Hands& h, const Step& s) { h.plug(s.node, Wire::kHeartbeat); }},
+    {.name = "firewall",
+     .weight = 3,
+     .effects = kMovesAny | kCutsHeartbeats | kIsProblem,
+     .length = Length::kAny,
+     .occupies = "the firewall of {node}",
+     .choices = {"inbound", "outbound", "all"},
+     .told = "the firewall of {node} drops {choice} heartbeats",
+     .begin =
+         [](Hands& h, const Step& s) {
+             h.drop_heartbeats(s.node, s.choice != "outbound", s.choice != "inbound");
+         },
+     .told_repair = "the firewall of {node} is open again",
+     .repair = [](Hands& h, const Step& s) { h.drop_heartbeats(s.node, false, false); }},
+    {.name = "split",
+     .weight = 3,
+     .effects = kMovesAny | kCutsHeartbeats | kHidesAddress | kIsProblem,
+     .length = Length::kAny,
+     .occupies = "the switches",
+     .told = "the switches part {node} from the other nodes",
+     .begin = [](Hands& h, const Step& s) { h.split(s.node, {}); },
+     .told_repair = "the switches are whole again",
+     .repair = heal},
+    {.name = "half-split",
+     .fits = has_third_node,
+     .effects = kMovesAny | kCutsHeartbeats | kHidesAddress,
+     .length = Length::kAny,
+     .occupies = "the switches",
+     .told = "the switches part {node} from {other} only",
+     .begin = [](Hands& h, const Step& s) { h.split(s.node, {s.other}); },
+     .told_repair = "the switches are whole again",
+     .repair = heal},
+
+    // --- hosts and processes
+    {.name = "power-off",
+     .weight = 6,
+     .effects = kMovesAny | kEndsSuite | kLosesMemory | kIsTakenOver | kIsProblem,
+     .length = Length::kAny,
+     .occupies = "the power of {node}",
+     .told = "{node} loses power",
+     .begin = [](Hands& h, const Step& s) { h.power_off(s.node); },
+     .told_repair = "{node} boots",
+     .repair = [](Hands& h, const Step& s) { h.boot(s.node); }},
+    {.name = "kill-daemon",
+     .weight = 5,
+     .effects = kEndsDaemon,
+     .choices = {"hb-comm", "hb-membership", "hb-resource"},
+     .told = "{choice} of {node} is killed",
+     .begin = [](Hands& h, const Step& s) { h.kill(s.node, s.choice); }},
+    {.name = "kill-master",
+     .effects = kMovesAny | kEndsSuite,
+     .told = "hb-master of {node} is killed",
+     .begin = [](Hands& h, const Step& s) { h.kill(s.node, "hb-master"); }},
+    {.name = "kill-all",
+     .weight = 1,
+     .effects = kMovesAny | kEndsSuite | kAbandonsGroups | kIsProblem,
+     .length = Length::kAny,
+     .occupies = "the suite of {node}",
+     .told = "all processes of {node} are killed",
+     .begin = [](Hands& h, const Step& s) { h.kill_everything(s.node); },
+     .told_repair = "{node} is cleaned up, and starts the suite",
+     .repair = start_suite},
+    {.name = "stop",
+     .effects = kMovesAny | kEndsSuite | kIsTakenOver,
+     .length = Length::kAny,
+     .occupies = "the suite of {node}",
+     .told = "the suite is stopped on {node}",
+     .begin = [](Hands& h, const Step& s) { h.stop_suite(s.node); },
+     .told_repair = "the suite is started on {node}",
+     .repair = start_suite},
+    {.name = "witness-cable",
+     .weight = 1,
+     .fits = has_witness,
+     .effects = kLosesWitness | kIsProblem,
+     .length = Length::kAny,
+     .occupies = "the cable of the witness",
+     .told = "the witness loses its cable",
+     .begin = [](Hands& h, const Step&) { h.connect_witness(false); },
+     .told_repair = "the witness has its cable again",
+     .repair = [](Hands& h, const Step&) { h.connect_witness(true); }},
+    {.name = "kill-witness",
+     .weight = 1,
+     .fits = has_witness,
+     .effects = kLosesWitness | kIsProblem,
+     .length = Length::kAny,
+     .occupies = "hb-witness",
+     .told = "hb-witness is killed",
+     .begin = [](Hands& h, const Step&) { h.run_witness(false); },
+     .told_repair = "hb-witness is started",
+     .repair = [](Hands& h, const Step&) { h.run_witness(true); }},
+
+    // --- services
+    {.name = "slow-start",
+     .weight = 6,
+     .effects = kSlowsService,
+     .length = Length::kLong,
+     .occupies = "the starts of {node}",
+     .choices = {"3", "12", "12"},
+     .brings = "takeover",
+     .told = "starts on {node} take {choice} s",
+     .begin = begin_condition,
+     .told_repair = "starts on {node} are quick again",
+     .repair = end_condition},
+    {.name = "slow-stop",
+     .effects = kSlowsService,
+     .length = Length::kLong,
+     .occupies = "the stops of {node}",
+     .choices = {"1", "4"},
+     .brings = "standby",
+     .told = "stops on {node} take {choice} s",
+     .begin = begin_condition,
+     .told_repair = "stops on {node} are quick again",
+     .repair = end_condition},
+    {.name = "start-fails",
+     .weight = 1,
+     .effects = kBreaksService,
+     .length = Length::kLong,
+     .occupies = "the health of {node}",
+     .brings = "takeover",
+     .told = "starts on {node} fail",
+     .begin = begin_condition,
+     .told_repair = "starts on {node} succeed again",
+     .repair = end_condition,
+     .remedies = kCleanUp},
+    {.name = "dies-after-start",
+     .weight = 1,
+     .effects = kBreaksService,
+     .length = Length::kLong,
+     .occupies = "the health of {node}",
+     .brings = "takeover",
+     .told = "services on {node} die soon after their start",
+     .begin = begin_condition,
+     .told_repair = "services on {node} outlive their start again",
+     .repair = end_condition,
+     .remedies = kCleanUp},
+    {.name = "service-dies",
+     .effects = kMovesGroup | kBreaksService,
+     .told = "the service of {group} dies, if {node} has it",
+     .begin = [](Hands& h, const Step& s) { h.call_service(s.node, s.group, "die"); },
+     .remedies = kCleanUp},
+    {.name = "stray-service",
+     .weight = 1,
+     .effects = kMovesGroup | kStartsCopy,
+     .told = "somebody starts the service of {group} on {node}",
+     .begin = [](Hands& h, const Step& s) { h.call_service(s.node, s.group, "stray"); },
+     .taken_back_by = "service-dies"},
+    {.name = "address-removed",
+     .weight = 1,
+     .effects = kMovesGroup | kHidesAddress | kBreaksService,
+     .group = "web",
+     .told = "somebody removes the address of {group}, if {node} has it",
+     .begin = [](Hands& h, const Step& s) { h.set_address(s.node, s.group, false); },
+     .remedies = kCleanUp},
+    {.name = "stray-address",
+     .weight = 1,
+     .effects = kMovesGroup | kStartsCopy,
+     .group = "web",
+     .told = "somebody adds the address of {group} on {node}",
+     .begin = [](Hands& h, const Step& s) { h.set_address(s.node, s.group, true); }},
+
+    // --- the admin
+    {.name = "move",
+     .weight = 3,
+     .effects = kMovesGroup,
+     .command = "move {group} {other} --timeout 15",
+     .claim = Claim::kGroupOnOther},
+    {.name = "takeover",
+     .effects = kMovesGroup,
+     .command = "takeover {group} --timeout 15",
+     .claim = Claim::kGroupHere},
+    {.name = "failback", .weight = 1, .effects = kMovesAny, .command = "failback --timeout 15"},
+    {.name = "standby",
+     .effects = kMovesAny,
+     .brings = "standby-stay",
+     .command = "standby --no-wait"},
+    {.name = "standby-stay",
+     .effects = kMovesAny,
+     .length = Length::kAny,
+     .command = "standby --stay --timeout 15",
+     .claim = Claim::kNothingHere,
+     .undo = "active --timeout 15",
+     .remedies = {{"node-standby", "active"}}},
+    {.name = "maintenance",
+     .weight = 3,
+     .effects = kMaintains,
+     .length = Length::kAny,
+     .occupies = "the maintenance",
+     .command = "maintenance on --timeout 15",
+     .claim = Claim::kLeftAlone,
+     .undo = "maintenance off --timeout 15",
+     .remedies = {{"maintenance", "maintenance off"}}},
+    {.name = "reload", .command = "reload"},
+    {.name = "apply",
+     .effects = kChangesFiles,
+     .told = "haresources of {node} gets another spare group",
+     .begin = edit_files,
+     .command = "apply",
+     .must_be_finished = true},
+    {.name = "apply-interrupted",
+     .weight = 1,
+     .effects = kChangesFiles,
+     .length = Length::kMoment,
+     .told = "haresources of {node} gets another spare group",
+     .begin = edit_files,
+     .command = "apply",
+     .interrupts = true,
+     .must_be_finished = true},
+    {.name = "key-rotate",
+     .weight = 4,
+     .effects = kChangesFiles,
+     .command = "key rotate",
+     .claim = Claim::kKeysEverywhere,
+     .must_be_finished = true},
+    {.name = "key-rotate-interrupted",
+     .effects = kChangesFiles,
+     .length = Length::kMoment,
+     .command = "key rotate",
+     .claim = Claim::kKeysEverywhere,
+     .interrupts = true,
+     .must_be_finished = true},
+};
+
+}  // namespace
+
+const std::vector<Kind>& kinds() {
+    return kKinds;
+}
+
+const Kind* find_kind(std::string_view name) {
+    const auto found = std::ranges::find(kKinds, name, &Kind::name);
+    return found == kKinds.end() ? nullptr : &*found;
+}
+
+std::string Step::fill(std::string_view text) const {
+    return fmt::format(fmt::runtime(text), fmt::arg("node", fmt::format("node{}", node)),
+                       fmt::arg("other", fmt::format("node{}", other)), fmt::arg("group", group),
+                       fmt::arg("choice", choice));
+}
+
+std::string Step::beginning() const {
+    if (kind->command.empty()) return fill(kind->told);
+    return fmt::format("{}{}on node{}: hactl {}", fill(kind->told), kind->told.empty() ? "" : "; ",
+                       node, fill(kind->command));
+}
+
+std::string Step::ending() const {
+    if (kind->interrupts) return fill("on {node}: that hactl is killed, if it still runs");
+    if (!kind->undo.empty()) return fmt::format("on node{}: hactl {}", node, fill(kind->undo));
+    return fill(kind->told_repair);
+}
+
+}  // namespace hb::chaos

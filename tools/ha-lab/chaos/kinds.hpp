@@ -1,0 +1,111 @@
+// The faults and the admin's commands that a history is made of. Each is one row of a table, which
+// says how it is done and repaired, and what it may do to a cluster. The planner, the player and
+// the judges know no row by its name.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "tools/ha-lab/chaos/hands.hpp"
+#include "tools/ha-lab/chaos/profile.hpp"
+
+namespace hb::chaos {
+
+// What a step may do to a cluster, as bits. The judges conclude from these what is still promised.
+using Effects = unsigned;
+inline constexpr Effects kMovesAny = 1U << 0;    // any group may stop because of it
+inline constexpr Effects kMovesGroup = 1U << 1;  // the step's group may
+inline constexpr Effects kCutsServiceLink = 1U << 2;
+inline constexpr Effects kCutsOtherLink = 1U << 3;
+inline constexpr Effects kCutsHeartbeats = kCutsServiceLink | kCutsOtherLink;
+inline constexpr Effects kHidesAddress = 1U << 4;    // the owner does not answer for its address
+inline constexpr Effects kLosesWitness = 1U << 5;    // the nodes may set the witness aside
+inline constexpr Effects kEndsSuite = 1U << 6;       // on the step's node
+inline constexpr Effects kEndsDaemon = 1U << 7;      // the one that the step's choice names
+inline constexpr Effects kLosesMemory = 1U << 8;     // the node boots
+inline constexpr Effects kAbandonsGroups = 1U << 9;  // they run, and nothing is left to stop them
+inline constexpr Effects kStartsCopy = 1U << 10;     // of the step's group, behind the suite's back
+inline constexpr Effects kBreaksService = 1U << 11;  // it ends, or fails to start
+inline constexpr Effects kSlowsService = 1U << 12;
+inline constexpr Effects kMaintains = 1U << 13;
+inline constexpr Effects kChangesFiles = 1U << 14;
+inline constexpr Effects kIsTakenOver = 1U << 15;  // other nodes have to take the node's groups
+inline constexpr Effects kIsProblem = 1U << 16;    // every node's status has to name a problem
+
+// What the exit code 0 of a command says.
+enum class Claim {
+    kNothing,
+    kGroupHere,      // the step's group runs on the step's node
+    kGroupOnOther,   // it runs on the step's other node
+    kNothingHere,    // all groups have left the step's node
+    kLeftAlone,      // no group is started or stopped until the step is undone
+    kKeysEverywhere  // all nodes have the same keys
+};
+
+// How long a step lasts until its repair.
+enum class Length { kNone, kMoment, kAny, kLong };
+
+// What an admin does when the status names a problem that the manual leaves to an admin.
+struct Remedy {
+    std::string_view problem;  // an id of `hactl status --json`
+    std::string_view command;  // given on the node that names the problem
+};
+
+struct Kind;
+
+// One fault with its repair, or one command.
+struct Step {
+    const Kind* kind = nullptr;
+    Time at{};  // since its round began
+    Time lasts{};
+    unsigned node = 1;
+    unsigned other = 2;  // never the same as `node`
+    std::string group;
+    std::string choice;
+
+    // Replaces {node}, {other}, {group} and {choice}.
+    [[nodiscard]] std::string fill(std::string_view text) const;
+    // For people: what happens at its beginning, and at its repair.
+    [[nodiscard]] std::string beginning() const;
+    [[nodiscard]] std::string ending() const;
+};
+
+struct Kind {
+    using Deed = void (*)(Hands&, const Step&);
+
+    std::string_view name;
+    unsigned weight = 2;                     // how often it is drawn, in relation to the others
+    bool (*fits)(const Profile&) = nullptr;  // none: it fits every profile
+    Effects effects = 0;
+    Length length = Length::kNone;
+    // Steps that occupy the same thing never overlap, because one's repair would end both.
+    std::string_view occupies;
+    std::vector<std::string_view> choices;
+    std::string_view group;   // empty: any
+    std::string_view brings;  // a kind that follows at once, since this one shows only then
+
+    std::string_view told;
+    Deed begin = nullptr;
+    std::string_view command;  // arguments of hactl; given after `begin`, and not waited for
+    Claim claim = Claim::kNothing;
+
+    std::string_view told_repair;
+    Deed repair = nullptr;
+    std::string_view undo;    // arguments of hactl
+    bool interrupts = false;  // at the end of the step its command is killed
+
+    // After the round, the admin repeats the command if it has not ended with 0.
+    bool must_be_finished = false;
+    std::vector<Remedy> remedies;
+    // The kind of step by which an admin ends a copy that the suite leaves alone.
+    std::string_view taken_back_by;
+
+    [[nodiscard]] bool has(Effects any) const { return (effects & any) != 0; }
+};
+
+[[nodiscard]] const std::vector<Kind>& kinds();
+// Null if there is none of that name.
+[[nodiscard]] const Kind* find_kind(std::string_view name);
+
+}  // namespace hb::chaos

@@ -1,0 +1,173 @@
+#include "tools/ha-lab/chaos/plan.hpp"
+
+#include <algorithm>
+
+#include "tests/sim/prng.hpp"
+
+namespace hb::chaos {
+namespace {
+
+// No step begins later in its round.
+constexpr Time kLastBeginning = 13s;
+
+// Any fault that may move a group excuses every stop after it, and any second fault excuses a late
+// takeover. So some rounds have only steps that move nothing, and some have a single fault.
+enum class Style { kMixed, kGentle, kSingle };
+
+class RoundPlanner {
+  public:
+    RoundPlanner(const Profile& profile, std::uint64_t seed) : profile_(profile), prng_(seed) {
+        const std::uint64_t lot = prng_.below(100);
+        style_ = lot < 8 ? Style::kSingle : lot < 25 ? Style::kGentle : Style::kMixed;
+        focus_ = any_node();
+        desk_ = any_node();
+    }
+
+    std::vector<Step> plan() {
+        if (style_ == Style::kSingle) {
+            Step step = make_step(draw_kind(kIsTakenOver), 0s);
+            step.lasts = kTakeoverLimit + 500ms;
+            return {step};
+        }
+        Time at = 0s;
+        for (auto left = prng_.between(3, 6); left > 0; --left) {
+            const Step step = make_step(draw_kind(), at);
+            add_with_followers(step);
+            if (step.kind->has(kSlowsService) && prng_.chance(600)) add_loss_during(step);
+            if (prng_.chance(400)) add_again(step);
+            // Most steps fall into the one before; some come just after its repair.
+            at = (prng_.chance(800) ? step.at : step.at + step.lasts) + draw_gap();
+        }
+        std::ranges::stable_sort(steps_, {}, &Step::at);
+        return steps_;
+    }
+
+  private:
+    Time between(Time low, Time high) { return Time(prng_.between(low.count(), high.count())); }
+    unsigned any_node() { return 1 + static_cast<unsigned>(prng_.below(profile_.nodes)); }
+
+    [[nodiscard]] bool allows(const Kind& kind) const {
+        if (kind.fits != nullptr && !kind.fits(profile_)) return false;
+        return style_ != Style::kGentle ||
+               (!kind.has(kMovesAny | kMovesGroup) && kind.brings.empty());
+    }
+
+    // Each kind draws as many lots as its weight, by its name, and the highest lot wins. So a new
+    // row of the table changes only the rounds in which it wins, and most seeds keep their meaning.
+    const Kind& draw_kind(Effects needed = 0) {
+        const std::uint64_t salt = prng_.next();
+        const Kind* winner = &kinds().front();
+        std::uint64_t highest = 0;
+        for (const Kind& kind : kinds()) {
+            if (!allows(kind) || (kind.effects & needed) != needed) continue;
+            std::uint64_t seed = salt;
+            for (const char letter : kind.name)
+                seed = seed * 131 + static_cast<unsigned char>(letter);
+            sim::Prng lots(seed);
+            for (unsigned n = 0; n < kind.weight; ++n) {
+                const std::uint64_t lot = lots.next();
+                if (lot < highest) continue;
+                highest = lot;
+                winner = &kind;
+            }
+        }
+        return *winner;
+    }
+
+    // At almost the same instant, before the last fault is noticed, or while the cluster reacts.
+    Time draw_gap() {
+        const std::uint64_t lot = prng_.below(100);
+        if (lot < 25) return between(1ms, 100ms);
+        if (lot < 75) return between(100ms, kDeadtime);
+        return between(kDeadtime, 2 * kDeadtime + kHandover);
+    }
+
+    Time draw_length(Length length) {
+        const std::uint64_t lot = prng_.below(100);
+        const Time until_taken_over = kDeadtime + kLongestSafeStop + 1s;
+        if (length == Length::kNone) return 0s;
+        if (length == Length::kMoment) return between(5ms, 400ms);
+        if (length == Length::kLong || lot < 60)
+            return between(until_taken_over, until_taken_over + 3s);
+        return lot < 80 ? between(50ms, kDeadtime) : between(kDeadtime, until_taken_over);
+    }
+
+    Step make_step(const Kind& kind, Time at) {
+        Step step{.kind = &kind, .at = at, .lasts = draw_length(kind.length)};
+        // Faults meet each other more often if most of them hit one node.
+        step.node = prng_.chance(600) ? focus_ : any_node();
+        // Edits on two nodes are a conflict, which the manual leaves to an admin.
+        if (kind.has(kChangesFiles)) step.node = desk_;
+        const auto further = static_cast<unsigned>(prng_.below(profile_.nodes - 1));
+        step.other = (step.node + further) % profile_.nodes + 1;
+        step.group = kind.group.empty() ? kGroups.at(prng_.index(kGroups.size())).name : kind.group;
+        if (!kind.choices.empty()) step.choice = kind.choices[prng_.index(kind.choices.size())];
+        return step;
+    }
+
+    bool add(const Step& step) {
+        const std::string thing = step.fill(step.kind->occupies);
+        const auto is_in_the_way = [&](const Step& s) {
+            return !thing.empty() && s.fill(s.kind->occupies) == thing &&
+                   s.at <= step.at + step.lasts && step.at <= s.at + s.lasts;
+        };
+        if (step.at > kLastBeginning || std::ranges::any_of(steps_, is_in_the_way)) return false;
+        steps_.push_back(step);
+        return true;
+    }
+
+    void add_with_followers(Step step) {
+        while (add(step) && !step.kind->brings.empty()) {
+            step.kind = find_kind(step.kind->brings);
+            step.at += between(20ms, 300ms);
+            step.lasts = draw_length(step.kind->length);
+            step.choice.clear();
+            // To ask for a group that is already here would start nothing.
+            for (const Group& group : kGroups)
+                if (group.preferred == step.other) step.group = group.name;
+        }
+    }
+
+    // The middle of a start or a stop is the worst time to lose a node.
+    void add_loss_during(const Step& slow) {
+        const Kind& kind = draw_kind(kIsTakenOver);
+        Step loss = make_step(kind, slow.at + between(300ms, kDeadtime));
+        loss.node = slow.node;
+        loss.other = slow.other;
+        add(loss);
+    }
+
+    // The fault comes back while the cluster is still busy with its repair.
+    void add_again(Step step) {
+        step.at += step.lasts + between(50ms, 2 * kDeadtime);
+        step.lasts = draw_length(step.kind->length);
+        add_with_followers(step);
+    }
+
+    const Profile& profile_;
+    sim::Prng prng_;
+    Style style_ = Style::kMixed;
+    unsigned focus_ = 1;
+    unsigned desk_ = 1;
+    std::vector<Step> steps_;
+};
+
+}  // namespace
+
+Plan make_plan(const Profile& profile, std::uint64_t seed, unsigned rounds) {
+    sim::Prng prng(seed * 64 + std::uint64_t{profile.nodes} * 2 + (profile.witness ? 1 : 0));
+    Plan plan{.profile = profile, .seed = seed, .auto_failback = prng.chance(600)};
+    for (unsigned n = 0; n < rounds; ++n)
+        plan.rounds.push_back(RoundPlanner(profile, prng.next()).plan());
+    return plan;
+}
+
+Plan without(Plan plan, const std::vector<std::string>& names) {
+    for (std::vector<Step>& round : plan.rounds)
+        std::erase_if(round, [&](const Step& step) {
+            return std::ranges::find(names, step.kind->name) != names.end();
+        });
+    return plan;
+}
+
+}  // namespace hb::chaos

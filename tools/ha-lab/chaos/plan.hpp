@@ -1,0 +1,27 @@
+// The plan of a history: rounds of steps that overlap and repeat. Each round begins with a cluster
+// at rest, and repairs all that it breaks.
+//
+// A plan is a pure function of profile and seed. More rounds leave the first ones as they are.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "tools/ha-lab/chaos/kinds.hpp"
+
+namespace hb::chaos {
+
+struct Plan {
+    Profile profile;
+    std::uint64_t seed = 0;
+    bool auto_failback = true;
+    std::vector<std::vector<Step>> rounds;  // the steps of each in the order of their beginnings
+};
+
+[[nodiscard]] Plan make_plan(const Profile& profile, std::uint64_t seed, unsigned rounds);
+
+// The same plan without the steps of these kinds; the others keep their times.
+[[nodiscard]] Plan without(Plan plan, const std::vector<std::string>& names);
+
+}  // namespace hb::chaos

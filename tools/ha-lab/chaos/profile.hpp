@@ -1,0 +1,42 @@
+// The clusters that `ha-lab chaos` disturbs: their nodes, groups and times. Plain values.
+#pragma once
+
+#include <array>
+#include <chrono>
+#include <string_view>
+
+namespace hb::chaos {
+
+using namespace std::chrono_literals;
+
+// A length of time, or an instant as the time since a history or a round began.
+using Time = std::chrono::milliseconds;
+inline constexpr Time kNever = std::chrono::hours(1'000'000);
+
+struct Profile {
+    std::string_view name;
+    unsigned nodes = 2;
+    bool witness = false;
+};
+
+inline constexpr std::array kProfiles = {Profile{"pair", 2, false}, Profile{"witness", 2, true},
+                                         Profile{"three", 3, false}};
+
+// Each group has a service. The manual promises less for a group that has no address.
+struct Group {
+    std::string_view name;
+    unsigned preferred = 1;
+    std::string_view address;
+};
+
+inline constexpr std::array kGroups = {Group{"web", 1, "10.77.0.100"}, Group{"jobs", 2, ""}};
+
+// These are long for a lab, because several histories share a machine with other work.
+inline constexpr Time kDeadtime = 2s;
+inline constexpr Time kHandover = 2s;
+// The longest stop for which docs/promises.md says "never" of a node that is cut off.
+inline constexpr Time kLongestSafeStop = kDeadtime / 4 + kHandover;
+// The groups of a lost node run elsewhere after this time. Half of it is for a busy machine.
+inline constexpr Time kTakeoverLimit = 2 * (kDeadtime + kLongestSafeStop);
+
+}  // namespace hb::chaos

@@ -1,0 +1,114 @@
+// What was done in a history and what was seen from outside: by the kernels, in the services' own
+// records, in exit codes and in `hactl status --json`. Plain values, for the judges and the story.
+// All times count from the beginning of the history.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "tools/ha-lab/chaos/kinds.hpp"
+
+namespace hb::chaos {
+
+struct Span {
+    Time from{};
+    Time until = kNever;
+
+    [[nodiscard]] bool meets(Span other) const {
+        return from <= other.until && other.from <= until;
+    }
+};
+
+// A step as it was carried out: from just before its beginning until its repair.
+struct Act {
+    Step step;
+    Span span;
+};
+
+// A node had the service or the address of a group. A service counts from the beginning of its
+// start to the end of its stop.
+struct Run {
+    std::string group;
+    bool is_address = false;
+    unsigned node = 0;
+    Span span;
+    Time stop_began = kNever;  // never: it still runs, died, or lost power
+};
+
+struct Command {
+    Step step;             // the one that it belongs to
+    bool is_undo = false;  // or a remedy: it claims nothing
+    unsigned node = 0;
+    std::string words;
+    Span span;  // until its end was seen
+    std::optional<int> exit_code;
+    bool keys_agree = true;   // on the disks of all nodes, at its end
+    bool is_tidying = false;  // it was given after the round, and is in no plan
+};
+
+// One answer of `hactl status --json`.
+struct Look {
+    unsigned node = 0;
+    Span span;
+    bool answered = false;
+    unsigned members = 0;
+    bool witness_counts = false;
+    std::map<std::string, unsigned> running;  // groups that are said to run, and where
+    std::set<std::string> maintained;
+    std::set<std::string> problems;
+};
+
+// The whole cluster at one time.
+struct Scene {
+    std::vector<Look> looks;                              // one for each node
+    std::map<std::string, std::set<unsigned>> services;   // by group: the nodes that have it
+    std::map<std::string, std::set<unsigned>> addresses;  // the same
+    bool keys_agree = true;
+    bool witness_is_due = false;  // there is one, and it was never lost
+    std::set<unsigned> without_last_edit;
+    std::vector<std::string> unfinished;  // commands that the admin has not got through
+};
+
+// A daemon, or hb-master, at one time.
+struct Sighting {
+    Time at{};
+    unsigned node = 0;
+    unsigned start = 0;  // of the suite on that node, from 1
+    std::string name;
+    int pid = 0;
+    std::int64_t descriptors = 0;
+    std::int64_t kilobytes = 0;
+};
+
+// A program that the lab had started has ended, and not in the way that the lab had asked for.
+struct Death {
+    Time at{};
+    std::string who;
+    int exit_code = 0;
+};
+
+struct Round {
+    Span span;                    // until the cluster was at rest, or the wait for that was over
+    bool witness_counts = false;  // at its beginning
+    Scene last;
+    std::vector<Sighting> at_rest;  // each with the least figures that were seen at its end
+};
+
+struct Record {
+    Profile profile;
+    bool auto_failback = true;
+    std::vector<Round> rounds;  // the first one is the start of the cluster, and has no steps
+    std::vector<Act> acts;
+    std::vector<Run> runs;
+    std::vector<Command> commands;
+    std::vector<Look> looks;
+    std::vector<Sighting> sightings;
+    std::vector<Death> deaths;
+    std::vector<Span> stalls;  // in which the machine did not run a small program in time
+};
+
+}  // namespace hb::chaos

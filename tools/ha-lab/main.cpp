@@ -6,6 +6,7 @@
 
 #include "tests/lab/scenarios.hpp"
 #include "tools/ha-lab/bench.hpp"
+#include "tools/ha-lab/chaos/campaign.hpp"
 #include "tools/ha-lab/enter.hpp"
 #include "tools/ha-lab/lab_server.hpp"
 #include "tools/hactl/usage.hpp"
@@ -25,6 +26,7 @@ struct Arguments {
     unsigned lines = 100;
     std::vector<std::string> command;
     BenchOptions bench;
+    chaos::CampaignOptions chaos;
     std::string scenario;
 };
 
@@ -226,6 +228,31 @@ void add_measuring_commands(CLI::App& app, Arguments& a, Action& chosen) {
         ->type_name("DIR");
 }
 
+void add_chaos_command(CLI::App& app, chaos::CampaignOptions& o, Action& chosen) {
+    auto* sub =
+        command(app, kMeasureGroup, "chaos", "play random faults and commands, and judge them",
+                chosen, [&o] { return chaos::run_campaign(o); });
+    const auto option = [&](const char* name, auto& value, const char* type, const char* what) {
+        return sub->add_option(name, value, what)->type_name(type);
+    };
+    option("--seeds", o.seeds, "N[..M]", "one history for each seed and profile")
+        ->capture_default_str();
+    option("--profile", o.profiles, "NAME", "pair, witness or three; all if none is named");
+    option("--rounds", o.rounds, "N", "of each history")
+        ->check(CLI::Range(1, 1000))
+        ->capture_default_str();
+    option("--jobs", o.jobs, "N", "histories side by side")
+        ->check(CLI::Range(1, 64))
+        ->capture_default_str();
+    option("--minutes", o.minutes, "N", "begin no history after that time");
+    option("--programs", o.programs, "DIR", "run those of this unpacked package, not of the build");
+    option("--without", o.without, "KIND", "leave the steps of these kinds out");
+    option("--logs", o.logs, "DIR", "keep story and log of each history that fails");
+    sub->add_flag("--plan", o.only_plan, "print the plans, and play nothing");
+    sub->add_flag("--story", o.all_stories, "tell the histories that pass, too");
+    sub->footer("Exit code 1: a history broke a promise of the manual, or could not be played.");
+}
+
 // What follows `exec WHERE` is somebody else's command line: it is kept from our parser.
 std::vector<std::string> split_command(std::vector<std::string>& words) {
     const auto exec = std::find(words.begin(), words.end(), "exec");
@@ -254,6 +281,7 @@ int run(int argc, char** argv) {
     add_suite_commands(app, a, chosen);
     add_breaking_commands(app, a, chosen);
     add_measuring_commands(app, a, chosen);
+    add_chaos_command(app, a.chaos, chosen);
     app.footer(kExamples);  // last: a subcommand is made with the footer of that moment
     try {
         app.parse(words);

@@ -6,6 +6,12 @@ foreach program : scenario_programs
   scenario_paths += program.full_path()
 endforeach
 
+# What plays the histories of `ha-lab chaos`. Their plans and judges are listed in tests/lab/meson.build.
+chaos_lib = static_library('chaos',
+  'chaos/admin.cpp', 'chaos/campaign.cpp', 'chaos/observer.cpp', 'chaos/player.cpp', 'chaos/stage.cpp',
+  'chaos/stall_watch.cpp',
+  dependencies: [lab_dep, chaos_core_dep])
+
 # For people, from the build directory; it is not installed.
 ha_lab = executable('ha-lab',
   'bench.cpp', 'bench_addresses.cpp', 'bench_health.cpp', 'bench_many_nodes.cpp', 'bench_rest.cpp', 'bench_table.cpp', 'bench_witness.cpp', 'enter.cpp', 'keepalived.cpp', 'lab_commands.cpp', 'lab_server.cpp', 'main.cpp', scenario_files,
@@ -16,7 +22,7 @@ ha_lab = executable('ha-lab',
     '-DLAB_WITNESS="@0@"'.format(hb_witness.full_path()),
     '-DLAB_WATCHDOG_SHIM="@0@"'.format(watchdog_shim.full_path()),
   ],
-  dependencies: [lab_dep, core_dep, cli11_dep], link_depends: lab_init)
+  link_with: chaos_lib, dependencies: [lab_dep, core_dep, cli11_dep], link_depends: lab_init)
 alias_target('first-story', ha_lab, scenario_programs)
 alias_target('demo', ha_lab, scenario_programs, rare_programs)
 

@@ -1,0 +1,48 @@
+// The admin of a history. It gives the commands of the steps without waiting for them, and notes
+// how they end. After a round it does only what the manual leaves to an admin: it gives a command
+// again that did not get through, and applies the remedies of the steps so far.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "tools/ha-lab/chaos/observer.hpp"
+
+namespace hb::chaos {
+
+class Admin {
+  public:
+    Admin(Stage& stage, Observer& observer, const Clock& clock)
+        : stage_(stage), observer_(observer), clock_(clock) {}
+
+    void begin(const Step& step);
+    void end(const Step& step);
+    // To be called often, so that the end of a command is seen soon.
+    void watch();
+    void tidy_up(const Scene& scene);
+
+    // The words of the commands that still run, or have to be given again.
+    [[nodiscard]] std::vector<std::string> unfinished() const;
+    [[nodiscard]] const std::vector<Command>& commands() const { return commands_; }
+
+  private:
+    void give(const Step& step, unsigned node, const std::string& words, bool is_undo);
+
+    Stage& stage_;
+    Observer& observer_;
+    const Clock& clock_;
+    std::vector<Command> commands_;
+    std::map<std::size_t, std::shared_ptr<lab::Process>> running_;  // by the place in commands_
+    struct Debt {
+        Step step;
+        Time since{};  // only a command that was given from then on settles it
+    };
+    std::map<std::string, Debt> debts_;     // by the words of the command
+    std::map<std::string, Step> remedied_;  // by the name of the kind
+    Time next_tidying_{};
+    std::size_t repetitions_ = 0;
+};
+
+}  // namespace hb::chaos

@@ -1,0 +1,123 @@
+#include "tools/ha-lab/chaos/observer.hpp"
+
+#include <fmt/format.h>
+
+#include <filesystem>
+#include <fstream>
+#include <sstream>
+
+#include "tools/ha-lab/chaos/service.hpp"
+
+namespace hb::chaos {
+namespace {
+
+void read_status(const nlohmann::json& status, Look& look) {
+    if (const nlohmann::json& view = status.at("view"); view.is_object())
+        look.members = static_cast<unsigned>(view.at("members").size());
+    const nlohmann::json& witness = status.at("witness");
+    look.witness_counts = witness.is_object() && witness.at("counts").get<bool>();
+    for (const nlohmann::json& group : status.at("groups")) {
+        const nlohmann::json& label = group.at("label");
+        if (!label.is_string()) continue;
+        const auto name = label.get<std::string>();
+        if (group.at("maintenance").get<bool>()) look.maintained.insert(name);
+        if (group.at("state").get<std::string>() != "running") continue;
+        const auto owner = group.at("owner").get<std::string>();
+        look.running[name] = static_cast<unsigned>(owner.back() - '0');
+    }
+    for (const nlohmann::json& problem : status.at("problems"))
+        look.problems.insert(problem.at("id").get<std::string>());
+}
+
+// A process that ends meanwhile has no figures.
+void measure(const std::string& directory, Sighting& seen) {
+    std::error_code gone;
+    for (std::filesystem::directory_iterator entry(directory + "/fd", gone), end;
+         !gone && entry != end; entry.increment(gone))
+        ++seen.descriptors;
+    std::ifstream status(directory + "/status");
+    for (std::string word; status >> word;)
+        if (word == "RssAnon:") status >> seen.kilobytes;
+}
+
+// Comments and the order of lines do not matter to the suite.
+std::set<std::string> lines_with_meaning(const std::string& text) {
+    std::set<std::string> found;
+    std::istringstream lines(text);
+    for (std::string line; std::getline(lines, line);)
+        if (!line.empty() && !line.starts_with('#')) found.insert(line);
+    return found;
+}
+
+}  // namespace
+
+Look Observer::look(unsigned node) {
+    Look look{.node = node, .span = {clock_.now(), clock_.now()}};
+    if (!stage_.master(node)) return look;
+    const lab::CommandResult said = stage_.node(node).run({kHactl, "status", "--json"}, kPatience);
+    look.span.until = clock_.now();
+    look.answered = said.exit_code == 0;
+    if (look.answered) read_status(nlohmann::json::parse(said.out), look);
+    return look;
+}
+
+std::vector<Sighting> Observer::processes(unsigned node) {
+    const std::optional<int> master = stage_.master(node);
+    if (!master) return {};
+    // hb-master may run a second process of a daemon's name for a moment, to try new files.
+    std::map<std::string, int> oldest = {{"hb-master", *master}};
+    for (const lab::RunningProcess& p : stage_.node(node).processes())
+        if (p.parent == *master && p.state != 'Z' &&
+            (p.name == "hb-comm" || p.name == "hb-membership" || p.name == "hb-resource"))
+            oldest.try_emplace(p.name, p.pid);
+    std::vector<Sighting> all;
+    for (const auto& [name, pid] : oldest) {
+        all.push_back({clock_.now(), node, stage_.starts(node), name, pid});
+        measure(fmt::format("/proc/{}/root/proc/{}", stage_.node(node).init_pid(), pid),
+                all.back());
+    }
+    return all;
+}
+
+std::vector<Run> Observer::runs() {
+    std::vector<Run> all;
+    for (const Group& group : kGroups) {
+        for (unsigned node = 1; node <= stage_.lab().size(); ++node) {
+            const std::string diary = stage_.node(node).read_file(diary_path(group.name));
+            for (const Run& run : read_diary(diary, group.name, node, clock_.uptime_at_beginning()))
+                all.push_back(run);
+        }
+        if (group.address.empty()) continue;
+        for (const lab::Holding& held :
+             stage_.lab().addresses().holdings(std::string(group.address))) {
+            const Span span{clock_.of(held.from), clock_.of(held.until)};
+            all.push_back({std::string(group.name), true, held.node, span, span.until});
+        }
+    }
+    return all;
+}
+
+bool Observer::keys_agree() {
+    const auto keys_of = [&](unsigned node) {
+        return lines_with_meaning(stage_.node(node).read_file("/etc/ha.d/authkeys"));
+    };
+    for (unsigned node = 2; node <= stage_.lab().size(); ++node)
+        if (keys_of(node) != keys_of(1)) return false;
+    return true;
+}
+
+Scene Observer::scene() {
+    Scene scene;
+    for (unsigned node = 1; node <= stage_.lab().size(); ++node) {
+        scene.looks.push_back(look(node));
+        if (!stage_.node(node).read_file("/etc/ha.d/haresources").contains(stage_.last_edit()))
+            scene.without_last_edit.insert(node);
+    }
+    for (const Run& run : runs())
+        if (run.span.until == kNever)
+            (run.is_address ? scene.addresses : scene.services)[run.group].insert(run.node);
+    scene.keys_agree = keys_agree();
+    return scene;
+}
+
+}  // namespace hb::chaos

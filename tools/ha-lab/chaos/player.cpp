@@ -1,0 +1,209 @@
+#include "tools/ha-lab/chaos/player.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <thread>
+
+#include "tools/ha-lab/chaos/admin.hpp"
+#include "tools/ha-lab/chaos/circumstances.hpp"
+#include "tools/ha-lab/chaos/stall_watch.hpp"
+
+namespace hb::chaos {
+namespace {
+
+constexpr Time kTick = 25ms;
+constexpr Time kBetweenLooks = 500ms;
+// The suite may wait a minute before it tries a failed start again.
+constexpr Time kRecoveryLimit = 90s;
+// A witness that was lost stays aside for longer each time. A round may begin without it.
+constexpr Time kWaitForWitness = 12s;
+// The suite has found a copy of a service by then.
+constexpr Time kWaitForCopies = 10s;
+constexpr unsigned kScenesOfRest = 3;
+
+// A call of the monitor or a client holds descriptors for a moment, so the least figure counts.
+void keep_least(std::vector<Sighting>& least, const Sighting& seen) {
+    const auto known = std::ranges::find_if(
+        least, [&](const Sighting& old) { return old.node == seen.node && old.pid == seen.pid; });
+    if (known == least.end()) return least.push_back(seen);
+    known->descriptors = std::min(known->descriptors, seen.descriptors);
+    known->kilobytes = std::min(known->kilobytes, seen.kilobytes);
+}
+
+bool witness_counts(const Scene& scene) {
+    return std::ranges::all_of(scene.looks, &Look::witness_counts);
+}
+
+class Player {
+  public:
+    Player(const Plan& plan, const std::string& programs, History& history)
+        : plan_(plan), history_(history), record_(history.record), stage_(plan, programs, clock_) {}
+
+    void play() {
+        try {
+            record_.rounds.emplace_back();
+            stage_.open();
+            finish_round();
+            for (const std::vector<Step>& steps : plan_.rounds) {
+                if (!history_.violations.empty()) break;
+                play_round(steps);
+                finish_round();
+            }
+        } catch (const std::exception& e) {
+            history_.violations.push_back({clock_.now(), e.what(), "the lab failed"});
+        }
+        copy_log();
+    }
+
+  private:
+    struct Cue {
+        Time at{};
+        const Step* step = nullptr;
+        bool is_repair = false;
+    };
+
+    void play_round(const std::vector<Step>& steps) {
+        const Time began = clock_.now();
+        const bool counts = witness_counts(record_.rounds.back().last);
+        record_.rounds.push_back({.span = {began, kNever}, .witness_counts = counts});
+        std::vector<Cue> cues;
+        for (const Step& step : steps) {
+            cues.push_back({began + step.at, &step, false});
+            cues.push_back({began + step.at + step.lasts, &step, true});
+        }
+        std::ranges::stable_sort(cues, {}, &Cue::at);
+        std::map<const Step*, std::size_t> places;
+        for (const Cue& cue : cues) {
+            wait_until(cue.at, true);
+            const Step& step = *cue.step;
+            if (cue.is_repair) {
+                record_.acts[places.at(&step)].span.until = clock_.now();
+                if (step.kind->repair != nullptr) step.kind->repair(stage_, step);
+                admin_.end(step);
+                continue;
+            }
+            places[&step] = record_.acts.size();
+            begin(step);
+        }
+    }
+
+    void begin(const Step& step) {
+        record_.acts.push_back({step, {clock_.now(), kNever}});
+        witness_was_lost_ |= step.kind->has(kLosesWitness);
+        if (step.kind->begin != nullptr) step.kind->begin(stage_, step);
+        admin_.begin(step);
+    }
+
+    // At most one at a time, since the next scene may show that the other one is the owner's.
+    void take_back_copy(const Scene& scene) {
+        record_.runs = observer_.runs();
+        const Circumstances so_far(record_, clock_.now());
+        for (const Act* act : so_far.acts()) {
+            Step step = act->step;
+            const auto nodes = scene.services.find(step.group);
+            if (step.kind->taken_back_by.empty() || nodes == scene.services.end() ||
+                nodes->second.size() < 2 || !nodes->second.contains(step.node) ||
+                !copy_is_left_alone(record_, *act))
+                continue;
+            step.kind = find_kind(step.kind->taken_back_by);
+            return begin(step);
+        }
+    }
+
+    void wait_until(Time then, bool looks) {
+        for (;;) {
+            admin_.watch();
+            for (const Death& death : stage_.supervise())
+                record_.deaths.push_back(death);
+            const Time now = clock_.now();
+            if (now >= then) return;
+            // A look takes time, and must not delay a step that is due.
+            if (looks && now >= next_look_ && then - now > 4 * kTick) {
+                next_look_ = now + kBetweenLooks;
+                const unsigned node = turns_++ % plan_.profile.nodes + 1;
+                record_.looks.push_back(observer_.look(node));
+                note_processes(node);
+                continue;
+            }
+            std::this_thread::sleep_for(std::min(kTick, then - now));
+        }
+    }
+
+    std::vector<Sighting> note_processes(unsigned node) {
+        std::vector<Sighting> seen = observer_.processes(node);
+        record_.sightings.insert(record_.sightings.end(), seen.begin(), seen.end());
+        return seen;
+    }
+
+    // Waits until the cluster has been at rest for some scenes, or has had its time.
+    void wait_for_rest(Round& round) {
+        const Time repaired = clock_.now();
+        for (unsigned calm = 0;;) {
+            wait_until(clock_.now() + kBetweenLooks, false);
+            Scene& scene = round.last = observer_.scene();
+            scene.unfinished = admin_.unfinished();
+            scene.witness_is_due =
+                plan_.profile.witness && !witness_was_lost_ && stalls_.stalls().empty();
+            record_.looks.insert(record_.looks.end(), scene.looks.begin(), scene.looks.end());
+            calm = what_is_amiss(scene).empty() ? calm + 1 : 0;
+            for (unsigned node = 1; node <= plan_.profile.nodes; ++node)
+                for (const Sighting& seen : note_processes(node))
+                    keep_least(round.at_rest, seen);
+            const Time waited = clock_.now() - repaired - stalls_.stalled_since(repaired);
+            const bool awaits_witness =
+                plan_.profile.witness && !witness_counts(scene) && waited < kWaitForWitness;
+            if (calm >= kScenesOfRest && !awaits_witness) return;
+            if (calm > 0) continue;
+            round.at_rest.clear();
+            if (waited > kRecoveryLimit || !record_.deaths.empty()) return;
+            admin_.tidy_up(scene);
+            if (waited > kWaitForCopies) take_back_copy(scene);
+        }
+    }
+
+    void finish_round() {
+        wait_for_rest(record_.rounds.back());
+        record_.rounds.back().span.until = clock_.now();
+        record_.runs = observer_.runs();
+        record_.commands = admin_.commands();
+        record_.stalls = stalls_.stalls();
+        history_.violations = judge(record_);
+    }
+
+    // The log gets the times of the story.
+    void copy_log() {
+        for (const lab::LogLine& line : stage_.lab().log().lines())
+            history_.log +=
+                fmt::format("{:9.3f}  {:<16} {}\n", lab::to_ms(clock_.of(line.at)) / 1000,
+                            line.source, line.text);
+    }
+
+    const Plan& plan_;
+    History& history_;
+    Record& record_;
+    Clock clock_;
+    StallWatch stalls_{clock_};
+    Stage stage_;
+    Observer observer_{stage_, clock_};
+    Admin admin_{stage_, observer_, clock_};
+    Time next_look_{};
+    unsigned turns_ = 0;
+    bool witness_was_lost_ = false;
+};
+
+}  // namespace
+
+History play(const Plan& plan, const std::string& programs) {
+    History history;
+    history.record.profile = plan.profile;
+    history.record.auto_failback = plan.auto_failback;
+    try {
+        Player(plan, programs, history).play();
+    } catch (const std::exception& e) {
+        history.violations.push_back({0s, e.what(), "the lab failed"});
+    }
+    return history;
+}
+
+}  // namespace hb::chaos

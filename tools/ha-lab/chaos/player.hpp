@@ -1,0 +1,23 @@
+// Plays one plan against the real programs, round by round, and has the record judged after each.
+// The first round with a violation is the last one; nothing is played twice.
+//
+// It needs root, and a process that has no other lab.
+#pragma once
+
+#include <string>
+
+#include "tools/ha-lab/chaos/judges.hpp"
+#include "tools/ha-lab/chaos/plan.hpp"
+
+namespace hb::chaos {
+
+struct History {
+    Record record;
+    Violations violations;  // a lab that fails is one, too
+    std::string log;        // all that the programs said
+};
+
+// `programs` is an unpacked package; empty: those of the build.
+[[nodiscard]] History play(const Plan& plan, const std::string& programs);
+
+}  // namespace hb::chaos

@@ -1,0 +1,245 @@
+#include "tools/ha-lab/chaos/stage.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "tools/ha-lab/chaos/service.hpp"
+
+namespace hb::chaos {
+namespace {
+
+constexpr const char* kScriptPath = "/etc/ha.d/resource.d/service";
+constexpr int kKilled = 128 + SIGKILL;
+
+lab::Cable cable_of(Hands::Wire wire) {
+    return wire == Hands::Wire::kService ? lab::Cable::kService : lab::Cable::kHeartbeat;
+}
+
+lab::ClusterConfig configuration(const Plan& plan) {
+    lab::ClusterConfig config;
+    config.nodes = plan.profile.nodes;
+    config.keepalive = fmt::format("{}ms", kDeadtime.count() / 8);
+    config.deadtime = fmt::format("{}ms", kDeadtime.count());
+    config.initdead = fmt::format("{}ms", 2 * kDeadtime.count());
+    config.media = {"bcast eth0 eth1"};
+    config.auto_failback = plan.auto_failback ? "on" : "off";
+    config.more = {fmt::format("handover {}ms", kHandover.count()), "monitor 1s"};
+    config.authkeys = "auth 1\n1 hmac-sha256 8c1f5e0b7a9d4c36e2b8f1a04d7c9e53\n";
+    config.groups.clear();
+    for (const Group& group : kGroups) {
+        // The address comes first, so that it protects the service during its start and its stop.
+        const std::string address =
+            group.address.empty() ? "" : fmt::format("{}/24/eth0 ", group.address);
+        config.groups.push_back(
+            {group.preferred, fmt::format("{0} = {1}service::{0}", group.name, address)});
+    }
+    return config;
+}
+
+}  // namespace
+
+std::string diary_path(std::string_view group) {
+    return fmt::format("{}/{}.diary", kServiceDirectory, group);
+}
+
+Stage::Stage(const Plan& plan, const std::string& programs, const Clock& clock)
+    : clock_(clock), lab_({.nodes = plan.profile.nodes}), cluster_(lab_, configuration(plan)) {
+    if (!programs.empty()) install(programs);
+    cluster_.write_script(kScriptPath, std::string(kServiceScript));
+    for (unsigned n = 1; n <= lab_.size(); ++n) {
+        hosts_[n] = {};
+        for (const Group& group : kGroups)
+            node(n).write_file(diary_path(group.name), "");
+    }
+    if (plan.profile.witness) witness_.emplace(lab_);
+}
+
+// These are copies, because the nodes may not see the place where the package was unpacked.
+void Stage::install(const std::string& programs) {
+    namespace fs = std::filesystem;
+    const std::string libexec = lab_.vault().path("libexec");
+    const std::string hactl = lab_.vault().path("bin/hactl");
+    fs::remove_all(libexec);
+    fs::remove(hactl);
+    fs::copy(programs + "/usr/lib/ha-suite", libexec,
+             fs::copy_options::recursive | fs::copy_options::copy_symlinks);
+    fs::copy_file(programs + "/usr/bin/hactl", hactl);
+}
+
+void Stage::open() {
+    for (unsigned n = 1; n <= lab_.size(); ++n)
+        start(n);
+    if (!witness_) return;
+    const auto is_up = [&](unsigned n) {
+        return !master(n) || cluster_.node_status(n, 3 - n) == "active";
+    };
+    cluster_.wait("both nodes are active", [&] { return is_up(1) && is_up(2); }, kPatience);
+    witness_->serve(cluster_);
+}
+
+// --- in the place of systemd ---------------------------------------------------------------------
+
+std::optional<int> Stage::master(unsigned n) const {
+    if (!cluster_.is_running(n)) return std::nullopt;
+    return cluster_.master(n).pid();
+}
+
+void Stage::start(unsigned n) {
+    Host& host = hosts_.at(n);
+    cluster_.start(n);
+    host.is_started = true;
+    host.is_stopping = false;
+    ++host.starts;
+}
+
+std::vector<Death> Stage::supervise() {
+    std::vector<Death> deaths;
+    for (unsigned n = 1; n <= lab_.size(); ++n)
+        if (node(n).is_on()) supervise(n, deaths);
+    if (const std::optional<int> code = witness_ ? witness_->reap() : std::nullopt)
+        deaths.push_back({clock_.now(), "hb-witness", *code});
+    return deaths;
+}
+
+void Stage::supervise(unsigned n, std::vector<Death>& deaths) {
+    Host& host = hosts_.at(n);
+    if (host.is_started) {
+        const std::optional<int> code = cluster_.master(n).exit_code();
+        if (!code) return;
+        host.is_started = false;
+        // A signal may reach hb-master before it has begun to handle signals.
+        const bool was_asked = (host.is_stopping && (*code == 0 || *code == 128 + SIGTERM)) ||
+                               (host.needs_cleaning && *code == kKilled);
+        if (!was_asked)
+            deaths.push_back({clock_.now(), fmt::format("hb-master of node{}", n), *code});
+    }
+    if (host.cleaning) {
+        const std::optional<int> code = host.cleaning->exit_code();
+        if (!code) return;
+        host.cleaning.reset();
+        host.needs_cleaning = *code == kKilled;
+        if (*code != 0 && *code != kKilled)
+            deaths.push_back({clock_.now(), fmt::format("the clean-up of node{}", n), *code});
+    }
+    if (!host.is_wanted) return;
+    if (!host.needs_cleaning) return start(n);
+    host.cleaning =
+        node(n).spawn({"flock", "--close", "/run/ha-suite/suite.lock", "/media/libexec/hb-resource",
+                       "--release-all", "--log", "stderr"},
+                      "clean-up");
+}
+
+// --- the network ---------------------------------------------------------------------------------
+
+void Stage::pull(unsigned n, Wire wire, bool keeps_carrier) {
+    const lab::Carrier carrier = keeps_carrier ? lab::Carrier::kKept : lab::Carrier::kLost;
+    hosts_.at(n).pulled[cable_of(wire)] = carrier;
+    if (node(n).is_on()) node(n).pull(cable_of(wire), carrier);
+}
+
+void Stage::plug(unsigned n, Wire wire) {
+    hosts_.at(n).pulled.erase(cable_of(wire));
+    if (node(n).is_on()) node(n).plug(cable_of(wire));
+}
+
+void Stage::drop_heartbeats(unsigned n, bool inbound, bool outbound) {
+    std::optional<lab::Direction>& dropped = hosts_.at(n).dropped;
+    dropped.reset();
+    if (inbound) dropped = lab::Direction::kIn;
+    if (outbound) dropped = inbound ? lab::Direction::kBoth : lab::Direction::kOut;
+    if (!node(n).is_on()) return;
+    if (dropped)
+        node(n).block_heartbeats(*dropped);
+    else
+        node(n).open_firewall();
+}
+
+void Stage::split(unsigned n, std::vector<unsigned> from) {
+    if (from.empty())
+        for (unsigned other = 1; other <= lab_.size(); ++other)
+            if (other != n) from.push_back(other);
+    lab_.split({n}, from);
+}
+
+// --- hosts and processes -------------------------------------------------------------------------
+
+void Stage::power_off(unsigned n) {
+    if (!node(n).is_on()) return;
+    node(n).power_off();
+    const std::string loss = line_of_loss(clock_.uptime_at_beginning() + clock_.now());
+    for (const Group& group : kGroups) {
+        const std::string path = diary_path(group.name);
+        node(n).write_file(path, node(n).read_file(path) + loss);
+    }
+    Host& host = hosts_.at(n);
+    host.is_started = host.needs_cleaning = false;
+    host.cleaning.reset();
+}
+
+void Stage::boot(unsigned n) {
+    if (node(n).is_on()) return;
+    node(n).boot();
+    const Host& host = hosts_.at(n);
+    for (const auto& [cable, carrier] : host.pulled)
+        node(n).pull(cable, carrier);
+    if (host.dropped) node(n).block_heartbeats(*host.dropped);
+}
+
+void Stage::kill(unsigned n, const std::string& daemon) {
+    // What is left without its hb-master is stopping the groups, and nobody would start it again.
+    Host& host = hosts_.at(n);
+    if (!master(n) || host.needs_cleaning) return;
+    host.needs_cleaning = daemon == "hb-master";
+    node(n).kill(daemon);
+}
+
+void Stage::kill_everything(unsigned n) {
+    Host& host = hosts_.at(n);
+    host.is_wanted = false;
+    if (!node(n).is_on()) return;
+    host.needs_cleaning = true;
+    node(n).kill_all();
+}
+
+void Stage::stop_suite(unsigned n) {
+    Host& host = hosts_.at(n);
+    host.is_wanted = false;
+    if (!master(n)) return;
+    host.is_stopping = true;
+    node(n).signal(cluster_.master(n), SIGTERM);
+}
+
+void Stage::run_witness(bool runs) {
+    witness_->kill();
+    if (runs) witness_->start();
+}
+
+// --- behind the suite's back ---------------------------------------------------------------------
+
+void Stage::set_condition(unsigned n, const std::string& name, const std::string& value) {
+    node(n).write_file(fmt::format("{}/{}", kServiceDirectory, name),
+                       value.empty() ? "" : value + "\n");
+}
+
+void Stage::call_service(unsigned n, const std::string& group, const std::string& verb) {
+    if (node(n).is_on()) node(n).run({kScriptPath, group, verb}, kPatience);
+}
+
+// It is no error if the address is already as it should be.
+void Stage::set_address(unsigned n, const std::string& group, bool present) {
+    if (!node(n).is_on()) return;
+    const std::string_view address = std::ranges::find(kGroups, group, &Group::name)->address;
+    node(n).run(
+        {"ip", "addr", present ? "add" : "del", fmt::format("{}/24", address), "dev", "eth0"},
+        kPatience);
+}
+
+void Stage::edit_files(unsigned n) {
+    ++edits_;
+    last_edit_ = fmt::format("node{} spare{} = 10.77.0.{}/24/eth0\n", n, edits_, 110 + edits_ % 80);
+    node(n).write_file("/etc/ha.d/haresources", cluster_.config().haresources() + last_edit_);
+}
+
+}  // namespace hb::chaos

@@ -1,0 +1,87 @@
+// The cluster of one history, in a lab of its own. It carries out what the steps do, and stands in
+// for systemd, which cleans up after a suite that was killed and starts it again.
+//
+// It judges nothing. What the lab cannot do throws LabError.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "tests/lab/cluster.hpp"
+#include "tests/lab/witness_host.hpp"
+#include "tools/ha-lab/chaos/clock.hpp"
+#include "tools/ha-lab/chaos/plan.hpp"
+#include "tools/ha-lab/chaos/record.hpp"
+
+namespace hb::chaos {
+
+inline constexpr const char* kHactl = "/media/bin/hactl";
+// A busy machine runs a small command within this time.
+inline constexpr Time kPatience = 120s;
+
+class Stage final : public Hands {
+  public:
+    // `programs` is an unpacked package; empty: those of the build.
+    Stage(const Plan& plan, const std::string& programs, const Clock& clock);
+
+    // Starts the suite on all nodes, and gives them their witness.
+    void open();
+    // To be called often. Returns the programs that have ended by themselves since the last call.
+    [[nodiscard]] std::vector<Death> supervise();
+
+    [[nodiscard]] lab::Lab& lab() { return lab_; }
+    [[nodiscard]] lab::Node& node(unsigned number) { return lab_.node(number); }
+    // The number of its hb-master; none while that does not run.
+    [[nodiscard]] std::optional<int> master(unsigned node) const;
+    [[nodiscard]] unsigned starts(unsigned node) const { return hosts_.at(node).starts; }
+    // The line that was written into haresources last.
+    [[nodiscard]] const std::string& last_edit() const { return last_edit_; }
+
+    void pull(unsigned node, Wire wire, bool keeps_carrier) override;
+    void plug(unsigned node, Wire wire) override;
+    void drop_heartbeats(unsigned node, bool inbound, bool outbound) override;
+    void split(unsigned node, std::vector<unsigned> from) override;
+    void heal() override { lab_.heal(); }
+    void power_off(unsigned node) override;
+    void boot(unsigned node) override;
+    void kill(unsigned node, const std::string& daemon) override;
+    void kill_everything(unsigned node) override;
+    void stop_suite(unsigned node) override;
+    void start_suite(unsigned node) override { hosts_.at(node).is_wanted = true; }
+    void connect_witness(bool connected) override { witness_->connect(connected); }
+    void run_witness(bool runs) override;
+    void set_condition(unsigned node, const std::string& name, const std::string& value) override;
+    void call_service(unsigned node, const std::string& group, const std::string& verb) override;
+    void set_address(unsigned node, const std::string& group, bool present) override;
+    void edit_files(unsigned node) override;
+
+  private:
+    struct Host {
+        std::map<lab::Cable, lab::Carrier> pulled;
+        std::optional<lab::Direction> dropped;
+        bool is_wanted = true;     // the suite should run
+        bool is_started = false;   // and the end of that hb-master was not seen yet
+        bool is_stopping = false;  // in order
+        bool needs_cleaning = false;
+        std::shared_ptr<lab::Process> cleaning;
+        unsigned starts = 0;
+    };
+
+    void install(const std::string& programs);
+    void supervise(unsigned node, std::vector<Death>& deaths);
+    void start(unsigned node);
+
+    const Clock& clock_;
+    lab::Lab lab_;
+    lab::Cluster cluster_;
+    std::optional<lab::WitnessHost> witness_;
+    std::map<unsigned, Host> hosts_;
+    unsigned edits_ = 0;
+    std::string last_edit_;
+};
+
+[[nodiscard]] std::string diary_path(std::string_view group);
+
+}  // namespace hb::chaos

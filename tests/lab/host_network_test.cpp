@@ -96,13 +96,18 @@ TEST_P(HeartbeatNetwork, is_restarted_under_an_address_of_another_subnet) {
     EXPECT_TRUE(stays([&] { return !lab().log().find("node2", "is dead", log_); }));
 }
 
-TEST_P(HeartbeatNetwork, has_another_netmask_on_each_node) {
+// Broadcasts go to the address of a subnet, so they need equal netmasks.
+class UnequalNetmasks : public HeartbeatNetwork {};
+
+TEST_P(UnequalNetmasks, carry_heartbeats) {
     prepare_cluster(with_its_media());
     shell(2, "ip -4 addr flush dev eth1; ip addr add 10.77.1.2/25 brd + dev eth1");
     start_cluster();
     hactl(1, {"status", "--check"});
 }
 
+INSTANTIATE_TEST_SUITE_P(Each, UnequalNetmasks, ::testing::Values("mcast", "ucast"),
+                         [](const auto& medium) { return std::string(medium.param); });
 INSTANTIATE_TEST_SUITE_P(Each, HeartbeatNetwork, ::testing::Values("bcast", "mcast", "ucast"),
                          [](const auto& medium) { return std::string(medium.param); });
 

@@ -1,5 +1,5 @@
-// bcast: to every host on the link of the interface, by 255.255.255.255. The broadcast address of a
-// subnet would reach only nodes that have the same subnet and netmask at that moment.
+// bcast: to the broadcast address of the host's own subnet, read again whenever the addresses of
+// the interface change. A firewall may let in heartbeats only to that address.
 #include <fmt/format.h>
 
 #include "daemons/hb-comm/media/udp_medium.hpp"
@@ -19,8 +19,9 @@ class Bcast final : public UdpMedium {
                         plan().port, plan().interface));
         return {};
     }
+    // Without an address the limited broadcast still reaches this link.
     std::vector<runtime::SocketAddress> destinations() const override {
-        return {to(IpAddress::v4(INADDR_BROADCAST))};
+        return {to(interface().broadcast.value_or(IpAddress::v4(0xffffffff)))};
     }
 };
 

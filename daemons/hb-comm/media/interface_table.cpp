@@ -12,9 +12,11 @@ namespace {
 void add_address(const KernelAddress& own, const std::set<IpAddress>& of_groups,
                  InterfaceState& state) {
     if (own.address.is_v4()) {
-        if (!state.address ||
-            (of_groups.contains(*state.address) && !of_groups.contains(own.address)))
-            state.address = own.address;
+        if (state.address &&
+            (!of_groups.contains(*state.address) || of_groups.contains(own.address)))
+            return;
+        state.address = own.address;
+        state.broadcast = own.broadcast ? own.broadcast : broadcast_of(own.address, own.prefix);
     } else if (!state.link_local && (own.flags & (IFA_F_TENTATIVE | IFA_F_DADFAILED)) == 0) {
         state.link_local = own.address;
     }

@@ -22,6 +22,7 @@ struct InterfaceState {
     MacAddress mac;
     std::optional<InfinibandPort> infiniband;
     std::optional<IpAddress> address;     // first of IPv4; one of a group only if it has no other
+    std::optional<IpAddress> broadcast;   // of that address
     std::optional<IpAddress> gateway;     // default route with the lowest metric through it
     std::optional<IpAddress> link_local;  // first of IPv6
     std::optional<IpAddress> gateway_v6;

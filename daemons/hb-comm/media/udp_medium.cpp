@@ -173,7 +173,8 @@ void UdpMedium::try_open() {
 // the main socket. Until it is connected, it could also take a unicast of a link on the same port.
 void UdpMedium::connect_sender() {
     sender_.close();
-    if (plan().kind != config::MediumKind::kBcast || plan().shares_port || !interface_.address)
+    if (plan().kind != config::MediumKind::kBcast || plan().shares_port || !interface_.address ||
+        !interface_.broadcast)
         return;
     if (auto fd = open_socket(*interface_.address))
         sender_.connect(std::move(*fd), destinations().front());

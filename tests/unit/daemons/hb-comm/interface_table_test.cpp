@@ -64,6 +64,7 @@ TEST_F(Interfaces, State) {
     EXPECT_TRUE(s.carrier);
     EXPECT_EQ(s.mac, kMac0);
     EXPECT_EQ(s.address, ip("10.0.0.1"));
+    EXPECT_EQ(s.broadcast, ip("10.0.0.255"));
     EXPECT_EQ(s.gateway, ip("10.0.0.253"));
     EXPECT_FALSE(table.state("eth1").carrier);
     EXPECT_FALSE(table.state("eth1").address);
@@ -88,6 +89,7 @@ TEST_F(Interfaces, OfIpv6TheLinkLocalAddressAndTheGateway) {
     EXPECT_EQ(table.state("eth0").gateway, ip("10.0.0.253"));
     EXPECT_EQ(table.state("eth0").address, ip("10.0.0.1"));
     EXPECT_FALSE(table.state("eth1").address);
+    EXPECT_FALSE(table.state("eth1").broadcast);
     apply({AddressGone{address("fe80::1", 64)}});
     EXPECT_FALSE(table.state("eth0").link_local);
 }
@@ -98,9 +100,14 @@ TEST_F(Interfaces, TheHostsOwnAddressCountsBeforeAnOlderOneOfAGroup) {
     EXPECT_EQ(table.state("eth0").address, ip("192.0.2.10"));
     EXPECT_THAT(apply({AddressSeen{address("10.0.0.1", 24)}}), ElementsAre("eth0"));
     EXPECT_EQ(table.state("eth0").address, ip("10.0.0.1"));
+    EXPECT_EQ(table.state("eth0").broadcast, ip("10.0.0.255"));
 }
 
-TEST(BroadcastOf, APrefix) {
+TEST_F(Interfaces, BroadcastIsTheKernelsElseThePrefixes) {
+    KernelAddress own = address("10.0.0.1", 24);
+    own.broadcast = ip("10.0.0.127");
+    apply({AddressSeen{own}});
+    EXPECT_EQ(table.state("eth0").broadcast, ip("10.0.0.127"));
     EXPECT_EQ(broadcast_of(ip("10.0.0.1"), 24), ip("10.0.0.255"));
     EXPECT_EQ(broadcast_of(ip("10.0.0.1"), 30), ip("10.0.0.3"));
     EXPECT_EQ(broadcast_of(ip("10.0.0.1"), 8), ip("10.255.255.255"));
@@ -114,7 +121,7 @@ TEST_F(Interfaces, ChangesAndDeletions) {
            AddressGone{address("10.0.0.1", 16)}});  // another prefix: another address
     EXPECT_EQ(table.state("eth0").address, ip("10.0.0.1"));
     EXPECT_THAT(apply({AddressGone{address("10.0.0.1", 24)}}), ElementsAre("eth0"));
-    EXPECT_EQ(table.state("eth0").address, ip("10.9.0.1"));
+    EXPECT_EQ(table.state("eth0").broadcast, ip("10.9.255.255"));
     apply({RouteGone{gateway("10.0.0.253", 50)}});
     EXPECT_EQ(table.state("eth0").gateway, ip("10.0.0.254"));
     apply({RouteSeen{gateway("10.0.0.252", 100), /*replaces=*/true}});

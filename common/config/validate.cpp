@@ -268,7 +268,7 @@ void Validator::check_quorum() {
         diagnostics_.warning(places_.directives.at("quorum"),
                              "'quorum off': every part of a cluster that is cut up may run all "
                              "groups, unless other evidence keeps it from that");
-    const bool some_let_go = s.has_quorum() || (!s.pings.empty() && s.isolation_stop);
+    const bool some_let_go = s.has_quorum() || s.witness || (!s.pings.empty() && s.isolation_stop);
     if (is_given("handover") && is_sound({"handover"}) && !some_let_go &&
         s.handover > Duration::zero())
         diagnostics_.warning(places_.directives.at("handover"),

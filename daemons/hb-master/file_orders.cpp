@@ -116,6 +116,14 @@ Result<void> FileOrders::give() {
     if (order_.number != suite_.prepared.files.in_force)
         return failure("other files have just come into force");
     FileSet set = with_history(suite_.prepared.files, suite_.history.history());
+    // ha-suite 0.1.0 has stored neither a history nor a time, and the receiver needs one of them.
+    if (Result<FileSet> on_disk = read_config_files(suite_.prepared.options.config_dir)) {
+        for (SharedFile& file : set.files)
+            if (const SharedFile* const here = on_disk->find(file.name);
+                file.edited_ms == 0 && here != nullptr && here->text == file.text)
+                file.edited_ms = here->edited_ms;
+        wipe(*on_disk);
+    }
     Result<void> sealed = seal(set);
     wipe(set);
     return sealed;

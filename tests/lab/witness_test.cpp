@@ -127,6 +127,21 @@ TEST_F(Witness, lets_the_other_node_take_over) {
     EXPECT_TRUE(stays([&] { return has_thing(2); }));
 }
 
+TEST_F(Witness, is_found_when_its_name_has_another_address) {
+    run_with_witness();
+    const auto name_it = [&](const char* address) {
+        for (const unsigned n : {1U, 2U})
+            node(n).write_file("/etc/hosts", fmt::format("{} witness.example.org\n", address));
+    };
+    name_it("10.88.0.201");
+    node(1).run({"sed", "-i", "s/^witness .*/witness witness.example.org/", "/etc/ha.d/ha.cf"});
+    hactl(1, {"apply", "ha.cf"});
+    wait_witness(false);
+    name_it(WitnessHost::address());
+    wait_witness(true);
+    both_groups_stayed();
+}
+
 TEST_F(Witness, is_added_twice_without_a_change_and_removed_by_apply) {
     run_with_witness();
     const std::string key = node(1).read_file("/etc/ha.d/witness.key");

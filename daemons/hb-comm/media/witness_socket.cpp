@@ -100,12 +100,11 @@ void WitnessSocket::resolved(IpAddress::Family family,
 
 void WitnessSocket::try_another_way(MonoTime now) {
     renew_at_ = now + longest_silence(setup_.settings);
-    look_up();
     std::set<IpAddress> all = addresses_;
     if (remembered_) all.insert(*remembered_);
-    if (all.empty()) return;
     const auto next = address_ ? all.upper_bound(*address_) : all.end();
-    connect_to(next == all.end() ? *all.begin() : *next);
+    if (!all.empty()) connect_to(next == all.end() ? *all.begin() : *next);
+    look_up();  // last, because /etc/hosts answers at once and may have a better address
 }
 
 void WitnessSocket::answered(MonoTime now) {

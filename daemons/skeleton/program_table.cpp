@@ -32,8 +32,8 @@ std::optional<gid_t> gid_of(const char* name) {
 
 runtime::Identity login_for(RunsAs user, const Accounts& accounts,
                             const std::optional<runtime::Identity>& of_line) {
-    const runtime::Identity hacluster{accounts.hacluster, accounts.haclient, {}};
-    const runtime::Identity reader{accounts.reader, accounts.readers, {}};
+    runtime::Identity hacluster{accounts.hacluster, accounts.haclient, {}};
+    runtime::Identity reader{accounts.reader, accounts.readers, {}};
     switch (user) {
         case RunsAs::kRoot:
             return {};

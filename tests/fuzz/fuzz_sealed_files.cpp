@@ -15,7 +15,8 @@ int fuzz_sealed_files(const std::uint8_t* data, std::size_t size) {
     const std::string bytes(data, data + size);
     HB_ASSERT(!kReader.open(bytes, kKeys));
 
-    static_cast<void>(master::FileHistory::parse(bytes));
+    if (const auto history = master::FileHistory::parse(bytes))
+        HB_ASSERT(master::FileHistory::parse(history->text()).has_value());
     const Result<config::FileSet> set = config::parse_file_set(bytes);
     if (!set) return 0;
     HB_ASSERT(set->files.size() <= config::kSharedFiles.size());

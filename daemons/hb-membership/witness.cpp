@@ -162,6 +162,7 @@ WitnessWord Witness::next_word(const std::optional<View>& view, MonoTime now) {
     if (settings_.dropped.q2_disk && word_.step() == Step::kNone && seen_ && !seen_->frame.vote)
         return seen_->frame.word;
     const bool is_connected = other().connected() && other().published.view.has_value();
+    if (!std::exchange(was_connected_, is_connected) && is_connected) apart_until_ = now;
     const WitnessWord theirs = is_connected ? word_of_other() : WitnessWord{};
     if (is_connected && word_.step() == Step::kNone)
         return theirs.number != 0 ? theirs : kFirstWitnessWord;

@@ -53,8 +53,9 @@ class Witness {
     [[nodiscard]] bool waits_for_next_round(WitnessWord theirs, MonoTime now);
     [[nodiscard]] WitnessDoubt doubt() const;
     [[nodiscard]] bool has_reason(MonoTime now) const;
+    // While the nodes were apart it may have had no chance to enter the round (Q11).
     [[nodiscard]] MonoTime counts_until() const {
-        return std::max(counted_at_, listening_since_) + settings_.deadtime;
+        return std::max({counted_at_, listening_since_, apart_until_}) + settings_.deadtime;
     }
 
     const MembershipSettings& settings_;
@@ -67,6 +68,8 @@ class Witness {
     MonoTime in_time_at_ = kNever;         // its newest answer that was of use (Q12)
     std::optional<MonoTime> whole_since_;  // all three hear each other in time
     std::optional<MonoTime> met_winner_;   // since when this node knows that it has lost the vote
+    MonoTime apart_until_ = kNever;        // when the nodes were connected again
+    bool was_connected_ = false;
     std::optional<MonoTime> reason_since_;
     MonoTime acknowledged_ = kNever;  // the newest frame from here that the other node had
     std::optional<MonoTime> voted_;

@@ -56,7 +56,7 @@ class History {
 
     // What went wrong; empty: nothing.
     std::string play() {
-        for (step_ = 1; step_ < 400; ++step_)
+        for (step_ = 1; step_ < 520; ++step_)
             happens();
         for (std::size_t n = 0; n < kNodes; ++n)
             if (!nodes_[n].agreement) boot(n);

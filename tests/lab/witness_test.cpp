@@ -212,13 +212,13 @@ TEST_P(WitnessCuts, never_give_a_group_two_owners) {
 
 TEST_F(WitnessCuts, that_come_back_right_after_their_repair_give_no_group_two_owners) {
     run_with_witness();
-    for (const unsigned loser : {1U, 2U, 1U}) {
-        const unsigned winner = 3 - loser;
-        cut({"12", "21", fmt::format("{}w", loser), fmt::format("w{}", loser)});
-        cluster().wait("the other node has the thing", [&] { return has_thing(winner); });
-        EXPECT_LT(clocked_overlap(node(loser), node(winner)), 0) << "node" << loser << " lost";
+    for (int time = 1; time <= 3; ++time) {
+        cut({"12", "21", "1w", "w1"});
+        cluster().wait("node2 has the thing", [&] { return has_thing(2); });
+        ASSERT_FALSE(has_thing(1)) << "cut " << time;
+        EXPECT_LT(clocked_overlap(node(1), node(2)), 0) << "cut " << time;
         lab().switch_network().run({"nft", "delete", "table", "bridge", "lab"});
-        wait_witness(true);
+        cluster().wait("the thing has failed back", [&] { return has_thing(1); });
     }
 }
 

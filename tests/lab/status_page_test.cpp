@@ -150,8 +150,8 @@ TEST_F(StatusPage, that_cannot_read_or_write_its_memory_goes_on) {
     }
     cluster().wait_log(2, "the status page has lost its list of incidents", mark);
     EXPECT_THAT(get(2, "/"), HasSubstr("could not be read"));
-    // No file can be replaced by a directory.
-    node(2).run({"bash", "-c", std::string("rm ") + kMemory + "; mkdir -p " + kMemory + "/x"});
+    // No file can be replaced by a directory. The page may write once more between rm and mkdir.
+    node(2).run({"bash", "-c", "until mkdir -p $0/x; do rm -f $0; done", kMemory});
     take_over();
     cluster().wait_log(2, "the status page cannot keep what happened on disk", mark);
     EXPECT_EQ(lab().log().count("node2", "cannot keep what happened", mark), 1U);

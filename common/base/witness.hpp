@@ -1,4 +1,4 @@
-// What the witness of two nodes and these nodes tell each other (docs/protocol.md, Q1 to Q12).
+// The messages between a pair of nodes and their witness (docs/protocol.md, Q1 to Q12).
 #pragma once
 
 #include <algorithm>

@@ -1,5 +1,5 @@
-// What on this host lets others in: keys that are no secret, and files that every user can change.
-// All of it works, so these are warnings, and only `hactl check` looks for them.
+// Finds keys that are no secret, and files that every user can change. The suite runs with both,
+// so they are warnings, and only `hactl check` looks for them.
 #pragma once
 
 #include <string>

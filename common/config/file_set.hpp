@@ -59,9 +59,9 @@ struct FileSet {
 [[nodiscard]] Result<FileSet> parse_file_set(std::string_view text);
 void wipe(FileSet& set);
 
-// What only root may ask of an apply is in a file of the run directory, as a FileSet: texts that
-// take the place of those on disk, and `is_forced`. The request names the file by a number, so
-// hb-membership, which passes it on, can neither see nor invent such a wish.
+// Only root may force an apply, or give it texts that replace those on disk. hactl writes such a
+// proposal into the run directory as a FileSet. The request names that file by a number, so
+// hb-membership, which passes the request on, can neither read nor forge a proposal.
 inline constexpr std::string_view kProposalPrefix = "proposal-";
 [[nodiscard]] std::string proposal_path(const std::string& run_dir, std::uint64_t proposal);
 

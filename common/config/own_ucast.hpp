@@ -21,11 +21,11 @@ struct ThisHost {
     std::string hosts_file;  // the text of /etc/hosts
 };
 
-// What cannot be read stays empty.
+// A member of the result is empty if its source cannot be read.
 [[nodiscard]] ThisHost look_at_this_host();
 
-// The lines of each link on which this host would send to nobody else. None with a single node.
-// Pure.
+// Returns the `ucast` lines of every link whose only destination is this host itself. A cluster of
+// one node has none. Pure.
 [[nodiscard]] std::vector<const Medium*> lines_to_itself(const Settings& settings,
                                                          const ThisHost& host);
 

@@ -1,6 +1,6 @@
-// What of a `health` or `notify` line may be shown. Any argument of a program can be a password,
-// and any part of a URL behind its host a token, so these appear in no page, metric or log line.
-// Pure.
+// Removes secrets from `health` and `notify` lines before they are shown. Any argument can be a
+// password, and any part of a URL behind its host can be a token, so these appear in no page,
+// metric or log line. Pure.
 #pragma once
 
 #include <string>

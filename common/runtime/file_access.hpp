@@ -1,6 +1,6 @@
-// Who may read a file: its owner, group, mode and access control list, as one value. A copy that is
-// given the value of its original is open to nobody else. Where that cannot be arranged, the copy
-// stays closed to all but its maker.
+// FileAccess: the owner, group, mode and access control list of a file. A copy that gets the
+// FileAccess of its original can be read by the same users. If the process cannot set all of it,
+// only that process's user can read the copy.
 #pragma once
 
 #include <sys/stat.h>
@@ -18,7 +18,7 @@ inline constexpr mode_t kOpenFile = 0644;
 
 struct FileAccess {
     mode_t mode = kClosedFile;
-    std::optional<uid_t> owner;  // none: whoever makes the file
+    std::optional<uid_t> owner;  // none: the user of this process
     std::optional<gid_t> group;
     std::string acl;  // as the kernel keeps it; empty: the mode says it all
 };

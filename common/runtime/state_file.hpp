@@ -25,8 +25,8 @@ namespace hb::runtime {
 [[nodiscard]] Result<void> replace_durably(const std::string& path, std::string_view text,
                                            const FileAccess& access);
 
-// The same for a file that people write, too. `mode` is the most that it gets: nobody can read it
-// who could not read the file before. Its group stays (file_access.hpp), and a link stays a link.
+// Durably replaces a file that admins also edit. The file keeps its group and its permissions, as
+// far as `mode` allows them (file_access.hpp). A symbolic link stays a link.
 [[nodiscard]] Result<void> rewrite_file(const std::string& path, std::string_view text,
                                         mode_t mode);
 

@@ -122,7 +122,7 @@ constexpr const char* kAnsweredNo[] = {"open",     "openat", "stat",      "newfs
 constexpr const char* kAnsweredUnknown[] = {"getcpu", "getrlimit", "map_shadow_stack",
                                             "mseal",  "openat2",   "prlimit64"};
 
-// What a call is named on 32-bit processors, where the name is more than the usual ending.
+// The 32-bit names of those system calls that differ by more than the usual suffix.
 constexpr std::pair<std::string_view, const char*> kOtherNames[] = {
     {"getrlimit", "ugetrlimit"}, {"lseek", "_llseek"}, {"mmap", "mmap2"},
     {"newfstatat", "fstatat64"}, {"recvfrom", "recv"}, {"rt_sigreturn", "sigreturn"},

@@ -28,7 +28,7 @@ class SealReader {
 
     // From now on nothing opens that was sealed for the earlier key.
     void renew();
-    // What a sender has to know. Empty if libsodium does not work.
+    // A sender seals for this key. It is empty if libsodium does not work.
     [[nodiscard]] const std::string& public_key() const { return public_key_; }
 
     [[nodiscard]] Result<std::string> open(std::string_view sealed,

@@ -81,7 +81,7 @@ void WitnessSocket::resolve(IpAddress::Family family) {
         family);
 }
 
-// What is known stays when there is no answer: the name server may be a group that runs nowhere.
+// A failed lookup keeps the known addresses, because the name server may be a stopped group.
 void WitnessSocket::resolved(IpAddress::Family family,
                              const Result<std::vector<IpAddress>>& answer) {
     --questions_;

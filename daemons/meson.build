@@ -9,7 +9,7 @@ core_sources += files(
   'hb-comm/links/bad_frames.cpp', 'hb-comm/links/frame_news.cpp', 'hb-comm/links/link_figures.cpp',
   'hb-comm/links/link_losses.cpp', 'hb-comm/links/link_plan.cpp', 'hb-comm/links/link_watch.cpp',
   'hb-comm/links/own_topics.cpp', 'hb-comm/links/peer_keys.cpp', 'hb-comm/links/transmit_timer.cpp',
-  'hb-comm/links/witness_link.cpp',
+  'hb-comm/links/witness_link.cpp', 'hb-comm/links/broadcast_reach.cpp', 'hb-comm/links/peer_ways.cpp',
   'hb-comm/media/interface_table.cpp',
   'hb-comm/probes/address_watch.cpp', 'hb-comm/probes/ignored_answers.cpp',
   'hb-comm/probes/ndp_seen.cpp', 'hb-comm/probes/ping_watch.cpp',

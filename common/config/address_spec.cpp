@@ -168,4 +168,12 @@ std::optional<AddressSpec> address_of(const Resource& resource) {
     return *spec;
 }
 
+std::vector<AddressSpec> group_addresses(const Settings& settings) {
+    std::vector<AddressSpec> all;
+    for (const Group& group : settings.groups)
+        for (const Resource& resource : group.resources)
+            if (const auto spec = address_of(resource)) all.push_back(*spec);
+    return all;
+}
+
 }  // namespace hb::config

@@ -5,6 +5,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/ip_address.hpp"
 #include "common/base/result.hpp"
@@ -46,5 +47,8 @@ struct AddressFields {
 // The address that a resource of such a type stands for; none for other types. Resources that came
 // through the parser without an error always have a good one.
 [[nodiscard]] std::optional<AddressSpec> address_of(const Resource& resource);
+
+// The addresses of all groups, in the order of haresources.
+[[nodiscard]] std::vector<AddressSpec> group_addresses(const Settings& settings);
 
 }  // namespace hb::config

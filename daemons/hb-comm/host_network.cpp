@@ -124,7 +124,16 @@ void HostNetwork::prepare_socket(int socket) {
 
 std::string HostNetwork::prepare_settings(const ipc::Setup& fresh) {
     const auto ring = ring_of(fresh);
-    return ring ? keys_cut_off(*ring) : ring.error().text;
+    if (!ring) return ring.error().text;
+    if (std::string why = keys_cut_off(*ring); !why.empty()) return why;
+    const std::vector<NodeId> lost =
+        peer_ways_.cut_off(plans_, plan_links(by_kernel_names(fresh.settings.media)));
+    if (lost.empty()) return {};
+    return fmt::format(
+        "with these media this node would lose {}, and groups would run twice. Add the new medium "
+        "on all nodes first, and remove the old one when 'hactl status' shows that the new link is "
+        "up",
+        node_names_.at(rank(lost.front())));
 }
 
 std::string HostNetwork::keys_cut_off(const wire::KeyRing& fresh) const {
@@ -232,16 +241,20 @@ void HostNetwork::tell_bad_frames() noexcept {
 void HostNetwork::datagrams(LinkId link, std::span<const Datagram> datagrams) {
     for (const Datagram& d : datagrams) {
         LinkId belongs_to = link;
-        if (!is_others_copy(plans_, d.to, belongs_to)) datagram(belongs_to, d.bytes, d.from);
+        if (!is_others_copy(plans_, d.to, belongs_to)) datagram(belongs_to, d);
     }
 }
 
-void HostNetwork::datagram(LinkId link, std::string_view bytes, std::optional<IpAddress> from) {
+void HostNetwork::datagram(LinkId link, const Datagram& arrived) {
+    const auto& [bytes, from, to] = arrived;
     if (wire::is_heartbeat_frame(bytes)) return old_heartbeat(link, bytes, from);
     auto opened = wire::open(bytes, keys_);
     if (!opened) return bad_frame(link, from, wire::to_string(opened.error()));
-    if (opened->header.sender != self_ && rank(opened->header.sender) < node_names_.size())
+    if (opened->header.sender != self_ && rank(opened->header.sender) < node_names_.size()) {
+        if (!media_[index(link)]->hear(opened->header, to)) return;
+        peer_ways_.heard(opened->header.sender, link, from);
         peer_keys_.heard(opened->header.sender, wire::key_index_of(bytes), bytes, process_.now());
+    }
     part(link, from, std::move(*opened));
 }
 
@@ -327,6 +340,7 @@ void HostNetwork::carry_out(const SendPing& action) {
 }
 
 void HostNetwork::link_changed(const ipc::LinkChanged& link) {
+    peer_ways_.link_changed(link.peer, link.link, link.state.up);
     if (plans_[index(link.link)].is_paced()) return;
     if (!link.state.up)
         short_way_.peer_lost(link.peer, link.link, process_.now());

@@ -13,6 +13,7 @@
 #include "daemons/hb-comm/compat/short_way.hpp"
 #include "daemons/hb-comm/links/bad_frames.hpp"
 #include "daemons/hb-comm/links/peer_keys.hpp"
+#include "daemons/hb-comm/links/peer_ways.hpp"
 #include "daemons/hb-comm/media/interface_watch.hpp"
 #include "daemons/hb-comm/media/medium.hpp"
 #include "daemons/hb-comm/media/witness_socket.hpp"
@@ -50,8 +51,7 @@ class HostNetwork final : public Network {
   private:
     [[nodiscard]] std::string keys_cut_off(const wire::KeyRing& fresh) const;
     void datagrams(LinkId link, std::span<const Datagram> datagrams);
-    // `from`: none over a serial line.
-    void datagram(LinkId link, std::string_view bytes, std::optional<IpAddress> from);
+    void datagram(LinkId link, const Datagram& arrived);
     void old_heartbeat(LinkId link, std::string_view bytes, std::optional<IpAddress> from);
     void part(LinkId link, std::optional<IpAddress> from, wire::OpenedPart part);
     void ping_answered(const PingAsked& asked, int interface);
@@ -75,6 +75,7 @@ class HostNetwork final : public Network {
     Session session_;
     wire::KeyRing keys_;
     PeerKeys peer_keys_;
+    PeerWays peer_ways_;
     wire::Reassembler reassembler_;
     ShortWay short_way_;
     std::vector<LinkPlan> plans_;

@@ -96,18 +96,21 @@ TEST_P(HeartbeatNetwork, is_restarted_under_an_address_of_another_subnet) {
     EXPECT_TRUE(stays([&] { return !lab().log().find("node2", "is dead", log_); }));
 }
 
-// Broadcasts go to the address of a subnet, so they need equal netmasks.
-class UnequalNetmasks : public HeartbeatNetwork {};
-
-TEST_P(UnequalNetmasks, carry_heartbeats) {
+TEST_P(HeartbeatNetwork, has_another_netmask_on_each_node) {
     prepare_cluster(with_its_media());
     shell(2, "ip -4 addr flush dev eth1; ip addr add 10.77.1.2/25 brd + dev eth1");
     start_cluster();
     hactl(1, {"status", "--check"});
 }
 
-INSTANTIATE_TEST_SUITE_P(Each, UnequalNetmasks, ::testing::Values("mcast", "ucast"),
-                         [](const auto& medium) { return std::string(medium.param); });
+TEST_P(HeartbeatNetwork, gets_another_netmask_on_one_node) {
+    prepare_cluster(with_its_media());
+    start_cluster();
+    shell(2, "ip addr add 10.77.1.2/25 brd + dev eth1; ip addr del 10.77.1.2/24 dev eth1");
+    EXPECT_TRUE(stays([&] { return !lab().log().find("node1", "is dead", log_); }));
+    EXPECT_FALSE(lab().log().find("node2", "is dead", log_));
+}
+
 INSTANTIATE_TEST_SUITE_P(Each, HeartbeatNetwork, ::testing::Values("bcast", "mcast", "ucast"),
                          [](const auto& medium) { return std::string(medium.param); });
 
@@ -127,6 +130,25 @@ TEST_F(HostNetwork, is_not_cut_by_the_ucast_line_of_the_other_node) {
     node(2).write_file("/etc/ha.d/ha.cf", for_node1 + "ucast eth1 10.77.1.1\n");
     hactl(2, {"reload"});
     cluster().wait_all_active();
+}
+
+TEST_F(HostNetwork, is_not_cut_by_a_change_of_the_medium) {
+    ClusterConfig config;
+    config.media = {"bcast eth1"};
+    run_cluster(config);
+    const auto change = [&](const char* to) {
+        shell(1, fmt::format("sed -i 's/^bcast .*/bcast {}/' /etc/ha.d/ha.cf", to));
+    };
+    change("eth0");
+    EXPECT_THAT(hactl(1, {"apply"}, 3), HasSubstr("this node would lose node2"));
+    change("eth1 eth0");
+    hactl(1, {"apply"});
+    for (const unsigned n : {1U, 2U})
+        cluster().wait("two links",
+                       [&] { return cluster().hactl(n, {"status", "--check"}).exit_code == 0; });
+    change("eth0");
+    hactl(1, {"apply"});
+    EXPECT_TRUE(stays([&] { return !lab().log().find("node2", "is dead", log_); }));
 }
 
 // A switch that runs the spanning tree lights a port at once and forwards half a minute later.

@@ -72,7 +72,7 @@ lab_stories = {
   'health proxy': {'file': 'health_proxy_test.cpp', 'cases': 'HealthProxy.*'},
   'health': {'file': 'health_test.cpp', 'cases': 'Health.*:HealthOverTls.*'},
   'host interfaces': {'file': 'host_interfaces_test.cpp', 'cases': 'Each/HostInterfaces.*'},
-  'host network': {'file': 'host_network_test.cpp', 'cases': 'HostNetwork.*:Each/HeartbeatNetwork.*:Each/UnequalNetmasks.*:LatePort.*', 'timeout': 300},
+  'host network': {'file': 'host_network_test.cpp', 'cases': 'HostNetwork.*:Each/HeartbeatNetwork.*:LatePort.*', 'timeout': 300},
   'ipfail': {'file': 'ipfail_test.cpp', 'cases': 'Ipfail.*', 'timeout': 300},
   'ipv6': {'file': 'ipv6_test.cpp', 'cases': 'Ipv6.*:Each/Ipv6Firewall.*:Each/Thousand.*', 'timeout': 300, 'alone': 'Ipv6.AnOrderlyStop*:Each/Thousand.*', 'parts': 2},
   'ipv6 media': {'file': 'ipv6_media_test.cpp', 'cases': 'Each/Ipv6Media.*:Ipv6Interface.*', 'timeout': 300, 'parts': 2, 'long': true},

@@ -51,6 +51,7 @@ pure_tests = files(
   'daemons/hb-resource/gate_test.cpp', 'daemons/hb-resource/group_change_test.cpp',
   'daemons/hb-resource/group_reach_test.cpp',
   'daemons/hb-resource/group_restart_test.cpp', 'daemons/hb-resource/group_runner_test.cpp',
+  'daemons/hb-comm/broadcast_reach_test.cpp', 'daemons/hb-comm/peer_ways_test.cpp',
   'daemons/hb-resource/known_groups_test.cpp',
   'daemons/hb-resource/memory_file_test.cpp', 'daemons/hb-resource/mount_changes_test.cpp',
   'daemons/hb-resource/ocf_rules_test.cpp', 'daemons/hb-resource/ownership_failures_test.cpp',

@@ -46,10 +46,10 @@ std::string label_of(const Wanted& wanted) {
     return {};
 }
 
-// `bcast` needs equal netmasks. Every interface has a link-local address, wherever it leads.
+// Their netmasks may differ. Every interface has a link-local address, wherever it leads.
 bool is_neighbour(const control::LocalAddress& one, const control::LocalAddress& other) {
-    return !config::is_link_local(one.address) && one.prefix == other.prefix &&
-           in_network(other.address, one);
+    return !config::is_link_local(one.address) && in_network(other.address, one) &&
+           in_network(one.address, other);
 }
 
 const control::LocalInterface* same_network(const control::LocalInterface& one,

@@ -8,6 +8,7 @@
 #include <cstdio>
 #include <iostream>
 
+#include "common/config/lexer.hpp"
 #include "common/config/load.hpp"
 #include "common/runtime/socket_address.hpp"
 #include "common/runtime/system_clock.hpp"
@@ -133,6 +134,12 @@ class Invitation {
         std::vector<std::string> all = heartbeat_problems(options_.wanted, here_);
         Wanted wanted = options_.wanted;
         if (!all.empty()) wanted.heartbeats.clear();  // so that the rest is checked in this run
+        for (const std::string& word : wanted.resources)
+            if (word.find_first_of("#\n") != std::string::npos)
+                all.push_back(
+                    fmt::format("{}: a resource cannot have '#' or a line end, because haresources "
+                                "would ignore what follows",
+                                config::printable(word)));
         if (const auto address = config::parse_address_spec(wanted.address); !address) {
             all.push_back(
                 fmt::format("--address: {}. It is written like 10.0.0.5/24", address.error().text));
@@ -147,14 +154,14 @@ class Invitation {
         settings_ = std::move(checked.settings);
         add_problems(all, checked.problems);
         add_problems(all, problems_on(here_));
-        add_problems(all, addresses_in_use(group_addresses(settings_), here_));
+        add_problems(all, addresses_in_use(config::group_addresses(settings_), here_));
         add_problems(all, write_problems(files->first, options_.config_dir, options_.run_dir));
         return all;
     }
 
     [[nodiscard]] std::vector<std::string> problems_on(const HostFacts& host) const {
         std::vector<std::string> all;
-        for (const config::AddressSpec& spec : group_addresses(settings_))
+        for (const config::AddressSpec& spec : config::group_addresses(settings_))
             add_problems(all, address_problems(spec, host));
         return all;
     }

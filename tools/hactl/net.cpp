@@ -69,9 +69,8 @@ class NetLook {
 
     void find_addresses() {
         std::vector<IpAddress> moving;
-        for (const config::Group& group : loaded_.settings.groups)
-            for (const config::Resource& resource : group.resources)
-                if (const auto spec = config::address_of(resource)) moving.push_back(spec->address);
+        for (const config::AddressSpec& spec : config::group_addresses(loaded_.settings))
+            moving.push_back(spec.address);
         for (const config::Group& group : loaded_.settings.groups)
             for (const config::Resource& resource : group.resources)
                 if (const auto spec = config::address_of(resource))

@@ -61,14 +61,6 @@ std::string no_interface(const config::AddressSpec& spec, const HostFacts& host)
 
 }  // namespace
 
-std::vector<config::AddressSpec> group_addresses(const config::Settings& settings) {
-    std::vector<config::AddressSpec> all;
-    for (const config::Group& group : settings.groups)
-        for (const config::Resource& resource : group.resources)
-            if (const auto spec = config::address_of(resource)) all.push_back(*spec);
-    return all;
-}
-
 const control::LocalInterface* interface_for(const config::AddressSpec& spec,
                                              const HostFacts& host) {
     if (spec.interface.empty()) return control::network_of(host.interfaces, spec.address);
@@ -84,6 +76,10 @@ std::vector<std::string> address_problems(const config::AddressSpec& spec, const
             address, host.name, holder->name)};
     const control::LocalInterface* const interface = interface_for(spec, host);
     if (interface == nullptr) return {no_interface(spec, host)};
+    if (interface->name == "lo")
+        return {
+            fmt::format("no client would reach {} on lo: name the interface of the clients ({})",
+                        address, networks_of(host))};
     std::vector<std::string> problems;
     if (!interface->up)
         problems.push_back(fmt::format("{} of {} is down, so {} cannot be there: set it up",
@@ -125,7 +121,8 @@ std::vector<std::string> not_configured(const Wanted& wanted, const config::Sett
         return address && there.address == address->address &&
                (!address->prefix || !there.prefix || there.prefix == address->prefix);
     };
-    if (!wanted.address.empty() && std::ranges::none_of(group_addresses(settings), is_meant))
+    if (!wanted.address.empty() &&
+        std::ranges::none_of(config::group_addresses(settings), is_meant))
         missing.push_back("--address " + wanted.address);
     for (const std::string& word : wanted.resources)
         if (std::ranges::none_of(settings.groups, [&](const config::Group& group) {

@@ -12,8 +12,6 @@
 
 namespace hb::hactl {
 
-[[nodiscard]] std::vector<config::AddressSpec> group_addresses(const config::Settings& settings);
-
 // The one that the address names, or in whose network it is. Null: there is none.
 [[nodiscard]] const control::LocalInterface* interface_for(const config::AddressSpec& spec,
                                                            const HostFacts& host);

@@ -54,6 +54,7 @@ bool is_others_copy(const std::vector<LinkPlan>& links, SentTo to, LinkId& link)
         case SentTo::kMulticast:  // only to sockets that joined its group
             return by.kind != mcast && of_kind(mcast) != nullptr;
         case SentTo::kBroadcast:
+        case SentTo::kLimitedBroadcast:
             return by.kind != MediumKind::kBcast && of_kind(MediumKind::kBcast) != nullptr;
         case SentTo::kUnicast:
             if (by.kind != ucast)

@@ -30,7 +30,7 @@ struct LinkPlan : config::Medium {   // the first of its lines
 [[nodiscard]] std::vector<LinkPlan> plan_links(const std::vector<config::Medium>& media);
 
 // Where a datagram was sent to, as the receiver's kernel saw it.
-enum class SentTo : std::uint8_t { kUnicast, kBroadcast, kMulticast };
+enum class SentTo : std::uint8_t { kUnicast, kBroadcast, kLimitedBroadcast, kMulticast };
 
 // Several links of one interface may share a port, and then a broadcast reaches the socket of each,
 // a unicast only one of them. True when a datagram that came in by the socket of `link` is another

@@ -18,6 +18,7 @@ SentTo sent_to(msghdr& header) {
         std::memcpy(&info, CMSG_DATA(c), sizeof info);
         const std::uint32_t to = ntohl(info.ipi_addr.s_addr);
         if (IN_MULTICAST(to)) return SentTo::kMulticast;
+        if (to == INADDR_BROADCAST) return SentTo::kLimitedBroadcast;
         // The kernel names the address of ours that it took a broadcast for.
         return info.ipi_addr.s_addr == info.ipi_spec_dst.s_addr ? SentTo::kUnicast
                                                                 : SentTo::kBroadcast;

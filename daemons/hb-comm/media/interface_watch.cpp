@@ -11,9 +11,8 @@ constexpr Duration kFirstAnswer = 5s;
 
 std::set<IpAddress> addresses_of_groups(const config::Settings& settings) {
     std::set<IpAddress> all;
-    for (const config::Group& group : settings.groups)
-        for (const config::Resource& resource : group.resources)
-            if (const auto spec = config::address_of(resource)) all.insert(spec->address);
+    for (const config::AddressSpec& spec : config::group_addresses(settings))
+        all.insert(spec.address);
     return all;
 }
 

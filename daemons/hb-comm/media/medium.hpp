@@ -67,6 +67,8 @@ class Medium {
     // Everything that waits to be read, up to a bound, so that the caller knows it before it
     // concludes anything from silence.
     virtual void drain() = 0;
+    // An authentic datagram of a peer has arrived. False: it is a second copy, and is dropped.
+    [[nodiscard]] virtual bool hear(const FrameHeader& /*header*/, SentTo /*to*/) { return true; }
     // A frame of our own came back.
     virtual void echoed() {}
 

@@ -110,9 +110,10 @@ Result<runtime::UniqueFd> UdpMedium::open_socket(const IpAddress& local) {
 // The longest frames are cut on the way where it carries less than the interface: where
 // routers' ICMP is filtered, we do not learn how much.
 Result<void> UdpMedium::set_options_v4(int s) const {
+    const bool needs_destination = plan().shares_port || plan().kind == config::MediumKind::kBcast;
     for (const Result<void>& done :
          {set(s, SOL_SOCKET, SO_BROADCAST, 1, "SO_BROADCAST"),
-          set(s, IPPROTO_IP, IP_PKTINFO, plan().shares_port ? 1 : 0, "IP_PKTINFO"),
+          set(s, IPPROTO_IP, IP_PKTINFO, needs_destination ? 1 : 0, "IP_PKTINFO"),
           set(s, IPPROTO_IP, IP_MTU_DISCOVER, IP_PMTUDISC_DONT, "IP_MTU_DISCOVER"),
           set(s, IPPROTO_IP, IP_MULTICAST_ALL, 0, "IP_MULTICAST_ALL"),
           set(s, IPPROTO_IP, IP_TOS, IPTOS_LOWDELAY, "IP_TOS")})
@@ -206,7 +207,7 @@ void UdpMedium::drain() {
 
 void UdpMedium::send(const FrameHeader&, const FrameBody&, const SealedFrame& frame) {
     if (!socket_ || !frame) return;
-    if (frame->size() == 1 && sender_.send(frame->front())) return;
+    if (frame->size() == 1 && !has_second_destination() && sender_.send(frame->front())) return;
     // A heartbeat does not wait behind a large frame, which goes on when it has left.
     if (waiting_.frame && frame->size() == 1) {
         const Waiting before = std::exchange(waiting_, {frame, destinations(), 0});

@@ -29,6 +29,8 @@ class UdpMedium : public Medium {
     // Options of this kind on the fresh, bound socket. Logs that the medium started.
     [[nodiscard]] virtual Result<void> prepare(int socket) = 0;
     [[nodiscard]] virtual std::vector<runtime::SocketAddress> destinations() const = 0;
+    // The connected sender reaches only the first destination.
+    [[nodiscard]] virtual bool has_second_destination() const { return false; }
     [[nodiscard]] const InterfaceState& interface() const { return interface_; }
     [[nodiscard]] bool is_v6() const { return comm::is_v6(plan().kind); }
     [[nodiscard]] const char* kind() const { return kind_; }

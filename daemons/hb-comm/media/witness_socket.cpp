@@ -31,11 +31,8 @@ Duration longest_silence(const config::Settings& settings) {
 }
 
 bool is_of_a_group(const IpAddress& address, const config::Settings& settings) {
-    for (const config::Group& group : settings.groups)
-        for (const config::Resource& resource : group.resources)
-            if (const auto spec = config::address_of(resource); spec && spec->address == address)
-                return true;
-    return false;
+    return std::ranges::count(config::group_addresses(settings), address,
+                              &config::AddressSpec::address) > 0;
 }
 
 wire::KeyRing ring_of_witness(const std::string& key) {
@@ -95,7 +92,11 @@ void WitnessSocket::resolved(IpAddress::Family family,
     addresses_.insert(answer->begin(), answer->end());
     const bool has_moved =
         address_ && address_->is_v4() == is_v4 && !addresses_.contains(*address_);
-    if (!address_ || has_moved) connect_to(answer->front());
+    if (!address_) return connect_to(answer->front());
+    if (!has_moved) return;
+    // Going on in order gives each address its turn.
+    const auto next = addresses_.upper_bound(*address_);
+    connect_to(next == addresses_.end() ? *addresses_.begin() : *next);
 }
 
 void WitnessSocket::try_another_way(MonoTime now) {

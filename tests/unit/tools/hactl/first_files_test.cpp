@@ -47,10 +47,10 @@ TEST(FirstFiles, HostsWithoutACommonNetwork) {
               "one and far have no network in common for heartbeats");
 }
 
-TEST(FirstFiles, LinkLocalAddressesMakeNoNetwork) {
+TEST(FirstFiles, NetmasksMayDifferAndLinkLocalAddressesMakeNoNetwork) {
     HostFacts here = kHere;
     here.interfaces[1].addresses.push_back({*IpAddress::parse("fe80::1"), 64, ""});
-    HostFacts there{"two", {interface("eth0", "10.0.0.2", 24)}};
+    HostFacts there{"two", {interface("eth0", "10.0.0.2", 25)}};
     there.interfaces[0].addresses.push_back({*IpAddress::parse("fe80::2"), 64, ""});
     EXPECT_THAT(first_files({.address = "10.0.0.5/24"}, here, there).value().ha_cf,
                 HasSubstr("\nbcast eth0\n"));

@@ -184,13 +184,15 @@ struct GroupReport {
     bool unchecked = false;    // ... or has not said anything yet
     // That brought it into this state here, as far as a row did, or answers it.
     TransitionId transition;
+    // Fingerprints of its resources (L9). They are sent only while a peer has another haresources.
+    std::vector<std::uint64_t> resources;
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(start_failed), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
               HB_F(trouble, Shared{}), HB_F(move_to), HB_F(move_back), HB_F(maintenance, OrNone{}),
               HB_F(keepers, Most{limits::kNodes}, Given{}), HB_F(no_carrier), HB_F(port_silent),
               HB_F(transition, OrNone{}), HB_F(ill, Shared{}), HB_F(unchecked),
-              HB_F(gate_rule, Shared{}))
+              HB_F(gate_rule, Shared{}), HB_F(resources, Most{limits::kResourcesPerGroup}))
 };
 
 // Topic `report`, by hb-resource.

@@ -113,15 +113,29 @@ std::vector<Group> left_behind(const Settings& last, const Settings& now) {
     return left;
 }
 
-std::optional<MovedResource> moved_into(const Group& group, const Settings& before,
-                                        const Settings& after) {
+std::vector<std::uint64_t> resource_fingerprints(const Group& group) {
+    std::vector<std::uint64_t> all;
+    all.reserve(group.resources.size());
+    for (const Resource& resource : group.resources)
+        all.push_back(fingerprint64(identity(resource)));
+    return all;
+}
+
+Layout layout_of(const Settings& settings) {
+    Layout layout;
+    for (const Group& group : settings.groups)
+        for (const std::uint64_t resource : resource_fingerprints(group))
+            layout[resource].insert(group.name);
+    return layout;
+}
+
+std::optional<MovedResource> moved_into(const Group& group, const Layout& before,
+                                        const Layout& after) {
     for (const Resource& resource : group.resources) {
-        const std::string what = identity(resource);
-        const std::set<GroupName> had = groups_with(what, before);
-        if (had.empty() || had.contains(group.name)) continue;
-        const std::set<GroupName> have = groups_with(what, after);
-        for (const GroupName& name : had)
-            if (!have.contains(name)) return MovedResource{resource.word, name};
+        const auto had = before.find(fingerprint64(identity(resource)));
+        if (had == before.end() || had->second.contains(group.name)) continue;
+        for (const GroupName& name : had->second)
+            if (!after.at(had->first).contains(name)) return MovedResource{resource.word, name};
     }
     return std::nullopt;
 }

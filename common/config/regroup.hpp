@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
+#include <string>
 #include <vector>
 
 #include "common/base/group_change.hpp"
@@ -27,14 +29,21 @@ struct Regrouping {
 // start. A resource that is in one is looked for there.
 [[nodiscard]] std::vector<Group> left_behind(const Settings& last, const Settings& now);
 
+// Fingerprints of the resources of a group. Two words that mean the same thing have the same one.
+[[nodiscard]] std::vector<std::uint64_t> resource_fingerprints(const Group& group);
+
+// The groups that have each resource, by its fingerprint.
+using Layout = std::map<std::uint64_t, std::set<GroupName>>;
+[[nodiscard]] Layout layout_of(const Settings& settings);
+
 // A resource of `group` (one of `after`) that is in another group of `before`, and would not be
 // there any more: another node may still run it there.
 struct MovedResource {
     std::string word;
     GroupName from;
 };
-[[nodiscard]] std::optional<MovedResource> moved_into(const Group& group, const Settings& before,
-                                                      const Settings& after);
+[[nodiscard]] std::optional<MovedResource> moved_into(const Group& group, const Layout& before,
+                                                      const Layout& after);
 
 // Of all groups and their resources, in any order of lines; never 0.
 [[nodiscard]] std::uint64_t groups_fingerprint(const Settings& settings);

@@ -173,6 +173,8 @@ class Planner {
                               .after = std::move(is),
                               .note = note});
         };
+        const Layout layout_before = layout_of(before);
+        const Layout layout_after = layout_of(after);
         const auto same_resources = [](const Group& a, const Group& b) {
             return std::ranges::equal(a.resources, b.resources, {}, &Resource::word,
                                       &Resource::word);
@@ -199,7 +201,7 @@ class Planner {
                 add_group(group.name, group.position, was, is,
                           "where it runs what is gone is stopped, then what is new is started; the "
                           "rest is not touched");
-            if (const auto moved = moved_into(group, before, after))
+            if (const auto moved = moved_into(group, layout_before, layout_after))
                 found_.back().refused = fmt::format(
                     "{} was in group {}, and may run there on another node: take it out, reload on "
                     "all nodes, put it in here, and reload on all nodes again",

@@ -27,7 +27,8 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
     result.incarnation = setup.incarnation;
     if (auto memory = host.read_memory()) result.memory = std::move(*memory);
     for (const config::Group& group : settings.groups)
-        result.groups.push_back({group.name, group.preferred, group.label});
+        result.groups.push_back(
+            {group.name, group.preferred, group.label, config::resource_fingerprints(group)});
     for (const config::Group& group : retired)
         result.retired.push_back({group.name, group.preferred, group.label});
     result.haresources = config::groups_fingerprint(settings);
@@ -141,8 +142,7 @@ std::string ResourceDaemon::prepare_settings(const ipc::Setup& fresh) noexcept {
     if (!change.retired.empty())
         if (const auto written = known_.write(); !written) return written.error().text;
     if (!change.adds()) return {};
-    return core_.may_add(
-        [&](std::uint64_t haresources) { return known_.conflict(haresources, fresh.settings); });
+    return core_.may_add([&](const Report& peer) { return known_.conflict(peer, fresh.settings); });
 }
 
 // Unless something stays: what failed to stop, what is in maintenance.

@@ -79,6 +79,9 @@ Result<NetlinkMessage> message_of(const AddressRequest& request) {
     rtnl_addr_set_family(address.get(), what.address.is_v4() ? AF_INET : AF_INET6);
     int error = rtnl_addr_set_local(address.get(), local.get());
     rtnl_addr_set_prefixlen(address.get(), static_cast<int>(what.prefix));
+    // The kernel removes such an address only if the request names its peer.
+    const auto peer = what.peer ? nl_addr_of(*what.peer, what.prefix) : nullptr;
+    if (error == 0 && peer) error = rtnl_addr_set_peer(address.get(), peer.get());
 
     nl_msg* message = nullptr;
     if (request.what == AddressRequest::What::kAdd) {
@@ -89,8 +92,6 @@ Result<NetlinkMessage> message_of(const AddressRequest& request) {
         }
         if (error == 0 && !what.label.empty())
             error = rtnl_addr_set_label(address.get(), what.label.c_str());
-        const auto peer = what.peer ? nl_addr_of(*what.peer, what.prefix) : nullptr;
-        if (error == 0 && peer) error = rtnl_addr_set_peer(address.get(), peer.get());
         if (what.scope != 0) rtnl_addr_set_scope(address.get(), what.scope);
         unsigned flags = what.flags & IFA_F_NOPREFIXROUTE;
         // The cluster has settled its owner: it answers from the first moment.

@@ -218,6 +218,12 @@ void CopyWatch::asked(const GroupName& name, Group& group, std::size_t index,
     }
     r.step = Step::kWaiting;
     r.due = std::exchange(r.again, false) ? now : r.next_look(now);
+    // A job that waits would be cancelled by the stop of a unit that it requires.
+    if (done.hint == OperationDone::Hint::kChanging &&
+        now < changing_since.value_or(now) + kJobPatience) {
+        r.changing_since = changing_since.value_or(now);
+        r.look_by(*r.changing_since + kJobPatience);
+    }
     if (done.outcome != OperationDone::Outcome::kRunning) return;
 
     const bool is_only_asked = r.settings.copies == Copies::kAsked;
@@ -240,10 +246,7 @@ void CopyWatch::asked(const GroupName& name, Group& group, std::size_t index,
     }
     MonoTime not_before = r.pause.ends();
     if (is_stopping({}, r.settings.identity)) not_before = std::max(not_before, now + kSoon);
-    if (done.hint == OperationDone::Hint::kChanging) {
-        r.changing_since = changing_since.value_or(now);
-        not_before = std::max(not_before, *r.changing_since + kJobPatience);
-    }
+    if (r.changing_since) not_before = std::max(not_before, *r.changing_since + kJobPatience);
     if (now < not_before) return r.look_by(not_before);
     r.step = Step::kFound;
     r.due = kForever;
@@ -295,7 +298,7 @@ void CopyWatch::stop_what_was_found(const GroupName& name, Group& group, MonoTim
             r.pause.begin(now);
             call(name, group, i, Operation::kStop, out);
         }
-        right_is_clear = right_is_clear && r.step == Step::kWaiting;
+        right_is_clear = right_is_clear && r.step == Step::kWaiting && !r.changing_since;
     }
 }
 

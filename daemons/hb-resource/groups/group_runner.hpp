@@ -85,7 +85,7 @@ struct OperationDone {
     enum class Hint : std::uint8_t {
         kNone,
         kSaidStopped,   // not running, and a script has said so outright
-        kChanging,      // running, to a probe: systemd is starting or stopping it
+        kChanging,      // to a probe: systemd has a job for it
         kEndedInOrder,  // not running, to the monitor: its start may be the next command
     } hint{};
 };

@@ -2,9 +2,25 @@
 
 #include <fmt/format.h>
 
+#include <optional>
 #include <utility>
 
 namespace hb::resource {
+
+namespace {
+
+// None: the peer does not name its resources, as 0.1.0 never does.
+std::optional<config::Layout> reported_layout(const Report& report) {
+    config::Layout layout;
+    for (const auto& [name, group] : report.groups) {
+        if (group.resources.empty()) return std::nullopt;
+        for (const std::uint64_t resource : group.resources)
+            layout[resource].insert(name);
+    }
+    return layout;
+}
+
+}  // namespace
 
 Result<LeftBehind> left_behind(const HostMemory& host, const config::Settings& now,
                                const Memory& memory) {
@@ -37,7 +53,7 @@ KnownGroups::KnownGroups(HostMemory& host, const config::Settings& now) : host_(
 
 void KnownGroups::enforce(const config::Settings& settings) {
     in_force_ = settings.groups;
-    had_[config::groups_fingerprint(settings)].groups = settings.groups;
+    had_[config::groups_fingerprint(settings)] = config::layout_of(settings);
 }
 
 std::vector<config::Group> KnownGroups::retired() const {
@@ -69,14 +85,17 @@ Result<void> KnownGroups::forget() const {
     return host_.write_groups({});
 }
 
-std::string KnownGroups::conflict(std::uint64_t haresources, const config::Settings& fresh) const {
-    if (haresources == config::groups_fingerprint(fresh)) return {};
-    const auto known = had_.find(haresources);
-    if (known == had_.end())
+std::string KnownGroups::conflict(const Report& peer, const config::Settings& fresh) const {
+    if (peer.haresources == config::groups_fingerprint(fresh)) return {};
+    const auto known = had_.find(peer.haresources);
+    const std::optional<config::Layout> there =
+        known != had_.end() ? known->second : reported_layout(peer);
+    if (!there)
         return "its haresources is unknown here: make all nodes the same before something is "
                "added";
+    const config::Layout wanted = config::layout_of(fresh);
     for (const config::Group& group : fresh.groups)
-        if (const auto moved = config::moved_into(group, known->second, fresh))
+        if (const auto moved = config::moved_into(group, *there, wanted))
             return fmt::format("it may still run {} in group {}: reload there first", moved->word,
                                moved->from);
     return {};

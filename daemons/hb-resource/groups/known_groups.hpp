@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "common/base/cluster_state.hpp"
 #include "common/base/result.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/settings.hpp"
@@ -42,10 +43,8 @@ class KnownGroups {
     // Nothing of any group is here any more.
     [[nodiscard]] Result<void> forget() const;
 
-    // Why something of `fresh` may be in another group where a haresources of this fingerprint is
-    // in force; empty: it is not.
-    [[nodiscard]] std::string conflict(std::uint64_t haresources,
-                                       const config::Settings& fresh) const;
+    // Why a resource of `fresh` may be in another group on the node of this report; empty: none is.
+    [[nodiscard]] std::string conflict(const Report& peer, const config::Settings& fresh) const;
 
   private:
     void enforce(const config::Settings& settings);
@@ -54,7 +53,7 @@ class KnownGroups {
     std::vector<config::Group> in_force_;
     std::map<GroupName, config::Group> retired_;
     std::vector<config::Group> left_alone_;
-    std::map<std::uint64_t, config::Settings> had_;  // only their groups, by fingerprint
+    std::map<std::uint64_t, config::Layout> had_;  // by the fingerprint of haresources
     std::string problem_;
 };
 

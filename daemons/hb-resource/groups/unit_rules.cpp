@@ -25,8 +25,7 @@ bool waits_for_restart(const UnitFacts& facts) {
 std::optional<UnitProperty> next_property(UnitQuestion question, const UnitFacts& facts,
                                           bool is_service) {
     if (!facts.active) return UnitProperty::kActive;
-    if (!is_up(*facts.active) && !is_between(*facts.active) && question != UnitQuestion::kProbe &&
-        !facts.has_job)
+    if (!is_up(*facts.active) && !is_between(*facts.active) && !facts.has_job)
         return UnitProperty::kJob;
     if (*facts.active == "activating" && !facts.sub) return UnitProperty::kSub;
     if (*facts.active == "inactive" && question == UnitQuestion::kAfterStart && !facts.condition)
@@ -48,6 +47,8 @@ UnitAnswer unit_answer(UnitQuestion question, const std::string& unit, const Uni
         case UnitQuestion::kProbe:
             if (is_between(active)) return {Outcome::kRunning, "", OperationDone::Hint::kChanging};
             if (is_up(active)) return {Outcome::kRunning, ""};
+            if (facts.has_job.value_or(false))
+                return {Outcome::kNotRunning, state, OperationDone::Hint::kChanging};
             return {Outcome::kNotRunning, state};
         case UnitQuestion::kMonitor:
             if (waits_for_restart(facts)) return {Outcome::kFailed, state};

@@ -221,12 +221,20 @@ void AdminWishes::drop_takeover(Group& g, MonoTime now) {
                         g.settings.shown()));
 }
 
+bool AdminWishes::can_have(NodeId node, const Group& g) const {
+    if (node == known_.s.self) return !known_.is_on_standby() && !g.starts.failed;
+    const Report* const report = known_.in_view(node) ? known_.report_of(node) : nullptr;
+    return report != nullptr && refusal_of(g, *report).empty();
+}
+
 void AdminWishes::drop_move(Group& g, MonoTime now) {
     GroupWishes& w = g.wishes;
     if (!w.move_since) w.move_since = now;
     const bool is_there = g.row && g.row->owner == *w.move_to && !(w.move_back && g.row->pinned);
-    // Its preferred node cannot have it yet: it is free to go there when it can.
-    const bool is_free = w.move_back && g.row && !g.row->pinned && known_.s.auto_failback;
+    // If the preferred node cannot have the group yet, auto_failback moves it later. Otherwise the
+    // wish has to stay, because a failback_window may be closed.
+    const bool is_free = w.move_back && g.row && !g.row->pinned && known_.s.auto_failback &&
+                         !can_have(*w.move_to, g);
     if (!is_there && !is_free) {
         if (now - *w.move_since < patience()) return;
         outbox_.say_group(Level::kWarn, "move-cancelled", g,

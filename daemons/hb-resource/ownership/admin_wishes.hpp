@@ -36,6 +36,7 @@ class AdminWishes {
     void go_standby_for_good(const ipc::AdminRequest& r);
     [[nodiscard]] bool is_in_view(const ipc::AdminRequest& r);
     [[nodiscard]] std::string refusal_of(const Group& g, const Report& there) const;
+    [[nodiscard]] bool can_have(NodeId node, const Group& g) const;
     void drop_takeover(Group& g, MonoTime now);
     void drop_move(Group& g, MonoTime now);
     void drop_standby(Group& g, MonoTime now);

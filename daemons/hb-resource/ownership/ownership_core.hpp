@@ -35,7 +35,8 @@ namespace hb::resource {
 struct GroupSettings {
     GroupName name;
     NodeId preferred{};
-    std::string label = {};  // of haresources, for people; may be empty
+    std::string label = {};                     // of haresources, for people; may be empty
+    std::vector<std::uint64_t> resources = {};  // their fingerprints, for peers (L9)
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 
@@ -213,8 +214,8 @@ class OwnershipCore {
     // can.
     [[nodiscard]] std::string may_change(const GroupName& group) const;
     // Why nothing can be added to haresources now; empty: it can. `conflict`: why it cannot as long
-    // as a node has a haresources of this fingerprint.
-    using Conflict = std::function<std::string(std::uint64_t haresources)>;
+    // as a peer has the haresources of this report.
+    using Conflict = std::function<std::string(const Report& peer)>;
     [[nodiscard]] std::string may_add(const Conflict& conflict) const;
     [[nodiscard]] const Report& report() const;  // for the simulator's checkers
     [[nodiscard]] const std::optional<Table>& table() const;

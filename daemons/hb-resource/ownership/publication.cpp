@@ -1,5 +1,6 @@
 #include "daemons/hb-resource/ownership/publication.hpp"
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -34,6 +35,20 @@ void Publication::comm_paused(MonoTime noticed) {
     answers_gap_ = noticed;
 }
 
+// L9: before a peer with another haresources adds something, it has to know which resources are
+// in which group here.
+bool Publication::names_resources() const {
+    const bool is_needed = std::ranges::any_of(known_.peers, [&](const auto& peer) {
+        const auto& report = peer.second.report;
+        return report && report->haresources != 0 && report->haresources != known_.s.haresources;
+    });
+    if (!is_needed) return false;
+    std::size_t resources = 0;
+    for (const auto& [name, g] : known_.groups)
+        resources += g.settings.resources.size();
+    return resources <= limits::kResourcesReported;
+}
+
 Report Publication::make(MonoTime now) const {
     Report r;
     r.incarnation = known_.s.incarnation;
@@ -48,10 +63,13 @@ Report Publication::make(MonoTime now) const {
         known_.retired.empty() && !maintenance_.keeps_removed_groups() ? known_.s.haresources : 0;
     r.is_removing = !known_.retired.empty();
     r.groups.reserve(known_.groups.size());
+    const bool with_resources = names_resources();
     for (const auto& [name, g] : known_.groups) {
         const std::set<MacAddress>& macs = g.addresses.macs;
         if (r.macs.size() + macs.size() <= limits::kMacs) r.macs.insert(macs.begin(), macs.end());
-        r.groups.append(name, report_of(g, now));
+        GroupReport of_group = report_of(g, now);
+        if (with_resources) of_group.resources = g.settings.resources;
+        r.groups.append(name, std::move(of_group));
     }
     if (known_.s.dropped.l9_report)
         for (const auto& [name, g] : known_.retired)

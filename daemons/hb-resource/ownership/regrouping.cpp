@@ -64,7 +64,7 @@ std::string Regrouping::may_add(const OwnershipCore::Conflict& conflict) const {
         if (is_off || (has_left && r.haresources != 0)) continue;
         if (r.haresources == 0)
             return fmt::format("{} still has what was taken out of its haresources", name);
-        if (const std::string why = conflict(r.haresources); !why.empty())
+        if (const std::string why = conflict(r); !why.empty())
             return fmt::format("{}: {}", name, why);
     }
     return {};

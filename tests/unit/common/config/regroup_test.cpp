@@ -72,7 +72,7 @@ TEST(Regroup, AResourceThatWasInAnotherGroupIsFound) {
     const auto moved = [&](const char* lines) {
         const Settings after = groups(lines);
         for (const Group& group : after.groups)
-            if (const auto m = moved_into(group, before, after))
+            if (const auto m = moved_into(group, layout_of(before), layout_of(after)))
                 return fmt::format("{} from {}", m->word, m->from);
         return std::string();
     };

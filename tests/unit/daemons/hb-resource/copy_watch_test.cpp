@@ -133,6 +133,15 @@ TEST_F(CopyWatchTest, AJobOfSystemdGetsAMomentToEnd) {
     EXPECT_EQ(says('u', Outcome::kRunning, OperationDone::Hint::kChanging), "copy-found, stop u");
 }
 
+TEST_F(CopyWatchTest, WhatAWaitingJobMayRequireIsStoppedAfterThatJob) {
+    all_say_stopped();
+    EXPECT_EQ(is_found('s'), "status u");
+    EXPECT_EQ(says('u', Outcome::kNotRunning, OperationDone::Hint::kChanging), "");
+    EXPECT_EQ(is_found('u', OperationDone::Hint::kChanging), "");
+    EXPECT_EQ(is_found('u'), "copy-found, stop u");
+    EXPECT_EQ(says('u', Outcome::kOk), "copy-found, stop s");
+}
+
 TEST_F(CopyWatchTest, AStopThatFailsIsSaidAndKeepsWhatIsLeftOfIt) {
     all_say_stopped();
     EXPECT_EQ(is_found('u'), "copy-found, stop u");

@@ -148,13 +148,23 @@ TEST_F(KnownGroupsTest, WhatANodeMayRunInAnotherGroupIsAConflict) {
                            third = groups("a 10.0.0.5 two\nb 10.0.0.6 one\n");
     KnownGroups known(host_, first);
     known.change(second, config::regroup(first, second));
-    const auto conflict = [&](const config::Settings& there) {
-        return known.conflict(config::groups_fingerprint(there), third);
+    const auto conflict = [&](const config::Settings& there, bool names_resources = false) {
+        Report peer;
+        peer.haresources = config::groups_fingerprint(there);
+        for (const config::Group& group : there.groups)
+            peer.groups[group.name].resources = names_resources
+                                                    ? config::resource_fingerprints(group)
+                                                    : std::vector<std::uint64_t>{};
+        return known.conflict(peer, third);
     };
     EXPECT_EQ(conflict(third), "");
     EXPECT_EQ(conflict(second), "");
     EXPECT_THAT(conflict(first), HasSubstr("may still run one in group 10.0.0.5"));
     EXPECT_THAT(conflict(groups("a 10.0.0.9\n")), HasSubstr("is unknown here"));
+    // This node has never had these files, but the peer says what is in them.
+    EXPECT_EQ(conflict(groups("a 10.0.0.9\n"), true), "");
+    EXPECT_THAT(conflict(groups("a 10.0.0.9 one\n"), true),
+                HasSubstr("may still run one in group 10.0.0.9"));
 }
 
 }  // namespace

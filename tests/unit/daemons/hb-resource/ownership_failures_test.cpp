@@ -196,6 +196,21 @@ TEST(OwnershipMoves, BackAtHomeItSaysSo) {
     EXPECT_EQ(a.newest<ipc::AdminAnswer>().text, "nothing is away from its preferred node");
 }
 
+// The coordinator does not fail back by itself while its failback_window is closed.
+TEST(OwnershipMoves, TheWishToHaveItBackStaysUntilTheRowChanges) {
+    Scene b(kB);
+    b.kernel_says(GroupAnswer::kStopped);
+    b.ready();
+    b.peer_is(ipc::Hearing::kHeard, true);
+    b.enter(b.view_of(1, kA, {kA, kB}));
+    b.peer_reports(GroupState::kStopped);
+    b.peer_rows({.version = 1, .owner = kB});
+    b.ask(ipc::RequestKind::kMoveBack);
+    EXPECT_TRUE(b.mine().move_back);
+    b.peer_rows({.version = 2, .owner = kA, .pred = 1});
+    EXPECT_FALSE(b.mine().move_back);
+}
+
 // It was left over, and took the pin off every explicit move from then on.
 TEST(OwnershipMoves, ATakeoverEndsTheWishToHaveItBack) {
     Scene b(kB);

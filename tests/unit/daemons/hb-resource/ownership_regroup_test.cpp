@@ -60,8 +60,9 @@ class OwnershipRegroup : public ::testing::Test {
     }
     // Something that is to be added was in another group in kOther.
     std::string may_add() {
-        return scene.core().may_add([](std::uint64_t haresources) {
-            return haresources == kOther ? std::string("it may still run that") : std::string();
+        return scene.core().may_add([](const Report& peer) {
+            return peer.haresources == kOther ? std::string("it may still run that")
+                                              : std::string();
         });
     }
     Scene scene{kA, before()};
@@ -233,6 +234,16 @@ TEST_F(OwnershipRegroup, NothingIsAddedThatANodeMayRunInAnotherGroup) {
     EXPECT_THAT(may_add(), HasSubstr("b: it may still run"));
     peer_has(0);
     EXPECT_THAT(may_add(), HasSubstr("b still has what was taken out"));
+}
+
+TEST_F(OwnershipRegroup, ResourcesAreReportedOnlyWhileAPeerHasOtherGroups) {
+    reload({{.name = "g", .preferred = kA, .resources = {11, 12}}});
+    peer_has(kNew);
+    EXPECT_THAT(scene.mine().resources, testing::IsEmpty());
+    peer_has(kOther);
+    EXPECT_THAT(scene.mine().resources, ElementsAre(11, 12));
+    peer_has(kNew);
+    EXPECT_THAT(scene.mine().resources, testing::IsEmpty());
 }
 
 TEST_F(OwnershipRegroup, WhoIsNotHeardAnyMoreCountsUntilItIsOff) {

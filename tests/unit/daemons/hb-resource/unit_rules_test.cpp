@@ -67,7 +67,7 @@ TEST(UnitRules, NoMoreIsReadThanTheAnswerNeeds) {
     facts.active = "activating";
     EXPECT_EQ(next_property(UnitQuestion::kMonitor, facts, true), UnitProperty::kSub);
     facts.active = "inactive";
-    EXPECT_EQ(next_property(UnitQuestion::kProbe, facts, true), std::nullopt);
+    EXPECT_EQ(next_property(UnitQuestion::kProbe, facts, true), UnitProperty::kJob);
     EXPECT_EQ(next_property(UnitQuestion::kMonitor, facts, true), UnitProperty::kJob);
     facts.has_job = false;
     EXPECT_EQ(next_property(UnitQuestion::kMonitor, facts, true), std::nullopt);

@@ -152,7 +152,8 @@ Result<void> FileOrders::offer() {
         offered.put(std::move(file));
     }
     offered = with_history(std::move(offered), history);
-    done_.needs_all = shuts_out_others(offered, suite_.prepared.loaded.keys);
+    done_.needs_all = shuts_out_others(offered, suite_.prepared.loaded.keys) ||
+                      removes_a_medium(offered, suite_.prepared.loaded.settings.media);
     Result<void> done = seal(offered);
     if (done) done = plan(offered, *on_disk);
     for (FileSet* set : {&offered, &*on_disk, &*proposal})

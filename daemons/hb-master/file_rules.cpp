@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <tuple>
 #include <utility>
 
 #include "common/base/limits.hpp"
@@ -69,6 +70,13 @@ Age age_of(const SharedFile& here, const SharedFile& offered, const TextHistory&
     return here.edited_ms > offered.edited_ms ? Age::kDiverged : Age::kOlderHere;
 }
 
+// An admin who takes a change back writes the file anew. A backup comes back with its old time.
+bool is_restored_copy(const SharedFile& here, const SharedFile& offered,
+                      const TextHistory& own_history) {
+    return offered.name != config::kAuthkeysFile && is_in(own_history, digest_of(offered)) &&
+           offered.edited_ms < here.edited_ms;
+}
+
 enum class Fate : std::uint8_t { kLeftAlone, kThereAlready, kWritten, kConflict };
 
 Fate fate_of(const SharedFile& file, const FileSet& offered, const OwnFiles& own, bool is_trial) {
@@ -86,13 +94,15 @@ Fate fate_of(const SharedFile& file, const FileSet& offered, const OwnFiles& own
     if (file.history.empty()) return Fate::kWritten;
     switch (age_of(*here, file, history)) {
         case Age::kOlderHere:
-            return Fate::kWritten;
+            return is_asked && is_trial && is_restored_copy(*here, file, history) ? Fate::kConflict
+                                                                                  : Fate::kWritten;
         case Age::kNewerHere:
             return is_asked && is_trial ? Fate::kConflict : Fate::kLeftAlone;
         case Age::kDiverged:
             break;
     }
-    return Fate::kConflict;
+    // A conflict in one file must not hold up a change of another one.
+    return is_asked ? Fate::kConflict : Fate::kLeftAlone;
 }
 
 // F8
@@ -190,6 +200,18 @@ FileSet with_history(FileSet set, const FileHistory& history) {
         file.history.insert(file.history.begin(), digest_of(file));
     }
     return set;
+}
+
+bool removes_a_medium(const FileSet& offered, const std::vector<config::Medium>& before) {
+    const SharedFile* const ha_cf = offered.find("ha.cf");
+    if (ha_cf == nullptr || ha_cf->count != offered.in_force.count) return false;
+    const std::vector<config::Medium> after = config::parse_ha_cf(ha_cf->text).settings.media;
+    const auto way = [](const config::Medium& m) {
+        return std::tie(m.kind, m.interface, m.peer, m.group, m.port);
+    };
+    return std::ranges::any_of(before, [&](const config::Medium& m) {
+        return std::ranges::find(after, way(m), way) == after.end();
+    });
 }
 
 bool shuts_out_others(const FileSet& offered, const config::AuthKeys& before) {

@@ -54,7 +54,10 @@ struct FilesPlan {
 // The set as another node gets it, with what this node knows about older texts.
 [[nodiscard]] config::FileSet with_history(config::FileSet set, const FileHistory& history);
 
-// Whether a node that keeps `before` could no longer talk to nodes that have the offered files.
+// Whether a node that keeps these media, or these keys, may be unable to talk to nodes that have
+// the offered files.
+[[nodiscard]] bool removes_a_medium(const config::FileSet& offered,
+                                    const std::vector<config::Medium>& before);
 [[nodiscard]] bool shuts_out_others(const config::FileSet& offered, const config::AuthKeys& before);
 
 // Seals the set, unless that would give a key away.

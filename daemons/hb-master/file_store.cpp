@@ -83,6 +83,7 @@ Result<void> try_writing_beside(const std::string& path, std::size_t bytes) {
 Result<void> expect_replaceable(const std::string& path) {
     struct statx status{};
     if (::statx(AT_FDCWD, path.c_str(), 0, STATX_TYPE, &status) != 0) return {};
+    if (S_ISDIR(status.stx_mode)) return failure(path + " is a directory");
     if ((status.stx_attributes & (STATX_ATTR_IMMUTABLE | STATX_ATTR_APPEND)) != 0)
         return failure(path + " is immutable");
     if ((status.stx_attributes & STATX_ATTR_MOUNT_ROOT) != 0)
@@ -144,7 +145,8 @@ Result<void> try_storing_files(const std::string& state_dir, const std::string& 
         std::error_code error;
         const std::string behind_links = std::filesystem::weakly_canonical(path, error);
         if (error) return failure(fmt::format("{}: {}", path, error.message()));
-        if (auto done = expect_replaceable(behind_links); !done) return done;
+        for (const std::string& place : {behind_links, path + kBeforeApply})
+            if (auto done = expect_replaceable(place); !done) return done;
         // The backup is written beside the link, the new text beside what it leads to.
         for (const std::string& place : {path, behind_links})
             if (auto done = try_writing_beside(place, 2 * file.text.size() + 1); !done) return done;

@@ -150,6 +150,11 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
     const std::string& from = settings_.node_names.at(rank(done.number.by));
     if (done.memory.in_force >= done.number) {
         failure_.reset();
+        // Something has begun since the trial, such as maintenance. The admin has to hear of it.
+        if (!done.outcome.ok && done.number >= topic_.judged) {
+            topic_.judged = done.number;
+            topic_.problems = problems_in(done.outcome);
+        }
         if (offer_ && offer_->made.number == done.number) {
             offer_->is_taken = true;
             offer_->since = now;
@@ -354,18 +359,21 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
     const FilesNumber number = offer_->made.number;
     if (offer_->is_taken) {
         const bool all_have = std::ranges::all_of(peers_, [&](const Peer& p) {
-            return p.node == settings_.self || !p.heard() || files_of(p) >= number;
+            // Its topic, which may come later than its view, says whether its reload has failed.
+            return p.node == settings_.self || !p.heard() ||
+                   (files_of(p) >= number && reader_of(p));
         });
         if (all_have || now >= offer_->since + kSpreadWithin) answer(spread(), out);
         return;
     }
     const auto away = names_of([](const Peer& p) { return !p.heard(); });
     if (offer_->made.needs_all && !away.empty())
-        return refuse(fmt::format("{} would be shut out: it is away, and may come back with "
-                                  "other keys ('hactl apply ha.cf haresources' leaves the keys "
-                                  "alone)",
-                                  fmt::join(away, " and ")),
-                      out);
+        return refuse(
+            fmt::format("{} would be shut out: it is away, and may come back with "
+                        "other keys or heartbeat media. While it is away, no key and no medium can "
+                        "be removed; 'hactl apply haresources' gives that file only",
+                        fmt::join(away, " and ")),
+            out);
     std::vector<std::string_view> silent;
     ReloadOutcome refused = refusal({});
     std::vector<std::string_view> refusing;
@@ -403,7 +411,26 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
           out);
 }
 
+// For each node that has taken the offered files and cannot run with them: its name and why.
+std::vector<std::string> FilesAgreement::reloads_that_failed() const {
+    std::vector<std::string> failed;
+    const auto consider = [&](NodeId node, const FilesTopic& topic) {
+        if (topic.judged == offer_->made.number && !topic.problems.empty())
+            failed.push_back(
+                fmt::format("{} ({})", settings_.node_names[rank(node)], topic.problems.front()));
+    };
+    consider(settings_.self, topic_);
+    for (const Peer& p : peers_)
+        if (p.node != settings_.self && p.published.files && files_of(p) >= offer_->made.number)
+            consider(p.node, p.published.files->value);
+    return failed;
+}
+
 ReloadOutcome FilesAgreement::spread() const {
+    if (const auto failed = reloads_that_failed(); !failed.empty())
+        return refusal(
+            fmt::format("the files are written, but apply them again: they are not in effect on {}",
+                        fmt::join(failed, ", ")));
     std::vector<std::string_view> have, lack, away;
     for (const Peer& p : peers_) {
         const std::string& name = settings_.node_names[rank(p.node)];

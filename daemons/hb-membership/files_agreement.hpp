@@ -103,6 +103,7 @@ class FilesAgreement {
     void refuse(std::string why, std::vector<FilesAction>& out);
     void answer(ReloadOutcome outcome, std::vector<FilesAction>& out);
     void update_topic();
+    [[nodiscard]] std::vector<std::string> reloads_that_failed() const;
     [[nodiscard]] ReloadOutcome spread() const;
 
     const MembershipSettings& settings_;

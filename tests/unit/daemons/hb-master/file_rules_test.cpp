@@ -72,6 +72,28 @@ TEST_F(FileRules, AChangeCanBeTakenBack) {
     EXPECT_EQ(fate(offer("a", {"a", "b", "a"})), "written");
 }
 
+TEST_F(FileRules, ABackupThatCameBackWithItsOldTimeReplacesNothingUnlessForced) {
+    here({"a", "b"}, 2000);
+    FileSet offered = offer("a", {"a", "b", "a"});
+    EXPECT_THAT(fate(offered), HasSubstr("the change would be lost"));
+    offered.is_forced = true;
+    EXPECT_EQ(fate(offered), "written");
+}
+
+TEST_F(FileRules, AConflictInAFileThatWasNotNamedHoldsNothingUp) {
+    here({"a", "b"});
+    FileSet offered = offer("c", {"a", "c"});
+    offered.files.front().count = 2;
+    EXPECT_EQ(fate(offered), "kept");
+}
+
+TEST_F(FileRules, ANodeThatIsAwayNeedsItsMedia) {
+    name_ = "ha.cf";
+    const auto before = config::parse_ha_cf("bcast eth1\n").settings.media;
+    EXPECT_FALSE(removes_a_medium(offer("bcast eth0 eth1\n", {}), before));
+    EXPECT_TRUE(removes_a_medium(offer("bcast eth0\n", {}), before));
+}
+
 TEST_F(FileRules, ALowerNumberIsRefusedWhateverItSays) {
     here({"a"});
     FileSet offered = offer("b", {"a", "b"});

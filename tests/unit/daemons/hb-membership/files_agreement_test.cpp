@@ -25,8 +25,9 @@ struct Request {
     int up_since = 0;  // that node
     int begun = 0;
     int answered = 0;  // 0: never, its node died
-    bool ok = false;
-    std::array<int, kNodes> up_then{};  // when it was answered: since when each node is up
+    bool ok = false;   // the files came in force, though a reload may have failed
+    std::vector<std::size_t> only_on_disk;  // nodes whose reload has failed
+    std::array<int, kNodes> up_then{};      // when it was answered: since when each node is up
 };
 
 // One node: its disk outlives it.
@@ -90,6 +91,19 @@ class History {
     // No interface, or no script, of that name.
     static bool dislikes(std::size_t node, const std::string& content) {
         return (std::hash<std::string>()(content) + node) % 7 == 0;
+    }
+
+    // The reload fails after a good trial, as when maintenance has begun in between.
+    static bool cannot_reload(std::size_t node, const std::string& content) {
+        return (std::hash<std::string>()(content) + node) % 11 == 0;
+    }
+
+    // Whether a node that was up all the time, or else any node, has these files only on disk.
+    [[nodiscard]] bool is_only_on_disk(const Request& request, bool up_all_the_time) const {
+        return std::ranges::any_of(request.only_on_disk, [&](std::size_t n) {
+            return !up_all_the_time || (nodes_[n].agreement && nodes_[n].up_since < request.begun &&
+                                        nodes_[n].content == request.content);
+        });
     }
 
     void happens() {
@@ -199,7 +213,9 @@ class History {
             if (answer == nullptr) continue;
             Request& request = requests_.at(answer->id - 1);
             request.answered = step_;
-            request.ok = answer->outcome.ok;
+            if (answer->outcome.ok && is_only_on_disk(request, true))
+                wrong_ = request.content + " is said to be in effect, and is not";
+            request.ok = answer->outcome.ok || is_only_on_disk(request, false);
             for (std::size_t other = 0; other < kNodes; ++other)
                 request.up_then[other] = nodes_[other].agreement ? nodes_[other].up_since : -1;
             applied_ += request.ok ? 1 : 0;
@@ -249,12 +265,16 @@ class History {
             content.empty() ? "refused" : content);
         if (std::ranges::any_of(order.readers, &std::string::empty))
             wrong_ = "files are sealed as for an older node, and there is none";
+        const bool reload_fails =
+            order.task == ipc::FilesTask::kTake && !content.empty() && cannot_reload(n, content);
+        if (reload_fails)
+            std::ranges::find(requests_, content, &Request::content)->only_on_disk.push_back(n);
         const ipc::FilesDone done{
             .task = order.task,
             .number = order.number,
             .memory = node.disk,
             .sealed = fmt::format("{} for {}", content, fmt::join(order.readers, " ")),
-            .outcome = {.ok = !content.empty()},
+            .outcome = {.ok = !content.empty() && !reload_fails},
             .life = order.life};
         if (node.next) begins(n, *std::exchange(node.next, std::nullopt));
         std::vector<FilesAction> out;

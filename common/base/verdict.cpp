@@ -239,6 +239,12 @@ class Search {
         };
         switch (witness.doubt.value_or(WitnessDoubt::kNone)) {
             case WitnessDoubt::kNone:
+                if (witness.heard && !witness.counts() && status_.view &&
+                    std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
+                    warn("witness-aside", witness.host,
+                         fmt::format("the witness {} does not count yet", witness.host),
+                         "it counts when both nodes have heard it without a gap for a while, five "
+                         "minutes at most");
                 return;
             case WitnessDoubt::kTooFar:
                 return unfit(fmt::format("its answers take longer than {} ms",

@@ -533,6 +533,10 @@ MonoTime MembershipCore::next_deadline() const {
                      impl_->files.next_deadline()});
 }
 
+WitnessWord MembershipCore::witness_word() const {
+    return impl_->witness.word();
+}
+
 StatusView MembershipCore::status() const {
     StatusView status =
         make_status(impl_->settings, impl_->peers, impl_->judging, impl_->views, impl_->own);

@@ -144,6 +144,7 @@ class MembershipCore {
     void handle(const MembershipInput& input, MonoTime now, std::vector<MembershipAction>& out);
     void on_deadline(MonoTime now, std::vector<MembershipAction>& out);
     [[nodiscard]] MonoTime next_deadline() const;  // kForever: none
+    [[nodiscard]] WitnessWord witness_word() const;
     [[nodiscard]] StatusView status() const;
     // Of that only what each node is, by rank: nothing of any size is copied.
     [[nodiscard]] std::vector<NodeStatus> node_statuses() const;

@@ -54,6 +54,12 @@ std::vector<GroupName> group_names(const config::Settings& settings) {
     return names;
 }
 
+std::optional<std::pair<std::string, std::uint16_t>> way_to_witness(
+    const config::Settings& settings) {
+    if (!settings.witness) return std::nullopt;
+    return std::pair(settings.witness->host, settings.witness->port);
+}
+
 }  // namespace
 
 MembershipDaemon::MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup,
@@ -330,6 +336,25 @@ void MembershipDaemon::look_at_silence(NodeId node) {
 
 void MembershipDaemon::on_control_socket(runtime::UniqueFd socket) noexcept {
     control_.listen(std::move(socket));
+}
+
+// Q7 would stop the groups of a node that is alone and gets another witness, or none.
+std::string MembershipDaemon::prepare_settings(const ipc::Setup& fresh) noexcept {
+    if (fresh.settings.nodes.size() != 2 ||
+        way_to_witness(fresh.settings) == way_to_witness(setup_.settings))
+        return {};
+    const StatusView view = core_.status();
+    const std::optional<Report>& own = view.nodes.at(rank(view.self)).report;
+    const bool is_alone = view.accepted && view.accepted->members.size() == 1;
+    const auto is_here = [](const auto& group) {
+        return group.second.state != GroupState::kStopped;
+    };
+    if (!is_alone || !own || own->quorum_ignored ||
+        core_.witness_word().step() == WitnessWord::Step::kWithout ||
+        std::ranges::none_of(own->groups, is_here))
+        return {};
+    return "without the other node, a change of the witness would stop the groups of this node: "
+           "make it when both nodes are together";
 }
 
 void MembershipDaemon::adopt_settings(const ipc::Setup& before) noexcept {

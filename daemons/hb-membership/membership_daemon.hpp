@@ -37,6 +37,7 @@ class MembershipDaemon final
     void on_neighbour_gone(ipc::Program neighbour) noexcept override;
     void on_control_socket(runtime::UniqueFd socket) noexcept override;
     void on_log_level(unsigned debug) noexcept override { control_.log_level_is(debug); }
+    [[nodiscard]] std::string prepare_settings(const ipc::Setup& fresh) noexcept override;
     void adopt_settings(const ipc::Setup& before) noexcept override;
     void on_reload_answer(const ipc::ReloadAnswer& answer) noexcept override;
     void on_witness_kept(WitnessWord word) noexcept override;

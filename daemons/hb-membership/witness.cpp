@@ -63,6 +63,13 @@ void Witness::heard(const ipc::WitnessSeen& seen) {
     seen_ = seen;
 }
 
+// A cable that is out for nearly a deadtime takes the witness along, though no view changes.
+void Witness::acknowledged(MonoTime sent) {
+    if (acknowledged_ != kNever && sent - acknowledged_ > lease_length(settings_.deadtime))
+        apart_until_ = std::max(apart_until_, sent);
+    acknowledged_ = std::max(acknowledged_, sent);
+}
+
 WitnessWord Witness::word_of_other() const {
     return other().published.view ? other().published.view->value.witness : WitnessWord{};
 }
@@ -203,7 +210,8 @@ ipc::WitnessStanding Witness::standing() const {
     const WitnessWord theirs = peers_.size() == 2 ? word_of_other() : WitnessWord{};
     const bool is_next_round =
         word_.step() == Step::kWith && seen_ && seen_->frame.vote && seen_->frame.word < word_;
-    return {.word = word_,
+    // The line may have been removed before this node had a word.
+    return {.word = matters() ? word_ : std::max(word_, kFirstWitnessWord),
             .supports_other = given && seen_->frame.vote != settings_.self,
             .voted = voted_,
             .is_returning = is_ahead_by_vote(word_, theirs) || is_ahead_by_vote(theirs, word_) ||

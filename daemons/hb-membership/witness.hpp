@@ -23,7 +23,7 @@ class Witness {
     // ---- what is heard
     void heard(const ipc::WitnessSeen& seen);
     // The other node had our frame sent then.
-    void acknowledged(MonoTime sent) { acknowledged_ = std::max(acknowledged_, sent); }
+    void acknowledged(MonoTime sent);
     void kept(WitnessWord word, MonoTime now, std::vector<Event>& events);  // it is on disk
 
     // The next word, to be put on disk: told once, and again while that takes long.
@@ -68,7 +68,7 @@ class Witness {
     MonoTime in_time_at_ = kNever;         // its newest answer that was of use (Q12)
     std::optional<MonoTime> whole_since_;  // all three hear each other in time
     std::optional<MonoTime> met_winner_;   // since when this node knows that it has lost the vote
-    MonoTime apart_until_ = kNever;        // when the nodes were connected again
+    MonoTime apart_until_ = kNever;        // when the nodes reached each other again
     bool was_connected_ = false;
     std::optional<MonoTime> reason_since_;
     MonoTime acknowledged_ = kNever;  // the newest frame from here that the other node had

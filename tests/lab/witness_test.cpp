@@ -142,6 +142,31 @@ TEST_F(Witness, is_found_when_its_name_has_another_address) {
     both_groups_stayed();
 }
 
+TEST_F(Witness, is_found_behind_a_dead_address_of_its_name) {
+    run_with_witness("10.88.0.202");
+    const auto name_it = [&](const char* address) {
+        for (const unsigned n : {1U, 2U})
+            node(n).write_file(
+                "/etc/hosts", fmt::format("10.88.0.77 w.example.org\n{} w.example.org\n", address));
+    };
+    name_it("10.88.0.202");
+    node(1).run({"sed", "-i", "s/^witness .*/witness w.example.org/", "/etc/ha.d/ha.cf"});
+    hactl(1, {"apply", "ha.cf"});
+    says(1, "the witness w.example.org answers at 10.88.0.202");
+    lab().far().ip("addr del 10.88.0.202/24 dev eth0\naddr add 10.88.0.203/24 dev eth0\n");
+    name_it("10.88.0.203");
+    says(1, "the witness w.example.org answers at 10.88.0.203");
+}
+
+TEST_F(Witness, is_not_changed_on_a_node_that_needs_its_support) {
+    run_with_witness();
+    node(1).pull(Cable::kHeartbeat, Carrier::kKept);
+    says(1, "is dead");
+    hactl(1, {"witness", "remove"});
+    EXPECT_TRUE(hactl(1, {"reload"}, 3).contains("would stop the groups of this node"));
+    both_groups_stayed();
+}
+
 TEST_F(Witness, is_added_twice_without_a_change_and_removed_by_apply) {
     run_with_witness();
     const std::string key = node(1).read_file("/etc/ha.d/witness.key");

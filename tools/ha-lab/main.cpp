@@ -33,6 +33,7 @@ struct Arguments {
 ClusterConfig configuration(const Arguments& a) {
     ClusterConfig config;
     config.nodes = a.nodes;
+    if (a.nodes > 2) config.keepalive = "200ms";  // a majority needs five keepalives in a deadtime
     if (!a.config_dir.empty()) config = ClusterConfig::from_directory(a.config_dir);
     return config;
 }

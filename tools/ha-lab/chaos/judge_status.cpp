@@ -17,7 +17,8 @@ constexpr Time kLongestLag = 3 * kDeadtime;
 // The manual says that a whole cluster may have these: the first as long as it has no witness, the
 // others for minutes after a repair.
 bool is_advice(const std::string& problem) {
-    return problem == "may-run-twice" || problem == "link-flaps" || problem == "link-loses";
+    return problem == "may-run-twice" || problem == "link-flaps" || problem == "link-loses" ||
+           problem == "witness-aside";
 }
 
 std::set<std::string> untruths(const Record& record, const Look& look) {

@@ -147,6 +147,27 @@ TEST(Witness, StaysAsItIsWhileTheNodesDoNotHearEachOther) {
     EXPECT_EQ(a.witness.word(), kWith1);
 }
 
+TEST(Witness, IsNotSetAsideForATimeInWhichTheOtherNodeWasOutOfReachToo) {
+    Node a(kWith1);
+    a.other_says(kWith1);
+    a.witness_says(kWith1);
+    a.look();
+    a.now += 800ms;  // all cables are out, for less than a deadtime
+    for (int i = 0; i < 8; ++i)
+        a.look();
+    EXPECT_EQ(a.witness.word(), kWith1);
+    for (int i = 0; i < 8; ++i)
+        a.look();
+    EXPECT_EQ(a.witness.word(), kParting1);
+}
+
+TEST(Witness, ALineThatIsRemovedBeforeThereWasAWordForbidsNothing) {
+    Node a;
+    EXPECT_EQ(a.witness.standing().word.step(), Step::kNone);
+    a.settings.witness = false;
+    EXPECT_EQ(a.witness.standing().word.step(), Step::kWithout);
+}
+
 TEST(Witness, WithItsVoteANodeGoesOnAlone) {
     Node a(kWith1);
     a.other_is_lost();

@@ -45,6 +45,10 @@ bool is_at_rest(const GroupSummary& group) {
 }
 
 std::string where_it_is(const GroupSummary& group, const ClusterStatus& now) {
+    if (group.owner &&
+        (group.state == GroupState::kStarting || group.state == GroupState::kStopping))
+        return fmt::format("{} is {} on {}", group.shown(), to_string(group.state),
+                           now.nodes.at(rank(*group.owner)).name);
     if (group.state != GroupState::kRunning || !group.owner)
         return fmt::format("{} runs nowhere", group.shown());
     return fmt::format("{} runs on {}", group.shown(), now.nodes.at(rank(*group.owner)).name);
@@ -99,7 +103,8 @@ bool Wish::is_fulfilled(const GroupSummary& group, NodeId self) const {
         case ipc::RequestKind::kTakeover:
             return here == GroupState::kRunning && group.owner == self;
         case ipc::RequestKind::kCleanup:
-            return here != GroupState::kFailed && here != GroupState::kUnknown;
+            return here != GroupState::kFailed && here != GroupState::kUnknown &&
+                   here != GroupState::kStopping;
         case ipc::RequestKind::kMove:
             return group.owner == request_.target && group.state == GroupState::kRunning;
         case ipc::RequestKind::kMoveBack:
@@ -154,10 +159,13 @@ std::string Wish::failed_start(const GroupSummary& group, const ClusterStatus& n
 }
 
 // hb-resource drops a wish when the table grants it, and when it gives up. It is judged only when
-// the group has come to rest, so that a failed start is told as one.
+// the group has come to rest, so that a failed start is told as one, or when a later request has
+// pinned it.
 bool Wish::is_cancelled(const GroupSummary& group, const ClusterStatus& now) const {
-    if (!group.course || !is_at_rest(group) || group.owner != group.course->destination)
-        return false;
+    if (request_.stay) return !now.nodes.at(rank(now.self)).standby;
+    if (!group.course) return false;
+    const bool has_arrived = is_at_rest(group) && group.owner == group.course->destination;
+    if (!has_arrived && !(group.course->pinned && group.cannot_run.empty())) return false;
     const GroupCourse& course = *group.course;
     const std::optional<NodeId> to = destination(group, now.self);
     if (!to)
@@ -185,9 +193,12 @@ std::string Wish::why_cancelled(const GroupSummary& group, const ClusterStatus& 
 
 std::string Wish::failed(const ClusterStatus& now) const {
     if (std::string gone = removed(now); !gone.empty()) return gone;
-    if (!moves_groups(request_.kind)) return {};
     for (const GroupSummary& g : now.groups) {
         if (!is_open(g, now.self)) continue;
+        if (request_.kind == ipc::RequestKind::kCleanup &&
+            state_here(g, now.self) == GroupState::kFailed)
+            return fmt::format("{} has failed again: {}", g.shown(), g.reason);
+        if (!moves_groups(request_.kind)) continue;
         if (std::string why = failed_start(g, now); !why.empty()) return why;
         if (g.maintenance && is_at_rest(g))
             return fmt::format("{}, and is in maintenance: 'hactl maintenance off' comes first",

@@ -122,6 +122,16 @@ std::expected<About, std::string> understand(const RequestOptions& options,
                     name_of(status, status.self), name_of(status, *node)));
 }
 
+// A cleanup concerns only this node.
+void name_failures_elsewhere(const ClusterStatus& status) {
+    for (const GroupSummary& group : status.groups)
+        for (const auto& [node, state] : group.by_node)
+            if (node != status.self &&
+                (state == GroupState::kFailed || group.cannot_run.contains(node)))
+                fmt::print(stderr, "hactl: {} has failed on {}: run 'hactl cleanup' there\n",
+                           group.shown(), name_of(status, node));
+}
+
 // Waits until the wish has come true.
 ExitCode wait(const RequestOptions& options, const Wish& wish, Client client) {
     const auto waited =
@@ -234,6 +244,7 @@ ExitCode run_request(const RequestOptions& options) {
         return ExitCode::kDone;
     }
     print(answer->text + "\n");
+    if (options.kind == ipc::RequestKind::kCleanup) name_failures_elsewhere(*before);
     if (!options.wait) return ExitCode::kDone;
     return wait(options, Wish(request, *before), std::move(*client));
 }

@@ -94,8 +94,25 @@ TEST(Wish, CleanupIsDoneWhenTheAgentsHaveAnswered) {
     EXPECT_EQ(wish.missing(now).size(), 1U);
     place(now, 0, std::nullopt, GroupState::kUnknown, kOff);
     EXPECT_EQ(wish.missing(now).size(), 1U);
+    place(now, 0, kA, GroupState::kStopping, kOff);
+    EXPECT_EQ(wish.missing(now).size(), 1U);
+    EXPECT_EQ(wish.failed(now), "");
+    place(now, 0, kA, GroupState::kFailed, kOff);
+    EXPECT_THAT(wish.failed(now), HasSubstr("has failed again"));
     place(now, 0, std::nullopt, kOff, kOff);
     EXPECT_TRUE(wish.missing(now).empty());
+}
+
+TEST(Wish, ALaterRequestEndsTheWaitDuringASlowStop) {
+    ClusterStatus now = two_nodes();
+    const Wish move = wish_of(RequestKind::kMove, Scope::kGroup, "10.0.0.5", now, kB);
+    const Wish lasting = lasting_standby(now);
+    place(now, 0, kA, GroupState::kStopping, kOff);
+    now.groups[0].course = {.destination = kB, .pinned = true};
+    EXPECT_EQ(move.failed(now), "");
+    now.groups[0].course = {.destination = kA, .pinned = true};
+    EXPECT_THAT(move.failed(now), HasSubstr("cancelled, and 10.0.0.5 is stopping on node1"));
+    EXPECT_THAT(lasting.failed(now), HasSubstr("'hactl active' has ended the standby"));
 }
 
 TEST(Wish, MaintenanceIsTrueWhenAllKnow) {
@@ -237,6 +254,7 @@ TEST(Wish, AFailbackWaitsUnlessSomethingKeepsTheGroupAway) {
 TEST(Wish, MaintenanceEndsTheWaitButNotWhatIsUnderWay) {
     ClusterStatus now = two_nodes();
     const Wish wish = lasting_standby(now);
+    now.nodes[0].standby = true;
     now.groups[0].maintenance = true;
     EXPECT_THAT(wish.failed(now), HasSubstr("10.0.0.5 runs on node1, and is in maintenance"));
     place(now, 0, kB, kOff, GroupState::kStarting);

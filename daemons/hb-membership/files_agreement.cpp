@@ -151,10 +151,7 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
     if (done.memory.in_force >= done.number) {
         failure_.reset();
         // Something has begun since the trial, such as maintenance. The admin has to hear of it.
-        if (!done.outcome.ok && done.number >= topic_.judged) {
-            topic_.judged = done.number;
-            topic_.problems = problems_in(done.outcome);
-        }
+        topic_.not_in_effect = done.outcome.ok ? std::string() : problems_in(done.outcome).front();
         if (offer_ && offer_->made.number == done.number) {
             offer_->is_taken = true;
             offer_->since = now;
@@ -415,13 +412,12 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
 std::vector<std::string> FilesAgreement::reloads_that_failed() const {
     std::vector<std::string> failed;
     const auto consider = [&](NodeId node, const FilesTopic& topic) {
-        if (topic.judged == offer_->made.number && !topic.problems.empty())
-            failed.push_back(
-                fmt::format("{} ({})", settings_.node_names[rank(node)], topic.problems.front()));
+        if (!topic.not_in_effect.empty())
+            failed.push_back(fmt::format("{} ({})", settings_.node_names[rank(node)], topic.not_in_effect));
     };
     consider(settings_.self, topic_);
     for (const Peer& p : peers_)
-        if (p.node != settings_.self && p.published.files && files_of(p) >= offer_->made.number)
+        if (p.node != settings_.self && p.published.files && reader_of(p) && files_of(p) == offer_->made.number)
             consider(p.node, p.published.files->value);
     return failed;
 }

@@ -1,4 +1,5 @@
 subdir('base')
+subdir('status')
 subdir('config')
 subdir('wire')
 subdir('runtime')

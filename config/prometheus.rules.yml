@@ -4,7 +4,7 @@ groups:
   - name: ha-suite
     rules:
       - alert: HaSuiteOutage
-        expr: max by (id) (ha_suite_problems{id=~"group-down|group-failed|group-unreachable|no-quorum"}) > 0
+        expr: max by (id) (ha_suite_problems{id=~"group-down|group-failed|group-retrying|group-slow|group-unreachable|no-quorum"}) > 0
         for: 10s
         labels: { severity: critical }
         annotations:
@@ -21,14 +21,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer: the host, ha-suite or its status page is down"
       - alert: HaSuiteNoReserve
-        expr: max by (id) (ha_suite_problems{id=~"node-dead|node-stopped|no-takeover|health-fails"}) > 0
+        expr: max by (id) (ha_suite_problems{id=~"node-dead|node-stopped|node-apart|node-no-ping|no-takeover|no-carrier|not-ready|health-fails"}) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "No other node can take over now ({{ $labels.id }}): hactl status"
       - alert: HaSuiteWeakened
         expr: >-
-          max by (id) (ha_suite_problems{id=~"link-.*|ping-dead|witness-.*|fence-trouble|files-differ|node-isolated|may-run-twice|shared-resource"}) > 0
+          max by (id) (ha_suite_problems{id!~"group-down|group-failed|group-retrying|group-slow|group-unreachable|no-quorum|group-twice|node-dead|node-stopped|node-apart|node-no-ping|no-takeover|no-carrier|not-ready|health-fails|maintenance|node-standby|quorum-ignored"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:

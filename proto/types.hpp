@@ -134,6 +134,16 @@ void load(T& to, auto from, Reader& in) {
     to = static_cast<T>(value);
 }
 
+template <HasValues T>
+void store(T from, auto to, Writer&, OrUnknown) {
+    to.set(static_cast<std::uint32_t>(from));
+}
+template <HasValues T>
+void load(T& to, auto from, Reader&, OrUnknown) {
+    const bool is_known = from.get() <= static_cast<std::uint32_t>(values_of(to).last);
+    to = is_known ? static_cast<T>(from.get()) : T::kUnknown;
+}
+
 // ---- names of things in the cluster
 
 // Counted from 1 on the wire.

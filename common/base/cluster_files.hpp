@@ -44,7 +44,7 @@ struct FilesTopic {
     ReaderKeys sealed_for;
     std::string asks_for;  // the key of the hactl that asks
     ReaderKeys shown_for;
-    std::string not_shown;  // why not
+    std::string not_shown;      // why not
     std::string not_in_effect;  // why the files in force are only on disk here; empty: they are not
     HB_FIELDS(FilesTopic, HB_F(number, OrNone{}), HB_F(sealed, Bytes{limits::kFilesBytes}),
               HB_F(judged, OrNone{}), HB_F(problems, Most{limits::kFilesProblems}), HB_F(asks),
@@ -52,7 +52,8 @@ struct FilesTopic {
               HB_F(reader_with, OrNone{}),
               HB_F(sealed_for, Most{limits::kNodes}, Bytes{kReaderKeyBytes}),
               HB_F(asks_for, Bytes{kReaderKeyBytes}),
-              HB_F(shown_for, Most{limits::kNodes}, Bytes{kReaderKeyBytes}), HB_F(not_shown), HB_F(not_in_effect))
+              HB_F(shown_for, Most{limits::kNodes}, Bytes{kReaderKeyBytes}), HB_F(not_shown),
+              HB_F(not_in_effect))
 };
 inline std::string_view fault(const FilesTopic& topic) {
     return !topic.sealed.empty() && !topic.number ? "sealed: without a number" : "";

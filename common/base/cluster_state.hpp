@@ -15,6 +15,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/base/cause.hpp"
 #include "common/base/cluster_files.hpp"
 #include "common/base/fields.hpp"
 #include "common/base/group_map.hpp"
@@ -186,13 +187,17 @@ struct GroupReport {
     TransitionId transition;
     // Fingerprints of its resources (L9). They are sent only while a peer has another haresources.
     std::vector<std::uint64_t> resources;
+    TroubleKind trouble_kind{};
+    std::string last_failure;  // of a start here, until one succeeds or an admin cleans up
+    bool no_arp = false;       // it has addresses, and no peer can ask the network for any of them
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(start_failed), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
               HB_F(trouble, Shared{}), HB_F(move_to), HB_F(move_back), HB_F(maintenance, OrNone{}),
               HB_F(keepers, Most{limits::kNodes}, Given{}), HB_F(no_carrier), HB_F(port_silent),
               HB_F(transition, OrNone{}), HB_F(ill, Shared{}), HB_F(unchecked),
-              HB_F(gate_rule, Shared{}), HB_F(resources, Most{limits::kResourcesPerGroup}))
+              HB_F(gate_rule, Shared{}), HB_F(resources, Most{limits::kResourcesPerGroup}),
+              HB_F(trouble_kind, OrUnknown{}), HB_F(last_failure, Shared{}), HB_F(no_arp))
 };
 
 // Topic `report`, by hb-resource.
@@ -212,10 +217,13 @@ struct Report {
     std::uint64_t haresources = 0;
     std::set<MacAddress> macs;  // with which this node answers for addresses of groups
     GroupMap<GroupReport> groups;
-    bool is_removing = false;  // what a reload took out is being stopped, or has failed to stop
+    bool is_removing = false;      // what a reload took out is being stopped, or has failed to stop
+    std::string leftover;          // which of that has failed to stop or is left alone, for people
+    bool no_ping_answers = false;  // so this node would take nothing over (G7)
     HB_FIELDS(Report, HB_F(incarnation), HB_F(view), HB_F(standby), HB_F(leaving), HB_F(isolated),
               HB_F(thaws), HB_F(quorum_ignored), HB_F(fence_trouble, Shared{}), HB_F(haresources),
-              HB_F(macs, Most{limits::kMacs}), HB_F(is_removing),
+              HB_F(macs, Most{limits::kMacs}), HB_F(is_removing), HB_F(leftover, Shared{}),
+              HB_F(no_ping_answers),
               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 
@@ -238,9 +246,11 @@ struct Row {
     std::uint32_t reach_moves = 0;        // for hb-ipfail's sake, in a row
     std::optional<MonoTime> reach_moved;  // the newest, by the clock of the author's host
     TransitionId transition;              // that it begins, or carries on
+    Cause cause;                          // of `reason`
+    Duration hold{};                      // the next move for connectivity or health waits so long
     HB_FIELDS(Row, HB_F(version, Given{}), HB_F(owner), HB_F(pred), HB_F(pinned),
               HB_F(pinned_generation), HB_F(reason, Shared{}), HB_F(as_wanted), HB_F(reach_moves),
-              HB_F(reach_moved), HB_F(transition, OrNone{}))
+              HB_F(reach_moved), HB_F(transition, OrNone{}), HB_F(cause, Spread{}), HB_F(hold))
 };
 inline std::string_view fault(const Row& row) {
     return row.pred >= row.version ? "row: older than its predecessor" : "";

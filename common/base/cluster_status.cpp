@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace hb {
 
@@ -33,6 +34,17 @@ std::string join(const std::vector<std::string>& names) {
     for (const std::string& name : names)
         text += (text.empty() ? "" : ", ") + name;
     return text;
+}
+
+void say(GroupSummary& summary, CauseKind kind, std::string reason) {
+    summary.cause = {kind};
+    summary.reason = std::move(reason);
+    summary.remarks.clear();
+}
+
+void remark(GroupSummary& summary, const std::string& text) {
+    for (std::string* to : {&summary.reason, &summary.remarks})
+        *to += (to->empty() ? "" : "; ") + text;
 }
 
 // Tells the story of one group.
@@ -71,6 +83,12 @@ class Story {
             if (word.report->start_failed)
                 summary.cannot_run[word.node->node] =
                     word.report->reason.empty() ? "its start failed" : word.report->reason;
+            if (!word.report->last_failure.empty())
+                summary.failed_before[word.node->node] = word.report->last_failure;
+            if (word.report->unchecked) summary.unchecked.push_back(word.node->node);
+            if (!word.report->trouble.empty())
+                summary.troubles.push_back(
+                    {word.node->node, word.report->trouble_kind, word.report->trouble});
         }
         if (const Word* holder = find_holder())
             held(*holder, summary);
@@ -139,7 +157,14 @@ class Story {
                            .pinned = row_->pinned,
                            .move_away = own->report->move_away,
                            .wanted = own->report->wanted,
-                           .move_to = own->report->move_to};
+                           .move_to = own->report->move_to,
+                           .stays_by_request = row_->as_wanted && row_->as_wanted->no_carrier,
+                           .hold = row_->hold};
+    }
+
+    [[nodiscard]] Cause cause_of_row() const {
+        const bool names_stranger = row_->cause.node && node(*row_->cause.node) == nullptr;
+        return names_stranger ? Cause{} : row_->cause;
     }
 
     [[nodiscard]] std::string table_says() const {
@@ -153,33 +178,40 @@ class Story {
         summary.state = r.state;
         summary.unreachable = r.no_carrier;
         const bool by_table = row_ != nullptr && row_->owner == holder.node->node;
-        if (r.state == GroupState::kFailed)
-            summary.reason =
+        if (r.state == GroupState::kFailed) {
+            say(summary, CauseKind::kStopFailed,
                 fmt::format("{}; no node starts it before 'hactl cleanup {}'",
-                            r.reason.empty() ? "its stop failed" : r.reason, group_.shown());
-        else if (row_ != nullptr && !by_table && !view_.accepted->contains(holder.node->node))
-            summary.reason = fmt::format("{} is heard, but is not in the view of {}; {}",
-                                         holder.node->name, author_->name, owner_says());
-        else if (row_ != nullptr && !by_table)
+                            r.reason.empty() ? "its stop failed" : r.reason, group_.shown()));
+        } else if (row_ != nullptr && !by_table && !view_.accepted->contains(holder.node->node)) {
+            say(summary, CauseKind::kOutsideView,
+                fmt::format("{} is heard, but is not in the view of {}; {}", holder.node->name,
+                            author_->name, owner_says()));
+        } else if (row_ != nullptr && !by_table) {
+            summary.cause = cause_of_row();
             summary.reason = fmt::format("{} lets go for {}: {}", holder.node->name,
                                          name(row_->owner), table_says());
-        else if (r.state == GroupState::kStopping)
-            summary.reason = r.reason.empty() ? "it is being stopped" : r.reason;
-        else if (by_table)
+        } else if (r.state == GroupState::kStopping) {
+            say(summary, CauseKind::kStopping, r.reason.empty() ? "it is being stopped" : r.reason);
+        } else if (by_table) {
+            summary.cause = cause_of_row();
+            summary.decided_by = author_->node;
             summary.reason = table_says();
-        else
-            summary.reason = fmt::format("{}; no table for the present view yet",
-                                         r.reason.empty() ? "it runs there" : r.reason);
-        if (!r.trouble.empty()) summary.reason += "; " + r.trouble;
+        } else {
+            say(summary, CauseKind::kUndecided,
+                fmt::format("{}; no table for the present view yet",
+                            r.reason.empty() ? "it runs there" : r.reason));
+        }
+        if (!r.trouble.empty()) remark(summary, r.trouble);
+        if (!r.last_failure.empty()) remark(summary, "at its last try there, " + r.last_failure);
         if (r.no_carrier)
-            summary.reason += "; the cable of its network is out there: no client reaches it";
-        if (!r.ill.empty()) summary.reason += "; its health check fails there: " + r.ill;
+            remark(summary, "the cable of its network is out there: no client reaches it");
+        if (!r.ill.empty()) remark(summary, "its health check fails there: " + r.ill);
         if (r.weak_evidence)
-            summary.reason += "; started on weak evidence: its network was silent altogether";
+            remark(summary, "started on weak evidence: its network was silent altogether");
         for (const Word& other : heard_)
             if (other.node != holder.node && holds(other.report->state))
-                summary.reason += fmt::format("; also {} on {}", to_string(other.report->state),
-                                              other.node->name);
+                remark(summary, fmt::format("also {} on {}", to_string(other.report->state),
+                                            other.node->name));
     }
 
     // To be known before they are needed.
@@ -187,18 +219,15 @@ class Story {
         for (const Word& word : heard_) {
             const GroupReport& r = *word.report;
             if (r.port_silent && !r.no_carrier)
-                summary.reason +=
-                    fmt::format("{}it goes back to {} when the switch passes packets to that node",
-                                summary.reason.empty() ? "" : "; ", word.node->name);
+                remark(summary,
+                       fmt::format("it goes back to {} when the switch passes packets to that node",
+                                   word.node->name));
             if (r.state == GroupState::kStopped && !r.trouble.empty())
-                summary.reason += fmt::format("{}on {}, {}", summary.reason.empty() ? "" : "; ",
-                                              word.node->name, r.trouble);
-            if (word.node->node == summary.owner || !r.start_failed || r.reason.empty() ||
-                summary.reason.find(r.reason) != std::string::npos)
-                continue;
-            summary.reason +=
-                fmt::format("{}{} cannot have it: {}", summary.reason.empty() ? "" : "; ",
-                            word.node->name, r.reason);
+                remark(summary, fmt::format("on {}, {}", word.node->name, r.trouble));
+            const bool is_said =
+                word.node->node == summary.owner || summary.cause.kind == CauseKind::kStartFailed;
+            if (r.start_failed && !r.reason.empty() && !is_said)
+                remark(summary, fmt::format("{} cannot have it: {}", word.node->name, r.reason));
         }
     }
 
@@ -224,18 +253,19 @@ class Story {
         }
         if (!kept.empty() && find_holder() == nullptr) {
             summary.state = GroupState::kUnknown;
-            summary.reason = kept + (newest.on ? "" : "; " + summary.reason);
+            say(summary, CauseKind::kOwnerSilent, kept + (newest.on ? "" : "; " + summary.reason));
         }
         if (!newest.on) return;
         const bool rests = kept.empty() && summary.state == GroupState::kStopped;
-        if (rests) summary.reason = "no node starts it in maintenance";
-        summary.reason += "; in maintenance: left alone until 'hactl maintenance off'";
+        if (rests) say(summary, CauseKind::kMaintenance, describe(CauseKind::kMaintenance, {}));
+        remark(summary, "in maintenance: left alone until 'hactl maintenance off'");
     }
 
     void asked(const Word& asking, GroupSummary& summary) const {
         summary.state = GroupState::kUnknown;
         if (row_ != nullptr && row_->owner == asking.node->node) summary.owner = asking.node->node;
-        summary.reason = fmt::format("{} is asking what runs there", asking.node->name);
+        say(summary, CauseKind::kAsking,
+            fmt::format("{} is asking what runs there", asking.node->name));
     }
 
     // Nobody that is heard has it, the table names somebody.
@@ -244,9 +274,9 @@ class Story {
         const NodeView* node_of_owner = node(row_->owner);
         if (node_of_owner == nullptr || !is_heard(*node_of_owner)) {
             summary.state = GroupState::kUnknown;
-            summary.reason = silent_holders_.empty()
-                                 ? fmt::format("{} was to start it and is silent", owner)
-                                 : silent_says();
+            say(summary, CauseKind::kOwnerSilent,
+                silent_holders_.empty() ? fmt::format("{} was to start it and is silent", owner)
+                                        : silent_says());
             return;
         }
         summary.owner = row_->owner;
@@ -255,10 +285,10 @@ class Story {
         if (word != nullptr && word->report->gate_reason.empty() && word->report->start_failed)
             failures(summary);
         else
-            summary.reason = owner_says();
+            say(summary, CauseKind::kWaits, owner_says());
         if (word != nullptr && !word->report->gate_reason.empty())
             summary.blocked_by = word->report->gate_rule.empty() ? "T9" : word->report->gate_rule;
-        if (!silent_holders_.empty()) summary.reason += "; " + silent_says();
+        if (!silent_holders_.empty()) remark(summary, silent_says());
     }
 
     // Why the node that the table names has not started it.
@@ -275,6 +305,7 @@ class Story {
 
     // It failed wherever it was tried.
     void failures(GroupSummary& summary) const {
+        summary.cause = {CauseKind::kStartFailed};
         bool given_up = true;
         for (const Word& word : heard_) {
             if (!word.report->start_failed) {
@@ -295,9 +326,10 @@ class Story {
     // Nobody that is heard has it, and no table names anybody.
     void nobody(GroupSummary& summary) const {
         summary.state = heard_.empty() ? GroupState::kUnknown : GroupState::kStopped;
+        summary.cause = {CauseKind::kUndecided};
         if (!silent_holders_.empty()) {
             summary.state = GroupState::kUnknown;
-            summary.reason = silent_says();
+            say(summary, CauseKind::kOwnerSilent, silent_says());
         } else if (!view_.accepted) {
             summary.reason = "no view yet" + waiting_for_nodes();
         } else if (heard_.empty()) {
@@ -360,6 +392,9 @@ NodeSummary compose_node(const NodeView& from, const StatusView& view, MonoTime 
         to.standby = from.report->standby;
         to.isolated = from.report->isolated;
         to.fence_trouble = from.report->fence_trouble;
+        to.is_removing = from.report->is_removing;
+        to.leftover = from.report->leftover;
+        to.no_ping_answers = from.report->no_ping_answers;
     }
     const auto self = std::ranges::find(view.nodes, view.self, &NodeView::node);
     if (self != view.nodes.end() && from.status != NodeStatus::kDead)
@@ -400,18 +435,36 @@ bool is_removing(const StatusView& view, const std::vector<ConfiguredGroup>& gro
                                         }) > std::ranges::count_if(groups, is_held);
 }
 
+std::vector<NodeId> nodes_named_by(const GroupSummary& g) {
+    std::vector<NodeId> all = g.unchecked;
+    all.push_back(g.preferred);
+    for (const std::optional<NodeId>& node : {g.owner, g.cause.node, g.decided_by})
+        if (node) all.push_back(*node);
+    if (!g.by_node.empty()) all.push_back(g.by_node.rbegin()->first);
+    for (const auto* texts : {&g.cannot_run, &g.ill, &g.cut_off, &g.failed_before})
+        if (!texts->empty()) all.push_back(texts->rbegin()->first);
+    for (const GroupTroubleOn& trouble : g.troubles)
+        all.push_back(trouble.node);
+    return all;
+}
+
 }  // namespace
+
+bool is_served(const GroupSummary& group) {
+    if (group.state != GroupState::kRunning || !group.owner || group.unreachable) return false;
+    const auto has_failed = [&](const GroupTroubleOn& trouble) {
+        return trouble.node == group.owner &&
+               (trouble.kind == TroubleKind::kRestarting || trouble.kind == TroubleKind::kFailed);
+    };
+    return !group.ill.contains(*group.owner) && std::ranges::none_of(group.troubles, has_failed);
+}
 
 std::string_view fault(const ClusterStatus& status) {
     const std::size_t known = status.nodes.size();
     const auto is_stranger = [&](NodeId node) { return rank(node) >= known; };
     if (is_stranger(status.self)) return "self: not among the nodes";
     for (const GroupSummary& g : status.groups)
-        if (is_stranger(g.preferred) || (g.owner && is_stranger(*g.owner)) ||
-            (!g.by_node.empty() && is_stranger(g.by_node.rbegin()->first)) ||
-            (!g.cannot_run.empty() && is_stranger(g.cannot_run.rbegin()->first)) ||
-            (!g.ill.empty() && is_stranger(g.ill.rbegin()->first)) ||
-            (!g.cut_off.empty() && is_stranger(g.cut_off.rbegin()->first)))
+        if (std::ranges::any_of(nodes_named_by(g), is_stranger))
             return "group: of a node that is not among the nodes";
     if (status.view && is_stranger(status.view->coordinator))
         return "coordinator: not among the nodes";

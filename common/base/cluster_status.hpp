@@ -45,11 +45,15 @@ struct NodeSummary {
     ConfigDifference config_differs;  // from that of the node that was asked
     std::vector<CheckState> checks;   // of health; none of a node that is not heard
     Release release;                  // not known of a node that is dead
+    // These three as in Report.
+    bool is_removing = false;
+    std::string leftover = {};
+    bool no_ping_answers = false;
     HB_FIELDS(NodeSummary, HB_F(name, Name{limits::kNodeNameBytes}), HB_F(status), HB_F(in_view),
               HB_F(standby), HB_F(leaving), HB_F(isolated), HB_F(heard_ago),
               HB_F(links, Most{limits::kMedia}), HB_F(fence_trouble),
               HB_F(config_differs, Spread{}), HB_F(checks, Most{limits::kHealthChecks}),
-              HB_F(release, Spread{}))
+              HB_F(release, Spread{}), HB_F(is_removing), HB_F(leftover), HB_F(no_ping_answers))
 };
 
 // A ping node, as the node that was asked sees it.
@@ -71,8 +75,17 @@ struct GroupCourse {
     bool move_away = false;  // these three as in GroupReport
     bool wanted = false;
     std::optional<NodeId> move_to;
+    bool stays_by_request = false;  // an admin sent it there although a check failed there
+    Duration hold{};                // as in Row
     HB_FIELDS(GroupCourse, HB_F(destination), HB_F(pinned), HB_F(move_away), HB_F(wanted),
-              HB_F(move_to))
+              HB_F(move_to), HB_F(stays_by_request), HB_F(hold))
+};
+
+struct GroupTroubleOn {
+    NodeId node{};
+    TroubleKind kind{};
+    std::string text;
+    HB_FIELDS(GroupTroubleOn, HB_F(node), HB_F(kind, OrUnknown{}), HB_F(text))
 };
 
 struct GroupSummary {
@@ -101,6 +114,13 @@ struct GroupSummary {
     std::string blocked_by;             // the rule of the protocol that keeps it from being started
     // None: the table has no row, this node has not reported, or its daemons are older than 0.2.0.
     std::optional<GroupCourse> course;
+    Cause cause = {};                       // with which `reason` begins
+    std::optional<NodeId> decided_by = {};  // the coordinator, if that is a decision of its table
+    std::string remarks = {};               // the rest of `reason`
+    std::vector<GroupTroubleOn> troubles = {};
+    std::map<NodeId, std::string> failed_before =
+        {};                              // nodes that may try again, and why it failed
+    std::vector<NodeId> unchecked = {};  // nodes where a health check of it has no result yet
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     HB_FIELDS(GroupSummary, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(preferred), HB_F(owner),
               HB_F(state), HB_F(reason, Sentence{limits::kEventTextBytes}), HB_F(age),
@@ -109,8 +129,15 @@ struct GroupSummary {
               HB_F(label, NameOrNone{limits::kGroupNameBytes}), HB_F(unreachable),
               HB_F(cannot_run, Most{limits::kNodes}, Given{}), HB_F(shares),
               HB_F(ill, Most{limits::kNodes}, Given{}), HB_F(blocked_by),
-              HB_F(cut_off, Most{limits::kNodes}, Given{}), HB_F(course))
+              HB_F(cut_off, Most{limits::kNodes}, Given{}), HB_F(course), HB_F(cause, Spread{}),
+              HB_F(decided_by), HB_F(remarks, Sentence{limits::kEventTextBytes}),
+              HB_F(troubles, Most{limits::kNodes}),
+              HB_F(failed_before, Most{limits::kNodes}, Given{}),
+              HB_F(unchecked, Most{limits::kNodes}))
 };
+
+// Whether clients have the service of the group now. Status, page, metrics and messages go by this.
+[[nodiscard]] bool is_served(const GroupSummary& group);
 
 // The majority rule, as the node that was asked sees it: no group is started where fewer nodes than
 // `needed` are in the view, unless an admin said so for this view ("hactl quorum ignore").
@@ -131,10 +158,11 @@ struct WitnessSummary {
     std::optional<WitnessDoubt> doubt = {};  // none: the daemons are those of 0.1.0
     Duration round_trip{};                   // zero: not known
     Duration longest_round_trip{};           // with which it counts
+    WitnessSilence silence{};                // why it is not heard
     [[nodiscard]] bool counts() const { return word.step() == WitnessWord::Step::kWith; }
     HB_FIELDS(WitnessSummary, HB_F(host, Name{limits::kEventTextBytes}), HB_F(heard),
               HB_F(word, Spread{}), HB_F(vote), HB_F(doubt), HB_F(round_trip),
-              HB_F(longest_round_trip))
+              HB_F(longest_round_trip), HB_F(silence, OrUnknown{}))
 };
 
 struct ClusterStatus {
@@ -147,9 +175,14 @@ struct ClusterStatus {
     std::optional<QuorumSummary> quorum;    // none: the rule does not apply
     std::optional<WitnessSummary> witness;  // none: ha.cf names none
     bool is_removing = false;  // what a reload took out of haresources is not gone from this node
+    // Keys of the problems that are still young enough to be steps of a change
+    // (common/status/passing.hpp). The daemons of 0.1.0 do not know of those.
+    std::vector<std::uint64_t> passing = {};
+    bool knows_passing = false;
     HB_FIELDS(ClusterStatus, HB_F(self), HB_F(nodes, Most{limits::kNodes}),
               HB_F(groups, Most{limits::kGroups}), HB_F(view), HB_F(installed),
-              HB_F(pings, Most{limits::kPingNodes}), HB_F(quorum), HB_F(witness), HB_F(is_removing))
+              HB_F(pings, Most{limits::kPingNodes}), HB_F(quorum), HB_F(witness), HB_F(is_removing),
+              HB_F(passing, Most{limits::kPassingProblems}), HB_F(knows_passing))
 };
 // All that it names is among its nodes.
 [[nodiscard]] std::string_view fault(const ClusterStatus& status);

@@ -55,7 +55,8 @@ struct DeadtimeOrNone {};  // 0: not said
 struct OrNever {};         // kNever is left out
 struct Undecided {};       // as OrNever, and kForever is said in a field `undecided`
 struct YesOrNo {};         // 1 or 2; 0: not given
-struct Inverted {};        // the default is true here, and false on the wire
+struct OrUnknown {};  // of an enum that begins with kUnknown, which stands for later values too
+struct Inverted {};   // the default is true here, and false on the wire
 
 // ---- of parts
 

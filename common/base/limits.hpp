@@ -16,6 +16,7 @@ inline constexpr std::size_t kGroupNameBytes = 255;  // one haresources word
 inline constexpr std::size_t kReasonBytes = 200;     // a sentence, not an essay
 inline constexpr std::size_t kResourcesPerGroup = 2000;
 inline constexpr std::size_t kResourcesReported = 4096;  // of all groups, in one report
+inline constexpr std::size_t kPassingProblems = 4096;    // in one status
 inline constexpr std::size_t kBodyBytes =
     512 * 1024;                                  // plain text of one frame, over all its parts
 inline constexpr std::size_t kPartBytes = 1300;  // a datagram that needs no IP fragment

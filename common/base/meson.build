@@ -1,8 +1,7 @@
 common_sources += files(
   'cluster_status.cpp', 'fingerprint.cpp', 'group_change.cpp', 'text.cpp', 'to_string.cpp',
-  'transition.cpp', 'ip_address.cpp', 'markup.cpp', 'verdict.cpp', 'reload_outcome.cpp',
+  'transition.cpp', 'ip_address.cpp', 'markup.cpp', 'cause.cpp', 'reload_outcome.cpp',
 )
-daemon_sources += files('incident.cpp')
 
 # Included as "common/base/version.hpp".
 configure_file(input: 'version.hpp.in', output: 'version.hpp', configuration: {

@@ -42,6 +42,16 @@ enum class WitnessDoubt : std::uint8_t {
 };
 HB_VALUES(WitnessDoubt, kNone, kOtherNode)
 
+// Why a node has no answer of the witness.
+enum class WitnessSilence : std::uint8_t {
+    kUnknown,
+    kNoName,        // its name is not resolved
+    kNoRoute,       // the kernel does not send to it
+    kNotListening,  // its host says that no program has the port
+    kNoAnswer,      // a firewall, a dead host or another key
+};
+HB_VALUES(WitnessSilence, kUnknown, kNoAnswer)
+
 // Q12: the longest round trip with which a lease from the witness is renewed before it ends, also
 // if one frame is lost and hb-comm tells of the next one an eighth of the deadtime late.
 [[nodiscard]] constexpr Duration longest_witness_round_trip(Duration deadtime, Duration keepalive) {

@@ -13,4 +13,9 @@ enum class Uncovered : std::uint8_t {
 };
 [[nodiscard]] Uncovered uncovered(const Settings& settings, NodeId self, const Group& group);
 
+// Whether nodes that lose sight of each other may both run the group, in a cluster of any size.
+// `no_arp`: its addresses are on interfaces without neighbours, so they are no evidence.
+[[nodiscard]] bool may_run_twice(const Settings& settings, NodeId self, const Group& group,
+                                 bool no_arp);
+
 }  // namespace hb::config

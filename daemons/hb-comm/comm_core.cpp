@@ -160,14 +160,26 @@ void CommCore::Impl::measure_links(bool awake, MonoTime now, Out& out) {
                                 .lost = loss.lost,
                                 .lost_there = there},
                     .trouble = losses.detail(node, link),
-                    .refused = links.up(node, link) ? std::string() : refused_on(link, now)},
+                    .refused = links.up(node, link) ? std::string() : refused_on(node, link, now)},
                 out);
         }
     }
 }
 
-// Which peer they are of cannot be known.
-std::string CommCore::Impl::refused_on(LinkId link, MonoTime now) const {
+// Such frames prove nothing, so only their address tells whose they are. Another cluster may share
+// the network. A peer that was never heard on the link may be any sender.
+void CommCore::Impl::take(const FramesRefused& m, MonoTime now, Out& out) {
+    for (auto& [node, peer] : peers) {
+        const auto known = peer.sends_from.find(m.link);
+        if (known == peer.sends_from.end() || known->second.to_string() == m.from)
+            peer.refused[m.link] = {fmt::format("frames of {} are refused: {}", m.from, m.reason),
+                                    now};
+    }
+    if (m.count > 0) to_membership(ipc::BadFramesSeen{m.reason, m.count}, out);
+}
+
+std::string CommCore::Impl::refused_on(NodeId peer, LinkId link, MonoTime now) const {
+    const auto& refused = peers.at(peer).refused;
     const auto it = refused.find(link);
     const bool is_new = it != refused.end() && now - it->second.second < kRefusalCounts;
     return is_new ? it->second.first : std::string();
@@ -175,7 +187,7 @@ std::string CommCore::Impl::refused_on(LinkId link, MonoTime now) const {
 
 void CommCore::Impl::tell_refused(NodeId peer, MonoTime now, Out& out) {
     for (std::size_t i = 0; i < settings.link_interfaces.size(); ++i)
-        if (std::string why = refused_on(link_id(i), now); !why.empty())
+        if (std::string why = refused_on(peer, link_id(i), now); !why.empty())
             to_membership(
                 ipc::LinkMeasured{.peer = peer, .link = link_id(i), .refused = std::move(why)},
                 out);

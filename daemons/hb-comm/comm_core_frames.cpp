@@ -114,8 +114,10 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
         figures.new_life(node);
         links.new_life(node);
     }
-    if (judgement.good() || judgement.link_works)
+    if (judgement.good() || judgement.link_works) {
         figures.arrived(node, arrived.link, arrived.header.sequence, now);
+        if (arrived.from) peer->sends_from[arrived.link] = *arrived.from;
+    }
     if (!judgement.good()) {
         count_refused(arrived, judgement.verdict, now, out);
         if (judgement.link_works) link_heard(node, arrived.link, now);

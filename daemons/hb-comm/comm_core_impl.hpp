@@ -42,6 +42,9 @@ struct Peer {
     PeerOrder order;
     PeerTopics topics;
     FrameNews news;
+    std::map<LinkId, IpAddress> sends_from;
+    // Why frames that may be its own are refused, and when that was last.
+    std::map<LinkId, std::pair<std::string, MonoTime>> refused;
     MonoTime received = kNever;   // newest good frame
     bool named_as_heard = false;  // in our newest frame
     // The first of its present life that came when we had been here for a while; 0: none yet.
@@ -81,10 +84,8 @@ struct CommCore::Impl {
     void take(const LinkHasRoom& room, MonoTime now, Out& out);
     void take(const OldHeartbeatSeen& seen, MonoTime now, Out& out);
     void take(const NewTimings& timings, MonoTime now, Out& out);
-    void take(const FramesRefused& m, MonoTime now, Out& out) {
-        refused[m.link] = {fmt::format("frames of {} are refused: {}", m.from, m.reason), now};
-        if (m.count > 0) to_membership(ipc::BadFramesSeen{m.reason, m.count}, out);
-    }
+    void take(const FramesRefused& m, MonoTime now, Out& out);
+    void take(const ipc::WitnessSilent& silent, MonoTime, Out& out) { to_membership(silent, out); }
     void take(const WitnessArrived& arrived, MonoTime now, Out& out);
     void take(const ipc::AskWitness& ask, MonoTime now, Out& out);
 
@@ -132,7 +133,7 @@ struct CommCore::Impl {
     void settle_links(MonoTime now, bool timed, Out& out);
     void measure_links(bool awake, MonoTime now, Out& out);
     void tell_refused(NodeId peer, MonoTime now, Out& out);
-    [[nodiscard]] std::string refused_on(LinkId link, MonoTime now) const;
+    [[nodiscard]] std::string refused_on(NodeId peer, LinkId link, MonoTime now) const;
     void to_membership(ipc::CommToMembership message, Out& out) const {
         if (membership_here) out.emplace_back(std::move(message));
     }
@@ -171,7 +172,6 @@ struct CommCore::Impl {
     std::optional<WitnessLink> witness;  // none is configured
     LinkFigures figures;
     LinkLosses losses;
-    std::map<LinkId, std::pair<std::string, MonoTime>> refused;  // frames, why, and when last
     MonoTime measure_next{};
     AddressWatch addresses;
     IgnoredAnswers ignored;

@@ -76,7 +76,8 @@ HostNetwork::HostNetwork(skeleton::Process& process, const ipc::Setup& setup)
             process, setup, setup.keys->witness,
             [this](const FrameHeader& header, const WitnessFrame& frame, bool is_by_group) {
                 on_input_(WitnessArrived{header, frame, is_by_group});
-            });
+            },
+            [this](WitnessSilence why) { on_input_(ipc::WitnessSilent{why}); });
 }
 
 MediumContext HostNetwork::media_context() {

@@ -70,7 +70,11 @@ ipc::FenceState FenceCore::state_of(const Job& job) const {
                           .generation = job.wish.generation,
                           .phase = ipc::FencePhase::kTrying,
                           .failed = job.failed,
-                          .text = job.problem};
+                          .text = job.problem,
+                          .needs_human = job.human_asked && job.problem.empty()};
+    if (state.needs_human)
+        state.text =
+            fmt::format("waiting for a human: hactl fence confirm {}", name_of(job.wish.peer));
     if (job.stage == Stage::kPause) state.phase = ipc::FencePhase::kWaiting;
     if (job.stage == Stage::kConfirmed) {
         state.phase = ipc::FencePhase::kConfirmed;
@@ -162,8 +166,6 @@ void FenceCore::next_level(Job& job, MonoTime now, Out& out) {
 
 void FenceCore::ask_human(Job& job, Out& out) {
     const std::string& node = name_of(job.wish.peer);
-    if (job.problem.empty())
-        job.problem = fmt::format("waiting for a human: hactl fence confirm {}", node);
     if (job.human_asked) return;
     job.human_asked = true;
     out.emplace_back(event(Level::kCrit, "operator-needed", node,
@@ -181,18 +183,19 @@ void FenceCore::try_failed(Job& job, MonoTime now, Out& out) {
     job.stage = Stage::kPause;
     job.until = now + pause;
     job.devices.clear();
-    if (job.problem.empty()) job.problem = "no device for it";
+    if (job.problem.empty() && !job.human_asked) job.problem = "no device for it";
     // With humans alone there is nothing that could fail.
     const bool only_humans =
         std::ranges::none_of(settings_.fencing.devices, [&](const config::FenceDevice& d) {
             return !d.is_human() && d.serves(settings_.self, job.wish.peer);
         });
+    const ipc::FenceState state = state_of(job);
     if (!only_humans)
         out.emplace_back(event(Level::kError, "fencing-failed", node,
                                fmt::format("STONITH of {} failed.  Retrying in {} (try {}: {})",
-                                           node, hb::to_string(pause), job.failed, job.problem),
-                               job.problem));
-    out.emplace_back(state_of(job));
+                                           node, hb::to_string(pause), job.failed, state.text),
+                               state.text));
+    out.emplace_back(state);
 }
 
 void FenceCore::call_of_job(Job& job, const Call& call, const CallDone& done, MonoTime now,

@@ -413,11 +413,13 @@ std::vector<std::string> FilesAgreement::reloads_that_failed() const {
     std::vector<std::string> failed;
     const auto consider = [&](NodeId node, const FilesTopic& topic) {
         if (!topic.not_in_effect.empty())
-            failed.push_back(fmt::format("{} ({})", settings_.node_names[rank(node)], topic.not_in_effect));
+            failed.push_back(
+                fmt::format("{} ({})", settings_.node_names[rank(node)], topic.not_in_effect));
     };
     consider(settings_.self, topic_);
     for (const Peer& p : peers_)
-        if (p.node != settings_.self && p.published.files && reader_of(p) && files_of(p) == offer_->made.number)
+        if (p.node != settings_.self && p.published.files && reader_of(p) &&
+            files_of(p) == offer_->made.number)
             consider(p.node, p.published.files->value);
     return failed;
 }

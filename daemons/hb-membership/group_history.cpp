@@ -18,9 +18,9 @@ bool holds(GroupState state) {
     return state != GroupState::kStopped && state != GroupState::kUnknown;
 }
 
-// How far a fencing is changes often.
-std::string stem(const std::string& reason) {
-    return reason.substr(0, reason.find(" ("));
+// The reason of G5 tells how far a fencing is, and changes often.
+const std::string& wait_of(const GroupReport& said) {
+    return said.gate_rule == "G5" ? said.gate_rule : said.gate_reason;
 }
 
 }  // namespace
@@ -53,8 +53,7 @@ void GroupHistory::note(Known& group, GroupMoment moment) const {
         moments.pop_front();
 }
 
-void GroupHistory::note_wait(Known& group, Seen& seen, GroupMoment moment) {
-    std::string wait = stem(moment.reason);
+void GroupHistory::note_wait(Known& group, Seen& seen, std::string wait, GroupMoment moment) {
     if (wait == seen.wait) {
         // The same, with another number in it.
         if (!wait.empty() && !group.moments.empty() &&
@@ -105,7 +104,7 @@ void GroupHistory::see(NodeId node, const Report& report, std::int64_t now_ns) {
                          .reason = said.reason});
         }
         seen.first = seen.first && said.state == GroupState::kUnknown;
-        note_wait(group, seen,
+        note_wait(group, seen, wait_of(said),
                   {.at_ns = now_ns,
                    .kind = MomentKind::kWaits,
                    .node = node,

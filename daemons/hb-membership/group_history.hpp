@@ -51,7 +51,7 @@ class GroupHistory {
     };
     [[nodiscard]] static bool says_the_same(const GroupReport& a, const GroupReport& b);
     void note(Known& group, GroupMoment moment) const;
-    void note_wait(Known& group, Seen& seen, GroupMoment moment);
+    void note_wait(Known& group, Seen& seen, std::string wait, GroupMoment moment);
 
     std::int64_t began_ns_;
     std::size_t most_ = 0;  // moments of one group

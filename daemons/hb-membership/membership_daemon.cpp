@@ -54,6 +54,14 @@ std::vector<GroupName> group_names(const config::Settings& settings) {
     return names;
 }
 
+bool has_no_arp(const StatusView& view, const GroupName& group) {
+    return std::ranges::any_of(view.nodes, [&](const NodeView& node) {
+        if (!node.report) return false;
+        const auto said = node.report->groups.find(group);
+        return said != node.report->groups.end() && said->second.no_arp;
+    });
+}
+
 std::optional<std::pair<std::string, std::uint16_t>> way_to_witness(
     const config::Settings& settings) {
     if (!settings.witness) return std::nullopt;
@@ -74,6 +82,7 @@ MembershipDaemon::MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup
       pings_here_(setup.settings.pings),
       ipfail_news_(setup.self),
       release_(host.clock(), [this]() noexcept { release(); }),
+      passing_ends_(host.clock(), [this]() noexcept { control_.changed(); }),
       control_(
           host, std::move(clients), Identity{::getuid(), ::getgid(), setup.lookers},
           [this](MonoTime now) { return compose(now); },
@@ -93,8 +102,8 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
     if (setup_.settings.has_quorum()) status.quorum = quorum_in(view);
     for (std::size_t g = 0; g < status.groups.size(); ++g)
         status.groups[g].may_run_twice =
-            config::uncovered(setup_.settings, setup_.self, setup_.settings.groups[g]) ==
-            config::Uncovered::kCut;
+            config::may_run_twice(setup_.settings, setup_.self, setup_.settings.groups[g],
+                                  has_no_arp(view, status.groups[g].name));
     if (setup_.settings.witness && view.witness)
         status.witness = WitnessSummary{.host = setup_.settings.witness->host,
                                         .heard = view.witness->is_heard,
@@ -103,9 +112,12 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
                                         .doubt = view.witness->doubt,
                                         .round_trip = view.witness->round_trip,
                                         .longest_round_trip = longest_witness_round_trip(
-                                            setup_.settings.deadtime, setup_.settings.keepalive)};
+                                            setup_.settings.deadtime, setup_.settings.keepalive),
+                                        .silence = witness_silence_};
     status.pings = pings_here_.summaries(now);
     ages_.fill(status, now);
+    passing_.fill(status, now);
+    passing_ends_.arm(passing_.next_deadline());
     return status;
 }
 
@@ -184,6 +196,13 @@ void MembershipDaemon::from_comm(ipc::CommToMembership message) {
             [this](const ipc::LinkMeasured& measured) {
                 handle(measured);
                 control_.figures_changed();
+            },
+            [this](const ipc::WitnessSilent& silent) {
+                if (std::exchange(witness_silence_, silent.why) != silent.why) control_.changed();
+            },
+            [this](const ipc::WitnessSeen& seen) {
+                witness_silence_ = WitnessSilence::kUnknown;
+                handle(seen);
             },
             [this](const ipc::BadFramesSeen& bad) { control_.tell(facts::frames_refused(bad)); },
             [this](const auto& other) { handle(other); }},

@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "common/base/cluster_status.hpp"
+#include "common/status/passing.hpp"
 #include "daemons/hb-membership/control_server.hpp"
 #include "daemons/hb-membership/edge.hpp"
 #include "daemons/hb-membership/group_history.hpp"
@@ -77,6 +78,8 @@ class MembershipDaemon final
     GroupNews group_news_;
     GroupHistory history_;
     StatusAges ages_;
+    PassingProblems passing_;
+    WitnessSilence witness_silence_{};
     Outages outages_;
     PingNodes pings_here_;
     IpfailNews ipfail_news_;
@@ -86,6 +89,7 @@ class MembershipDaemon final
     std::vector<ipc::MembershipToResource> pending_;  // ... and these, behind it
     std::optional<int> leaving_;                      // the exit code, once hb-resource has gone
     runtime::Timer release_;
+    runtime::Timer passing_ends_;
     ControlServer control_;
 };
 

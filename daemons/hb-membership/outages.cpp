@@ -51,6 +51,9 @@ Event Outages::runs(NodeId node, const GroupName& name, const std::string& shown
                               : gone->from != node ? from + " let it go"
                               : node == self_      ? "it stopped here"
                                                    : "it stopped there");
+    event.fields.emplace_back("HB_AFTER", gone->with_its_node  ? "loss"
+                                          : gone->from != node ? "move"
+                                                               : "stop");
     event.fields.emplace_back(
         "HB_INTERVAL_MS",
         fmt::format("{}", std::chrono::duration_cast<std::chrono::milliseconds>(away).count()));

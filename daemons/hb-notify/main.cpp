@@ -11,7 +11,6 @@
 #include <string>
 #include <vector>
 
-#include "common/base/incident.hpp"
 #include "common/config/redaction.hpp"
 #include "common/log/logger.hpp"
 #include "common/runtime/command_line.hpp"
@@ -19,6 +18,7 @@
 #include "common/runtime/events.hpp"
 #include "common/runtime/private_words.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/status/incident.hpp"
 #include "daemons/hb-notify/group_roles.hpp"
 #include "daemons/hb-notify/hook_runner.hpp"
 #include "daemons/hb-notify/notify_line.hpp"

@@ -9,7 +9,7 @@
 #include <nlohmann/json.hpp>
 #include <string_view>
 
-#include "common/base/incident.hpp"
+#include "common/status/incident.hpp"
 
 namespace hb::notify {
 

@@ -9,7 +9,7 @@
 
 #include "common/base/cluster_status.hpp"
 #include "common/base/event.hpp"
-#include "common/base/verdict.hpp"
+#include "common/status/verdict.hpp"
 
 namespace hb::notify {
 

@@ -11,11 +11,11 @@
 #include <optional>
 #include <string>
 
-#include "common/base/incident.hpp"
 #include "common/log/logger.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/unique_fd.hpp"
+#include "common/status/incident.hpp"
 #include "daemons/hb-web/incident_writer.hpp"
 #include "daemons/hb-web/incidents.hpp"
 

@@ -16,19 +16,6 @@ std::uint64_t number_of(const std::string& text) {
     return whole_number<std::uint64_t>(text).value_or(0);
 }
 
-// "table of node1: node2 has no carrier for it; ...": "a node has no carrier for it". Few texts, as
-// a label of Prometheus wants it.
-std::string cause_of(const GroupSummary& group, const ClusterStatus& status) {
-    constexpr std::string_view kTable = "table of ";
-    std::string_view text = group.reason;
-    if (text.starts_with(kTable) && text.contains(": ")) text.remove_prefix(text.find(": ") + 2);
-    std::string cause(text.substr(0, text.find(';')));
-    for (const NodeSummary& node : status.nodes)
-        if (const std::size_t at = cause.find(node.name); at != std::string::npos)
-            cause.replace(at, node.name.size(), "a node");
-    return cause;
-}
-
 }  // namespace
 
 bool Incidents::see(const Event& event, std::int64_t now_ms) {
@@ -49,10 +36,13 @@ bool Incidents::see(const Event& event, std::int64_t now_ms) {
 
 void Incidents::count_moves(const ClusterStatus& status) {
     for (const GroupSummary& group : status.groups) {
-        if (group.state != GroupState::kRunning || !group.owner) continue;
+        // The cause of a move is known when the table of the new view is.
+        if (group.state != GroupState::kRunning || !group.owner ||
+            group.cause.kind == CauseKind::kUndecided)
+            continue;
         const std::string& owner = status.nodes.at(rank(*group.owner)).name;
         const std::string before = std::exchange(owners_[group.name], owner);
-        if (!before.empty() && before != owner) ++moves_[{group.name, cause_of(group, status)}];
+        if (!before.empty() && before != owner) ++moves_[{group.name, group.cause.kind}];
     }
 }
 

@@ -12,14 +12,10 @@
 
 #include "common/base/cluster_status.hpp"
 #include "common/base/event.hpp"
-#include "common/base/incident.hpp"
 #include "common/base/time.hpp"
+#include "common/status/incident.hpp"
 
 namespace hb::web {
-
-[[nodiscard]] inline bool is_served(const GroupSummary& group) {
-    return group.state == GroupState::kRunning && !group.unreachable;
-}
 
 class Incidents {
   public:
@@ -51,7 +47,7 @@ class Incidents {
     [[nodiscard]] const Counts& bad_frames() const { return bad_frames_; }        // by reason
     [[nodiscard]] const Counts& started_again() const { return started_again_; }  // by program
     // Moves from node to node, by group and cause.
-    [[nodiscard]] const std::map<std::pair<GroupName, std::string>, std::uint64_t>& moves() const {
+    [[nodiscard]] const std::map<std::pair<GroupName, CauseKind>, std::uint64_t>& moves() const {
         return moves_;
     }
 
@@ -70,7 +66,7 @@ class Incidents {
     std::map<std::string, Starts> starts_;
     Counts late_, bad_frames_, started_again_;
     std::map<GroupName, std::string> owners_;  // the newest that ran the group
-    std::map<std::pair<GroupName, std::string>, std::uint64_t> moves_;
+    std::map<std::pair<GroupName, CauseKind>, std::uint64_t> moves_;
 };
 
 // Of the page about itself.

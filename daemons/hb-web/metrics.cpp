@@ -8,8 +8,8 @@
 #include <map>
 #include <utility>
 
-#include "common/base/verdict.hpp"
 #include "common/base/version.hpp"
+#include "common/status/verdict.hpp"
 
 namespace hb::web {
 
@@ -83,9 +83,16 @@ void write_nodes(const ClusterStatus& status, Exposition& out) {
 void write_links(const ClusterStatus& status, Exposition& out) {
     const auto each = [&](const char* name, const char* help, auto write) {
         out.metric(name, "gauge", help);
-        for (const NodeSummary& node : status.nodes)
-            for (const LinkStatus& link : node.links)
-                write(link, Exposition::Labels{{"node", node.name}, {"link", link.name}});
+        for (const NodeSummary& node : status.nodes) {
+            // Two media on one interface would give one series twice.
+            std::map<std::string_view, unsigned> seen;
+            for (const LinkStatus& link : node.links) {
+                const unsigned number = ++seen[link.name];
+                const std::string label =
+                    number == 1 ? link.name : fmt::format("{}#{}", link.name, number);
+                write(link, Exposition::Labels{{"node", node.name}, {"link", label}});
+            }
+        }
     };
     each("link_up", "Whether heartbeats of the node come on the link.",
          [&](const LinkStatus& l, Exposition::Labels labels) {
@@ -125,6 +132,7 @@ void write_groups(const ClusterStatus& status, Exposition& out) {
         if (!g.blocked_by.empty()) out.value(1, {{"group", g.shown()}, {"rule", g.blocked_by}});
     each("group_reachable", "Whether the group runs where clients reach it.",
          [](const GroupSummary& g) { return g.state == GroupState::kRunning && !g.unreachable; });
+    each("group_served", "Whether clients have the service of the group.", is_served);
     each("group_failed", "Whether the group has failed, and no node starts it.",
          [](const GroupSummary& g) { return g.state == GroupState::kFailed; });
     each("group_maintenance", "Whether the group is left alone.",
@@ -192,8 +200,9 @@ void write_counters(const ClusterStatus& status, const Incidents& incidents, Exp
     out.metric("group_moves_total", "counter",
                "Moves of the group to another node, by their cause.");
     for (const auto& [move, count] : incidents.moves())
-        out.value(static_cast<double>(count),
-                  {{"group", shown(move.first)}, {"cause", move.second}});
+        out.value(static_cast<double>(count), {{"group", shown(move.first)},
+                                               {"cause", describe(move.second, "a node")},
+                                               {"kind", to_string(move.second)}});
     const auto each = [&](const char* name, const char* help, const char* label,
                           const Incidents::Counts& counts) {
         out.metric(name, "counter", help);

@@ -12,7 +12,8 @@
 #include "common/base/group_name.hpp"
 #include "common/base/markup.hpp"
 #include "common/base/text.hpp"
-#include "common/base/verdict.hpp"
+#include "common/status/obstacle.hpp"
+#include "common/status/verdict.hpp"
 
 namespace hb::web {
 
@@ -164,6 +165,7 @@ struct Headline {
 
 Headline headline(const ClusterStatus& status, const std::vector<Problem>& problems,
                   const Incidents& incidents, std::int64_t now_ms) {
+    if (problems.empty()) return {verdict(status, problems), "good"};
     std::vector<std::string_view> away;
     std::int64_t since_ms = now_ms;
     for (const GroupSummary& group : status.groups) {
@@ -178,7 +180,6 @@ Headline headline(const ClusterStatus& status, const std::vector<Problem>& probl
             fmt::format("Outage since {}: clients are without {}{}", clock_of(since_ms, now_ms),
                         fmt::join(away, ", "), more > 0 ? fmt::format(" and {} more", more) : ""),
             "bad"};
-    if (problems.empty()) return {verdict(status, problems), "good"};
     if (problems.front().is_outage) return {"Outage: " + problems.front().text, "bad"};
     return {"Clients are served. " + verdict(status, problems), "odd"};
 }
@@ -193,26 +194,17 @@ void write_now(std::string& page, const std::vector<Problem>& problems, const He
     page += "</ul>\n";
 }
 
-// Empty: it can have the group when its owner fails.
-std::string_view obstacle(const NodeSummary& node, NodeId id, const GroupSummary& group) {
-    if (node.status != NodeStatus::kActive || !node.in_view) return "is not there";
-    if (node.standby) return "is on standby";
-    if (node.isolated || node.leaving) return "is leaving";
-    if (group.cannot_run.contains(id)) return "could not start it";
-    return group.ill.contains(id) ? "has a failing health check" : "";
-}
-
 std::string cover_of(const ClusterStatus& status, const GroupSummary& group) {
     if (!group.owner || !is_served(group) || group.maintenance) return {};
     std::vector<std::string> able, unable;
     for (std::size_t r = 0; r < status.nodes.size(); ++r) {
         const NodeSummary& node = status.nodes[r];
         if (node_id(r) == *group.owner) continue;
-        const std::string_view why = obstacle(node, node_id(r), group);
-        if (why.empty())
+        const Obstacle why = obstacle(status, group, node_id(r));
+        if (why == Obstacle::kNone)
             able.push_back(node.name);
         else
-            unable.push_back(fmt::format("{} {}", node.name, why));
+            unable.push_back(fmt::format("{} {}", node.name, to_string(why)));
     }
     const std::string& owner = status.nodes.at(rank(*group.owner)).name;
     if (!able.empty())
@@ -223,13 +215,12 @@ std::string cover_of(const ClusterStatus& status, const GroupSummary& group) {
                  "odd");
 }
 
-// "table of node1: its preferred node" is what tools say of a decision of the coordinator.
-std::string reason_of(const GroupSummary& group) {
-    constexpr std::string_view kTable = "table of ";
-    const std::size_t colon = group.reason.find(": ");
-    if (!group.reason.starts_with(kTable) || colon == std::string::npos) return group.reason;
-    return fmt::format("{} decided{}", group.reason.substr(kTable.size(), colon - kTable.size()),
-                       group.reason.substr(colon));
+std::string reason_of(const GroupSummary& group, const ClusterStatus& status) {
+    if (!group.decided_by || group.cause.kind == CauseKind::kUnknown) return group.reason;
+    const auto name = [&](NodeId node) { return status.nodes.at(rank(node)).name; };
+    return fmt::format("{} decided: {}{}{}", name(*group.decided_by),
+                       describe(group.cause.kind, group.cause.node ? name(*group.cause.node) : ""),
+                       group.remarks.empty() ? "" : "; ", group.remarks);
 }
 
 void write_groups(std::string& page, const ClusterStatus& status, std::int64_t said_ms,
@@ -248,7 +239,7 @@ void write_groups(std::string& page, const ClusterStatus& status, std::int64_t s
         if (group.unreachable) text += ", and no client reaches it";
         if (group.maintenance) text += ", in maintenance";
         page += row(group.shown(), is_served(group) ? "good" : "bad", text,
-                    small(reason_of(group)) + cover_of(status, group));
+                    small(reason_of(group, status)) + cover_of(status, group));
     }
     page += "</tbody>\n</table>\n</section>\n";
 }

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "common/base/assert.hpp"
-#include "common/base/incident.hpp"
 #include "common/base/text.hpp"
+#include "common/status/incident.hpp"
 #include "daemons/hb-web/page.hpp"
 #include "tests/unit/tools/control/scene.hpp"
 #include "tools/hactl/timeline.hpp"

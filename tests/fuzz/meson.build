@@ -21,7 +21,7 @@ endforeach
 # it sees these branches too.
 readers = []
 foreach folder, names : {
-  'common': ['base/incident', 'runtime/interface_names'],
+  'common': ['status/incident', 'runtime/interface_names'],
   'daemons/hb-health': ['dns_question', 'http_answer'],
   'daemons/hb-web': ['content_policy', 'http_reply', 'incidents', 'page'],
   'daemons/hb-witness': ['witness_core'],

@@ -10,10 +10,12 @@ namespace hb::lab {
 namespace {
 
 // Fails on a node that has /run/no-start or /run/no-stop; takes its time to stop with /run/slow.
+// With /run/stale its start says why it fails, and takes its time.
 constexpr const char* kFailingThing = R"(#!/bin/sh
 here=/run/is-${0##*/}
 case $1 in
-  start) [ -e /run/no-start ] && exit 1; touch $here ;;
+  start) [ -e /run/stale ] && { echo "out of date"; sleep 1; exit 1; }
+    [ -e /run/no-start ] && exit 1; touch $here ;;
   stop) [ -e /run/no-stop ] && exit 1; [ -e /run/slow ] && sleep 2; rm -f $here ;;
   status) [ -e $here ] && echo running || echo stopped ;;
 esac
@@ -107,6 +109,40 @@ TEST_F(Problems, of_a_group_that_starts_nowhere) {
     named(1, "group-down");
 }
 
+TEST_F(Problems, of_a_start_that_is_tried_again) {
+    prepare({.groups = {{1, "10.77.0.100/24/eth0 thing"}}});
+    for (const unsigned n : {1U, 2U})
+        touch(n, "/run/stale");
+    cluster().start_all();
+    named(1, "group-retrying");
+    EXPECT_THAT(hactl(1, {"status", "--check"}, 7), HasSubstr("date)"));
+}
+
+TEST_F(Problems, of_an_address_that_arp_cannot_protect) {
+    run({.groups = {{1, "192.0.2.7/32/lo"}}});
+    named(2, "may-run-twice");
+}
+
+TEST_F(Problems, of_a_standby_without_its_service_cable) {
+    run();
+    node(2).pull(Cable::kService, Carrier::kLost);
+    named(1, "no-carrier");
+}
+
+TEST_F(Problems, of_a_standby_where_a_check_fails) {
+    prepare({.more = {"health all interval=100ms fall=2 rise=2 file /run/ok"}});
+    touch(1, "/run/ok");
+    start_cluster();
+    named(1, "health-fails");
+    for (const Argv& words :
+         {Argv{"standby"}, Argv{"standby", "--stay"}, Argv{"move", kVip, "node2"}})
+        EXPECT_THAT(hactl(1, words, 3), HasSubstr("--force moves it all the same"));
+    hactl(2, {"takeover"}, 3);
+    hactl(1, {"move", kVip, "node2", "--force"});
+    EXPECT_THAT(hactl(1, {"status", "--json"}), HasSubstr("because an admin sent it there"));
+    hactl(2, {"failback"});
+}
+
 TEST_F(Problems, of_links_and_cables) {
     run({.media = {"bcast eth0 eth1"}});
     node(1).pull(Cable::kHeartbeat, Carrier::kLost);
@@ -135,6 +171,7 @@ TEST_F(Problems, of_evidence) {
     run({.keepalive = "200ms", .more = {std::string("ping ") + kRouter}});
     node(2).pull(Cable::kService, Carrier::kKept);
     named(2, "ping-dead");
+    named(1, "node-no-ping");
     node(2).pull(Cable::kHeartbeat, Carrier::kKept);
     named(2, "node-isolated");
 }
@@ -167,6 +204,9 @@ TEST_F(Problems, of_the_witness) {
     gone(1, "witness-lost");
     witness.kill();
     named(1, "witness-lost");
+    cluster().wait("the cause is known", [&] {
+        return hactl(1, {"status", "--json"}).contains("nothing listens at its port");
+    });
 }
 
 TEST_F(Problems, of_two_owners) {

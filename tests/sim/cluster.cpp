@@ -118,7 +118,8 @@ void Cluster::wish(NodeId n, ipc::RequestKind kind, ipc::Scope scope, const Grou
                                     .scope = scope,
                                     .group = scope == ipc::Scope::kGroup ? group : GroupName(),
                                     .stay = stay,
-                                    .target = target};
+                                    .target = target,
+                                    .force = kind != ipc::RequestKind::kFence};
     static constexpr const char* kNames[] = {"?",
                                              "standby",
                                              "active",

@@ -59,6 +59,7 @@ struct WorldRulesDropped {
     bool g9_nodes_only = false;   // whoever asks is taken for a node that wants the address
     bool t10_shows = false;       // a script that says "stopped" after its start is not believed
     bool t4_made = false;         // a check that could not be made counts as failed
+    std::set<std::string> findings;  // the verdict does not have those with these ids
 };
 
 // What a reload of one node changes.

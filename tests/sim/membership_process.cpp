@@ -19,12 +19,19 @@ class MembershipProcess::Admins final : public membership::Clients {
         const membership::ClientId admin = next_++;
         if (callbacks_.on_open(admin, {.groups = {0}})) callbacks_.on_message(admin, request);
     }
+    [[nodiscard]] ClusterStatus status() {
+        ask(ipc::GetStatus{.id = 1});
+        HB_ASSERT(!status_.nodes.empty());
+        return std::exchange(status_, {});
+    }
     void send(membership::ClientId client, const ipc::MembershipToTool& message) override {
         const auto say = [this](bool ok, const std::string& text) {
             node_.cluster().world().say(node_.who(Kind::kMembership), "answers a request: {}{}",
                                         ok ? "" : "no: ", text);
         };
-        if (const auto* done = std::get_if<ipc::ReloadDone>(&message))
+        if (const auto* status = std::get_if<ipc::Status>(&message))
+            status_ = status->status;
+        else if (const auto* done = std::get_if<ipc::ReloadDone>(&message))
             say(done->outcome.ok, done->outcome.text);
         else
             say(std::get<ipc::AdminAnswer>(message).ok, std::get<ipc::AdminAnswer>(message).text);
@@ -37,6 +44,7 @@ class MembershipProcess::Admins final : public membership::Clients {
   private:
     Node& node_;
     Callbacks callbacks_;
+    ClusterStatus status_;
     membership::ClientId next_ = 1;
 };
 
@@ -58,6 +66,10 @@ void MembershipProcess::born() {
 
 void MembershipProcess::ask(const ipc::AdminRequest& request) {
     admins_->ask(request);
+}
+
+ClusterStatus MembershipProcess::status() {
+    return admins_->status();
 }
 
 void MembershipProcess::apply_files() {

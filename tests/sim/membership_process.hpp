@@ -15,6 +15,7 @@ class MembershipProcess final : public Process {
     void born() override;
     void ask(const ipc::AdminRequest& request);
     void apply_files();
+    [[nodiscard]] ClusterStatus status();
 
     [[nodiscard]] const membership::MembershipCore& core() const {
         return static_cast<const membership::MembershipDaemon&>(shell()).core();

@@ -48,6 +48,21 @@ Profile wishes_without_comm() {
 }
 
 // Half of the groups have no address: only the vote keeps them from running twice.
+// Little happens before VerdictTrial, which brings its own faults.
+Profile verdicts() {
+    Profile p = base(2, 2, {{F::kMove, 1}});
+    p.faults_low = 0;
+    p.faults_high = 1;
+    p.groups_without_address = true;
+    p.ping_nodes.reset();
+    p.adjust = [](ClusterConfig& c) {
+        c.health = true;
+        c.witness = c.links == 1 && !c.fencing && !c.ping_nodes;
+        if (c.witness) c.keepalive = c.deadtime / 8;
+    };
+    return p;
+}
+
 Profile health() {
     Profile p = base(2, 5,
                      {{F::kIll, 12},

@@ -9,6 +9,7 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile wishes_and_kills();
 [[nodiscard]] Profile wishes_without_comm();
 [[nodiscard]] Profile health();
+[[nodiscard]] Profile verdicts();
 [[nodiscard]] Profile applies();
 [[nodiscard]] Profile witness();
 [[nodiscard]] Profile witness_and_slow_stops();

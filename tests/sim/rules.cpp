@@ -306,13 +306,42 @@ const std::vector<Rule>& let_go_rules() {
     return all;
 }
 
+// The parts of the verdict, each by the ids of its findings.
+const std::vector<Rule>& verdict_rules() {
+    const auto part = [](const char* name, const char* without, const std::set<std::string>& ids,
+                         std::uint64_t from = 1) {
+        return Rule{name,
+                    without,
+                    "A1 all well is true",
+                    [ids](C& c) { c.drop_world.findings = ids; },
+                    p::verdicts,
+                    from};
+    };
+    static const std::vector<Rule> all = {
+        part("a1-down", "a group starts nowhere", {"group-down", "group-failed", "group-retrying"}),
+        part("a1-dead", "the only other node is off", {"node-dead"}),
+        part("a1-stopped", "the suite does not run on the only other node", {"node-stopped"}),
+        part("a1-standby", "the only other node takes no group", {"node-standby"}),
+        part("a1-start", "the standby cannot start the group", {"no-takeover"}),
+        part("a1-health", "the service does not work on the standby", {"health-fails"}),
+        part("a1-carrier", "no client would reach the standby",
+             {"no-carrier", "group-unreachable"}),
+        part("a1-ping", "the standby is isolated when the owner dies", {"node-no-ping"}),
+        part("a1-maintenance", "nothing is restarted or taken over", {"maintenance"}),
+        part("a1-twice", "a cut gives a group without an address two owners", {"may-run-twice"}),
+        part("a1-witness", "the same, because the witness is gone", {"witness-lost"}),
+    };
+    return all;
+}
+
 }  // namespace
 
 const std::vector<Rule>& rules() {
     static const std::vector<Rule> all = [] {
         std::vector<Rule> joined;
-        for (const auto* part : {&view_rules(), &table_rules(), &start_rules(), &gate_rules(),
-                                 &let_go_rules(), &maintenance_rules(), &witness_rules()})
+        for (const auto* part :
+             {&view_rules(), &table_rules(), &start_rules(), &gate_rules(), &let_go_rules(),
+              &maintenance_rules(), &witness_rules(), &verdict_rules()})
             joined.insert(joined.end(), part->begin(), part->end());
         return joined;
     }();

@@ -14,6 +14,7 @@
 #include "tests/sim/checkers/start_checker.hpp"
 #include "tests/sim/checkers/transition_checker.hpp"
 #include "tests/sim/checkers/truth_checker.hpp"
+#include "tests/sim/checkers/verdict_trial.hpp"
 #include "tests/sim/checkers/view_checker.hpp"
 
 namespace hb::sim {
@@ -138,6 +139,7 @@ class Run {
         trouble();
         come_to_rest();
         stay_at_rest();
+        try_the_verdict();
         return {.violation = cluster_.violation(), .steps = world_.steps(), .length = world_.now()};
     }
 
@@ -255,6 +257,10 @@ class Run {
             cluster_.violated("W1 views come to rest", "views go on at rest");
         if (rows_since(rows) > 4 * cluster_.config().groups.size())
             cluster_.violated("W1 rows come to rest", "rows go on at rest");
+    }
+    void try_the_verdict() {
+        if (!world_.stopped() && !options_.profile.keep_start_failures && !not_at_rest(cluster_))
+            VerdictTrial(cluster_).run();
     }
     [[nodiscard]] std::uint64_t rows_since(std::uint64_t before) const {
         return views_->rows_given() - before;

@@ -2,7 +2,7 @@
 # headers and templates.
 pure_tests = files(
   'common/base/cluster_status_test.cpp', 'common/base/fingerprint_test.cpp', 'common/base/ip_address_test.cpp',
-  'common/base/node_map_test.cpp', 'common/base/verdict_test.cpp', 'daemons/hb-membership/outages_test.cpp',
+  'common/base/node_map_test.cpp', 'common/status/verdict_test.cpp', 'daemons/hb-membership/outages_test.cpp',
   'tools/control/names_test.cpp', 'tools/hactl/first_files_test.cpp',
   'daemons/hb-health/dns_question_test.cpp', 'daemons/hb-health/health_core_test.cpp', 'daemons/hb-message/message_test.cpp', 'daemons/hb-web/http_reply_test.cpp', 'daemons/hb-web/page_test.cpp', 'daemons/hb-comm/peer_keys_test.cpp',
   'common/config/address_spec_test.cpp', 'common/config/command_words_test.cpp', 'common/config/compare_test.cpp',
@@ -100,7 +100,7 @@ codecs_dep = declare_dependency(dependencies: common_dep,
 # compiles only that third of the three libraries.
 tested_sources = []
 foreach folder, names : {
-  'common': ['base/incident', 'log/format', 'net/link_packet'],
+  'common': ['status/incident', 'log/format', 'net/link_packet'],
   'common/runtime': ['cgroup', 'child_process', 'private_words', 'file_access', 'interface_names', 'state_file', 'system_clock'],
   'daemons/hb-fence': ['agent_rules'],
   'daemons/hb-master': ['call_record', 'generation_store'],

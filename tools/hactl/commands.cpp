@@ -10,9 +10,9 @@
 #include <ctime>
 #include <string_view>
 
-#include "common/base/verdict.hpp"
 #include "common/log/format.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/status/verdict.hpp"
 #include "tools/control/names.hpp"
 #include "tools/control/subscription.hpp"
 #include "tools/hactl/json.hpp"

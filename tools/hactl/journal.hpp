@@ -6,8 +6,8 @@
 #include <optional>
 #include <vector>
 
-#include "common/base/incident.hpp"
 #include "common/base/result.hpp"
+#include "common/status/incident.hpp"
 
 namespace hb::hactl {
 

@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-#include "common/base/incident.hpp"
+#include "common/status/incident.hpp"
 
 namespace hb::hactl {
 

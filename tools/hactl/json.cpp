@@ -2,9 +2,9 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/base/incident.hpp"
-#include "common/base/verdict.hpp"
 #include "common/base/words.hpp"
+#include "common/status/incident.hpp"
+#include "common/status/verdict.hpp"
 
 namespace hb::hactl {
 
@@ -92,6 +92,8 @@ Json group_json(const ClusterStatus& status, const GroupSummary& group) {
         {"owner", group.owner ? Json(name(*group.owner)) : Json(nullptr)},
         {"state", to_string(group.state)},
         {"reason", group.reason},
+        {"cause", to_string(group.cause.kind)},
+        {"served", is_served(group)},
         {"age_ms", ms(group.age)},
         {"nodes", nodes},
         {"maintenance", group.maintenance},
@@ -189,6 +191,7 @@ std::string status_json(const ClusterStatus& status, int indent) {
         {"ping_nodes", pings},
         {"groups", groups},
         {"problems", problems_json(status)},
+        {"in_progress", in_progress(status)},
     };
     return json.dump(indent);
 }

@@ -134,6 +134,11 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
         ->capture_default_str();
 }
 
+void add_force(CLI::App& command, Arguments& arguments) {
+    command.add_flag("--force", arguments.request.force,
+                     "also to a node where a health check fails");
+}
+
 void add_wait(CLI::App& command, Arguments& arguments) {
     command.add_flag("--wait,!--no-wait", arguments.request.wait,
                      "wait until it is true (default); --no-wait: only until it is accepted");
@@ -178,6 +183,7 @@ int run(int argc, char** argv) {
     standby->add_flag("--stay", arguments.request.stay, "take nothing back until 'hactl active'")
         ->excludes(standby->get_option("group"))
         ->excludes(standby->get_option("--group"));
+    add_force(*standby, arguments);
     add_wait(*standby, arguments);
 
     CLI::App* active = app.add_subcommand("active", "end a lasting standby");
@@ -185,6 +191,7 @@ int run(int argc, char** argv) {
 
     CLI::App* takeover = app.add_subcommand("takeover", "take groups of the others over, here");
     arguments.scope.add_to(*takeover);
+    add_force(*takeover, arguments);
     add_wait(*takeover, arguments);
 
     CLI::App* move = app.add_subcommand(
@@ -193,11 +200,13 @@ int run(int argc, char** argv) {
     CLI::Option* target = move->add_option("node", arguments.request.target, "where to");
     bool back = false;
     move->add_flag("--back", back, "to its preferred node, and pinned no longer")->excludes(target);
+    add_force(*move, arguments);
     add_wait(*move, arguments);
 
     CLI::App* failback =
         app.add_subcommand("failback", "send groups back to their preferred nodes, now");
     failback->add_option("group", arguments.scope.group, "only this group (default: all)");
+    add_force(*failback, arguments);
     add_wait(*failback, arguments);
 
     CLI::App* cleanup =

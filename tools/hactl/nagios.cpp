@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "common/base/verdict.hpp"
+#include "common/status/verdict.hpp"
 #include "tools/control/client.hpp"
 
 namespace hb::hactl {

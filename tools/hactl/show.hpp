@@ -8,9 +8,9 @@
 #include "common/base/cluster_status.hpp"
 #include "common/base/event.hpp"
 #include "common/base/fence_record.hpp"
-#include "common/base/incident.hpp"
 #include "common/base/time.hpp"
-#include "common/base/verdict.hpp"
+#include "common/status/incident.hpp"
+#include "common/status/verdict.hpp"
 
 namespace hb::hactl {
 

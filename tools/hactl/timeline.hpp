@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "common/base/incident.hpp"
+#include "common/status/incident.hpp"
 #include "tools/control/exit_code.hpp"
 
 namespace hb::hactl {

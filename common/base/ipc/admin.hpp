@@ -41,7 +41,7 @@ struct AdminRequest {
     GroupName group = {};  // for kGroup
     bool stay = false;
     std::optional<NodeId> target;  // for kMove and the first three of fencing
-    bool force = false;            // for kFence
+    bool force = false;            // for kFence, and for a move to a failing health check
     std::string who = {};  // "root (pid 812)", for the log: said by hb-membership, never by a tool
     HB_MESSAGE(AdminRequest, admin_request, HB_F(id, Given{}), HB_F(kind), HB_F(scope),
                HB_F(group, NameOrNone{limits::kGroupNameBytes}), HB_F(stay), HB_F(target),

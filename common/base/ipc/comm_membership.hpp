@@ -163,6 +163,12 @@ struct WitnessSeen {
                HB_F(acknowledged_deadtime, DeadtimeOrNone{}), HB_F(is_by_group))
 };
 
+// Repeated every few seconds while the witness does not answer.
+struct WitnessSilent {
+    WitnessSilence why{};
+    HB_MESSAGE(WitnessSilent, witness_silent, HB_F(why, OrUnknown{}))
+};
+
 // Frames that were not taken, since the last of these: for those who listen.
 struct BadFramesSeen {
     std::string reason;
@@ -170,8 +176,9 @@ struct BadFramesSeen {
     HB_MESSAGE(BadFramesSeen, bad_frames_seen, HB_F(reason), HB_F(count))
 };
 
-using CommToMembership = std::variant<CommHello, FrameSeen, LinkChanged, CommGap, CommListens,
-                                      PingStatus, LinkMeasured, WitnessSeen, BadFramesSeen>;
+using CommToMembership =
+    std::variant<CommHello, FrameSeen, LinkChanged, CommGap, CommListens, PingStatus, LinkMeasured,
+                 WitnessSeen, BadFramesSeen, WitnessSilent>;
 
 // ---- hb-membership to hb-comm
 

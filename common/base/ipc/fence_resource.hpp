@@ -74,8 +74,9 @@ struct FenceState {
     FencePhase phase{};
     std::uint32_t failed = 0;  // tries that were in vain
     std::string text;          // what it waits for, what went wrong last, or who confirmed
+    bool needs_human = false;  // no device has failed, and `text` says how to confirm
     HB_MESSAGE(FenceState, fence_state, HB_F(peer), HB_F(generation), HB_F(phase), HB_F(failed),
-               HB_F(text))
+               HB_F(text), HB_F(needs_human))
 };
 // What is wrong with the devices themselves, for people; empty: all that were asked answered.
 struct FenceDeviceTrouble {

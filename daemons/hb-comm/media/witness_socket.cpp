@@ -44,13 +44,14 @@ wire::KeyRing ring_of_witness(const std::string& key) {
 }  // namespace
 
 WitnessSocket::WitnessSocket(skeleton::Process& process, const ipc::Setup& setup,
-                             const std::string& key, OnFrame on_frame)
+                             const std::string& key, OnFrame on_frame, OnSilence on_silence)
     : process_(process),
       setup_(setup),
       host_(setup.settings.witness.value_or(config::WitnessHost{})),
       cluster_(wire::witness_cluster(key)),
       keys_(ring_of_witness(key)),
       on_frame_(std::move(on_frame)),
+      on_silence_(std::move(on_silence)),
       remembered_(setup.witness_address),
       renew_at_(runtime::now() + longest_silence(setup.settings)),
       resolver_(process.loop()),
@@ -101,6 +102,8 @@ void WitnessSocket::resolved(IpAddress::Family family,
 
 void WitnessSocket::try_another_way(MonoTime now) {
     renew_at_ = now + longest_silence(setup_.settings);
+    const WitnessSilence seen = std::exchange(silence_, WitnessSilence::kNoAnswer);
+    on_silence_(address_ ? seen : WitnessSilence::kNoName);
     std::set<IpAddress> all = addresses_;
     if (remembered_) all.insert(*remembered_);
     const auto next = address_ ? all.upper_bound(*address_) : all.end();
@@ -110,6 +113,7 @@ void WitnessSocket::try_another_way(MonoTime now) {
 
 void WitnessSocket::answered(MonoTime now) {
     complained_ = false;
+    silence_ = WitnessSilence::kNoAnswer;
     renew_at_ = now + longest_silence(setup_.settings);
     if (!address_) return;
     const IpAddress address = *address_;
@@ -133,6 +137,7 @@ void WitnessSocket::connect_to(const IpAddress& address) {
     if (!socket_) return complain(std::strerror(errno));
     // Without a route there is none yet: the next frame tries again.
     if (::connect(socket_.get(), &to.any, size_of(to)) != 0) {
+        silence_ = WitnessSilence::kNoRoute;
         complain(std::strerror(errno));
         socket_.reset();
         return;
@@ -155,20 +160,24 @@ void WitnessSocket::send(FrameHeader header, const WitnessFrame& frame) {
     header.cluster = cluster_;
     const auto sealed = wire::seal(header, proto::encode(frame), keys_);
     if (!sealed) return;
-    for (const std::string& datagram : *sealed)
-        if (::send(socket_.get(), datagram.data(), datagram.size(), MSG_DONTWAIT) < 0 &&
-            errno != EAGAIN && errno != ECONNREFUSED) {
-            complain(std::strerror(errno));
-            // The address that it sends from may be gone: the next frame chooses another.
-            event_.cancel();
-            return socket_.reset();
-        }
+    for (const std::string& datagram : *sealed) {
+        if (::send(socket_.get(), datagram.data(), datagram.size(), MSG_DONTWAIT) >= 0 ||
+            errno == EAGAIN)
+            continue;
+        silence_ = errno == ECONNREFUSED ? WitnessSilence::kNotListening : WitnessSilence::kNoRoute;
+        if (errno == ECONNREFUSED) continue;
+        complain(std::strerror(errno));
+        // The address that it sends from may be gone: the next frame chooses another.
+        event_.cancel();
+        return socket_.reset();
+    }
 }
 
 void WitnessSocket::drain() {
     std::array<char, wire::kMaxDatagramBytes + 1> bytes;
     while (socket_) {
         const ssize_t n = ::recv(socket_.get(), bytes.data(), bytes.size(), MSG_DONTWAIT);
+        if (n < 0 && errno == ECONNREFUSED) silence_ = WitnessSilence::kNotListening;
         if (n < 0 && (errno == EINTR || errno == ECONNREFUSED)) continue;
         if (n < 0) return;
         const auto opened =

@@ -26,10 +26,11 @@ class WitnessSocket {
   public:
     // `is_by_group`: the route to the witness leads through an address of a group.
     using OnFrame = std::function<void(const FrameHeader&, const WitnessFrame&, bool is_by_group)>;
+    using OnSilence = std::function<void(WitnessSilence why)>;
 
     // Throws std::runtime_error: the key is none. `setup` names a witness, and outlives this.
     WitnessSocket(skeleton::Process& process, const ipc::Setup& setup, const std::string& key,
-                  OnFrame on_frame);
+                  OnFrame on_frame, OnSilence on_silence);
 
     void send(FrameHeader header, const WitnessFrame& frame);
     // What waits to be read, now.
@@ -50,11 +51,13 @@ class WitnessSocket {
     std::uint32_t cluster_;
     wire::KeyRing keys_;
     OnFrame on_frame_;
-    std::set<IpAddress> addresses_;        // of its name
-    std::optional<IpAddress> remembered_;  // it has answered from there
-    std::optional<IpAddress> address_;     // that is asked
-    unsigned questions_ = 0;               // that the resolver has not answered yet
-    MonoTime renew_at_;                    // unless an answer comes
+    OnSilence on_silence_;
+    WitnessSilence silence_ = WitnessSilence::kNoAnswer;  // by what the present socket has seen
+    std::set<IpAddress> addresses_;                       // of its name
+    std::optional<IpAddress> remembered_;                 // it has answered from there
+    std::optional<IpAddress> address_;                    // that is asked
+    unsigned questions_ = 0;                              // that the resolver has not answered yet
+    MonoTime renew_at_;                                   // unless an answer comes
     MonoTime route_known_until_ = kNever;
     bool is_by_group_ = false;
     runtime::UniqueFd socket_;

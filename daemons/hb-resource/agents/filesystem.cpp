@@ -105,6 +105,8 @@ Answer monitor_filesystem(const Call& call) {
     Answer answer = filesystem::monitor(request, device, *table);
     const bool is_local = device.kind == DeviceKind::kBlock || device.kind == DeviceKind::kImage;
     if (answer.code == Code::kSuccess && is_local) answer = open_directory(request.directory);
+    if (answer.code == Code::kSuccess && is_local)
+        answer = accepts_writes(*mounted_at(*table, request.directory));
     if (answer.code == Code::kSuccess && call.check_level == kReadLevel &&
         device.kind == DeviceKind::kBlock)
         answer = read_device(mounted_at(*table, request.directory)->source);

@@ -8,6 +8,7 @@
 #include <signal.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -17,6 +18,7 @@
 #include <cstdlib>
 #include <cstring>
 #include <filesystem>
+#include <fstream>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -282,6 +284,20 @@ Answer open_directory(const std::string& directory) {
     if (fd) return {};
     return {Code::kGenericError,
             fmt::format("cannot open {}: {}", directory, std::strerror(errno))};
+}
+
+Answer accepts_writes(const MountEntry& entry) {
+    if (has_option(entry.mount_options, "ro")) return {};
+    std::error_code ignored;
+    const std::filesystem::path device = std::filesystem::read_symlink(
+        fmt::format("/sys/dev/block/{}:{}", major(entry.device), minor(entry.device)), ignored);
+    unsigned errors = 0;
+    std::ifstream("/sys/fs/ext4" / device.filename() / "errors_count") >> errors;
+    if (errors == 0) return {};
+    const UniqueFd fd(::open(entry.target.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
+    if (fd || (errno != EROFS && errno != EIO)) return {};
+    return {Code::kGenericError, fmt::format("the kernel made {} read-only after an error: {}",
+                                             entry.target, std::strerror(errno))};
 }
 
 Answer write_status_file(const std::string& path, const std::string& text, bool is_local) {

@@ -47,6 +47,9 @@ enum class Unmounted : std::uint8_t { kYes = 1, kBusy, kHangs, kFailed };
 [[nodiscard]] Answer read_device(const std::string& device);
 // Opens the directory; of a file system that was shut down that fails.
 [[nodiscard]] Answer open_directory(const std::string& directory);
+// Some kernels go on showing `rw` for an ext4 that they have made read-only. A write is tried only
+// after an error was counted, because it would hang while the file system is frozen for a snapshot.
+[[nodiscard]] Answer accepts_writes(const MountEntry& entry);
 // Writes a file and reads it back.
 [[nodiscard]] Answer write_status_file(const std::string& path, const std::string& text,
                                        bool is_local);

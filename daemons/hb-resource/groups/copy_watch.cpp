@@ -330,7 +330,10 @@ void CopyWatch::tell_trouble(const GroupName& name, Group& group, Out& out) {
     const auto first =
         std::ranges::find_if(group.resources, [](const Resource& r) { return !r.trouble.empty(); });
     const std::string text = first == group.resources.end() ? std::string() : first->trouble;
-    if (std::exchange(group.trouble, text) != text) out.emplace_back(GroupTrouble{name, text});
+    if (std::exchange(group.trouble, text) == text) return;
+    const bool is_stuck = first != group.resources.end() && first->step == Step::kStuck;
+    out.emplace_back(
+        GroupTrouble{name, text, is_stuck ? TroubleKind::kCopyStays : TroubleKind::kCopyRuns});
 }
 
 }  // namespace hb::resource

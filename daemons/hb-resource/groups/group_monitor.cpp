@@ -49,6 +49,7 @@ void GroupMonitor::begin(MonoTime now, bool seen) {
         r.again = false;
         r.doubts = 0;
         r.ended_at.reset();
+        r.unasked_since.reset();
         r.credible = r.credible || seen || r.settings.trusted;
         if (seen) r.stage = Stage::kUp;
         Duration pause = r.settings.interval;
@@ -97,10 +98,12 @@ GroupMonitor::Verdict GroupMonitor::answered(std::size_t resource, Health health
         r.due = kForever;
         return Verdict::kUndecided;
     }
+    if (health != Health::kNotAsked) r.unasked_since.reset();
     if (health == Health::kRunning) return runs(r, now);
     if (health == Health::kNotAsked) {
         r.due = now + std::min(r.settings.interval, kSecondLook);
-        return Verdict::kUndecided;
+        r.unasked_since = r.unasked_since.value_or(now);
+        return now - *r.unasked_since >= kTooOld ? Verdict::kNotAsked : Verdict::kUndecided;
     }
     if (r.stage == Stage::kAwaited) return does_not_show(r, health, now);
     if (r.stage == Stage::kUnheeded && health != Health::kSaidStopped) {

@@ -50,6 +50,8 @@ class GroupMonitor {
     // What runs so long after its start has come up.
     static constexpr Duration kFirstLook = 1s;
     static constexpr Duration kSecondLook = 2s;
+    // A restart of a unit, or of systemd, is over by then.
+    static constexpr Duration kTooOld = 30s;
 
     GroupMonitor(std::vector<MonitorSettings> resources, unsigned restarts,
                  Duration restart_window);
@@ -75,6 +77,7 @@ class GroupMonitor {
         kFine,
         kUndecided,     // asked again soon
         kNotMonitored,  // its status is of no use so far; said once after each start
+        kNotAsked,      // for so long that its last answer is too old
         kFailed,
         kStartFailed,  // it did not come up, or did not stay up: no restart would help
     };
@@ -100,7 +103,8 @@ class GroupMonitor {
         MonitorSettings settings;
         Stage stage = Stage::kUp;
         std::optional<MonoTime> ended_at;  // in order
-        bool died_young = false;           // after its last start
+        std::optional<MonoTime> unasked_since = {};
+        bool died_young = false;  // after its last start
         MonoTime due = kForever;
         bool asking = false;
         bool again = false;     // to be asked once more, whatever the answer that is still out

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <string>
 
+#include "common/base/cause.hpp"
 #include "common/base/ids.hpp"
 
 namespace hb::resource {
@@ -32,6 +33,7 @@ struct GroupDone {
 struct GroupTrouble {
     GroupName group;
     std::string text;
+    TroubleKind kind{};
     bool operator==(const GroupTrouble&) const = default;
 };
 

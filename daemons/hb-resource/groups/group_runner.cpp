@@ -372,6 +372,12 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
             return well_again(resource, out);
         case GroupMonitor::Verdict::kUndecided:
             return;
+        case GroupMonitor::Verdict::kNotAsked:
+            ill_[resource] = fmt::format("{} is not monitored: its status cannot be asked for ({})",
+                                         word(resource), problem);
+            out.emplace_back(
+                GroupTrouble{settings_.group, ill_[resource], TroubleKind::kNotMonitored});
+            return;
         case GroupMonitor::Verdict::kNotMonitored:
             return not_monitored(resource, done, out);
         case GroupMonitor::Verdict::kFailed:
@@ -388,7 +394,7 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
 void GroupRunner::not_monitored(std::size_t resource, const OperationDone& done,
                                 std::vector<RunnerAction>& out) {
     ill_[resource] = word(resource) + " is not monitored: its status does not say that it runs";
-    out.emplace_back(GroupTrouble{settings_.group, ill_[resource]});
+    out.emplace_back(GroupTrouble{settings_.group, ill_[resource], TroubleKind::kNotMonitored});
     if (!warned_of_.insert(resource).second) return;
     out.emplace_back(
         Event{"resource-not-monitored",
@@ -423,7 +429,8 @@ bool GroupRunner::restarts_too_often(std::size_t resource, std::uint32_t restart
                            Level::kWarn,
                            how,
                            {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
-    if (!too_often) out.emplace_back(GroupTrouble{settings_.group, how});
+    if (!too_often && ill_.empty())
+        out.emplace_back(GroupTrouble{settings_.group, how, TroubleKind::kRestarted});
     return too_often;
 }
 
@@ -440,9 +447,11 @@ void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoT
                             word(resource), problem, times(count)),
         {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
     if (again) {
-        out.emplace_back(GroupTrouble{
-            settings_.group, fmt::format("{} failed ({}), restarted {} of {} times", word(resource),
-                                         problem, count, settings_.restarts)});
+        out.emplace_back(
+            GroupTrouble{settings_.group,
+                         fmt::format("{} failed ({}), restarted {} of {} times", word(resource),
+                                     problem, count, settings_.restarts),
+                         TroubleKind::kRestarting});
         return begin_restart(resource, out);
     }
     worn_out_ = true;
@@ -522,7 +531,7 @@ void GroupRunner::only_say(std::size_t resource, const std::string& problem, Mon
         Level::kError,
         how + " and is left alone: its group is in maintenance",
         {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
-    out.emplace_back(GroupTrouble{settings_.group, how});
+    out.emplace_back(GroupTrouble{settings_.group, how, TroubleKind::kFailed});
 }
 
 void GroupRunner::well_again(std::size_t resource, std::vector<RunnerAction>& out) {
@@ -531,7 +540,8 @@ void GroupRunner::well_again(std::size_t resource, std::vector<RunnerAction>& ou
                            Level::kInfo,
                            fmt::format("{} runs again", word(resource)),
                            {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
-    out.emplace_back(GroupTrouble{settings_.group, ill_.empty() ? "" : ill_.begin()->second});
+    out.emplace_back(GroupTrouble{settings_.group, ill_.empty() ? "" : ill_.begin()->second,
+                                  left_alone_ ? TroubleKind::kFailed : TroubleKind::kNotMonitored});
 }
 
 void GroupRunner::begin_restart(std::size_t resource, std::vector<RunnerAction>& out) {

@@ -109,15 +109,16 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
       spec_(spec),
       directories_(spec.directories),
       started_(spec.run_dir, [this](const Event& event) noexcept { callbacks_.on_event(event); }),
-      scripts_(loop, config::script_environment(settings, spec.self, spec.config_dir),
-               spec.cgroup_tree,
-               {.on_done = [this](const OperationDone& done) noexcept { ended(done); },
-                .on_event = [this](const Event& event) noexcept { callbacks_.on_event(event); },
-                .call_started =
-                    [this](pid_t pid, std::uint32_t cgroup) noexcept {
-                        return callbacks_.call_started(pid, cgroup);
-                    },
-                .call_finished = [this](pid_t pid) noexcept { callbacks_.call_finished(pid); }}),
+      scripts_(
+          loop, config::script_environment(settings, spec.self, spec.config_dir), spec.cgroup_tree,
+          {.on_done = [this](const OperationDone& done) noexcept { ended(done); },
+           .on_event = [this](const Event& event) noexcept { callbacks_.on_event(event); },
+           .call_started =
+               [this](pid_t pid, std::uint32_t cgroup) noexcept {
+                   return callbacks_.call_started(pid, cgroup);
+               },
+           .call_finished = [this](pid_t pid) noexcept { callbacks_.call_finished(pid); },
+           .on_slow = [this](const GroupTrouble& line) noexcept { callbacks_.on_trouble(line); }}),
       units_(loop, {.on_done = [this](const OperationDone& done) noexcept { ended(done); },
                     .on_event = [this](const Event& event) noexcept { callbacks_.on_event(event); },
                     .on_change =

@@ -31,6 +31,8 @@ constexpr Duration kLeastTime = 1s;  // for a status after a stop that took all 
 constexpr const char* kOcfScratch = "/run/resource-agents";  // HA_RSCTMP
 constexpr std::size_t kOutputKept = 4096;                    // of a status, to look for words in
 constexpr std::string_view kExitReason = config::kOcfExitReason;
+constexpr Duration kSlow = 3s;  // a call that has ended by then needs no word in the status
+constexpr std::size_t kLastLineBytes = 120;
 constexpr Duration kDyingPoll = 5ms;
 constexpr std::uint64_t kLinesLogged = 100;  // of one script, each second
 constexpr std::size_t kLinesKept = 1000;     // of its standard error
@@ -115,7 +117,8 @@ struct ScriptAgent::Call {
     Operation verb{};    // of the script's present run
     std::string output;  // of a status
     std::string stop_problem;
-    std::string reason;  // an OCF agent's own words for what is wrong
+    std::string reason;     // an OCF agent's own words for what is wrong
+    std::string last_line;  // of its start or stop
     std::unique_ptr<ErrorLines> errors;
     std::unique_ptr<runtime::ChildProcess> process;
     std::unique_ptr<runtime::Timer> dying;  // it should be dead by then
@@ -282,10 +285,27 @@ void ScriptAgent::line(Call& call, std::string_view text, bool error) {
         call.output += text;
         call.output += '\n';
     }
+    if (call.verb != Operation::kStatus &&
+        text.find_first_not_of(" \t\r") != std::string_view::npos) {
+        call.last_line = text.substr(0, kLastLineBytes);
+        if (!std::exchange(has_untold_lines_, true)) tell_lines_.arm(runtime::now() + kSlow);
+    }
     if (const auto more = call.rate.allow(runtime::now()))
         say(call, call.verb == Operation::kStatus && !error ? Level::kDebug : Level::kInfo,
             "script-output",
             fmt::format("{}: {}{}", call.operation.word, text, log::more_suffix(*more, 1s)));
+}
+
+void ScriptAgent::tell_last_lines() noexcept {
+    has_untold_lines_ = false;
+    std::vector<GroupTrouble> lines;
+    for (const auto& [id, call] : calls_)
+        if (!call->is_over && !call->last_line.empty() && !call->operation.is_quiet)
+            lines.push_back({call->operation.group,
+                             fmt::format("{} says: {}", call->operation.word, call->last_line),
+                             TroubleKind::kSlow});
+    for (const GroupTrouble& line : lines)
+        if (callbacks_.on_slow) callbacks_.on_slow(line);
 }
 
 // A start that has not ended may still happen, and a stop may not: their groups are what they are
@@ -347,8 +367,9 @@ void ScriptAgent::ended(Call& call, const runtime::ExitStatus& end) {
     if (call.operation.ocf) return ocf_ended(call, end);
     if (call.verb == Operation::kStatus) return status_ended(call, end);
     if (end.ok()) return finish(call, Outcome::kOk, "");
-    const std::string problem =
+    std::string problem =
         end.signalled || end.timed_out ? end.to_string() : fmt::format("return code {}", end.code);
+    if (!call.last_line.empty()) problem += fmt::format(" ({})", call.last_line);
     say(call, Level::kError, "script-failed",
         end.signalled || end.timed_out
             ? fmt::format("{} {}", call.command(call.verb), end.to_string())
@@ -368,6 +389,8 @@ void ScriptAgent::ocf_ended(Call& call, const runtime::ExitStatus& status) {
         end = ocf_outcome(call.verb, status.code);
     const bool bad = end.outcome == Outcome::kFailed || end.outcome == Outcome::kTimeout;
     if (bad && !call.reason.empty()) end.detail += ": " + call.reason;
+    if (bad && call.reason.empty() && call.verb != Operation::kStatus && !call.last_line.empty())
+        end.detail += fmt::format(" ({})", call.last_line);
     if (call.operation.operation == Operation::kStop && call.verb == Operation::kStatus)
         return ocf_stop_judged(call, status, end.detail);
     // A status that fails is judged, and logged, by the caller.

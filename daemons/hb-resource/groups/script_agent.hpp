@@ -71,6 +71,8 @@ class ScriptAgent {
         // False: the call must not run.
         std::move_only_function<bool(pid_t group, std::uint32_t cgroup) noexcept> call_started;
         std::move_only_function<void(pid_t group) noexcept> call_finished;
+        // A start or stop takes long, and its script has printed this last. May be empty.
+        std::move_only_function<void(const GroupTrouble&) noexcept> on_slow = nullptr;
     };
     ScriptAgent(runtime::EventLoop& loop, std::vector<std::string> environment,
                 std::string cgroup_tree, Callbacks callbacks);
@@ -93,6 +95,7 @@ class ScriptAgent {
     void start(Call& call);
     void not_run(Call& call, std::string problem);
     void line(Call& call, std::string_view text, bool error);
+    void tell_last_lines() noexcept;
     void hangs(Call& call);
     void exited(Call& call, const runtime::ExitStatus& status);
     void look_at_dying() noexcept;
@@ -123,6 +126,8 @@ class ScriptAgent {
     runtime::Timer start_later_;
     runtime::Timer look_again_;
     runtime::Defer deliver_;
+    runtime::Timer tell_lines_{loop_, [this]() noexcept { tell_last_lines(); }};
+    bool has_untold_lines_ = false;
 };
 
 }  // namespace hb::resource

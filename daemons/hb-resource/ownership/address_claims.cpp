@@ -60,7 +60,7 @@ void AddressClaims::heard(const ipc::AddressConflict& m, MonoTime now) {
     for (auto& [name, g] : known_.groups) {
         GroupAddresses& a = g.addresses;
         if (!g.is_active() || std::ranges::find(a.places, m.where) == a.places.end()) continue;
-        const std::string before = std::exchange(a.conflict, kConflict + what);
+        const std::string before = std::exchange(a.conflict, "address conflict: " + what);
         a.conflict_seen = now;
         if (before == a.conflict && a.conflict_logged &&
             now - *a.conflict_logged < known_.s.deadtime)

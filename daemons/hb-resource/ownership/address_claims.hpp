@@ -20,9 +20,6 @@
 
 namespace hb::resource {
 
-// So begins the trouble of a group whose address another host announces (L7).
-inline constexpr char kConflict[] = "address conflict: ";
-
 class AddressClaims {
   public:
     AddressClaims(Situation& known, Outbox& outbox, const Contact& contact,

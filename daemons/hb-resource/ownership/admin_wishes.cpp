@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "common/base/words.hpp"
-#include "daemons/hb-resource/ownership/placement.hpp"
 #include "daemons/hb-resource/ownership/soonest.hpp"
 
 namespace hb::resource {
@@ -31,6 +30,48 @@ std::string number_of_groups(std::size_t n) {
 }
 
 }  // namespace
+
+// ---- health checks
+
+// Why a check of the group fails on that node of the view; empty: none does.
+std::string AdminWishes::illness_on(NodeId node, const Group& g) const {
+    if (node == known_.s.self) return connectivity_.illness(g);
+    const GroupReport* const said = known_.said_by(node, g.settings.name);
+    return said == nullptr ? std::string() : said->ill;
+}
+
+// The nodes among which the request lets the group choose.
+std::vector<NodeId> AdminWishes::destinations(const ipc::AdminRequest& r, const Group& g) const {
+    if (r.kind == ipc::RequestKind::kTakeover) return {known_.s.self};
+    if (r.kind == ipc::RequestKind::kMoveBack) return {g.settings.preferred};
+    if (r.kind == ipc::RequestKind::kMove && r.target) return {*r.target};
+    std::vector<NodeId> others;
+    if (r.kind == ipc::RequestKind::kStandby && g.is_ours() && known_.view)
+        for (const Member& m : known_.view->members)
+            if (m.node != known_.s.self && can_have(m.node, g)) others.push_back(m.node);
+    return others;
+}
+
+bool AdminWishes::refuses_for_health(const ipc::AdminRequest& r) {
+    if (r.force) return false;
+    for (const auto& [name, g] : known_.groups) {
+        if (!known_.in_scope(g, r) || g.maintenance.on || !g.row ||
+            !illness_on(g.row->owner, g).empty())
+            continue;
+        const std::vector<NodeId> nodes = destinations(r, g);
+        const auto is_ill = [&](NodeId node) {
+            return known_.in_view(node) && !illness_on(node, g).empty();
+        };
+        if (nodes.empty() || !std::ranges::all_of(nodes, is_ill)) continue;
+        outbox_.answer(r, false,
+                       fmt::format("{} would leave a node where its health checks pass for {}, "
+                                   "where one fails ({}); --force moves it all the same",
+                                   g.settings.shown(), known_.name_of(nodes.front()),
+                                   illness_on(nodes.front(), g)));
+        return true;
+    }
+    return false;
+}
 
 // ---- standby
 
@@ -124,11 +165,10 @@ std::string AdminWishes::refusal_of(const Group& g, const Report& there) const {
     if (g.maintenance.on) return kInMaintenance;
     const auto it = there.groups.find(g.settings.name);
     const bool has_group = it != there.groups.end();
-    const Candidate c{.standby = there.standby,
-                      .leaving = there.leaving,
-                      .isolated = there.isolated,
-                      .start_failed = has_group && it->second.start_failed};
-    if (!c.eligible()) return c.ineligible();
+    if (there.leaving) return "it is leaving";
+    if (there.standby) return "it is on standby or being stopped";
+    if (there.isolated) return "it is isolated";
+    if (has_group && it->second.start_failed) return "the start failed there";
     return has_group ? "" : "its haresources does not have the group";
 }
 

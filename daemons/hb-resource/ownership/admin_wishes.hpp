@@ -4,7 +4,9 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
+#include "daemons/hb-resource/ownership/connectivity.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
@@ -13,8 +15,9 @@ namespace hb::resource {
 
 class AdminWishes {
   public:
-    AdminWishes(Situation& known, Outbox& outbox, const Contact& contact)
-        : known_(known), outbox_(outbox), contact_(contact) {}
+    AdminWishes(Situation& known, Outbox& outbox, const Contact& contact,
+                const Connectivity& connectivity)
+        : known_(known), outbox_(outbox), contact_(contact), connectivity_(connectivity) {}
 
     void standby(const ipc::AdminRequest& r);
     void active(const ipc::AdminRequest& r);
@@ -22,6 +25,8 @@ class AdminWishes {
     void move(const ipc::AdminRequest& r, MonoTime now);
     void move_back(const ipc::AdminRequest& r, MonoTime now);
 
+    // True: the request would make a group's service worse, and has been answered.
+    [[nodiscard]] bool refuses_for_health(const ipc::AdminRequest& r);
     void drop_what_is_over(MonoTime now);
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;
 
@@ -37,6 +42,9 @@ class AdminWishes {
     [[nodiscard]] bool is_in_view(const ipc::AdminRequest& r);
     [[nodiscard]] std::string refusal_of(const Group& g, const Report& there) const;
     [[nodiscard]] bool can_have(NodeId node, const Group& g) const;
+    [[nodiscard]] std::string illness_on(NodeId node, const Group& g) const;
+    [[nodiscard]] std::vector<NodeId> destinations(const ipc::AdminRequest& r,
+                                                   const Group& g) const;
     void drop_takeover(Group& g, MonoTime now);
     void drop_move(Group& g, MonoTime now);
     void drop_standby(Group& g, MonoTime now);
@@ -47,6 +55,7 @@ class AdminWishes {
     Situation& known_;  // writes `standby` and the wishes of each group
     Outbox& outbox_;
     const Contact& contact_;
+    const Connectivity& connectivity_;
 };
 
 }  // namespace hb::resource

@@ -118,17 +118,16 @@ Connection Connectivity::connection(NodeId n, const Group& g) const {
     return c;
 }
 
-// Why a node is better off than the owner; empty: it is not.
-std::string Connectivity::better(const Connection& a, NodeId owner, const Connection& than,
-                                 const Group& g, MonoTime now) const {
+// Why a node is better off than the owner; none: it is not.
+std::optional<CauseKind> Connectivity::better(const Connection& a, const Connection& than,
+                                              const Group& g, MonoTime now) const {
     // A carrier needs no hb-ipfail to be seen. Where there is one it may know that the other node
     // is no better off.
     if (opinion_is_awaited(a, than, now) || !better_connected(a, than)) return {};
-    if (!than.is_cut()) return "it reaches more ping nodes";
+    if (!than.is_cut()) return CauseKind::kPingNodes;
     // Behind a dying switch one node loses its carrier after the other. `fall` did this for checks.
     if (!than.ill && !g.reach.owner_is_cut_for(carrier_settles(), now)) return {};
-    return than.no_carrier ? fmt::format("{} has no carrier for it", known_.name_of(owner))
-                           : fmt::format("its health check fails on {}", known_.name_of(owner));
+    return than.no_carrier ? CauseKind::kNoCarrier : CauseKind::kHealth;
 }
 
 Duration Connectivity::carrier_settles() const {
@@ -156,7 +155,7 @@ void Connectivity::compare(PlacementInput& in, const Group& g, MonoTime now) con
         g.reach.next_move_waits(now, shortest_hold()) > 0ns || as_it_was_wanted(g, has);
     for (Candidate& c : in.members) {
         if (c.node == owner) continue;
-        if (!stays) c.better_reach = better(c.connection, owner, has, g, now);
+        if (!stays) c.better_reach = better(c.connection, has, g, now);
         if (c.node != in.preferred) continue;
         const bool awaited = opinion_is_awaited(c.connection, has, now);
         const bool lately = g.reach.preferred_was_worse(now, shortest_hold());
@@ -235,7 +234,7 @@ void Connectivity::note_held(Group& g, NodeId owner, const Connection& owner_has
     if (g.reach.waiting_is_told() || waits == 0ns) return;
     for (const Candidate& m : candidates(g)) {
         if (m.node == owner || !m.eligible() || m.state == GroupState::kUnknown ||
-            better(m.connection, owner, owner_has, g, now).empty())
+            !better(m.connection, owner_has, g, now))
             continue;
         g.reach.tell_waiting();
         outbox_.say_group(

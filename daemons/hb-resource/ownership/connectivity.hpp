@@ -72,6 +72,10 @@ class Connectivity {
     using CandidatesOf = std::function<std::vector<Candidate>(const Group&)>;
     void note(const CandidatesOf& candidates, MonoTime now);
     void note_placement(Group& g, const Placement& p, const Row* before, MonoTime now);
+    // How long the next move for connectivity or health has to wait from now.
+    [[nodiscard]] Duration hold_of(const Group& g, MonoTime now) const {
+        return g.reach.next_move_waits(now, shortest_hold());
+    }
     // Reads back what an earlier coordinator, or an earlier life, wrote into its rows.
     void recall(const Table& from, bool own, MonoTime now);
 
@@ -81,8 +85,8 @@ class Connectivity {
     [[nodiscard]] bool concerns(const std::string& ping, const Group& g) const;
     [[nodiscard]] bool has_ping_nodes(const Group& g) const;
     [[nodiscard]] Connection connection(NodeId n, const Group& g) const;
-    [[nodiscard]] std::string better(const Connection& a, NodeId owner, const Connection& than,
-                                     const Group& g, MonoTime now) const;
+    [[nodiscard]] std::optional<CauseKind> better(const Connection& a, const Connection& than,
+                                                  const Group& g, MonoTime now) const;
     [[nodiscard]] bool port_is_silent(NodeId n, const Group& g, MonoTime now) const;
     [[nodiscard]] Duration shortest_hold() const {
         return known_.s.dropped.t4_hold ? Duration{} : 2 * known_.s.deadtime;

@@ -154,7 +154,8 @@ MonoTime Contact::next_deadline(MonoTime from) const {
     for (const auto& [id, p] : known_.peers)
         if (straight_.newest(id) != kNever) next.at(straight_.until(id));
     if (pings_.newest()) next.at(*pings_.newest() + ping_patience(known_.short_deadtime(from)));
-    if (!pings_count()) next.at(pings_expected());
+    if (pings_.newest()) next.at(*pings_.newest() + known_.s.deadtime);
+    if (!pings_count() || !pings_.newest()) next.at(pings_expected());
     next.at(comm_since_.value_or(known_.born) + grace(from));
     if (paused_at_) next.at(*paused_at_ + grace(from));
     if (comm_paused_at_) next.at(*comm_paused_at_ + grace(from));

@@ -51,6 +51,10 @@ class Contact {
     [[nodiscard]] bool pings_count() const {
         return known_.s.ping_nodes && (pings_.counts() || known_.s.dropped.l3_mute);
     }
+    // G7 would keep this node from a takeover.
+    [[nodiscard]] bool no_ping_answers(MonoTime now) const {
+        return pings_count() && now >= pings_expected() && !pings_.answers(now, known_.s.deadtime);
+    }
     [[nodiscard]] const PingEvidence& pings() const { return pings_; }
     [[nodiscard]] const LeaseBook& behind_reports() const { return leases_; }
     [[nodiscard]] const LeaseBook& straight() const { return straight_; }

@@ -17,6 +17,7 @@ Duration FailedStarts::pause_after(unsigned failures) const {
 
 void FailedStarts::started(Group& g, MonoTime now) {
     g.starts.failed = false;
+    g.starts.last_failure.clear();
     if (g.state() != GroupState::kRunning) g.starts.running_since = now;
 }
 
@@ -31,6 +32,7 @@ void FailedStarts::failed(Group& g, const GroupDone& m, MonoTime now) {
     starts.retry_at = now + pause;
     g.reason = fmt::format("{}: {}", starts.running_since ? "failed while it ran" : "start failed",
                            m.detail);
+    starts.last_failure = g.reason;
     outbox_.say_group(Level::kError, "start-failed", g,
                       fmt::format("Giving up resources due to failure of {}: {}", name, m.detail));
     if (!is_given_up(g)) return;
@@ -47,11 +49,13 @@ void FailedStarts::adopt(Group& g, const GroupReport& r) const {
     g.starts.failed = r.start_failed;
     g.starts.failures = std::max(r.failures, r.given_up ? kQuickTries : r.start_failed ? 1U : 0U);
     if (r.start_failed) g.reason = r.reason;
+    g.starts.last_failure = r.start_failed && r.failures > 0 ? r.reason : r.last_failure;
 }
 
 void FailedStarts::forget(Group& g) {
     g.starts.failed = false;
     g.starts.failures = 0;
+    g.starts.last_failure.clear();
     g.starts.retry_at.reset();
 }
 

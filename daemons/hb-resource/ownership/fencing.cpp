@@ -147,7 +147,7 @@ std::string Fencing::progress(NodeId peer) const {
     if (!p.wanted) return {};
     if (!p.state) return p.delay > Duration::zero() ? "it waits its delay" : "";
     const ipc::FenceState& state = *p.state;
-    if (state.text.starts_with("waiting for a human")) return state.text;
+    if (state.needs_human) return state.text;
     const bool waits = state.phase == ipc::FencePhase::kWaiting;
     if (waits && state.failed == 0) return "it waits its delay";
     std::string text = fmt::format("try {}", waits ? state.failed : state.failed + 1);

@@ -4,6 +4,7 @@ namespace hb::resource {
 
 void Group::enter(GroupState state) {
     const GroupState was = std::exchange(state_, state);
+    last_line.clear();
     switch (state) {
         case GroupState::kUnknown:
             // Of a stop that failed something may be here: it stays claimed until that is known.

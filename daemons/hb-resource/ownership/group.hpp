@@ -41,7 +41,8 @@ struct GroupWishes {
 // Failed starts (T10). Written by FailedStarts.
 struct GroupStarts {
     bool failed = false;
-    unsigned failures = 0;  // in a row
+    unsigned failures = 0;     // in a row
+    std::string last_failure;  // until a start succeeds
     std::optional<MonoTime> retry_at;
     std::optional<MonoTime> running_since;
 };
@@ -63,7 +64,8 @@ struct GroupAddresses {
 // What keeps it from starting here. Written by Starting.
 struct GroupGate {
     std::string reason;
-    std::string rule;  // of the gate
+    std::string rule;         // of the gate
+    bool is_fencing = false;  // `reason` tells how far that is
     bool weak_evidence = false;
     std::optional<NodeId> stranger;  // a member without this group, named in the log
 };
@@ -81,6 +83,7 @@ struct GroupChanges {
     bool incomplete = false;             // its agents are still to start what was added
     bool stop_waits = false;             // until what was taken out of it is gone
     std::optional<GroupDone> held_back;  // what its agents answered meanwhile
+    bool has_failed = false;             // `held_back` is a failed start, and the reason says so
 };
 
 class Group {
@@ -96,7 +99,9 @@ class Group {
     }
 
     std::string reason;   // of its state
-    std::string trouble;  // while it runs
+    std::string trouble;  // beside its state
+    TroubleKind trouble_kind{};
+    std::string last_line;  // of a script that is slow to start or stop it
     // What an earlier life of this process published for it: decides claims and repairs after a
     // respawn (T1, section 8).
     GroupState before = GroupState::kUnknown;

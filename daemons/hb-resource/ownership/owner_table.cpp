@@ -11,8 +11,6 @@ namespace hb::resource {
 
 namespace {
 
-constexpr std::size_t kRowReasonBytes = 160;
-
 void fill(Candidate& c, const GroupReport& said) {
     c.state = said.state;
     c.bar = said.bar;
@@ -180,7 +178,9 @@ bool OwnerTable::write_row(Group& g, Loads& counts, MonoTime now) {
             .pred = old == nullptr ? 0 : old->version,
             .pinned = p->pinned,
             .pinned_generation = p->pinned_generation,
-            .reason = p->reason.substr(0, kRowReasonBytes)};
+            .reason = describe(p->cause.kind, p->cause.node ? known_.name_of(*p->cause.node) : "")};
+    row.cause = p->cause;
+    row.hold = connectivity_.hold_of(g, now);
     g.reach.put_into(row);
     HB_ASSERT(known_.view->contains(row.owner));
     row.transition = transition_of(g, row, old);

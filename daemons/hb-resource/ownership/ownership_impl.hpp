@@ -97,7 +97,7 @@ struct OwnershipCore::Impl : Situation {
     AddressClaims claims{*this, outbox, contact, connectivity, fencing, table};
     WatchdogRules watchdog{*this, contact, maintenance};
     FailedStarts failed_starts{*this, outbox};
-    AdminWishes wishes{*this, outbox, contact};
+    AdminWishes wishes{*this, outbox, contact, connectivity};
     Stopping stopping{*this, outbox, contact, maintenance, table};
     Starting starting{*this, outbox, contact, fencing, claims};
     Regrouping regrouping{*this, outbox, maintenance, fencing, stopping, failed_starts, claims};

@@ -57,7 +57,12 @@ void Impl::adopt(const Report& old, MonoTime now) {
         g.wishes.move_to = r.move_to;
         g.wishes.move_back = r.move_back;
         failed_starts.adopt(g, r);
-        if (!r.trouble.starts_with(kConflict)) g.trouble = r.trouble;
+        // Every other trouble is found again if it lasts.
+        if (r.trouble_kind == TroubleKind::kRestarting ||
+            r.trouble_kind == TroubleKind::kRestarted) {
+            g.trouble = r.trouble;
+            g.trouble_kind = TroubleKind::kRestarted;
+        }
         g.maintenance = std::max(g.maintenance, r.maintenance);
         for (const auto& [node, keeper] : r.keepers)
             g.keeping.keepers[node] = std::max(g.keeping.keepers[node], keeper);
@@ -65,6 +70,12 @@ void Impl::adopt(const Report& old, MonoTime now) {
 }
 
 namespace {
+// The agents say when these have ended.
+bool outlasts_cleanup(TroubleKind kind) {
+    using enum TroubleKind;
+    return kind == kNotMonitored || kind == kCopyRuns || kind == kCopyStays || kind == kRestarting;
+}
+
 // A node that joins, or was in another view since ours, may have owned a group of ours there.
 bool may_merge(const View& before, const View& after) {
     return after.id.number > before.id.number + 1 ||
@@ -188,6 +199,8 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
             // A stop that was asked for meanwhile is still under way; its own answer follows.
             if (was == GroupState::kStopping) return;
             failed_starts.started(g, now);
+            if (g.trouble_kind == TroubleKind::kRestarting)
+                g.trouble_kind = TroubleKind::kRestarted;
             g.enter(GroupState::kRunning);
             if (was == GroupState::kUnknown) g.reason = "found running";
             break;
@@ -221,6 +234,7 @@ void Impl::found_in_part(Group& g, const GroupDone& m) {
         g.enter(GroupState::kRunning, "found running in part, and left alone");
         g.keeping.in_part = true;
         g.trouble = m.detail;
+        g.trouble_kind = TroubleKind::kFailed;
     } else if (g.before == GroupState::kRunning && !g.let_go_when_known && stopping.may_go_on(g)) {
         // It ran when the process before this one died: what is missing of it is put back.
         g.enter(GroupState::kRunning, "found running in part: repaired");
@@ -232,7 +246,15 @@ void Impl::found_in_part(Group& g, const GroupDone& m) {
 }
 
 void Impl::on(const GroupTrouble& m, MonoTime) {
-    if (const auto it = groups.find(m.group); it != groups.end()) it->second.trouble = m.text;
+    const auto it = groups.find(m.group);
+    if (it == groups.end()) return;
+    Group& g = it->second;
+    if (m.kind == TroubleKind::kSlow) {
+        g.last_line = m.text;
+        return;
+    }
+    g.trouble = m.text;
+    g.trouble_kind = m.kind;
 }
 
 // ---- the configuration was read again
@@ -275,6 +297,7 @@ void Impl::on(const ipc::AdminRequest& r, MonoTime now) {
     const bool is_retired = r.kind == ipc::RequestKind::kCleanup && retired.contains(r.group);
     if (r.scope == ipc::Scope::kGroup && !groups.contains(r.group) && !is_retired)
         return outbox.answer(r, false, fmt::format("no group is named {}", r.group));
+    if (wishes.refuses_for_health(r)) return;
     switch (r.kind) {
         case ipc::RequestKind::kStandby:
             return wishes.standby(r);
@@ -309,11 +332,11 @@ void Impl::clean_up(const ipc::AdminRequest& r) {
     for (auto& [name, g] : groups) {
         if (!in_scope(g, r)) continue;
         if (!g.trouble.empty()) {
-            g.trouble.clear();
+            if (!outlasts_cleanup(g.trouble_kind)) g.trouble.clear();
             outbox.after_publish(ForgetRestarts{name});
             cleared++;
         }
-        if (g.starts.failed) {
+        if (g.starts.failed || !g.starts.last_failure.empty()) {
             FailedStarts::forget(g);
             cleared++;
         }

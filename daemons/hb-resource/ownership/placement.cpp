@@ -1,17 +1,15 @@
 #include "daemons/hb-resource/ownership/placement.hpp"
 
-#include <fmt/format.h>
-
 #include <algorithm>
 
 namespace hb::resource {
 
-std::string Candidate::ineligible() const {
-    if (leaving) return "it is leaving";
-    if (standby) return "it is on standby or being stopped";
-    if (isolated) return "it is isolated";
-    if (move_away) return "it was asked to give the group away";
-    if (start_failed) return "the start failed there";
+std::optional<CauseKind> Candidate::ineligible() const {
+    if (leaving) return CauseKind::kOwnerLeaves;
+    if (standby) return CauseKind::kOwnerStandsBy;
+    if (isolated) return CauseKind::kOwnerIsolated;
+    if (move_away) return CauseKind::kOwnerGivesAway;
+    if (start_failed) return CauseKind::kOwnerFailed;
     return {};
 }
 
@@ -60,16 +58,16 @@ bool pin_holds(bool pinned, std::uint64_t generation, const PlacementInput& in) 
     return pinned && in.preferred_generation <= generation;
 }
 
-Placement place(const Candidate& c, std::string reason) {
-    return {.owner = c.node, .reason = std::move(reason)};
+Placement place(const Candidate& c, CauseKind cause) {
+    return {.owner = c.node, .cause = {cause}};
 }
 
 Placement pinned_at(const Candidate& c, const PlacementInput& in, const TestOnlyRulesDropped& drop,
-                    std::string reason) {
+                    CauseKind cause) {
     return {.owner = c.node,
             .pinned = !drop.t4_pin,
             .pinned_generation = in.preferred_generation,
-            .reason = std::move(reason),
+            .cause = {cause},
             .by_wish = true};
 }
 
@@ -118,12 +116,11 @@ bool anyone_gives_away(const PlacementInput& in, NodeId except) {
 
 Placement move_to(const Wish& wish, const PlacementInput& in, const TestOnlyRulesDropped& drop) {
     if (wish.back) {
-        Placement p = place(*wish.to, "sent back to its preferred node, by request");
+        Placement p = place(*wish.to, CauseKind::kSentBack);
         p.by_wish = true;
         return p;
     }
-    return pinned_at(*wish.to, in, drop,
-                     wish.to->wanted ? "takeover was asked for there" : "a move was asked for");
+    return pinned_at(*wish.to, in, drop, wish.to->wanted ? CauseKind::kTakeover : CauseKind::kMove);
 }
 
 // T3: the first row of a group in a view. Holders are looked at here and nowhere else (T4).
@@ -131,8 +128,8 @@ std::optional<Placement> first_row(const PlacementInput& in, const TestOnlyRules
     if (const Candidate* c = pick(in, [](const Candidate& m) { return m.holds() && can_get(m); })) {
         // A wish that the new view found half done stays an explicit move: failback must not undo
         // it.
-        if (anyone_gives_away(in, c->node)) return pinned_at(*c, in, drop, "it was moved there");
-        Placement p = place(*c, "it runs there");
+        if (anyone_gives_away(in, c->node)) return pinned_at(*c, in, drop, CauseKind::kMovedThere);
+        Placement p = place(*c, CauseKind::kRunsThere);
         if (!drop.t4_pin && pin_holds(c->pinned, c->pinned_generation, in)) {
             p.pinned = true;
             p.pinned_generation = c->pinned_generation;
@@ -142,20 +139,19 @@ std::optional<Placement> first_row(const PlacementInput& in, const TestOnlyRules
     if (const Wish wish = wished(in, in.preferred); wish.to != nullptr)
         return move_to(wish, in, drop);
     if (const Candidate* c = pick_free(in)) {
-        if (anyone_gives_away(in, c->node))
-            return pinned_at(*c, in, drop, "another node was asked to give it away");
-        return place(*c, c->node == in.preferred ? "its preferred node"
-                                                 : "its preferred node cannot have it");
+        if (anyone_gives_away(in, c->node)) return pinned_at(*c, in, drop, CauseKind::kGivenAway);
+        return place(*c,
+                     c->node == in.preferred ? CauseKind::kPreferred : CauseKind::kPreferredUnable);
     }
     if (const Candidate* c = pick(in, [](const Candidate& m) { return m.holds(); }))
-        return place(*c, "it runs there and no node is eligible");
+        return place(*c, CauseKind::kNoOtherNode);
     return std::nullopt;
 }
 
 // Of the nodes that are better off than the owner, the one that reaches most; then as pick() does.
 const Candidate* best_connected(const PlacementInput& in, const Candidate& owner) {
     const auto better = [&](const Candidate& c) {
-        return c.node != owner.node && !c.better_reach.empty() && can_get(c);
+        return c.node != owner.node && c.better_reach && can_get(c);
     };
     std::size_t most = 0;
     for (const Candidate& c : in.members)
@@ -172,10 +168,11 @@ std::optional<Placement> better_than(const Candidate& owner, const PlacementInpu
     }
     if (const Wish wish = wished(in, owner.node); wish.to != nullptr)
         return move_to(wish, in, drop);
-    if (unpinned_by_wish(in)) return place(owner, "no longer pinned, by request");
+    if (unpinned_by_wish(in)) return place(owner, CauseKind::kUnpinned);
     if (in.holds_still) return std::nullopt;
     if (const Candidate* c = best_connected(in, owner)) {
-        Placement p = place(*c, c->better_reach);
+        Placement p = place(*c, c->better_reach.value_or(CauseKind::kUnknown));
+        if (p.cause.kind != CauseKind::kPingNodes) p.cause.node = owner.node;
         p.by_reach = true;
         return p;
     }
@@ -183,7 +180,7 @@ std::optional<Placement> better_than(const Candidate& owner, const PlacementInpu
     if (in.auto_failback && preferred != nullptr && preferred->node != owner.node &&
         can_get(*preferred) && (preferred->no_worse_reach || drop.t4_failback_no_worse) &&
         !pin_holds(in.row->pinned, in.row->pinned_generation, in))
-        return place(*preferred, "failback to its preferred node");
+        return place(*preferred, CauseKind::kFailback);
     return std::nullopt;
 }
 
@@ -193,7 +190,7 @@ std::optional<Placement> spent_row(const Candidate& owner, const PlacementInput&
     if (drop.t5_spent || !in.may_reissue || owner.state != GroupState::kStopped ||
         owner.bar < in.row->version || !owner.eligible())
         return std::nullopt;
-    Placement p = place(owner, "it let go by itself and may have it again");
+    Placement p = place(owner, CauseKind::kLetGo);
     if (pin_holds(in.row->pinned, in.row->pinned_generation, in)) {
         p.pinned = true;
         p.pinned_generation = in.row->pinned_generation;
@@ -206,7 +203,7 @@ std::optional<Placement> follow_holders(const Candidate& owner, const PlacementI
     if (owner.holds()) return std::nullopt;
     const Candidate* c = pick(in, [](const Candidate& m) { return m.holds() && can_get(m); });
     if (c == nullptr || c->node == owner.node) return std::nullopt;
-    return place(*c, "it runs there");
+    return place(*c, CauseKind::kRunsThere);
 }
 
 // M1: rows name the node that has it, and move nothing.
@@ -215,7 +212,7 @@ std::optional<Placement> left_alone(const PlacementInput& in, const TestOnlyRule
     const Candidate* c = pick(in, [](const Candidate& m) { return m.holds() && can_get(m); });
     if (c == nullptr) c = pick(in, [](const Candidate& m) { return m.holds(); });
     if (c == nullptr) return std::nullopt;
-    Placement p = place(*c, "it runs there, in maintenance");
+    Placement p = place(*c, CauseKind::kKept);
     p.pinned = !drop.t4_pin && pin_holds(c->pinned, c->pinned_generation, in);
     if (p.pinned) p.pinned_generation = c->pinned_generation;
     return p;
@@ -229,7 +226,7 @@ std::optional<Placement> choose(const PlacementInput& in, const TestOnlyRulesDro
         for (const Candidate& c : in.members) {
             if (c.state != GroupState::kFailed) continue;
             if (in.row && in.row->owner == c.node) return std::nullopt;
-            return place(c, "its stop failed there: blocked until cleanup");
+            return place(c, CauseKind::kStopFailed);
         }
     }
     if (in.maintenance) return left_alone(in, drop);
@@ -246,15 +243,14 @@ std::optional<Placement> choose(const PlacementInput& in, const TestOnlyRulesDro
     }
     if (const Wish wish = wished(in, owner->node); wish.to != nullptr)
         return move_to(wish, in, drop);
-    const std::string why = owner->ineligible();
+    const CauseKind why = owner->ineligible().value_or(CauseKind::kUnknown);
     if (const Candidate* c = pick_free(in)) {
-        if (owner->move_away || anyone_gives_away(in, c->node))
-            return pinned_at(*c, in, drop, fmt::format("moved because {}", why));
-        return place(*c, fmt::format("moved because {}", why));
+        if (owner->move_away || anyone_gives_away(in, c->node)) return pinned_at(*c, in, drop, why);
+        return place(*c, why);
     }
     if (drop.t4_only_to_eligible) {  // test only: a row to a node that cannot have it
         for (const Candidate& c : in.members)
-            if (c.node != owner->node) return place(c, "no node is eligible");
+            if (c.node != owner->node) return place(c, CauseKind::kNoOtherNode);
     }
     return std::nullopt;
 }

@@ -5,7 +5,6 @@
 
 #include <cstdint>
 #include <optional>
-#include <string>
 #include <vector>
 
 #include "common/base/cluster_state.hpp"
@@ -46,15 +45,15 @@ struct Candidate {
     bool pinned = false;            // it runs the group under a pinned row
     std::uint64_t pinned_generation = 0;
     unsigned load = 0;  // other groups that it has or is to have
-    // hb-ipfail found it better off than the present owner; why, for people. Empty: it is not.
-    std::string better_reach;
+    // Why it is better off than the present owner. None: it is not.
+    std::optional<CauseKind> better_reach;
     bool no_worse_reach = true;  // ... no worse, for the hold time
     Connection connection;
 
-    // Why it may not own the group; empty: eligible. Unknown is no reason to lose a group, only to
+    // Why it may not own the group; none: eligible. Unknown is no reason to lose a group, only to
     // get one.
-    [[nodiscard]] std::string ineligible() const;
-    [[nodiscard]] bool eligible() const { return ineligible().empty(); }
+    [[nodiscard]] std::optional<CauseKind> ineligible() const;
+    [[nodiscard]] bool eligible() const { return !ineligible(); }
     [[nodiscard]] bool holds() const {
         return state == GroupState::kRunning || state == GroupState::kStarting;
     }
@@ -75,7 +74,7 @@ struct Placement {
     NodeId owner{};
     bool pinned = false;
     std::uint64_t pinned_generation = 0;
-    std::string reason;     // for people: "failback to its preferred node"
+    Cause cause;
     bool by_reach = false;  // for hb-ipfail's sake
     bool by_wish = false;
 };

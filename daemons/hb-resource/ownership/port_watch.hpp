@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <utility>
@@ -41,11 +42,12 @@ class PortWatch {
         if (port == ports_.end()) return now - born_ < kPatience;
         return !port->second.heard && now - port->second.since < kPatience;
     }
-    // Once for each time that a port with a carrier is silent.
+    // Called while the owner is being asked. True once, when it has not answered for a while.
     [[nodiscard]] bool is_news(const std::string& interface, MonoTime now) {
         if (without_.contains(interface)) return false;
         Port& port = ports_.try_emplace(interface, Port{.since = born_}).first->second;
-        return now - port.since >= kWorthAWord && !std::exchange(port.told, true);
+        if (!port.asked) port.asked = now;
+        return now - *port.asked >= kWorthAWord && !std::exchange(port.told, true);
     }
     // When one of these times is over next.
     [[nodiscard]] MonoTime next_deadline(MonoTime after) const {
@@ -56,7 +58,9 @@ class PortWatch {
         };
         look(born_);
         for (const auto& [name, port] : ports_)
-            if (!port.heard) look(port.since);
+            if (!port.heard)
+                for (const MonoTime since : {port.since, port.asked.value_or(port.since)})
+                    look(since);
         return next;
     }
 
@@ -65,6 +69,7 @@ class PortWatch {
         MonoTime since;  // it has had a carrier
         bool heard = false;
         bool told = false;
+        std::optional<MonoTime> asked = {};
     };
     MonoTime born_;
     std::map<std::string, Port> ports_;

@@ -1,5 +1,7 @@
 #include "daemons/hb-resource/ownership/publication.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -15,6 +17,22 @@ constexpr std::size_t kReportReasonBytes = 190;
 constexpr std::size_t kManyGroups = 32;  // a report of so many is a long one
 std::string cut(const std::string& text) {
     return text.substr(0, kReportReasonBytes);
+}
+
+// A report has room for one: the gravest.
+void put_trouble(const Group& g, GroupReport& r) {
+    const auto put = [&](TroubleKind kind, const std::string& text) {
+        r.trouble_kind = kind;
+        r.trouble = cut(text);
+    };
+    const bool is_changing =
+        g.state() == GroupState::kStarting || g.state() == GroupState::kStopping;
+    if (!g.addresses.conflict.empty())
+        put(TroubleKind::kConflict, g.addresses.conflict);
+    else if (is_changing && !g.last_line.empty())
+        put(TroubleKind::kSlow, g.last_line);
+    else if (!g.trouble.empty())
+        put(g.trouble_kind, g.trouble);
 }
 }  // namespace
 
@@ -49,6 +67,14 @@ bool Publication::names_resources() const {
     return resources <= limits::kResourcesReported;
 }
 
+std::string Publication::leftover() const {
+    for (const auto& [name, g] : known_.retired)
+        if (g.state() == GroupState::kFailed)
+            return fmt::format("{}: {}", g.settings.shown(), g.reason);
+    return maintenance_.keeps_removed_groups() ? "a group was in maintenance, and was left running"
+                                               : "";
+}
+
 Report Publication::make(MonoTime now) const {
     Report r;
     r.incarnation = known_.s.incarnation;
@@ -62,6 +88,8 @@ Report Publication::make(MonoTime now) const {
     r.haresources =
         known_.retired.empty() && !maintenance_.keeps_removed_groups() ? known_.s.haresources : 0;
     r.is_removing = !known_.retired.empty();
+    r.leftover = cut(leftover());
+    r.no_ping_answers = contact_.no_ping_answers(now);
     r.groups.reserve(known_.groups.size());
     const bool with_resources = names_resources();
     for (const auto& [name, g] : known_.groups) {
@@ -87,7 +115,12 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.weak_evidence = g.gate.weak_evidence;
     r.given_up = FailedStarts::is_given_up(g);
     r.failures = g.starts.failures;
-    r.trouble = cut(addresses.conflict.empty() ? g.trouble : addresses.conflict);
+    put_trouble(g, r);
+    if (!g.starts.failed) r.last_failure = cut(g.starts.last_failure);
+    r.no_arp = !addresses.places.empty() &&
+               std::ranges::all_of(addresses.places, [&](const PlacedAddress& place) {
+                   return addresses.without_neighbours.contains(place.interface);
+               });
     r.maintenance = g.maintenance;
     r.keepers = g.keeping.keepers;
     r.no_carrier = connectivity_.has_no_carrier(g);

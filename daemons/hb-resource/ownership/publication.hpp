@@ -43,6 +43,7 @@ class Publication {
     }
 
   private:
+    [[nodiscard]] std::string leftover() const;
     [[nodiscard]] bool names_resources() const;
     [[nodiscard]] GroupReport report_of(const Group& g, MonoTime now) const;
     [[nodiscard]] bool has_only_promises(const Report& report, Report before) const;

@@ -182,7 +182,9 @@ bool Regrouping::hold_back(Group& g, const GroupDone& m, MonoTime now) {
     if (m.answer != GroupAnswer::kStopped &&
         (m.answer != GroupAnswer::kPartial || g.maintenance.on))
         return false;
-    if (m.after_start && (g.state() == GroupState::kRunning || g.state() == GroupState::kStarting))
+    g.changes.has_failed =
+        m.after_start && (g.state() == GroupState::kRunning || g.state() == GroupState::kStarting);
+    if (g.changes.has_failed)
         failed_starts_.failed(g, m, now);
     else
         g.reason = kWaiting;
@@ -201,7 +203,7 @@ std::optional<GroupDone> Regrouping::part_released(const GroupName& part) {
     if (g == nullptr) return std::nullopt;
     if (std::exchange(g->changes.stop_waits, false))
         outbox_.after_publish(StopGroup{g->settings.name});
-    if (g->changes.held_back && g->reason == kWaiting)
+    if (g->changes.held_back && !g->changes.has_failed)
         g->reason = "stopped with what was taken out of it";
     return std::exchange(g->changes.held_back, std::nullopt);
 }
@@ -231,6 +233,7 @@ void Regrouping::blocked_by_part(Group& g, const Group& part) {
 void Regrouping::part_failed(const Group& part, const std::string& why) {
     Group* const g = known_.whole_of(part.settings.name);
     if (g == nullptr) return;
+    g->trouble_kind = TroubleKind::kPartStays;
     g->trouble = fmt::format(
         "what was taken out of it does not stop ({}): the rest is not watched until 'hactl "
         "cleanup'",

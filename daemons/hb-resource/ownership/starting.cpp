@@ -12,12 +12,6 @@
 
 namespace hb::resource {
 
-namespace {
-std::string_view without_brackets(std::string_view reason) {
-    return reason.substr(0, reason.find(" ("));
-}
-}  // namespace
-
 bool Starting::wants_to_start(const Group& g) const {
     return known_.membership_there && known_.view_told && known_.view && g.row &&
            g.row->owner == known_.s.self && g.state() == GroupState::kStopped &&
@@ -44,6 +38,7 @@ void Starting::start_what_may(MonoTime now) {
         std::string why = claims_known ? start_forbidden(g, now) : "asking the kernel what is here";
         if (!why.empty()) {
             g.gate.reason = std::move(why);
+            g.gate.is_fencing = false;
             continue;
         }
         const GateVerdict v = ask_gate(g, signs, now);
@@ -180,7 +175,9 @@ void Starting::stay_closed(Group& g, const GateVerdict& v) {
     for (const NodeId x : v.fence)
         fencing_.gate_wants(x, fmt::format("to take over {}", g.settings.shown()));
     // The progress of a fencing changes often, and hb-fence logs it.
-    const bool is_news = without_brackets(g.gate.reason) != without_brackets(v.reason);
+    const bool was_fencing = !g.gate.reason.empty() && g.gate.is_fencing;
+    g.gate.is_fencing = !v.fence.empty();
+    const bool is_news = g.gate.reason != v.reason && !(was_fencing && g.gate.is_fencing);
     g.gate.reason = v.reason;
     g.gate.rule = v.rule;
     if (is_news && !v.a_moment)

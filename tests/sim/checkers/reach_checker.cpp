@@ -21,10 +21,10 @@ Duration at_least(Duration d) {
 }
 
 bool for_carrier(const Row& row) {
-    return row.reason.ends_with("has no carrier for it");
+    return row.cause.kind == CauseKind::kNoCarrier;
 }
 bool for_reach(const Row& row) {
-    return for_carrier(row) || row.reason == "it reaches more ping nodes";
+    return for_carrier(row) || row.cause.kind == CauseKind::kPingNodes;
 }
 
 }  // namespace
@@ -150,7 +150,7 @@ void ReachChecker::tabled(NodeId node, const Table& table) {
 void ReachChecker::changed(NodeId author, const GroupName& group, const Row& from, const Row& to,
                            const ViewId& view) {
     if (for_reach(to)) moved(author, group, from, to, view);
-    if (to.reason == "failback to its preferred node") {
+    if (to.cause.kind == CauseKind::kFailback) {
         failed_back(author, group, from, to);
         not_behind_a_silent_port(author, group, to.owner);
     }

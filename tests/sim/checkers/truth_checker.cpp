@@ -78,11 +78,10 @@ void TruthChecker::tabled(NodeId node, const Table& table) {
 
 namespace {
 bool was_asked_for(const Row& row) {
-    return std::ranges::any_of(std::to_array<std::string_view>(
-                                   {"it was asked to give the group away", "it was moved there",
-                                    "another node was asked to give it away",
-                                    "takeover was asked for there", "a move was asked for"}),
-                               [&](std::string_view wish) { return row.reason.ends_with(wish); });
+    using enum CauseKind;
+    return std::ranges::count(
+               std::array{kOwnerGivesAway, kMovedThere, kGivenAway, kTakeover, kMove},
+               row.cause.kind) > 0;
 }
 }  // namespace
 
@@ -146,10 +145,10 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
     const bool failback =
         config.auto_failback && row.owner == preferred && owner.eligible && !is_pinned;
     // The first row that is seen may follow another of the same step.
-    const bool by_carrier = row.reason.ends_with("has no carrier for it");
-    const bool by_health = row.reason.starts_with("its health check fails on");
-    const bool by_reach = by_carrier || by_health ||
-                          (config.ping_nodes && row.reason == "it reaches more ping nodes");
+    const bool by_carrier = row.cause.kind == CauseKind::kNoCarrier;
+    const bool by_health = row.cause.kind == CauseKind::kHealth;
+    const bool by_reach =
+        by_carrier || by_health || (config.ping_nodes && row.cause.kind == CauseKind::kPingNodes);
     if (before == nullptr && row.version > 1 && (asked || failback || by_reach)) return {};
     if (before == nullptr) {
         if (any([](NodeId, const Word& w) { return w.group->state == GroupState::kUnknown; }))

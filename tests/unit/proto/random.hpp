@@ -67,6 +67,7 @@ class Random {
     void fill(LinkId& to) { to = link_id(below(limits::kMedia)); }
     void fill(NodeSet& to) { to = NodeSet::from_bits(number()); }
     void fill(Incarnation& to) { to = {number() | 1, make<std::uint32_t>()}; }
+    void fill(HasValues auto& to, OrUnknown) { fill(to); }
     void fill(Incarnation& to, OrNone) {
         if (coin()) fill(to);
     }

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "common/base/incident.hpp"
+#include "common/status/incident.hpp"
 
 namespace hb::notify {
 namespace {

@@ -4,8 +4,8 @@
 
 #include <nlohmann/json.hpp>
 
-#include "common/base/incident.hpp"
 #include "common/config/rc_scripts.hpp"
+#include "common/status/incident.hpp"
 #include "daemons/hb-notify/rc_hooks.hpp"
 
 namespace hb::notify {

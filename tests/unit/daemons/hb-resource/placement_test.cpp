@@ -35,7 +35,7 @@ const Connection kCut{.opinion = true, .no_carrier = true, .blind = true},
     kUnsurePings{.opinion = true, .reached = 2, .sure = 0};
 
 Candidate better(Candidate c) {
-    c.better_reach = "it reaches more ping nodes";
+    c.better_reach = CauseKind::kPingNodes;
     return c;
 }
 
@@ -176,13 +176,14 @@ TEST(Placement, Table) {
         in.auto_failback = c.auto_failback;
         const auto p = choose(in, {});
         if (c.owner == kStays) {
-            EXPECT_FALSE(p) << c.name << ": got a row for " << rank(p->owner) << ", " << p->reason;
+            EXPECT_FALSE(p) << c.name << ": got a row for " << rank(p->owner) << ", "
+                            << to_string(p->cause.kind);
             continue;
         }
         ASSERT_TRUE(p) << c.name;
         EXPECT_EQ(rank(p->owner), static_cast<std::size_t>(c.owner)) << c.name;
         EXPECT_EQ(p->pinned, c.pinned) << c.name;
-        EXPECT_FALSE(p->reason.empty()) << c.name;
+        EXPECT_NE(p->cause.kind, CauseKind::kUnknown) << c.name;
     }
 }
 

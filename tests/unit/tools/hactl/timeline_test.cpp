@@ -40,6 +40,16 @@ TEST(Timeline, BeginsWithWhatClientsMissedAndLeavesOutWhatIsNoNews) {
     EXPECT_EQ(show_timeline({}), "Nothing happened.\n");
 }
 
+TEST(Timeline, TheWorstEventIsTheHeadline) {
+    std::vector<Incident> all = a_takeover();
+    all.push_back(seen(10, "node1", "group-runs", Level::kNotice, "a slow planned move"));
+    all.back().event.fields = {{"HB_INTERVAL_MS", "5000"}, {"HB_AFTER", "move"}};
+    EXPECT_EQ(headline_of(episodes_of(all).at(0)),
+              "web runs on node2, 1.03 s after node1 was lost; and 1 more");
+    all.push_back(seen(2000, "node2", "stop-failed", Level::kCrit, "db does not stop"));
+    EXPECT_EQ(headline_of(episodes_of(all).at(0)), "db does not stop; and 2 more");
+}
+
 TEST(Timeline, IsMadeOfSeveralNodesByTheirJson) {
     const std::string there = episodes_json(
         episodes_of({seen(990, "node3", "link-dead", Level::kWarn, "Link node1:eth1 dead.")}));

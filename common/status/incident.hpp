@@ -37,7 +37,7 @@ using Episode = std::vector<Incident>;
 
 // Without what is no news to an admin. The oldest first.
 [[nodiscard]] std::vector<Episode> episodes_of(std::vector<Incident> incidents);
-// Which group was away, and for how long; else the gravest line.
+// The line of the worst event.
 [[nodiscard]] std::string headline_of(const Episode& episode);
 [[nodiscard]] Level gravest(const Episode& episode);
 

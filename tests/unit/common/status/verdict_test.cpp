@@ -1,10 +1,12 @@
-#include "common/base/verdict.hpp"
+#include "common/status/verdict.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <functional>
+#include <set>
 
+#include "common/status/passing.hpp"
 #include "tests/unit/tools/control/scene.hpp"
 
 namespace hb {
@@ -39,12 +41,69 @@ TEST(Verdict, SaysThatAllIsWell) {
     EXPECT_EQ(verdict(status, {}), "All well: 2 nodes, 2 groups.");
 }
 
-TEST(Verdict, ANormalStepIsNoProblem) {
+// As hb-membership composes it, so long after the start.
+class VerdictOverTime : public testing::Test {
+  protected:
+    VerdictOverTime() { at(0s); }
+    std::string at(Duration time) {
+        passing_.fill(status_, MonoTime{} + time);
+        const Problems problems = find_problems(status_);
+        return problems.empty() ? verdict(status_, problems) : problems.front().text;
+    }
+    void first_group_is(GroupState state) {
+        status_.groups[0].state = status_.groups[0].by_node[kA] = state;
+    }
+
+    ClusterStatus status_ = healthy();
+    PassingProblems passing_;
+};
+
+TEST_F(VerdictOverTime, TheStepsOfAMoveAreInProgress) {
+    first_group_is(GroupState::kStopping);
+    EXPECT_EQ(at(1s), "In progress: 10.0.0.5 is stopping on node1.");
+    first_group_is(GroupState::kStopped);
+    EXPECT_EQ(at(20s), "In progress: 10.0.0.5 is about to start.");
+    first_group_is(GroupState::kRunning);
+    EXPECT_EQ(at(21s), "All well: 2 nodes, 2 groups.");
+    EXPECT_EQ(passing_.next_deadline(), kForever);
+}
+
+TEST_F(VerdictOverTime, AStopThatTakesLongIsAProblemWithTheLastLineOfItsScript) {
+    first_group_is(GroupState::kStopping);
+    status_.groups[0].troubles = {{kA, TroubleKind::kSlow, "db says: waiting for clients"}};
+    EXPECT_THAT(at(1s), HasSubstr("In progress"));
+    EXPECT_EQ(passing_.next_deadline(), MonoTime{} + 1s + kLongCall);
+    EXPECT_EQ(at(1s + kLongCall),
+              "10.0.0.5 is stopping on node1, for more than 30s: db says: waiting for clients");
+}
+
+TEST_F(VerdictOverTime, FilesMayDifferForAMoment) {
+    status_.nodes[1].config_differs.ha_cf = true;
+    EXPECT_THAT(at(1s), HasSubstr("In progress"));
+    EXPECT_EQ(at(1s + kStepTime), "ha.cf of node2 is not the same as here");
+}
+
+TEST_F(VerdictOverTime, AGroupThatIsDownAfterAFaultHasNoGrace) {
+    first_group_is(GroupState::kStopped);
+    status_.nodes[1].in_view = false;
+    EXPECT_THAT(at(1s), HasSubstr("runs on no node"));
+}
+
+TEST(Verdict, TheDaemonsOfTheLastReleaseCannotTellASlowStart) {
     ClusterStatus status = healthy();
-    status.groups[0].state = GroupState::kStopping;
     status.groups[1].state = GroupState::kStarting;
-    status.nodes[0].leaving = true;
     EXPECT_THAT(ids(status), ElementsAre());
+}
+
+TEST(Verdict, EachSilenceOfTheWitnessHasItsOwnSentence) {
+    std::set<std::string> texts;
+    using enum WitnessSilence;
+    for (const WitnessSilence why : {kUnknown, kNoName, kNoRoute, kNotListening, kNoAnswer}) {
+        ClusterStatus status = healthy();
+        status.witness = WitnessSummary{.host = "third", .silence = why};
+        texts.insert(find_problems(status).at(0).text);
+    }
+    EXPECT_EQ(texts.size(), 5U);
 }
 
 // Each by itself, in a healthy cluster.
@@ -81,6 +140,55 @@ TEST(Verdict, NamesEachProblem) {
          "10.0.0.5 will not go to node2, where its health check fails: tcp 127.0.0.1:80: refused"},
         {"health-fails", [](auto& s) { s.groups[0].ill[kA] = "refused"; },
          "10.0.0.5 runs on node1, where its health check fails"},
+        {"health-fails",
+         [](auto& s) {
+             s.groups[0].ill[kA] = "refused";
+             s.groups[0].course = {.destination = kA, .hold = 32s};
+         },
+         "waits 32s from then before it goes to node2"},
+        {"health-fails",
+         [](auto& s) {
+             s.groups[0].ill[kA] = "refused";
+             s.groups[0].course = {.destination = kA, .stays_by_request = true};
+         },
+         "because an admin sent it there"},
+        {"health-unknown", [](auto& s) { s.groups[0].unchecked = {kB}; }, "no result on node2"},
+        {"group-retrying",
+         [](auto& s) {
+             s.groups[0].state = GroupState::kStarting;
+             s.groups[0].failed_before[kA] = "start failed: out of date";
+         },
+         "is starting on node1, after a try that failed: start failed: out of date"},
+        {"no-takeover", [](auto& s) { s.groups[0].failed_before[kB] = "start failed"; },
+         "may fail to take it over"},
+        {"no-carrier", [](auto& s) { s.groups[0].cut_off[kB] = "no carrier"; },
+         "node2 would not take 10.0.0.5 over: it has no carrier"},
+        {"not-ready", [](auto& s) { s.groups[0].by_node.erase(kB); },
+         "has not said that it is ready"},
+        {"not-monitored",
+         [](auto& s) { s.groups[0].troubles = {{kA, TroubleKind::kNotMonitored, "no status"}}; },
+         "10.0.0.5 on node1: no status"},
+        {"copy-runs",
+         [](auto& s) { s.groups[0].troubles = {{kB, TroubleKind::kCopyStays, "it stays"}}; },
+         "on node2: it stays"},
+        {"resource-restarting",
+         [](auto& s) { s.groups[0].troubles = {{kA, TroubleKind::kRestarting, "db failed"}}; },
+         "db failed"},
+        {"address-conflict",
+         [](auto& s) { s.groups[0].troubles = {{kA, TroubleKind::kConflict, "it announces"}}; },
+         "it announces"},
+        {"leftover", [](auto& s) { s.nodes[1].leftover = "old: stop failed"; },
+         "node2 may still run what was removed"},
+        {"node-apart", [](auto& s) { s.nodes[1].in_view = false; }, "node2 does not take part"},
+        {"node-no-ping", [](auto& s) { s.nodes[1].no_ping_answers = true; },
+         "no ping node answers node2"},
+        {"node-standby", [](auto& s) { s.nodes[1].leaving = true; }, "node2 is being stopped"},
+        {"no-spare", [](auto& s) { s.quorum = {.present = 2, .needed = 2}; }, "has no quorum"},
+        {"witness-aside",
+         [](auto& s) {
+             s.witness = WitnessSummary{.host = "third", .heard = true, .word = kFirstWitnessWord};
+         },
+         "does not count yet"},
         {"may-run-twice", [](auto& s) { s.groups[0].may_run_twice = true; }, "both may run"},
         {"shared-resource", [](auto& s) { s.groups[0].shares = "nginx.service"; },
          "nginx.service is in several groups"},

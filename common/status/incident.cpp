@@ -1,4 +1,4 @@
-#include "common/base/incident.hpp"
+#include "common/status/incident.hpp"
 
 #include <fmt/format.h>
 
@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "common/base/words.hpp"
 
 namespace hb {
@@ -22,6 +23,14 @@ constexpr std::int64_t kLatestMs = 253'402'300'799'999;  // the end of the year 
 bool tells_outage(const Event& event) {
     return (event.id == "group-runs" || event.id == "group-runs-there") &&
            !field_of(event, "HB_INTERVAL_MS").empty();
+}
+
+// An outage weighs as much as its cause, and more than other events of that level, because it says
+// what clients missed. Of two outages the longer one is worse.
+std::pair<Level, std::int64_t> weight_of(const Event& event) {
+    if (!tells_outage(event)) return {event.level, -1};
+    const auto away_ms = whole_number<std::int64_t>(field_of(event, "HB_INTERVAL_MS")).value_or(0);
+    return {field_of(event, "HB_AFTER") == "move" ? Level::kNotice : Level::kError, away_ms};
 }
 
 // Of the status page about itself.
@@ -124,20 +133,12 @@ std::vector<Episode> episodes_of(std::vector<Incident> incidents) {
 }
 
 std::string headline_of(const Episode& episode) {
-    std::string text;
-    std::size_t more = 0;
-    for (const Incident& incident : episode) {
-        if (!tells_outage(incident.event)) continue;
-        if (text.empty())
-            text = incident.event.text;
-        else
-            ++more;
-    }
-    if (more > 0) text += fmt::format("; and {} more", more);
-    if (!text.empty()) return text;
     const auto worst = std::ranges::max_element(
-        episode, {}, [](const Incident& incident) { return incident.event.level; });
-    return worst->event.text;
+        episode, {}, [](const Incident& incident) { return weight_of(incident.event); });
+    const auto more = std::ranges::count_if(episode, [&](const Incident& incident) {
+        return &incident != &*worst && tells_outage(incident.event);
+    });
+    return more > 0 ? fmt::format("{}; and {} more", worst->event.text, more) : worst->event.text;
 }
 
 Level gravest(const Episode& episode) {

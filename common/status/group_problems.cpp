@@ -1,0 +1,279 @@
+#include "common/status/group_problems.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "common/status/obstacle.hpp"
+
+namespace hb {
+
+namespace {
+
+class GroupSearch {
+  public:
+    GroupSearch(const ClusterStatus& status, const GroupSummary& group, Problems& out)
+        : status_(status), group_(group), shown_(group.shown()), out_(out) {}
+
+    void run() {
+        for (const GroupTroubleOn& trouble : group_.troubles)
+            look_at(trouble);
+        if (group_.maintenance || !runs_or_will()) return;
+        if (group_.state == GroupState::kRunning) look_at_service();
+        for (std::size_t r = 0; r < status_.nodes.size(); ++r)
+            if (node_id(r) != group_.owner) look_at_spare(node_id(r));
+        if (group_.may_run_twice)
+            warn("may-run-twice",
+                 fmt::format("if the nodes lose sight of each other, both may run {}", shown_),
+                 status_.nodes.size() == 2
+                     ? "hactl witness add HOST, or a fence device (stonith_host)"
+                     : "turn quorum on, or add fence devices (stonith_host)");
+        if (!group_.shares.empty())
+            warn("shared-resource",
+                 fmt::format(
+                     "{} is in several groups: when {} leaves a node, it stops there for all",
+                     group_.shares, shown_),
+                 "put what needs it on one line of haresources");
+    }
+
+  private:
+    void warn(std::string id, std::string text, std::string remedy) {
+        out_.push_back({std::move(id), group_.name, std::move(text), std::move(remedy), false});
+    }
+    void outage(std::string id, std::string text, std::string remedy) {
+        out_.push_back({std::move(id), group_.name, std::move(text), std::move(remedy), true});
+    }
+    // The newest finding is a step of a change at first.
+    void allow(Duration grace, std::string progress) {
+        out_.back().grace = grace;
+        out_.back().progress = std::move(progress);
+    }
+    [[nodiscard]] const std::string& name(NodeId node) const {
+        return status_.nodes.at(rank(node)).name;
+    }
+    [[nodiscard]] std::string where() const {
+        return group_.owner ? "on " + name(*group_.owner) : "on no node";
+    }
+
+    // ---- is it served?
+
+    // False: it is down, and that has been noted.
+    [[nodiscard]] bool runs_or_will() {
+        switch (group_.state) {
+            case GroupState::kRunning:
+                return true;
+            case GroupState::kStarting:
+            case GroupState::kStopping:
+                look_at_change();
+                return true;
+            case GroupState::kFailed:
+                outage("group-failed",
+                       fmt::format("{} has failed {}: {}", shown_, where(), group_.reason),
+                       fmt::format("repair the cause, then there: hactl cleanup {}", shown_));
+                return false;
+            case GroupState::kStopped:
+            case GroupState::kUnknown:
+                if (status_.view) is_down();  // else the node is starting, which is said once
+                return false;
+        }
+        return false;
+    }
+
+    void is_down() {
+        outage("group-down",
+               fmt::format("{} runs on no node that is heard: {}", shown_, group_.reason),
+               advice_for_down());
+        if (group_.cannot_run.empty() && group_.failed_before.empty() &&
+            std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
+            allow(kStepTime, fmt::format("{} is about to start", shown_));
+    }
+
+    [[nodiscard]] std::string advice_for_down() const {
+        if (!group_.cannot_run.empty())
+            return fmt::format(
+                "journalctl -u ha-suite there has what it said; repair that, then: hactl cleanup "
+                "{}",
+                shown_);
+        const bool lacks_vote = status_.witness &&
+                                status_.witness->word.step() != WitnessWord::Step::kWithout &&
+                                !std::ranges::all_of(status_.nodes, &NodeSummary::in_view);
+        if (lacks_vote && group_.cause.kind == CauseKind::kWaits)
+            return fmt::format(
+                "hactl why {}; 'hactl quorum ignore' only if you know that the other node is off",
+                shown_);
+        return "hactl why " + shown_;
+    }
+
+    void look_at_change() {
+        const std::string step =
+            fmt::format("{} is {} {}", shown_, to_string(group_.state), where());
+        const auto failure =
+            group_.owner ? group_.failed_before.find(*group_.owner) : group_.failed_before.end();
+        if (failure != group_.failed_before.end())
+            return outage("group-retrying",
+                          fmt::format("{}, after a try that failed: {}", step, failure->second),
+                          "journalctl -u ha-suite there has what its script printed");
+        std::string text = fmt::format("{}, for more than {}", step, to_string(kLongCall));
+        for (const GroupTroubleOn& trouble : group_.troubles)
+            if (trouble.kind == TroubleKind::kSlow) text += ": " + trouble.text;
+        outage("group-slow", text,
+               "journalctl -u ha-suite there shows which call it waits for; agent_timeout ends "
+               "that call");
+        allow(kLongCall, step);
+    }
+
+    void look_at_service() {
+        if (group_.unreachable)
+            outage(
+                "group-unreachable",
+                fmt::format(
+                    "{} runs {}, and no client reaches it: the cable of its network is out there",
+                    shown_, where()),
+                "put the cable in, or: hactl move " + shown_ + " NODE");
+        std::vector<std::string_view> running;
+        // In a move the new owner begins only when the old one has stopped.
+        for (const auto& [node, state] : group_.by_node)
+            if (state == GroupState::kRunning || state == GroupState::kStopping)
+                running.push_back(name(node));
+        if (running.size() > 1)
+            outage("group-twice", fmt::format("{} runs on {}", shown_, fmt::join(running, " and ")),
+                   "hactl why " + shown_);
+        if (!group_.owner) return;
+        if (const auto ill = group_.ill.find(*group_.owner); ill != group_.ill.end())
+            fails_on_owner(ill->second);
+        if (std::ranges::count(group_.unchecked, *group_.owner) > 0) is_unchecked(*group_.owner);
+    }
+
+    void fails_on_owner(const std::string& why) {
+        const auto fails = [&](const std::string& how, std::string remedy) {
+            outage("health-fails",
+                   fmt::format("{} runs {}, where its health check fails{}: {}", shown_, where(),
+                               how, why),
+                   std::move(remedy));
+        };
+        std::optional<NodeId> spare;
+        for (std::size_t r = status_.nodes.size(); r-- > 0;)
+            if (node_id(r) != group_.owner &&
+                obstacle(status_, group_, node_id(r)) == Obstacle::kNone)
+                spare = node_id(r);
+        if (!spare) return fails(", as on every node that could have it", "repair the service");
+        const std::string move = fmt::format("hactl move {} {}", shown_, name(*spare));
+        const GroupCourse course = group_.course.value_or(GroupCourse{});
+        if (course.stays_by_request)
+            return fails(", and stays there because an admin sent it there", move);
+        if (course.hold > Duration::zero())
+            return fails(
+                fmt::format("; it has just moved, and waits {} from then before it goes to {}",
+                            to_string(std::chrono::ceil<std::chrono::seconds>(course.hold)),
+                            name(*spare)),
+                "to move it now: " + move);
+        fails(fmt::format(", and has not moved to {} yet", name(*spare)), move);
+    }
+
+    void is_unchecked(NodeId node) {
+        const std::string text =
+            fmt::format("a health check of {} has no result on {} yet", shown_, name(node));
+        warn("health-unknown", text, fmt::format("on {}: hactl health", name(node)));
+        allow(kStepTime, text);
+    }
+
+    // ---- does it run once, and is it watched?
+
+    void look_at(const GroupTroubleOn& trouble) {
+        const std::string& node = name(trouble.node);
+        const std::string text = fmt::format("{} on {}: {}", shown_, node, trouble.text);
+        switch (trouble.kind) {
+            case TroubleKind::kUnknown:
+            case TroubleKind::kRestarted:
+            case TroubleKind::kSlow:
+                return;
+            case TroubleKind::kRestarting:
+                if (group_.state != GroupState::kRunning) return;
+                outage("resource-restarting", text,
+                       fmt::format("on {}: journalctl -u ha-suite", node));
+                return allow(kStepTime, fmt::format("a resource of {} is being restarted on {}",
+                                                    shown_, node));
+            case TroubleKind::kFailed:
+                return warn("resource-failed", text, "repair it, or end the maintenance");
+            case TroubleKind::kNotMonitored:
+                return warn("not-monitored", text,
+                            "make its status work, or write 'monitor off' for it if a failure may "
+                            "go unnoticed");
+            case TroubleKind::kCopyRuns:
+                return warn(
+                    "copy-runs", text,
+                    fmt::format("look on {} whether it really runs there, and stop it", node));
+            case TroubleKind::kCopyStays:
+                return warn("copy-runs", text,
+                            fmt::format("stop it by hand on {}: it may run on two nodes", node));
+            case TroubleKind::kPartStays:
+                return warn(
+                    "not-monitored", text,
+                    fmt::format("stop it by hand, then on {}: hactl cleanup {}", node, shown_));
+            case TroubleKind::kConflict:
+                return outage("address-conflict", text,
+                              "find the host with that MAC address, and remove the address there");
+        }
+    }
+
+    // ---- would this node take it over?
+
+    void look_at_spare(NodeId node) {
+        const std::string& there = name(node);
+        const Obstacle found = obstacle(status_, group_, node);
+        const std::string text =
+            fmt::format("{} would not take {} over: it {}", there, shown_, to_string(found));
+        switch (found) {
+            case Obstacle::kNone:
+            // These are findings on the node, which are said once for all groups.
+            case Obstacle::kAway:
+            case Obstacle::kStandby:
+            case Obstacle::kLeaving:
+            case Obstacle::kIsolated:
+            case Obstacle::kNoPing:
+                return;
+            case Obstacle::kStartFailed:
+                return could_not_start(node);
+            case Obstacle::kIll:
+                return warn("health-fails",
+                            fmt::format("{} will not go to {}, where its health check fails: {}",
+                                        shown_, there, group_.ill.at(node)),
+                            "repair the service there; a check of a service that the group starts "
+                            "needs on=owner");
+            case Obstacle::kNoCarrier:
+                return warn("no-carrier", text,
+                            fmt::format("put the cable of its network in on {}", there));
+            case Obstacle::kUnchecked:
+                return is_unchecked(node);
+            case Obstacle::kNotReported:
+                if (status_.nodes.at(rank(node)).config_differs.haresources) return;
+                warn("not-ready", text, fmt::format("on {}: hactl status", there));
+                return allow(kStepTime,
+                             fmt::format("{} is asking what it has of {}", there, shown_));
+        }
+    }
+
+    void could_not_start(NodeId node) {
+        const bool is_barred = group_.cannot_run.contains(node);
+        warn("no-takeover",
+             fmt::format("{} could not start {} and {} take it over: {}", name(node), shown_,
+                         is_barred ? "will not" : "may fail to",
+                         (is_barred ? group_.cannot_run : group_.failed_before).at(node)),
+             fmt::format("repair the cause, then on {}: hactl cleanup {}", name(node), shown_));
+    }
+
+    const ClusterStatus& status_;
+    const GroupSummary& group_;
+    const std::string& shown_;
+    Problems& out_;
+};
+
+}  // namespace
+
+void add_group_problems(const ClusterStatus& status, const GroupSummary& group, Problems& out) {
+    GroupSearch(status, group, out).run();
+}
+
+}  // namespace hb

@@ -1,0 +1,12 @@
+// The findings on one group: whether it is served once, is watched, and would survive the failure
+// of its owner. Pure.
+#pragma once
+
+#include "common/base/cluster_status.hpp"
+#include "common/status/problem.hpp"
+
+namespace hb {
+
+void add_group_problems(const ClusterStatus& status, const GroupSummary& group, Problems& out);
+
+}  // namespace hb

@@ -1,0 +1,4 @@
+common_sources += files(
+  'group_problems.cpp', 'node_problems.cpp', 'obstacle.cpp', 'passing.cpp', 'verdict.cpp',
+)
+daemon_sources += files('incident.cpp')

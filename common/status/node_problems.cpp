@@ -1,0 +1,146 @@
+#include "common/status/node_problems.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdint>
+#include <utility>
+
+namespace hb {
+
+namespace {
+
+constexpr std::uint32_t kEnoughFrames = 50;
+constexpr std::uint32_t kManyLost = 10;  // percent
+constexpr std::uint32_t kFlaps = 3;
+
+class NodeSearch {
+  public:
+    NodeSearch(const ClusterStatus& status, NodeId node, Problems& out)
+        : status_(status),
+          node_(status.nodes.at(rank(node))),
+          is_self_(node == status.self),
+          out_(out) {}
+
+    void run() {
+        const std::string& n = node_.name;
+        if (node_.status == NodeStatus::kDead) {
+            if (node_.leaving)
+                return warn("node-stopped", fmt::format("ha-suite was stopped on {}", n),
+                            fmt::format("on {}: systemctl start ha-suite", n));
+            return warn("node-dead", fmt::format("{} is not heard{}", n, refused()),
+                        "is it on? There: systemctl status ha-suite; here: hactl net");
+        }
+        look_at_membership();
+        look_at_willingness();
+        look_at_files();
+        if (!is_self_ && status_.view)
+            for (const LinkStatus& link : node_.links)
+                look_at(link);
+    }
+
+  private:
+    void warn(std::string id, std::string text, std::string remedy) {
+        out_.push_back({std::move(id), node_.name, std::move(text), std::move(remedy), false});
+    }
+    // The newest finding is a step of a change at first.
+    void allow(Duration grace, std::string progress) {
+        out_.back().grace = grace;
+        out_.back().progress = std::move(progress);
+    }
+
+    void look_at_membership() {
+        const std::string& n = node_.name;
+        if (node_.status == NodeStatus::kInit && !is_self_ && !refused().empty())
+            return warn("node-dead", fmt::format("{} is not heard{}", n, refused()),
+                        "compare authkeys of both nodes: hactl net");
+        if (!status_.view || (node_.in_view && node_.status == NodeStatus::kActive)) return;
+        warn("node-apart", fmt::format("{} does not take part in this cluster yet", n),
+             fmt::format("on {}: hactl status; here: hactl net", n));
+        allow(kStepTime, n + " is joining");
+    }
+
+    void look_at_willingness() {
+        const std::string& n = node_.name;
+        if (node_.standby || node_.leaving)
+            warn("node-standby",
+                 fmt::format("{} is {} and takes no group", n,
+                             node_.leaving ? "being stopped" : "on standby"),
+                 node_.leaving ? fmt::format("afterwards on {}: systemctl start ha-suite", n)
+                               : fmt::format("on {}: hactl active", n));
+        if (node_.isolated) {
+            warn("node-isolated",
+                 fmt::format("{} reaches no other node, and has let go of its groups", n),
+                 fmt::format("on {}: hactl net", n));
+        } else if (node_.no_ping_answers) {
+            warn("node-no-ping",
+                 fmt::format("no ping node answers {}, so it would take nothing over", n),
+                 fmt::format("on {}: hactl net", n));
+            allow(kStepTime, n + " is asking its ping nodes");
+        }
+        if (!node_.fence_trouble.empty())
+            warn("fence-trouble",
+                 fmt::format("a fence device of {} does not answer: {}", n, node_.fence_trouble),
+                 "hactl fence test NODE");
+    }
+
+    void look_at_files() {
+        const std::string& n = node_.name;
+        if (node_.config_differs.any()) {
+            warn(
+                "files-differ",
+                fmt::format("{} of {} is not the same as here", to_string(node_.config_differs), n),
+                fmt::format("hactl diff {}; then, where the right files are: hactl apply", n));
+            allow(kStepTime, fmt::format("the files of {} are not the same as here yet", n));
+        }
+        if (!node_.leftover.empty()) {
+            warn("leftover",
+                 fmt::format("{} may still run what was removed from haresources: {}", n,
+                             node_.leftover),
+                 fmt::format("stop it by hand, then on {}: hactl cleanup", n));
+        } else if (node_.is_removing) {
+            const std::string step =
+                fmt::format("{} is stopping what was removed from haresources", n);
+            warn("leftover", fmt::format("{}, for more than {}", step, to_string(kLongCall)),
+                 fmt::format("on {}: journalctl -u ha-suite", n));
+            allow(kLongCall, step);
+        }
+    }
+
+    // ": frames of 10.0.0.2 are refused: wrong key 1"; empty: none are.
+    [[nodiscard]] std::string refused() const {
+        for (const LinkStatus& link : node_.links)
+            if (!link.refused.empty()) return ": " + link.refused;
+        return {};
+    }
+
+    void look_at(const LinkStatus& link) {
+        const std::string what = fmt::format("link {} to {}", link.name, node_.name);
+        const std::uint32_t lost = std::max(link.quality.judged >= kEnoughFrames
+                                                ? link.quality.lost * 100 / link.quality.judged
+                                                : 0,
+                                            link.quality.lost_there.value_or(0));
+        const std::string& why = link.refused.empty() ? link.state.detail : link.refused;
+        if (!link.state.up)
+            warn("link-dead", fmt::format("{} is dead{}{}", what, why.empty() ? "" : ": ", why),
+                 "hactl net");
+        else if (link.state.flaps >= kFlaps)
+            warn("link-flaps", fmt::format("{} came and went {} times", what, link.state.flaps),
+                 "look at its cable and its switch port");
+        else if (lost >= kManyLost)
+            warn("link-loses", fmt::format("{} loses {} % of the frames", what, lost), "hactl net");
+    }
+
+    const ClusterStatus& status_;
+    const NodeSummary& node_;
+    const bool is_self_;
+    Problems& out_;
+};
+
+}  // namespace
+
+void add_node_problems(const ClusterStatus& status, NodeId node, Problems& out) {
+    NodeSearch(status, node, out).run();
+}
+
+}  // namespace hb

@@ -1,0 +1,11 @@
+// The findings on one node and on its links: whether it is there, and would take groups over. Pure.
+#pragma once
+
+#include "common/base/cluster_status.hpp"
+#include "common/status/problem.hpp"
+
+namespace hb {
+
+void add_node_problems(const ClusterStatus& status, NodeId node, Problems& out);
+
+}  // namespace hb

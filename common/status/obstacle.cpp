@@ -1,0 +1,41 @@
+#include "common/status/obstacle.hpp"
+
+#include <algorithm>
+
+#include "common/base/words.hpp"
+
+namespace hb {
+
+Obstacle obstacle(const ClusterStatus& status, const GroupSummary& group, NodeId node) {
+    const NodeSummary& there = status.nodes.at(rank(node));
+    if (there.status != NodeStatus::kActive || !there.in_view) return Obstacle::kAway;
+    if (there.leaving) return Obstacle::kLeaving;
+    if (there.standby) return Obstacle::kStandby;
+    if (there.isolated) return Obstacle::kIsolated;
+    if (there.no_ping_answers) return Obstacle::kNoPing;
+    if (group.cannot_run.contains(node) || group.failed_before.contains(node))
+        return Obstacle::kStartFailed;
+    if (group.ill.contains(node)) return Obstacle::kIll;
+    if (group.cut_off.contains(node)) return Obstacle::kNoCarrier;
+    if (std::ranges::count(group.unchecked, node) > 0) return Obstacle::kUnchecked;
+    const auto state = group.by_node.find(node);
+    const bool is_ready = state != group.by_node.end() && state->second == GroupState::kStopped;
+    return is_ready ? Obstacle::kNone : Obstacle::kNotReported;
+}
+
+const char* to_string(Obstacle obstacle) {
+    using enum Obstacle;
+    return word_of(obstacle, {{kNone, "can take it over"},
+                              {kAway, "is not there"},
+                              {kStandby, "is on standby"},
+                              {kLeaving, "is leaving"},
+                              {kIsolated, "is isolated"},
+                              {kNoPing, "reaches no ping node"},
+                              {kStartFailed, "could not start it"},
+                              {kIll, "has a failing health check"},
+                              {kNoCarrier, "has no carrier for it"},
+                              {kUnchecked, "has no result of its health check"},
+                              {kNotReported, "has not said that it is ready for it"}});
+}
+
+}  // namespace hb

@@ -1,0 +1,31 @@
+// What keeps a node from serving a group when its owner fails, as far as a status shows it. Pure.
+#pragma once
+
+#include <cstdint>
+
+#include "common/base/cluster_status.hpp"
+
+namespace hb {
+
+enum class Obstacle : std::uint8_t {
+    kNone,
+    kAway,
+    kStandby,
+    kLeaving,
+    kIsolated,
+    kNoPing,
+    kStartFailed,
+    kIll,
+    kNoCarrier,
+    kUnchecked,
+    kNotReported,
+};
+HB_VALUES(Obstacle, kNone, kNotReported)
+
+[[nodiscard]] Obstacle obstacle(const ClusterStatus& status, const GroupSummary& group,
+                                NodeId node);
+
+// The words that follow the name of the node: "is on standby".
+[[nodiscard]] const char* to_string(Obstacle obstacle);
+
+}  // namespace hb

@@ -1,0 +1,29 @@
+// Problem: one thing that an admin has to look after, with its sentence and its advice.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/base/time.hpp"
+
+namespace hb {
+
+// A planned move or an apply takes less than this between two steps.
+inline constexpr Duration kStepTime = 2s;
+// A start or stop that takes longer is worth a look.
+inline constexpr Duration kLongCall = 30s;
+
+struct Problem {
+    std::string id;          // "group-down": stable, docs/hactl-status-json.md lists them
+    std::string about;       // the name of the group, node, ping node or witness; may be empty
+    std::string text;        // a sentence, without its full stop
+    std::string remedy;      // what to do
+    bool is_outage = false;  // clients are without a service now
+    // For so long it is a step of a change, and `progress` is said in place of `text`.
+    Duration grace{};
+    std::string progress = {};
+};
+
+using Problems = std::vector<Problem>;
+
+}  // namespace hb

@@ -1,0 +1,197 @@
+#include "common/status/verdict.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "common/base/text.hpp"
+#include "common/status/group_problems.hpp"
+#include "common/status/node_problems.hpp"
+#include "common/status/passing.hpp"
+
+namespace hb {
+
+namespace {
+
+// The findings on the cluster as a whole.
+class Search {
+  public:
+    explicit Search(const ClusterStatus& status) : status_(status) {}
+
+    [[nodiscard]] Problems run() {
+        look_at_view();
+        for (const GroupSummary& group : status_.groups)
+            add_group_problems(status_, group, found_);
+        look_at_maintenance();
+        for (std::size_t r = 0; r < status_.nodes.size(); ++r)
+            add_node_problems(status_, node_id(r), found_);
+        look_at_size();
+        look_at_evidence();
+        std::ranges::stable_partition(found_, &Problem::is_outage);
+        return std::move(found_);
+    }
+
+  private:
+    void outage(std::string id, const std::string& about, std::string text, std::string remedy) {
+        found_.push_back({std::move(id), about, std::move(text), std::move(remedy), true});
+    }
+    void warn(std::string id, const std::string& about, std::string text, std::string remedy) {
+        found_.push_back({std::move(id), about, std::move(text), std::move(remedy), false});
+    }
+    [[nodiscard]] const std::string& name(NodeId node) const {
+        return status_.nodes.at(rank(node)).name;
+    }
+
+    void look_at_view() {
+        const std::string& self = name(status_.self);
+        if (!status_.view) {
+            std::vector<std::string_view> unheard;
+            for (const NodeSummary& node : status_.nodes)
+                if (!node.heard_ago && node.status == NodeStatus::kInit && node.name != self)
+                    unheard.push_back(node.name);
+            outage("starting", self,
+                   unheard.empty() ? fmt::format("{} is starting", self)
+                                   : fmt::format("{} is starting, and waits for {}", self,
+                                                 fmt::join(unheard, ", ")),
+                   "it begins alone after initdead");
+            return;
+        }
+        if (!status_.quorum || status_.quorum->held()) return;
+        const std::string count =
+            fmt::format("{} of {} nodes are together, {} are needed", status_.quorum->present,
+                        status_.nodes.size(), status_.quorum->needed);
+        if (status_.quorum->ignored)
+            warn("quorum-ignored", "", count + ": groups run here all the same",
+                 "an admin asked for it, until the next change of nodes");
+        else
+            outage("no-quorum", "", count + ": no group runs here",
+                   "start the other nodes; 'hactl quorum ignore' only if you know that they are "
+                   "off");
+    }
+
+    // Also with all of its nodes, a cluster may be unable to lose one.
+    void look_at_size() {
+        if (status_.groups.empty()) return;
+        if (status_.nodes.size() == 1)
+            warn("no-spare", "", "there is no other node to take over",
+                 "name a second node in ha.cf");
+        else if (status_.quorum && status_.quorum->held() &&
+                 status_.quorum->needed == status_.nodes.size())
+            warn("no-spare", "",
+                 "without either node the other one has no quorum, and stops all groups",
+                 "turn quorum off and add a witness, or add a third node");
+    }
+
+    void look_at_maintenance() {
+        const auto maintained = std::ranges::count_if(status_.groups, &GroupSummary::maintenance);
+        if (maintained > 0)
+            warn("maintenance", "",
+                 fmt::format("{} in maintenance: nothing starts, stops or moves {}",
+                             counted(static_cast<std::size_t>(maintained), "group"),
+                             maintained == 1 ? "it" : "them"),
+                 "hactl maintenance off");
+    }
+
+    void look_at_evidence() {
+        for (const PingSummary& ping : status_.pings)
+            if (ping.status == PingState::kDead)
+                warn("ping-dead", ping.name,
+                     fmt::format("ping node {} does not answer{}{}", ping.name,
+                                 ping.quality.detail.empty() ? "" : ": ", ping.quality.detail),
+                     "is it on, and is the cable of its network in?");
+        if (status_.witness && !status_.witness->heard) silence_of(*status_.witness);
+        if (status_.witness) doubt_of(*status_.witness);
+    }
+
+    void silence_of(const WitnessSummary& witness) {
+        const auto lost = [&](const char* why, std::string remedy) {
+            warn("witness-lost", witness.host,
+                 fmt::format("the witness {} is not heard{}", witness.host, why),
+                 std::move(remedy));
+        };
+        switch (witness.silence) {
+            case WitnessSilence::kUnknown:
+                return lost("", "there: systemctl status hb-witness");
+            case WitnessSilence::kNoName:
+                return lost(": its name is not resolved", "here: getent hosts " + witness.host +
+                                                              "; or write its address into ha.cf");
+            case WitnessSilence::kNoRoute:
+                return lost(": this node cannot send to it",
+                            "look at the routes and the firewall of this node");
+            case WitnessSilence::kNotListening:
+                return lost(": nothing listens at its port", "there: systemctl status hb-witness");
+            case WitnessSilence::kNoAnswer:
+                return lost(
+                    ": its host is off, a firewall drops the frames, or it lacks the key of this "
+                    "cluster",
+                    "'hactl witness add " + witness.host +
+                        "' prints the line that gives it the key");
+        }
+    }
+
+    void doubt_of(const WitnessSummary& witness) {
+        const auto unfit = [&](const std::string& why, std::string remedy) {
+            warn("witness-unfit", witness.host,
+                 fmt::format("the witness {} does not count: {}", witness.host, why),
+                 std::move(remedy));
+        };
+        switch (witness.doubt.value_or(WitnessDoubt::kNone)) {
+            case WitnessDoubt::kNone:
+                if (witness.heard && !witness.counts() && status_.view &&
+                    std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
+                    warn("witness-aside", witness.host,
+                         fmt::format("the witness {} does not count yet", witness.host),
+                         "it counts when both nodes have heard it without a gap for a while, five "
+                         "minutes at most");
+                return;
+            case WitnessDoubt::kTooFar:
+                return unfit(fmt::format("its answers take longer than {} ms",
+                                         to_ms(witness.longest_round_trip)),
+                             "use a nearer witness, a longer deadtime or a shorter keepalive");
+            case WitnessDoubt::kByGroup:
+                return warn("witness-behind-group", witness.host,
+                            fmt::format("this node reaches the witness {} through an address of a "
+                                        "group, and would lose it together with the other node",
+                                        witness.host),
+                            "give this node a route to it that works without the other node");
+            case WitnessDoubt::kOtherNode:
+                return unfit("the other node does not get its answers in time",
+                             "there: hactl status");
+        }
+    }
+
+    const ClusterStatus& status_;
+    Problems found_;
+};
+
+}  // namespace
+
+Problems all_findings(const ClusterStatus& status) {
+    return Search(status).run();
+}
+
+Problems find_problems(const ClusterStatus& status) {
+    Problems problems = all_findings(status);
+    std::erase_if(problems, [&](const Problem& problem) { return is_passing(problem, status); });
+    return problems;
+}
+
+std::vector<std::string> in_progress(const ClusterStatus& status) {
+    std::vector<std::string> steps;
+    for (Problem& problem : all_findings(status))
+        if (is_passing(problem, status)) steps.push_back(std::move(problem.progress));
+    return steps;
+}
+
+std::string verdict(const ClusterStatus& status, const Problems& problems) {
+    if (!problems.empty()) return counted(problems.size(), "problem") + ":";
+    const std::vector<std::string> steps = in_progress(status);
+    if (steps.size() == 1) return fmt::format("In progress: {}.", steps.front());
+    if (!steps.empty())
+        return fmt::format("In progress: {}, and {} more.", steps.front(), steps.size() - 1);
+    return fmt::format("All well: {}, {}.", counted(status.nodes.size(), "node"),
+                       counted(status.groups.size(), "group"));
+}
+
+}  // namespace hb

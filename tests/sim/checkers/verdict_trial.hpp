@@ -1,0 +1,43 @@
+// VerdictTrial: whenever a settled node says "All well", each group runs once, and the cluster
+// survives one more fault: the loss of any node, a cut, or the end of a service.
+//
+// Unlike a Checker it acts on the cluster, so it comes last in a run. It gives the cluster faults
+// that stay, waits, asks every node, and then deals the blow.
+//
+// NOT promised: faults that no node can know of, such as a script that has never been tried on the
+// standby, or a service cable that has a carrier and carries nothing.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "tests/sim/cluster.hpp"
+
+namespace hb::sim {
+
+class VerdictTrial {
+  public:
+    explicit VerdictTrial(Cluster& cluster) : cluster_(cluster), world_(cluster.world()) {}
+
+    // The cluster is at rest, and has no fault.
+    void run();
+
+  private:
+    void add_lasting_fault();
+    void break_agents(Node& node, bool at_start);
+    void forget_hidden_faults(WorldTime since);
+    [[nodiscard]] Node* says_all_well();
+    void deal_a_blow(const std::string& claim);
+    // What is wrong with the groups. None: each is served by one node.
+    [[nodiscard]] std::optional<std::string> unserved();
+    void wait(Duration time) { world_.run_until(world_.now() + time); }
+    [[nodiscard]] Node& any_node() { return cluster_.node(world_.prng().index(cluster_.size())); }
+    [[nodiscard]] std::size_t any_group() {
+        return world_.prng().index(cluster_.config().groups.size());
+    }
+
+    Cluster& cluster_;
+    World& world_;
+};
+
+}  // namespace hb::sim

@@ -15,12 +15,12 @@ int fuzz_keepalived(const std::uint8_t* data, std::size_t size) {
         return files_left-- > 0 ? std::vector{file} : std::vector<ConfFile>{};
     };
     const ConfTree conf = read_conf(file, "node1", find);
+    const ConfTree other =
+        read_conf({file.path, file.text.substr(size % 7 == 0 ? size / 2 : 0)}, "node2", find);
     const Imported imported =
-        import(conf, {.here = "node1",
-                      .peer = "node2",
-                      .peer_conf = size % 2 == 0 ? &conf : nullptr,
-                      .find_program = [](const std::string& name) { return "/bin/" + name; },
-                      .find_files = find});
+        import({.nodes = {{"node1", &conf}, {"node2", size % 2 == 0 ? &other : nullptr}},
+                .find_program = [](const std::string& name) { return "/bin/" + name; },
+                .find_files = find});
     HB_ASSERT(imported.remarks.has_errors() || (imported.ha_cf.contains("\nnode node1 node2\n") &&
                                                 imported.haresources.ends_with('\n')));
     return 0;

@@ -234,12 +234,12 @@ INSTANTIATE_TEST_SUITE_P(
              Fault::kInsideDown,
              "haproxy",
              first_has({"200.20"}),
-             {"static_ipaddress has no counterpart"}},
+             {"it belongs to the network configuration of the host"}},
         Pair{"vrrp.lvs_syncd",
              Fault::kPowerCut,
              "haproxy",
              first_has({"200.16", "200.19", "201.19"}),
-             {"virtual_server has no counterpart"}},
+             {"virtual_server stays with keepalived"}},
         Pair{"vrrp.scripts", Fault::kPowerCut, "haproxy",
              first_has({"200.16", "200.100", "200.101"})}),
     [](const auto& each) {
@@ -346,6 +346,31 @@ TEST_F(KeepalivedScripts, are_called_as_before) {
     boot_anew();
     import_files();
     EXPECT_EQ(play([&](unsigned n) { cluster().start(n); }, [&] { cluster().stop(1); }), before);
+}
+
+// In a cloud, a script asks the provider to move the address.
+TEST_F(KeepalivedScripts, move_groups_that_have_no_address) {
+    prepare_cluster();
+    const auto conf = [](int priority) {
+        std::string text;
+        for (const int id : {1, 2})
+            text += fmt::format(
+                "vrrp_instance V{0} {{\ninterface eth0\nvirtual_router_id {0}\npriority {1}\n"
+                "advert_int 0.28\nnotify_master \"/usr/bin/touch /run/has{0}\" root\n}}\n",
+                id, priority);
+        return text;
+    };
+    node(1).write_file(std::string(kDirectory) + "keepalived.conf", conf(150));
+    node(1).write_file(std::string(kDirectory) + "node2.conf", conf(90));
+    EXPECT_THAT(import_files(), HasSubstr("V2 has no address"));
+    const auto has_both = [this](unsigned n) {
+        return node(n).has_file("/run/has1") && node(n).has_file("/run/has2");
+    };
+    cluster().start_all();
+    cluster().wait("node1 has asked for both", [&] { return has_both(1); });
+    EXPECT_FALSE(node(2).has_file("/run/has1") || node(2).has_file("/run/has2"));
+    node(1).power_off();
+    cluster().wait("node2 has asked for both", [&] { return has_both(2); });
 }
 
 }  // namespace

@@ -1,7 +1,13 @@
 #include "tools/keepalived/check_command.hpp"
 
-#include <array>
+#include <algorithm>
+#include <optional>
 #include <regex>
+
+#include "common/base/ip_address.hpp"
+#include "common/base/text.hpp"
+#include "common/config/command_words.hpp"
+#include "tools/keepalived/conf_tree.hpp"
 
 namespace hb::keepalived {
 
@@ -9,67 +15,85 @@ namespace {
 
 constexpr std::size_t kLongest = 1000;  // a regular expression needs stack for each letter
 
-struct Form {
-    const char* pattern;  // of the whole command
-    const char* kind;
-    const char* target;
-};
+// `command` is quoted_command() of the words. A program of the same name in another directory may
+// be anything.
+std::optional<HealthTarget> built_in_for(const std::string& command, const CheckScript& script) {
+    const auto form = [](const char* pattern) {
+        return std::regex(std::string("'?(?:(?:/usr)?/s?bin/)?") + pattern);
+    };
+    // The kernel keeps 15 letters of a name, and pgrep takes a pattern.
+    static const std::regex kKillall = form(R"(killall (?:-q )?-0 (\w[\w.-]{0,13}))");
+    static const std::regex kPgrep = form(R"(pgrep (?:-x|--exact) (\w[\w-]{0,13}))");
+    static const std::regex kUnit = form(
+        R"(systemctl(?: -q| --quiet)* is-active(?: -q| --quiet)* (\w[\w@.:-]*)(?: -q| --quiet)*)");
+    static const std::regex kBash = form(R"(bash -c '< ?/dev/tcp/([\d.]+)/([1-9]\d*)')");
+    static const std::regex kNetcat =
+        form(R"(nc (?:-w ?(\d{1,6}) )?-[vn]*z[vn]* (?:-w ?(\d{1,6}) )?([\d.]+) ([1-9]\d*))");
+    static const std::regex kExists = form(R"((?:test -e (/\S+)|\[' -e (/\S+) '\]'))");
 
-// What says nothing about the check itself.
-const std::array<const char*, 5> kWrapping = {
-    R"(^\s+|\s+$)",
-    R"(^(?:\S*/)?timeout(?: -\S+)* [\d.]+s? )",
-    R"(\s*(?:&>|\d?>)\s*(?:/dev/null|&\d)\s*$)",
-    R"(\s*(?:&& (?:exit|return) 0\s*)?(?:\|\| (?:exit|return) 1)\s*;?\s*$)",
-    R"(^exec \d<>\s*(?=/dev/tcp/))",
-};
-
-constexpr std::array<Form, 11> kForms = {{
-    {R"((?:\S*/)?killall -0 (?:\S*/)?([\w.+-]+))", "process", "$1"},
-    {R"((?:\S*/)?(?:pidof|pgrep)(?: -[xsqo])* (?:\S*/)?([\w.+-]+))", "process", "$1"},
-    {R"((?:\S*/)?kill -0 (?:`|\$\()\s*cat \S*?([\w.+-]+)\.pid\s*[`)])", "process", "$1"},
-    {R"((?:\S*/)?systemctl(?: -q| --quiet)* is-active(?: -q| --quiet)* ([\w@.:-]+))", "unit", "$1"},
-    {R"(<?\s*/dev/tcp/(\d[\d.]+)/(\d+))", "tcp", "$1:$2"},
-    {R"((?:\S*/)?nc(?: -[vn46]*z[vn46]*| -w ?\d+| -[vn46]+)+ (\d[\d.]+) (\d+))", "tcp", "$1:$2"},
-    {R"((?:\S*/)?ping6?(?: -(?:I ?\S+|[a-zA-HJ-Z]+(?: ?[\d.]+)?))* ([\w.-]+))", "ping", "$1"},
-    // Checks may not open the socket that it needs.
-    {R"((?:\S*/)?ping6? .*)", "", "the directive 'ping' takes IPv4 addresses and names"},
-    {R"((?:\[\[?|test) -[ef] ([^\s&|]+)(?: \]\]?)?)", "file", "$1"},
-    {R"((?:\[\[?|test) ! -([ef]) ([^\s&|]+)(?: \]\]?)?)", "script", "/usr/bin/test ! -$1 $2"},
-    {R"((?:\[\[?|test) -([ef]) ([^\s&|]+)(?: \]\]?)? && exit 1(?: \|\| exit 0)?)", "script",
-     "/usr/bin/test ! -$1 $2"},
-}};
-
-std::string unwrapped(std::string command) {
     std::smatch found;
-    if (std::regex_match(command, found, std::regex(R"((?:\S*/)?(?:ba|da)?sh -c\s+(['"]?)(.*)\1)")))
-        command = found[2];
-    command = std::regex_replace(command, std::regex(R"(\blocalhost\b)"), "127.0.0.1");
-    for (std::string before; before != command;) {
-        before = command;
-        for (const char* wrapping : kWrapping)
-            command = std::regex_replace(command, std::regex(wrapping), "");
+    const auto is = [&](const std::regex& one) { return std::regex_match(command, found, one); };
+    // Only root may signal the processes of all users.
+    if ((script.is_root && is(kKillall)) || is(kPgrep)) return HealthTarget{"process", found[1]};
+    if (is(kUnit)) return HealthTarget{"unit", found[1]};
+    if (is(kBash) && IpAddress::parse(found.str(1)))
+        return HealthTarget{"tcp", found.format("$1:$2")};
+    if (is(kNetcat) && IpAddress::parse(found.str(3))) {
+        const auto waits_enough = [&](std::size_t option) {
+            return !found[option].matched || std::stod(found[option]) >= script.timeout;
+        };
+        if (waits_enough(1) && waits_enough(2)) return HealthTarget{"tcp", found.format("$3:$4")};
     }
-    return command;
+    if (is(kExists)) return HealthTarget{"file", found.format("$1$2")};
+    return std::nullopt;
+}
+
+// A dollar or a star may be meant as a letter, and is one for keepalived 2.
+std::string operator_in(const std::string& command) {
+    const std::string sign = config::split_command(command).shell_sign;
+    if (sign == "$" && command.contains("$(")) return "$(";
+    return sign == "$" || sign == "*" || sign == "~" ? "" : sign;
 }
 
 }  // namespace
 
-HealthTarget health_target(const std::string& command, const FindProgram& find_program) {
-    if (command.empty()) return {"", "it has no script"};
+HealthTarget health_target(const CheckScript& script, const FindProgram& find_program) {
+    const std::string& command = script.command;
     if (command.size() > kLongest) return {"", "it is too long: put it into a script of its own"};
-    const std::string plain = unwrapped(command);
-    std::smatch found;
-    for (const Form& form : kForms)
-        if (std::regex_match(plain, found, std::regex(form.pattern)))
-            return {form.kind, found.format(form.target)};
-    if (plain.find_first_of("<>|&;$`\"'()*") != std::string::npos)
-        return {"", "it needs a shell: put it into a script of its own"};
-    if (plain.starts_with('/')) return {"script", plain};
-    const std::string name = plain.substr(0, plain.find(' '));
-    const std::string path = find_program(name);
-    if (path.empty()) return {"", name + " is not installed here"};
-    return {"script", path + plain.substr(name.size())};
+    std::vector<std::string> words = words_in(command);
+    if (words.empty()) return {"", "it has no script"};
+    // keepalived 2 still gives this form to a shell.
+    const bool is_redirection = command.starts_with('<');
+    const std::string sign = is_redirection ? "" : operator_in(command);
+    if (is_redirection || !sign.empty()) {
+        const bool needs_bash =
+            command.contains("/dev/tcp/") || command.contains("[[") || command.contains("&>");
+        words = {needs_bash ? "/bin/bash" : "/bin/sh", "-c", command};
+    }
+    if (const auto built_in = built_in_for(quoted_command(words), script)) return *built_in;
+    const std::string program = words.front();
+    if (!program.contains('/')) words.front() = find_program(program);
+    if (!words.front().starts_with('/')) return {"", "there is no program '" + program + "' here"};
+    const std::string target = quoted_command(words);
+    if (const std::string_view why = why_unwritable(target); !why.empty())
+        return {"", std::string(why)};
+    return {"script", target, sign};
+}
+
+std::string quoted_command(const std::vector<std::string>& words) {
+    std::string command;
+    for (const std::string& word : words)
+        command += (command.empty() ? "" : " ") + shell_word(word);
+    return command;
+}
+
+std::string_view why_unwritable(std::string_view text) {
+    if (text.contains('#')) return "a '#' begins a comment in ha.cf. Put the command into a script";
+    const auto is_control = [](unsigned char c) { return (c < ' ' && c != '\t') || c == 0x7f; };
+    if (std::ranges::any_of(text, is_control) ||
+        config::first_not_utf8(text) != std::string_view::npos)
+        return "ha.cf takes only printable UTF-8. Put the command into a script";
+    return {};
 }
 
 }  // namespace hb::keepalived

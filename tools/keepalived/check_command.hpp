@@ -1,21 +1,35 @@
-// What a check script of keepalived does, as the KIND TARGET of a `health` line: people write shell
-// where a check of the suite needs none. Of the kind "ping" is a host for the directive `ping`.
-// Pure.
+// A check script of keepalived as the KIND TARGET of a `health` line. It stays a script unless a
+// built-in check asks the same question. Pure.
 #pragma once
 
 #include <functional>
 #include <string>
+#include <string_view>
+#include <vector>
 
 namespace hb::keepalived {
 
 struct HealthTarget {
     std::string kind;  // empty: there is none
     std::string text;  // the target, or why there is none
+    // keepalived 1 gave every command to a shell. keepalived 2 passes this sign as an argument,
+    // which nobody means, so the target has a shell.
+    std::string shell_sign = {};
 };
 // The path of a program that is named without one; empty: it is not installed.
 using FindProgram = std::function<std::string(const std::string& name)>;
 
-[[nodiscard]] HealthTarget health_target(const std::string& command,
+struct CheckScript {
+    std::string command;
+    bool is_root = true;
+    double timeout = 1;
+};
+[[nodiscard]] HealthTarget health_target(const CheckScript& script,
                                          const FindProgram& find_program);
+
+// These words, quoted so that a `health` or `notify` line passes them on as they are.
+[[nodiscard]] std::string quoted_command(const std::vector<std::string>& words);
+// Why ha.cf cannot hold this text; empty: it can.
+[[nodiscard]] std::string_view why_unwritable(std::string_view text);
 
 }  // namespace hb::keepalived

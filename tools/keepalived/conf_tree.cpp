@@ -8,6 +8,10 @@
 #include <charconv>
 #include <map>
 #include <optional>
+#include <utility>
+
+#include "common/config/encoding.hpp"
+#include "common/config/lexer.hpp"
 
 namespace hb::keepalived {
 
@@ -15,10 +19,14 @@ namespace {
 
 constexpr std::size_t kMostDepth = 20;  // of includes and of definitions in definitions
 constexpr std::size_t kMostLines = 100'000;
+constexpr std::size_t kMostWords = 500'000;  // and braces
+constexpr std::size_t kMostLineBytes = 4096;
+constexpr std::size_t kMostIncludes = 1000;
 // Of all that definitions put in: one that has itself twice doubles at each depth.
 constexpr std::size_t kMostDefinedBytes = std::size_t{1024} * 1024;
 constexpr std::size_t kMostOpenBlocks = 100;
-constexpr std::string_view kBlanks = " \t\r";
+constexpr std::string_view kBlanks = " \t\r\v\f";
+constexpr std::string_view kNoBreakSpace = "\xc2\xa0";
 
 std::string_view trimmed(std::string_view text) {
     const std::size_t begin = text.find_first_not_of(kBlanks);
@@ -46,98 +54,208 @@ std::string_view without_comment(std::string_view line) {
     return line;
 }
 
+std::string_view cut_line(std::string_view& text) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+    return line;
+}
+
+// `text` begins behind a backslash, and is not empty.
+char cut_escape(std::string_view& text) {
+    constexpr std::string_view kLetters = "abEfnrtv";
+    constexpr std::string_view kMeant = "\a\b\x1b\f\n\r\t\v";
+    const char first = text.front();
+    const std::size_t skipped = first == 'x' ? 1 : 0;
+    const std::string_view digits = text.substr(skipped, 3 - skipped);
+    unsigned code = 0;
+    const auto [end, error] =
+        std::from_chars(digits.data(), digits.data() + digits.size(), code, first == 'x' ? 16 : 8);
+    if (error == std::errc()) {
+        text.remove_prefix(static_cast<std::size_t>(end - text.data()));
+        return static_cast<char>(code);
+    }
+    text.remove_prefix(1);
+    if (first == 'c' && !text.empty()) {
+        const auto control = static_cast<char>(text.front() & 0x1f);
+        text.remove_prefix(1);
+        return control;
+    }
+    return kLetters.contains(first) ? kMeant[kLetters.find(first)] : first;
+}
+
+struct CutWord {
+    std::string text;
+    std::string_view written;
+    bool has_open_quote = false;
+};
+// A word ends at a blank or at one of `ends`, outside of quotes.
+CutWord cut_word(std::string_view& line, std::string_view ends) {
+    CutWord word{.text = {}, .written = line};
+    char quote = 0;
+    while (!line.empty()) {
+        const char c = line.front();
+        if (quote == 0 && (kBlanks.contains(c) || ends.contains(c))) break;
+        line.remove_prefix(1);
+        if (c == '\\' && !line.empty())
+            word.text += cut_escape(line);
+        else if (quote != 0 ? c == quote : c == '"' || c == '\'')
+            quote = quote == 0 ? c : '\0';
+        else
+            word.text += c;
+    }
+    word.written.remove_suffix(line.size());
+    word.has_open_quote = quote != 0;
+    return word;
+}
+
 class Reader {
   public:
-    Reader(const std::string& instance, const FindFiles& find_files)
-        : instance_(instance), find_files_(find_files) {
-        definitions_ = {{"_INSTANCE", instance}, {"_HASH", "#"}, {"_BANG", "!"}};
+    Reader(const std::string& path, const std::string& instance, const FindFiles& find_files)
+        : find_files_(find_files) {
+        tree_.path = path;
+        tree_.instance = instance;
+        definitions_["_INSTANCE"].value = instance;
+        definitions_["_HASH"].value = "#";
+        definitions_["_BANG"].value = "!";
         open_.emplace_back();
     }
 
     void read_file(const ConfFile& file, std::size_t depth) {
-        const std::string directory = file.path.substr(0, file.path.find_last_of('/'));
         config::Position at{.file = file.path, .line = 0, .column = 1};
-        std::string_view left = file.text;
-        while (!left.empty()) {
-            const std::size_t end = std::min(left.find('\n'), left.size());
+        if (!file.problem.empty()) return refuse(at, "it cannot be read: " + file.problem);
+        bytes_ += file.text.size();
+        if (bytes_ > kMostConfBytes)
+            return refuse(at, fmt::format("the files have more than {} bytes", kMostConfBytes));
+        std::optional<std::string> decoded;
+        if (file.text.contains('\0'))
+            decoded = config::decode(file.text, file.path, config::Comments::kAnywhere,
+                                     tree_.diagnostics);
+        std::string_view left = decoded ? *decoded : file.text;
+        if (left.starts_with(config::kByteOrderMark))
+            left.remove_prefix(config::kByteOrderMark.size());
+        if (!left.contains('\n') && trimmed(left).contains('\r'))
+            return refuse(at, "its lines end with CR alone: save it with LF");
+        const std::string directory = file.path.substr(0, file.path.find_last_of('/'));
+        while (!left.empty() && !is_refused_) {
             ++at.line;
-            definitions_["_PWD"] = directory;
-            read_line(left.substr(0, end), at, depth);
-            left.remove_prefix(std::min(end + 1, left.size()));
+            definitions_["_PWD"].value = directory;
+            read_line(without_comment(cut_line(left)), at, depth);
         }
     }
 
     ConfTree take() {
+        if (is_refused_) return std::move(tree_);
         while (open_.size() > 1) {
             tree_.diagnostics.error(open_.back().at, "this block has no end: a '}' is missing");
             close(open_.back().at);
         }
+        for (const auto& [name, definition] : definitions_)
+            note_if_unused(name, definition);
         tree_.statements = std::move(open_.front().block);
         return std::move(tree_);
     }
 
   private:
+    struct Definition {
+        std::string value;
+        config::Position at;  // line 0: keepalived's own
+        bool is_used = false;
+    };
+
+    void refuse(const config::Position& at, std::string why) {
+        if (!std::exchange(is_refused_, true)) tree_.diagnostics.error(at, std::move(why));
+    }
+
+    bool is_within_limits(std::string_view line, const config::Position& at, std::size_t depth) {
+        if (++lines_ > kMostLines)
+            refuse(at, fmt::format("there are more than {} lines", kMostLines));
+        else if (depth > kMostDepth)
+            refuse(at, fmt::format("includes and definitions are more than {} deep, as in a file "
+                                   "or definition that contains itself",
+                                   kMostDepth));
+        else if (defined_bytes_ > kMostDefinedBytes)
+            refuse(at, fmt::format("definitions grow to more than {} bytes, as one does that "
+                                   "contains itself",
+                                   kMostDefinedBytes));
+        else if (line.size() > kMostLineBytes)
+            refuse(at,
+                   fmt::format(
+                       "this line has more than {} bytes{}", kMostLineBytes,
+                       line.contains('$') ? ", as with a definition that contains itself" : ""));
+        return !is_refused_;
+    }
+
     void read_line(std::string_view raw, const config::Position& at, std::size_t depth) {
-        if (++lines_ > kMostLines || depth > kMostDepth || defined_bytes_ > kMostDefinedBytes)
-            return tree_.diagnostics.error_once(
-                at, "too many lines, or a file or definition that contains itself");
-        std::string_view line = trimmed(raw);
-        if (defining_) return add_to_definition(line);
-        line = trimmed(without_comment(line));
+        const std::string_view line = trimmed(raw);
+        if (!is_within_limits(line, at, depth)) return;
+        if (defining_ != nullptr) return add_to_definition(line);
         if (line.empty()) return;
-        if (line.starts_with("include") && include(line, at, depth)) return;
+        const std::string_view first = line.substr(0, line.find_first_of(kBlanks));
+        const std::string_view rest = trimmed(line.substr(first.size()));
         if (line.starts_with('@')) {
-            const std::size_t end = std::min(line.find_first_of(kBlanks), line.size());
-            const bool is_other = line.substr(1).starts_with('^');
-            const std::string_view name = line.substr(is_other ? 2 : 1, end - (is_other ? 2 : 1));
-            if ((name == instance_) != is_other) read_line(line.substr(end), at, depth + 1);
+            const bool is_other = first.starts_with("@^");
+            const std::string host(first.substr(is_other ? 2 : 1));
+            const bool applies = (host == tree_.instance) != is_other;
+            tree_.host_lines.push_back({host, fmt::format("{} {}", first, rest), at, applies});
+            if (applies) read_line(rest, at, depth + 1);
             return;
         }
-        if (line.starts_with('$') && define(line)) return;
+        if (line.starts_with('$') && define(line, at)) return;
         if (line.starts_with("~SEQ") || line.starts_with("~LST"))
             return tree_.diagnostics.error(
                 at, "~SEQ and ~LST are not read: write out what they stand for");
         const std::string meant = with_values(line);
-        if (meant == line) return take_words(line, at);
-        std::string_view left = meant;
-        while (!left.empty()) {
-            const std::size_t end = std::min(left.find('\n'), left.size());
-            read_line(left.substr(0, end), at, depth + 1);
-            left.remove_prefix(std::min(end + 1, left.size()));
-        }
+        if (meant == line)
+            return is_include(first) && !rest.empty() ? include(rest, at, depth)
+                                                      : take_words(line, at);
+        for (std::string_view left = meant; !left.empty() && !is_refused_;)
+            read_line(cut_line(left), at, depth + 1);
     }
 
-    bool include(std::string_view line, const config::Position& at, std::size_t depth) {
-        const std::size_t end = line.find_first_of(kBlanks);
-        if (end == std::string_view::npos || line.substr(0, end) == "include_check") return false;
-        const std::string pattern(trimmed(line.substr(end)));
+    static bool is_include(std::string_view word) {
+        constexpr std::string_view kInclude = "include";
+        return word == kInclude || (word.substr(0, word.size() - 1) == kInclude &&
+                                    std::string_view("rmwba").contains(word.back()));
+    }
+
+    void include(std::string_view written, const config::Position& at, std::size_t depth) {
+        const std::vector<std::string> words = words_in(written);
+        const std::string pattern = words.size() == 1 ? words.front() : std::string(written);
         const std::vector<ConfFile> files = find_files_(pattern, at.file);
-        if (files.empty()) tree_.diagnostics.warning(at, "there is no file " + pattern);
+        includes_ += std::max<std::size_t>(files.size(), 1);
+        if (includes_ > kMostIncludes)
+            return refuse(at, fmt::format("more than {} files are included", kMostIncludes));
+        if (files.empty())
+            tree_.diagnostics.warning(at, "there is no file " + config::printable(pattern));
         for (const ConfFile& file : files)
             read_file(file, depth + 1);
-        return true;
     }
 
     // $NAME=VALUE; a backslash at the end: the lines behind it, too.
-    bool define(std::string_view line) {
+    bool define(std::string_view line, const config::Position& at) {
         std::size_t end = 1;
         while (end < line.size() && is_name_letter(line[end]))
             ++end;
         if (end == 1 || end == line.size() || line[end] != '=') return false;
-        defining_ = std::string(line.substr(1, end - 1));
-        definitions_[*defining_].clear();
+        const std::string name(line.substr(1, end - 1));
+        defining_ = &definitions_[name];
+        note_if_unused(name, *defining_);
+        *defining_ = {.value = {}, .at = at};
         add_to_definition(trimmed(line.substr(end + 1)));
         return true;
     }
     void add_to_definition(std::string_view line) {
         const bool goes_on = line.ends_with('\\');
         if (goes_on) line.remove_suffix(1);
-        std::string& value = definitions_[*defining_];
-        value += line;
+        defining_->value += line;
         if (goes_on)
-            value += '\n';
+            defining_->value += '\n';
         else
-            defining_.reset();
+            defining_ = nullptr;
+    }
+    void note_if_unused(const std::string& name, const Definition& definition) {
+        if (!definition.is_used && definition.at.line != 0)
+            tree_.diagnostics.note(definition.at, fmt::format("no line uses this ${}", name));
     }
 
     // Puts their values in place of $NAME and ${NAME}. A name without a definition stays.
@@ -156,8 +274,9 @@ class Reader {
                 result += line[i];
                 continue;
             }
-            result += found->second;
-            defined_bytes_ += found->second.size();
+            result += found->second.value;
+            defined_bytes_ += found->second.value.size();
+            found->second.is_used = true;
             i = braces ? end : end - 1;
         }
         return result;
@@ -165,41 +284,31 @@ class Reader {
 
     // Braces open and close blocks, wherever they stand.
     void take_words(std::string_view line, const config::Position& at) {
-        Statement statement{.words = {}, .at = at, .block = {}};
-        std::string word;
-        bool is_word = false;
-        char quote = 0;
-        const auto end_word = [&] {
-            if (is_word) statement.words.push_back(std::exchange(word, {}));
-            is_word = false;
-        };
+        if (line.contains(kNoBreakSpace))
+            tree_.diagnostics.warning(at, "a no-break space is a letter, not a blank");
+        const Statement empty{.words = {}, .written = {}, .at = at, .block = {}};
+        Statement statement = empty;
         const auto end_statement = [&] {
-            end_word();
-            if (!statement.words.empty()) open_.back().block.push_back(statement);
-            statement.words.clear();
+            if (!statement.words.empty())
+                open_.back().block.push_back(std::exchange(statement, empty));
         };
-        for (std::size_t i = 0; i < line.size(); ++i) {
-            const char c = line[i];
-            if (c == '\\' && i + 1 < line.size()) {
-                word += line[++i];
-                is_word = true;
-            } else if (quote != 0 ? c == quote : c == '"' || c == '\'') {
-                quote = quote == 0 ? c : '\0';
-                is_word = true;
-            } else if (quote != 0) {
-                word += c;
-            } else if (kBlanks.contains(c)) {
-                end_word();
-            } else if (c == '{') {
-                end_word();
-                open(statement);
-                statement.words.clear();
-            } else if (c == '}') {
+        for (; !line.empty() && !is_refused_; line = trimmed(line)) {
+            if (++words_ > kMostWords)
+                return refuse(at, fmt::format("there are more than {} words", kMostWords));
+            if (line.front() == '{') {
+                line.remove_prefix(1);
+                open(std::exchange(statement, empty));
+            } else if (line.front() == '}') {
+                line.remove_prefix(1);
                 end_statement();
                 close(at);
             } else {
-                word += c;
-                is_word = true;
+                CutWord word = cut_word(line, "{}");
+                if (word.has_open_quote)
+                    tree_.diagnostics.warning(
+                        at, "a quote is not closed: it is read as if the line ended with one");
+                statement.written.append(statement.words.empty() ? "" : " ").append(word.written);
+                statement.words.push_back(std::move(word.text));
             }
         }
         end_statement();
@@ -208,12 +317,14 @@ class Reader {
     // A brace on a line of its own belongs to the statement before it.
     void open(Statement statement) {
         if (open_.size() > kMostOpenBlocks)
-            return tree_.diagnostics.error_once(statement.at, "too many blocks in each other");
+            return refuse(statement.at, fmt::format("too many blocks in each other: more than {}",
+                                                    kMostOpenBlocks));
         std::vector<Statement>& before = open_.back().block;
-        if (statement.words.empty() && !before.empty()) {
+        if (statement.words.empty() && !before.empty() && !before.back().has_braces) {
             statement = std::move(before.back());
             before.pop_back();
         }
+        statement.has_braces = true;
         open_.push_back(std::move(statement));
     }
     void close(const config::Position& at) {
@@ -223,12 +334,15 @@ class Reader {
         open_.back().block.push_back(std::move(done));
     }
 
-    std::string instance_;
     const FindFiles& find_files_;
-    std::map<std::string, std::string> definitions_;
-    std::optional<std::string> defining_;
+    std::map<std::string, Definition> definitions_;
+    Definition* defining_ = nullptr;
+    std::size_t bytes_ = 0;
     std::size_t lines_ = 0;
+    std::size_t words_ = 0;
+    std::size_t includes_ = 0;
     std::size_t defined_bytes_ = 0;
+    bool is_refused_ = false;
     std::vector<Statement> open_;  // blocks that have not ended; the first is the file
     ConfTree tree_;
 };
@@ -240,34 +354,21 @@ std::string Statement::rest() const {
                             : fmt::format("{}", fmt::join(words.begin() + 1, words.end(), " "));
 }
 
-const Statement* Statement::find(std::string_view wanted) const {
-    const auto found = std::ranges::find(block, wanted, &Statement::name);
-    return found == block.end() ? nullptr : &*found;
-}
-
-std::string Statement::value_of(std::string_view wanted) const {
-    const Statement* const found = find(wanted);
-    return found == nullptr ? "" : found->rest();
-}
-
-double Statement::number_of(std::string_view wanted, double otherwise) const {
-    const std::string text = value_of(wanted);
-    double value = 0;
-    const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value);
-    return error == std::errc() && end != text.data() && value > 0 ? value : otherwise;
-}
-
-const Statement* ConfTree::global(std::string_view wanted) const {
-    for (const Statement& statement : statements)
-        if (statement.name() == "global_defs")
-            if (const Statement* const found = statement.find(wanted)) return found;
-    return nullptr;
-}
-
 ConfTree read_conf(const ConfFile& file, const std::string& instance, const FindFiles& find_files) {
-    Reader reader(instance, find_files);
+    Reader reader(file.path, instance, find_files);
     reader.read_file(file, 0);
     return reader.take();
+}
+
+std::string instance_of_host(std::string_view host) {
+    return std::string(host.substr(0, host.find('.')));
+}
+
+std::vector<std::string> words_in(std::string_view text) {
+    std::vector<std::string> words;
+    for (text = trimmed(text); !text.empty(); text = trimmed(text))
+        words.push_back(cut_word(text, "").text);
+    return words;
 }
 
 }  // namespace hb::keepalived

@@ -5,229 +5,134 @@
 
 #include <algorithm>
 #include <set>
-#include <string_view>
-#include <vector>
 
-#include "common/base/ip_address.hpp"
+#include "common/config/parser.hpp"
 #include "tools/hactl/first_files.hpp"
-#include "tools/keepalived/health_lines.hpp"
-#include "tools/keepalived/instances.hpp"
-#include "tools/keepalived/notify_lines.hpp"
-#include "tools/keepalived/remarks.hpp"
-#include "tools/keepalived/routing_words.hpp"
+#include "tools/keepalived/balancer.hpp"
+#include "tools/keepalived/ha_cf_lines.hpp"
+#include "tools/keepalived/keywords.hpp"
 
 namespace hb::keepalived {
 
 namespace {
 
-constexpr double kDefaultAdverts = 3;  // that may be missed
-constexpr double kLeastDeadtime = 0.02;
-constexpr double kHeartbeats = 5;  // in a deadtime: as many as ping nodes want
-
-// 10.0.0.5/24 brd 10.0.0.255 dev eth0 label eth0:1
-std::string resource_of(const Statement& address, const std::string& interface) {
-    const auto behind = [&](std::string_view keyword) -> std::string {
-        const auto found = std::ranges::find(address.words, keyword);
-        return found == address.words.end() || found + 1 == address.words.end() ? "" : found[1];
-    };
-    std::string place = behind("label");
-    if (place.empty()) place = behind("dev");
-    if (place.empty()) place = interface;
-    std::string word(address.name());
-    const bool is_v6 = word.contains(':');
-    if (!word.contains('/')) word += is_v6 ? "/128" : "/32";
-    if (!place.empty()) word += "/" + place;
-    if (is_v6) return "IPv6addr::" + word;
-    const std::string broadcast = behind("brd");
-    if (!broadcast.empty() && !place.empty()) word += "/" + broadcast;
-    return word;
+// A line for one host is carried over if the file of any node has it in effect.
+void report_host_lines(const Site& site, Remarks& remarks) {
+    std::set<std::string_view> in_effect;
+    std::vector<std::string> instances;
+    for (const Node& node : site.nodes) {
+        if (node.conf == nullptr) continue;
+        instances.push_back(node.conf->instance);
+        for (const HostLine& line : node.conf->host_lines)
+            if (line.applies) in_effect.insert(line.text);
+    }
+    for (const Node& node : site.nodes) {
+        if (node.conf == nullptr) continue;
+        for (const HostLine& line : node.conf->host_lines)
+            if (!in_effect.contains(line.text))
+                remarks.warning(
+                    line.at,
+                    fmt::format("'{}' is left out: the files were read for {}. Name each host with "
+                                "--peer, and keepalived's -i with --instance",
+                                line.text.contains("auth_pass") ? "@" + line.host : line.text,
+                                fmt::join(instances, ", ")));
+    }
 }
 
-// The hosts of a unicast_peer block; some write them as 10.0.0.1/24.
-std::vector<std::string> peers_in(const Statement* instance) {
-    std::vector<std::string> hosts;
-    const Statement* const peers = instance == nullptr ? nullptr : instance->find("unicast_peer");
-    if (peers == nullptr) return hosts;
-    for (const Statement& peer : peers->block)
-        hosts.emplace_back(peer.name().substr(0, peer.name().find('/')));
-    return hosts;
+std::string ha_cf_of(const Groups& groups, const Routers& routers, const Site& site,
+                     Remarks& remarks) {
+    std::string text = fmt::format(hactl::kHeadOfHaCf, "import") + "node";
+    for (const Node& node : site.nodes)
+        text += " " + node.name;
+    for (const std::string& part :
+         {media_lines(groups, site, remarks), timing_lines(groups, remarks), health_lines(groups),
+          role_lines(groups, site), mail_lines(routers, site, remarks)})
+        if (!part.empty()) text += "\n" + part;
+    if (site.nodes.size() > 2)
+        remarks.note(groups.front().first->at,
+                     "with three and more nodes, only a majority runs groups ('quorum off' lets "
+                     "the last node go on, as keepalived does), and priorities decide only which "
+                     "node is preferred");
+    return text;
 }
 
-class Import {
-  public:
-    Import(const ConfTree& conf, const Pair& pair)
-        : conf_(conf), pair_(pair), lines_(lines_of(conf, pair)) {}
-
-    Imported run() {
-        Imported done;
-        drop_lines_without_address();
-        if (lines_.empty()) {
-            remarks_.error({.file = conf_.statements.empty() ? std::string("keepalived.conf")
-                                                             : conf_.statements.front().at.file},
-                           "no vrrp_instance has an address: there is nothing to import");
-        } else {
-            comment();
-            done.ha_cf = ha_cf();
-            done.haresources = haresources();
+std::string haresources_of(const Groups& groups, const Site& site, Remarks& remarks) {
+    std::string text = hactl::kHeadOfHaresources;
+    unsigned without_address = 0;
+    for (const Group& group : groups) {
+        std::string resources;
+        if (std::ranges::none_of(group.resources, &Resource::is_address)) {
+            // The first word is the group's name, so each stops a microsecond later than the last.
+            resources = without_address == 0 ? " Delay::0::0"
+                                             : fmt::format(" Delay::0::0.{:06}", without_address);
+            ++without_address;
+            text += "# A group needs a resource, and this Delay does nothing.\n";
+            remarks.note(group.first->at,
+                         fmt::format("{} has no address that the network could be asked for. As "
+                                     "with keepalived, two nodes that lose sight of each other may "
+                                     "both run it; 'hactl witness add' prevents that",
+                                     group.label));
         }
-        done.remarks = remarks_.take();
-        return done;
+        for (const Resource& resource : group.resources)
+            resources += " " + resource.word;
+        text +=
+            fmt::format("{} {} ={}\n", site.nodes[group.preferred].name, group.label, resources);
     }
+    return text;
+}
 
-  private:
-    void drop_lines_without_address() {
-        std::erase_if(lines_, [this](const Line& line) {
-            const bool has_any = std::ranges::any_of(
-                line.instances, [this](const Instance& one) { return !addresses_of(one).empty(); });
-            if (!has_any)
-                remarks_.warning(line.instances.front().conf->at,
-                                 fmt::format("{} has no address: it is left out", line.label));
-            return !has_any;
-        });
+void add_balancers(const Routers& routers, const Site& site, Imported& done) {
+    std::string ours;
+    for (std::size_t node = 0; node < routers.size(); ++node) {
+        const std::optional<Router>& router = routers[node];
+        if (!router || router->balancer.empty() || router->balancer == ours) continue;
+        if (node == 0) ours = router->balancer;
+        done.balancers[kBalancerFile + (node == 0 ? "" : "." + site.nodes[node].name)] =
+            router->balancer;
     }
+}
 
-    // What is none keepalived leaves out, too.
-    std::vector<const Statement*> addresses_of(const Instance& instance) {
-        std::vector<const Statement*> found;
-        for (const char* name : {"virtual_ipaddress", "virtual_ipaddress_excluded"}) {
-            const Statement* const addresses = instance.conf->find(name);
-            if (addresses == nullptr) continue;
-            for (const Statement& one : addresses->block)
-                if (IpAddress::parse(one.name().substr(0, one.name().find('/'))))
-                    found.push_back(&one);
-                else
-                    remarks_.warning(
-                        one.at, fmt::format("'{}' is no IP address: it is left out", one.name()));
-        }
-        return found;
-    }
-
-    void comment() {
-        for (const Statement& statement : conf_.statements) {
-            const std::string_view name = statement.name();
-            const bool is_global = name == "global_defs";
-            if (!is_global && !name.starts_with("vrrp_")) remarks_.keyword(statement);
-            if (is_global || name == "vrrp_instance" || name == "vrrp_sync_group")
-                for (const Statement& one : statement.block)
-                    is_global ? remarks_.global_keyword(one) : remarks_.keyword(one);
-        }
-        for (const Line& line : lines_)
-            for (const Instance& instance : line.instances)
-                comment_on_preference(instance);
-    }
-
-    void comment_on_preference(const Instance& instance) {
-        const Statement* const stays = instance.conf->find("nopreempt");
-        const bool is_master = instance.conf->value_of("state") == "MASTER";
-        if (stays != nullptr && is_master)
-            remarks_.note(stays->at,
-                          "beside 'state MASTER' keepalived ignores nopreempt: say 'auto_failback "
-                          "off' if you want it");
-        else if (stays != nullptr && returns())
-            remarks_.note(stays->at, "auto_failback is for all groups, and on for the others");
-        const Statement* const delay = instance.conf->find("preempt_delay");
-        if (delay != nullptr && returns())
-            remarks_.note(
-                delay->at,
-                fmt::format("preempt_delay: a group returns once its node is back, and {} after a "
-                            "check or a cable there has failed; after 'auto_failback off' when you "
-                            "say 'hactl failback'",
-                            time_of(2 * deadtime())));
-        if (instance.there == nullptr && !is_master)
-            remarks_.note(instance.conf->at,
-                          fmt::format("that it prefers {} is a guess: --peer-file FILE of {} lets "
-                                      "the priorities decide",
-                                      instance.prefers_here ? pair_.here : pair_.peer, pair_.peer));
-    }
-
-    // Whether any group goes back to the node that it prefers.
-    [[nodiscard]] bool returns() const {
-        return std::ranges::any_of(lines_, [](const Line& line) {
-            return std::ranges::any_of(line.instances, &Instance::returns);
-        });
-    }
-
-    [[nodiscard]] double deadtime() const {
-        double least = 1e9;
-        for (const Line& line : lines_)
-            for (const Instance& instance : line.instances)
-                least = std::min(least,
-                                 instance.conf->number_of("down_timer_adverts", kDefaultAdverts) *
-                                     instance.conf->number_of("advert_int", 1));
-        return std::max(least, kLeastDeadtime);
-    }
-
-    std::string ha_cf() {
-        std::set<std::string> media;
-        for (const Line& line : lines_)
-            for (const Instance& instance : line.instances)
-                add_media(instance, media);
-        const std::string checks = HealthLines(conf_, pair_, remarks_).of(lines_);
-        const std::string scripts = NotifyLines(conf_, pair_, remarks_).of(lines_);
-        return fmt::format(hactl::kHeadOfHaCf, "import") +
-               fmt::format(
-                   "node {} {}\n{}\nkeepalive {}\ndeadtime {}\n\nauto_failback {}\n{}{}{}{}",
-                   pair_.here, pair_.peer, fmt::join(media, ""), time_of(deadtime() / kHeartbeats),
-                   time_of(deadtime()), returns() ? "on" : "off", checks.empty() ? "" : "\n",
-                   checks, scripts.empty() ? "" : "\n", scripts);
-    }
-
-    void add_media(const Instance& instance, std::set<std::string>& media) {
-        std::vector<std::string> hosts = peers_in(instance.conf);
-        if (instance.interface.empty()) {
-            remarks_.warning(instance.conf->at,
-                             "no interface is named: add 'bcast INTERFACE' to ha.cf");
-            return;
-        }
-        if (hosts.empty()) {
-            media.insert(fmt::format("bcast {}\n", instance.interface));
-            return;
-        }
-        // The line of the other node, so that both can have the same file.
-        const std::string own = instance.conf->value_of("unicast_src_ip");
-        if (!own.empty()) hosts.push_back(own.substr(0, own.find('/')));
-        for (const std::string& host : peers_in(instance.there))
-            hosts.push_back(host);
-        if (own.empty() && instance.there == nullptr)
-            remarks_.warning(
-                instance.conf->find("unicast_peer")->at,
-                fmt::format("its own address is not named: add 'ucast {} ADDRESS', with that of {}",
-                            instance.interface, pair_.here));
-        for (const std::string& host : hosts)
-            media.insert(fmt::format("{} {} {}\n", host.contains(':') ? "ucast6" : "ucast",
-                                     instance.interface, host));
-    }
-
-    std::string haresources() {
-        std::string result = hactl::kHeadOfHaresources;
-        std::set<std::string> seen;
-        RoutingWords routing(remarks_);
-        for (const Line& line : lines_) {
-            std::string resources;
-            for (const Instance& instance : line.instances)
-                for (const Statement* address : addresses_of(instance))
-                    if (seen.insert(std::string(address->name())).second)
-                        resources += " " + resource_of(*address, instance.interface);
-            if (resources.empty()) continue;
-            for (const Instance& instance : line.instances)
-                resources += routing.of(*instance.conf);
-            result += fmt::format("{} {} ={}\n",
-                                  line.instances.front().prefers_here ? pair_.here : pair_.peer,
-                                  line.label, resources);
-        }
-        return result;
-    }
-
-    const ConfTree& conf_;
-    const Pair& pair_;
-    std::vector<Line> lines_;
-    Remarks remarks_;
-};
+// The suite has limits that keepalived has not, such as on the number of checks.
+void refuse_what_the_suite_would(const Imported& done, const Site& site, Remarks& remarks) {
+    config::Parsed parsed = config::parse_ha_cf(done.ha_cf);
+    config::validate(parsed.settings, parsed.places, site.nodes.front().name, parsed.diagnostics);
+    config::parse_haresources(done.haresources, parsed.settings, parsed.diagnostics);
+    for (const config::Diagnostic& d : parsed.diagnostics.sorted())
+        if (d.severity == Severity::kError)
+            remarks.error({.file = site.nodes.front().conf->path},
+                          fmt::format("the suite would refuse the new {}: {}", d.at.file, d.text));
+}
 
 }  // namespace
 
-Imported import(const ConfTree& conf, const Pair& pair) {
-    return Import(conf, pair).run();
+Imported import(const Site& site) {
+    Imported done;
+    for (const Node& node : site.nodes)
+        if (node.conf != nullptr) done.remarks.append(node.conf->diagnostics);
+    if (done.remarks.has_errors()) return done;
+
+    Remarks remarks;
+    Routers routers;
+    for (const Node& node : site.nodes) {
+        routers.emplace_back();
+        if (node.conf == nullptr) continue;
+        Ledger ledger(remarks);
+        routers.back() = read_router(*node.conf, site, ledger);
+        if (!remarks.has_errors()) report_rest(*node.conf, ledger);
+    }
+    report_host_lines(site, remarks);
+    const Groups groups = groups_of(routers, site, remarks);
+    if (groups.empty() && !remarks.has_errors())
+        remarks.error({.file = site.nodes.front().conf->path},
+                      "there is no vrrp_instance, and so nothing to import");
+    if (!remarks.has_errors()) {
+        done.ha_cf = ha_cf_of(groups, routers, site, remarks);
+        done.haresources = haresources_of(groups, site, remarks);
+        add_balancers(routers, site, done);
+        refuse_what_the_suite_would(done, site, remarks);
+    }
+    done.remarks.append(remarks.all());
+    return done;
 }
 
 }  // namespace hb::keepalived

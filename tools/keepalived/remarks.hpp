@@ -1,36 +1,42 @@
-// What an admin has to know of a keepalived.conf that was imported, each with its place. A note: it
-// has another form here. A warning: it has no counterpart. The second notify_master says nothing
-// new: each thing is said once.
+// The report of an import. A note says that something has another form here; a warning says that it
+// is left out or acts differently. Each text is printed once, with all lines that it is about.
 #pragma once
 
+#include <map>
 #include <set>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "common/config/diagnostic.hpp"
-#include "tools/keepalived/conf_tree.hpp"
 
 namespace hb::keepalived {
 
 class Remarks {
   public:
-    // What a keyword has become, where that is not plain from the new files.
-    void keyword(const Statement& statement);
-    // Those of global_defs are mostly about keepalived's own packets.
-    void global_keyword(const Statement& statement);
-
-    void note(const config::Position& at, const std::string& text) {
-        if (said_.insert(text).second) all_.note(at, text);
+    void add(Severity severity, const config::Position& at, std::string text);
+    void note(const config::Position& at, std::string text) {
+        add(Severity::kNote, at, std::move(text));
     }
-    void warning(const config::Position& at, const std::string& text) {
-        if (said_.insert(text).second) all_.warning(at, text);
+    void warning(const config::Position& at, std::string text) {
+        add(Severity::kWarning, at, std::move(text));
     }
-    void error(const config::Position& at, const std::string& text) { all_.error(at, text); }
+    void error(const config::Position& at, std::string text) {
+        add(Severity::kError, at, std::move(text));
+    }
 
-    [[nodiscard]] config::Diagnostics take() { return std::move(all_); }
+    [[nodiscard]] bool has_errors() const;
+    [[nodiscard]] config::Diagnostics all() const;
 
   private:
-    std::set<std::string> said_;
-    config::Diagnostics all_;
+    struct Remark {
+        Severity severity = Severity::kNote;
+        config::Position at;
+        std::string text;
+        std::map<std::string, std::set<unsigned>> further_lines;  // by file
+    };
+    std::vector<Remark> remarks_;
+    std::map<std::string, std::size_t> index_;  // by text
 };
 
 }  // namespace hb::keepalived

@@ -35,30 +35,24 @@ std::vector<std::string> as_ip_words(std::vector<std::string> words) {
 
 }  // namespace
 
-std::vector<std::string> tracked_by_routes(const Statement& instance) {
-    std::vector<std::string> interfaces;
-    const Statement* const routes = instance.find("virtual_routes");
-    if (routes == nullptr) return interfaces;
-    for (const Statement& route : routes->block) {
-        const auto at = [&](const char* word) { return std::ranges::find(route.words, word); };
-        const auto end = route.words.end();
-        if (at("no_track") == end && at("nexthop") == end && end - at("dev") >= 2)
-            interfaces.push_back(at("dev")[1]);
-    }
-    return interfaces;
-}
-
-std::string RoutingWords::of(const Statement& instance) {
-    std::string result;
+void RoutingWords::add(const Statement& instance, std::vector<Resource>& resources,
+                       std::vector<Placed>& links) {
     for (const auto& [name, kind] : {std::pair("virtual_routes", config::RoutingKind::kRoute),
                                      std::pair("virtual_rules", config::RoutingKind::kRule)})
-        if (const Statement* const entries = instance.find(name))
-            for (const Statement& entry : entries->block)
-                result += word_of(kind, entry);
-    return result;
+        for (const Statement* entry : ledger_.entries(block_of(instance.block), name)) {
+            const std::string word = word_of(kind, *entry);
+            if (word.empty()) continue;
+            resources.push_back({word, word, {}, entry->at});
+            const auto at = [&](const char* one) { return std::ranges::find(entry->words, one); };
+            const auto end = entry->words.end();
+            if (kind == config::RoutingKind::kRoute && at("no_track") == end &&
+                at("nexthop") == end && end - at("dev") >= 2)
+                links.push_back({at("dev")[1], entry->at});
+        }
 }
 
 std::string RoutingWords::word_of(config::RoutingKind kind, const Statement& entry) {
+    ledger_.take_words(entry);
     const bool is_rule = kind == config::RoutingKind::kRule;
     std::vector<std::string> words = as_ip_words(entry.words);
     if (is_rule && std::ranges::none_of(words, config::names_priority))
@@ -70,21 +64,23 @@ std::string RoutingWords::word_of(config::RoutingKind kind, const Statement& ent
 
     const auto commands = config::routing_commands(kind, text);
     if (!commands || word.size() > limits::kGroupNameBytes) {
-        remarks_.warning(entry.at, fmt::format("'{}' is left out: {}", fmt::join(entry.words, " "),
-                                               commands ? "it is too long for a word of haresources"
-                                                        : commands.error().text));
+        ledger_.remarks().warning(entry.at,
+                                  fmt::format("'{}' is left out: {}", fmt::join(entry.words, " "),
+                                              commands ? "it is too long for a word of haresources"
+                                                       : commands.error().text));
         return {};
     }
     for (const char* order : {"add", "append"})
         if (std::ranges::find(entry.words, order) != entry.words.end())
-            remarks_.warning(entry.at,
-                             fmt::format("'{}' has no counterpart: a route comes before the host's "
-                                         "own to that destination, unless it has a higher metric",
-                                         order));
-    remarks_.note(entry.at,
-                  "as with keepalived, a group runs without a route or rule that cannot be added; "
-                  "take '::optional=yes' off one that it needs");
-    return " " + word;
+            ledger_.remarks().warning(
+                entry.at, fmt::format("'{}' has no counterpart: a route comes before the host's "
+                                      "own to that destination, unless it has a higher metric",
+                                      order));
+    ledger_.remarks().note(
+        entry.at,
+        "as with keepalived, a group runs without a route or rule that cannot be added; "
+        "take '::optional=yes' off one that it needs");
+    return word;
 }
 
 }  // namespace hb::keepalived

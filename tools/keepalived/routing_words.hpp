@@ -5,25 +5,23 @@
 #include <vector>
 
 #include "common/config/agents/routing.hpp"
-#include "tools/keepalived/conf_tree.hpp"
-#include "tools/keepalived/remarks.hpp"
+#include "tools/keepalived/router.hpp"
 
 namespace hb::keepalived {
 
-// keepalived gives an instance up when the interface of one of its routes is down.
-[[nodiscard]] std::vector<std::string> tracked_by_routes(const Statement& instance);
-
 class RoutingWords {
   public:
-    explicit RoutingWords(Remarks& remarks) : remarks_(remarks) {}
+    explicit RoutingWords(Ledger& ledger) : ledger_(ledger) {}
 
-    // The routes of a vrrp_instance, then its rules; each behind a blank.
-    std::string of(const Statement& instance);
+    // Adds the routes of a vrrp_instance, then its rules. keepalived gives an instance up when the
+    // interface of one of its routes is down, so those are added to `links`.
+    void add(const Statement& instance, std::vector<Resource>& resources,
+             std::vector<Placed>& links);
 
   private:
     std::string word_of(config::RoutingKind kind, const Statement& entry);
 
-    Remarks& remarks_;
+    Ledger& ledger_;
     unsigned next_priority_ = 16384;  // keepalived counts down from here for rules without one
 };
 

@@ -2,52 +2,76 @@
 
 #include <gtest/gtest.h>
 
+#include "common/config/command_words.hpp"
+
 namespace hb::keepalived {
 namespace {
 
-std::string target(const std::string& command) {
-    const HealthTarget t = health_target(command, [](const std::string& name) {
+HealthTarget target_for(const CheckScript& script) {
+    return health_target(script, [](const std::string& name) {
         return name == "absent" ? std::string() : "/usr/bin/" + name;
     });
+}
+std::string target(const CheckScript& script) {
+    const HealthTarget t = target_for(script);
     return t.kind.empty() ? "none: " + t.text : t.kind + " " + t.text;
 }
 
-TEST(CheckCommand, AsPeopleWriteIt) {
+TEST(CheckCommand, ABuiltInCheckAsksTheSameQuestion) {
     const std::pair<const char*, const char*> kForms[] = {
         {"killall -0 haproxy", "process haproxy"},
-        {"/usr/bin/killall -0 haproxy > /dev/null 2>&1", "process haproxy"},
-        {"/usr/bin/timeout 2 /usr/bin/pidof /usr/sbin/nginx || exit 1", "process nginx"},
-        {"pgrep -x mysqld", "process mysqld"},
-        {"kill -0 `cat /var/run/haproxy.pid`", "process haproxy"},
-        {"/bin/kill -0 $(cat /run/nginx.pid)", "process nginx"},
+        {"/usr/bin/pgrep -x mysqld", "process mysqld"},
         {"</dev/tcp/127.0.0.1/80", "tcp 127.0.0.1:80"},
-        {"/bin/bash -c '</dev/tcp/localhost/3306'", "tcp 127.0.0.1:3306"},
-        {"nc -zv -w 1 localhost 8080", "tcp 127.0.0.1:8080"},
+        {"/bin/bash -c '</dev/tcp/127.0.0.1/3306'", "tcp 127.0.0.1:3306"},
         {"nc -w1 -z 10.0.0.1 8080", "tcp 10.0.0.1:8080"},
-        {"ping -c1 -W1 10.0.0.254", "ping 10.0.0.254"},
-        {"/bin/ping -q -c 2 -I eth0 router.example.org &> /dev/null", "ping router.example.org"},
-        {"ping6 -c 1 2001:db8::1", "none: the directive 'ping' takes IPv4 addresses and names"},
-        {"[ -f /run/ready ]", "file /run/ready"},
         {"test -e /run/ready", "file /run/ready"},
-        {"[[ -f /etc/down ]] && exit 1 || exit 0", "script /usr/bin/test ! -f /etc/down"},
-        {"[ ! -f /etc/down ]", "script /usr/bin/test ! -f /etc/down"},
-        {"/etc/keepalived/check.sh web 80", "script /etc/keepalived/check.sh web 80"},
+        {"[ -e /run/ready ]", "file /run/ready"},
         {"systemctl is-active --quiet nginx", "unit nginx"},
-        {"absent -x", "none: absent is not installed here"},
-        {"uptime | grep -q 0.0", "none: it needs a shell: put it into a script of its own"},
-        {"killall -0 haproxy || systemctl restart haproxy",
-         "none: it needs a shell: put it into a script of its own"},
-        {"", "none: it has no script"},
     };
     for (const auto& [command, wanted] : kForms)
-        EXPECT_EQ(target(command), wanted) << command;
-    std::string many_options = "ping";
-    for (int i = 0; i < 100; ++i)
-        many_options += " -c11 -Ieth0";
-    EXPECT_EQ(target(many_options.substr(0, 900) + " !"),
-              "none: the directive 'ping' takes IPv4 addresses and names");
-    EXPECT_EQ(target(std::string(100'000, 'a')),
-              "none: it is too long: put it into a script of its own");
+        EXPECT_EQ(target({command}), wanted) << command;
+}
+
+TEST(CheckCommand, ASimilarCommandStaysAsItIs) {
+    for (const char* command :
+         {"/usr/bin/pgrep mysql", "/usr/bin/pgrep -x my.ql", "/usr/bin/pidof nginx",
+          "/usr/bin/killall -0 /usr/sbin/nginx", "/usr/bin/killall -0 a-name-of-sixteen",
+          "/opt/killall -0 haproxy", "/usr/bin/timeout 2 /usr/bin/killall -0 haproxy",
+          "/usr/bin/mysqladmin -h localhost ping", "/opt/check-localhost.sh",
+          "/bin/bash -c '</dev/tcp/localhost/3306'", "/bin/nc -z localhost 80",
+          "/bin/nc -zu 10.0.0.1 53", "/bin/ping -c1 10.0.0.254", "/usr/bin/test -f /run/ready",
+          "/bin/systemctl is-active a b", "/bin/sh -c 'kill -0 $(cat /run/15-main.pid)'"})
+        EXPECT_EQ(target({command}), std::string("script ") + command);
+    EXPECT_EQ(target({.command = "killall -0 haproxy", .is_root = false}),
+              "script /usr/bin/killall -0 haproxy");
+    EXPECT_EQ(target({.command = "nc -z -w 1 10.0.0.1 80", .timeout = 5}),
+              "script /usr/bin/nc -z -w 1 10.0.0.1 80");
+}
+
+TEST(CheckCommand, ArgumentsArriveAsWithKeepalived) {
+    const config::CommandWords got = config::split_command(
+        target_for({R"(curl -H 'A: b' "it's" http://a/?b&c $HOME /x/* ${file:/y} '' \x41)"}).text);
+    EXPECT_FALSE(got.needs_shell());
+    EXPECT_EQ(got.words,
+              (std::vector<std::string>{"/usr/bin/curl", "-H", "A: b", "it's", "http://a/?b&c",
+                                        "$HOME", "/x/*", "${file:/y}", "", "A"}));
+}
+
+TEST(CheckCommand, AnOperatorGetsAShell) {
+    const HealthTarget pipe = target_for({"uptime | grep -q 0.0"});
+    EXPECT_EQ(pipe.text, "/bin/sh -c 'uptime | grep -q 0.0'");
+    EXPECT_EQ(pipe.shell_sign, "|");
+    EXPECT_EQ(target({"[[ -f /down ]] && exit 1"}),
+              "script /bin/bash -c '[[ -f /down ]] && exit 1'");
+    EXPECT_EQ(target({"kill -0 $(cat /a.pid)"}), "script /bin/sh -c 'kill -0 $(cat /a.pid)'");
+}
+
+TEST(CheckCommand, SomeCannotBeWritten) {
+    EXPECT_EQ(target({"absent -x"}), "none: there is no program 'absent' here");
+    EXPECT_EQ(target({""}), "none: it has no script");
+    EXPECT_TRUE(target({"/bin/a -p b#c"}).starts_with("none: a '#'"));
+    EXPECT_TRUE(target({R"(/bin/a b\nc)"}).starts_with("none: ha.cf takes only printable"));
+    EXPECT_TRUE(target({std::string(100'000, 'a')}).starts_with("none: it is too long"));
 }
 
 }  // namespace

@@ -4,7 +4,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "common/config/parser.hpp"
+#include <deque>
 
 namespace hb::keepalived {
 namespace {
@@ -27,19 +27,27 @@ std::string said(const config::Diagnostics& diagnostics) {
 std::string in_usr_bin(const std::string& name) {
     return "/usr/bin/" + name;
 }
-// Both files are what the suite's own parser takes, or the test fails.
+// The texts are those of node1, node2 and so on. An empty one is not known.
+Imported import_hosts(const std::vector<std::string>& texts) {
+    std::deque<ConfTree> trees;
+    Site site{{}, &in_usr_bin, &no_files};
+    for (const std::string& text : texts) {
+        const std::string node = fmt::format("node{}", site.nodes.size() + 1);
+        trees.push_back(read_conf({node + ".conf", text}, node, &no_files));
+        site.nodes.push_back({node, text.empty() ? nullptr : &trees.back()});
+    }
+    return import(site);
+}
+// Without an error, both files are what the suite's own parser takes.
 Imported import_text(const std::string& text, const std::string& text_there = {}) {
-    const ConfTree conf = read(text);
-    EXPECT_EQ(said(conf.diagnostics), "");
-    const ConfTree there = read(text_there);
-    const Pair pair{"node1", "node2", text_there.empty() ? nullptr : &there, &in_usr_bin,
-                    &no_files};
-    Imported imported = import(conf, pair);
-    config::Parsed parsed = config::parse_ha_cf(imported.ha_cf);
-    config::parse_haresources(imported.haresources, parsed.settings, parsed.diagnostics);
-    EXPECT_FALSE(parsed.diagnostics.has_errors())
-        << said(parsed.diagnostics) << imported.ha_cf << imported.haresources;
+    Imported imported = import_hosts({text, text_there});
+    EXPECT_FALSE(imported.remarks.has_errors()) << said(imported.remarks);
     return imported;
+}
+std::string instance_with(const std::string& more) {
+    return "vrrp_instance a {\n interface eth0\n virtual_router_id 7\n virtual_ipaddress {\n "
+           "10.0.0.5/24\n }\n" +
+           more + "}\n";
 }
 
 constexpr const char* kProxies = R"(
@@ -93,27 +101,26 @@ TEST(Import, APairOfProxies) {
           "\nauto_failback on\n",
           "\nhealth VI_1 interval=2s timeout=2s fall=2 rise=1 process haproxy\n",
           "\nhealth VI_1 interval=1s timeout=1s fall=1 rise=1 tcp 127.0.0.1:80\n",
-          "\n#health VI_1 interval=1s timeout=1s fall=1 rise=1 script uptime | grep -q 0.0\n",
+          " rise=1 script /bin/sh -c 'uptime | grep -q 0.0'\n",
           " script /bin/grep -q 1 /sys/class/net/eth2/carrier\n"})
         EXPECT_THAT(got.ha_cf, HasSubstr(line));
     EXPECT_THAT(got.ha_cf, Not(HasSubstr("net/eth0/carrier"))) << "followed without a line";
     const std::string remarks = said(got.remarks);
-    EXPECT_THAT(remarks, HasSubstr(":10:1: warning: load is left out: it needs a shell"));
+    EXPECT_THAT(remarks, HasSubstr(":10:1: warning: load gets a shell"));
     EXPECT_THAT(remarks, HasSubstr("note: as with keepalived, a group runs without a route"));
     EXPECT_THAT(got.ha_cf, HasSubstr("\nnotify root /usr/lib/ha-suite/hb-role @VI_1:MASTER "
                                      "/usr/local/bin/tell master\n"));
-    EXPECT_THAT(remarks, HasSubstr("note: checks have no weight"));
+    EXPECT_THAT(remarks, HasSubstr("warning: VI_1 adds up several weights"));
 }
 
-TEST(Import, AScriptKeepsItsUserButRoot) {
+TEST(Import, AScriptKeepsItsUser) {
     const Imported got = import_text(
         "global_defs {\n script_user nagios\n}\nvrrp_script a {\n script /etc/a.sh\n}\n"
         "vrrp_script b {\n script /etc/b.sh\n user root\n}\nvrrp_instance V {\n"
         " interface eth0\n virtual_ipaddress {\n 10.0.0.5/24\n }\n track_script {\n a\n b\n "
         "}\n}\n");
     EXPECT_THAT(got.ha_cf, HasSubstr("\nhealth V user=nagios interval=1s timeout=1s fall=1 rise=1 "
-                                     "script /etc/a.sh\nhealth V interval=1s"));
-    EXPECT_THAT(said(got.remarks), HasSubstr(":9:1: note: it ran as root, and runs as hacluster"));
+                                     "script /etc/a.sh\nhealth V user=root interval=1s"));
 }
 
 TEST(Import, AFileCountsWhereItWouldLowerThePriority) {
@@ -125,12 +132,13 @@ TEST(Import, AFileCountsWhereItWouldLowerThePriority) {
         "track_file a {\n file /etc/a\n}\nvrrp_track_file b {\n file /etc/b\n weight 5\n}\n"
         "vrrp_instance V {\n interface eth0\n" +
         more);
-    const std::string begin = "\nhealth V fall=1 rise=1 script /usr/bin/awk 'BEGIN{getline<\"/etc/";
+    const std::string begin =
+        "\nhealth V user=root fall=1 rise=1 script /usr/bin/awk 'BEGIN{getline<\"/etc/";
     for (const char* check :
-         {"a\";if($1+0<0){print;exit(1)}}'\n", "a\";if($1+0){print;exit(1)}}'\n",
+         {"a\";if($1+0<0){print;exit(1)}}'\n", "a\";if($1+0!=0){print;exit(1)}}'\n",
           "b\";if($1+0<0){print;exit(1)}}'\n", "b\";if($1+0>0){print;exit(1)}}'\n"})
         EXPECT_THAT(got.ha_cf, HasSubstr(begin + check));
-    EXPECT_THAT(said(got.remarks), HasSubstr("warning: c is not defined, and not checked"));
+    EXPECT_THAT(said(got.remarks), HasSubstr("warning: 'c' is not defined, and not checked"));
     EXPECT_THAT(said(got.remarks), HasSubstr("the number in /etc/a is not 0"));
 }
 
@@ -190,16 +198,17 @@ TEST(Import, NotifyScriptsAreCalledWithTheSameArguments) {
     const std::string program = "/usr/lib/ha-suite/hb-role ";
     EXPECT_THAT(got.ha_cf, HasSubstr("\nnotify nagios " + program +
                                      "@G:MASTER@node1 /usr/bin/tell '' A "
-                                     "@G:MASTER@node2 /usr/bin/tell '' B "
                                      "@G:any@node1 /all.sh -v INSTANCE a STATE 150 "
+                                     "@G:MASTER@node2 /usr/bin/tell '' B "
                                      "@G:any@node2 /all.sh -v INSTANCE a STATE 100 "
                                      "@G:any /all.sh GROUP G STATE 0\n"
                                      "notify root " +
                                      program + "@G:BACKUP /g.sh 'two words' 'it'\\''s'\n"));
-    EXPECT_THAT(said(got.remarks), HasSubstr(":15:1: warning: notify_fault is left out: a '#'"));
+    EXPECT_THAT(said(got.remarks),
+                HasSubstr(":15:1: warning: 'notify_fault \"/odd.sh #1\"' is left out: a '#'"));
     const Imported alone = import_text(fmt::format(kNotified, 150, "A"));
     EXPECT_THAT(alone.ha_cf, HasSubstr(" @G:any /all.sh -v INSTANCE a STATE 150 "));
-    EXPECT_THAT(said(alone.remarks), HasSubstr("it is told this node's priority on node2, too"));
+    EXPECT_THAT(said(alone.remarks), HasSubstr("it is told this node's priority on a peer, too"));
 }
 
 TEST(Import, ASyncGroupIsOneGroup) {
@@ -242,12 +251,7 @@ TEST(Import, TheHigherPriorityIsPreferred) {
 
 // $1 and $2: what stands in the instance of either node.
 Imported import_pair(const std::string& here, const std::string& there) {
-    const auto conf = [](const std::string& more) {
-        return "vrrp_instance a {\n interface eth0\n virtual_router_id 7\n virtual_ipaddress {\n "
-               "10.0.0.5/24\n }\n" +
-               more + "}\n";
-    };
-    return import_text(conf(here), there.empty() ? there : conf(there));
+    return import_text(instance_with(here), there.empty() ? there : instance_with(there));
 }
 
 TEST(Import, ItGoesBackWhereKeepalivedLetsIt) {
@@ -271,7 +275,7 @@ TEST(Import, APreemptDelayIsExplained) {
             import_pair("preempt_delay 300\npriority 101\n" + more, "priority 100\n").remarks);
     };
     EXPECT_THAT(remarks(""), HasSubstr("returns once its node is back, and 6s after a check"));
-    EXPECT_THAT(remarks("nopreempt\n"), Not(HasSubstr("preempt_delay")));
+    EXPECT_THAT(remarks("nopreempt\n"), HasSubstr("this delay is not needed"));
 }
 
 TEST(Import, BothAddressesOfAPairStandInItsMedia) {
@@ -286,24 +290,122 @@ TEST(Import, BothAddressesOfAPairStandInItsMedia) {
 
 TEST(Import, WhatIsMissingIsSaid) {
     EXPECT_THAT(said(import_pair("track_script {\n proxy\n}\n", {}).remarks),
-                HasSubstr("warning: proxy is not defined, and not checked"));
-    const std::string empty =
-        "vrrp_instance b {\n interface eth0\n track_script {\n proxy\n }\n}\n";
-    const Imported got = import_text("vrrp_script proxy {\n script \"pidof haproxy\"\n}\n" + empty +
-                                     "vrrp_instance a {\n interface eth0\n virtual_ipaddress {\n "
-                                     "10.0.0.5/24\n }\n}\n");
-    EXPECT_THAT(said(got.remarks), HasSubstr("warning: b has no address: it is left out"));
-    EXPECT_THAT(got.ha_cf, Not(HasSubstr("health")));
+                HasSubstr("warning: 'proxy' is not defined, and not checked"));
     const Imported typo = import_pair("virtual_ipaddress_excluded {\n 10.0.0.l6/24\n}\n", {});
-    EXPECT_THAT(said(typo.remarks), HasSubstr("'10.0.0.l6/24' is no IP address: it is left out"));
+    EXPECT_THAT(said(typo.remarks), HasSubstr(":8:1: warning: '10.0.0.l6/24' is left out"));
     EXPECT_THAT(typo.haresources, HasSubstr("\nnode2 a = 10.0.0.5/24/eth0\n"));
+    EXPECT_THAT(said(import_hosts({"virtual_server 10.0.0.5 80 {\n}\n", ""}).remarks),
+                HasSubstr("error: there is no vrrp_instance"));
 }
 
-TEST(Import, NothingToDo) {
-    EXPECT_THAT(said(import(read("virtual_server 10.0.0.5 80 {\n}\n"),
-                            {"node1", "node2", nullptr, &in_usr_bin, &no_files})
+TEST(Import, AWordThatIsNotCarriedOverIsReported) {
+    const std::pair<const char*, const char*> kCases[] = {
+        {"priority 120 130\n", "'130' behind priority is left out"},
+        {"priority 120\npriority 130\n", "'priority 120' is left out: line 8 counts"},
+        {"priority high\n", "priority: 'high' is no number from 1 to 255"},
+        {"advert_int 2s\n", "advert_int: '2s' is read as 2"},
+        {"nopreempt { x }\n", "'x' is not known here"},
+        {"{ x }\n", "'{' (with 1 more word up to line 7) is not known here"},
+        {"garp_master_refresh 60\n", "'garp_master_refresh 60' has no counterpart"},
+        {"virtual_ipaddress { 10.0.0.6 10.0.0.7 }\n", "'10.0.0.7' behind 10.0.0.6 is left out"},
+        {"virtual_ipaddress { 10.0.0.6 label web }\n", "'label web' is left out"},
+        {"virtual_ipaddress { 10.0.0.6 scope host }\n", "'scope host' is left out"},
+        {"virtual_ipaddress { 10.0.0.5/24 dev eth1 }\n", "10.0.0.5/24/eth1 is left out"},
+        {"notify /a.sh ; /b.sh\n", "'notify /a.sh ; /b.sh' is left out: the word behind"},
+        {"notify \"/a.sh STATE\"\n", "'notify \"/a.sh STATE\"' is left out: hb-role"},
+        {"notify /a.sh nobody adm\n", "the group 'adm' is left out"},
+        {"notify \"/a.sh\n", "a quote is not closed"},
+        {"track_interface { eth1 weight 5 reverse }\n", "eth1 is left out: 'reverse'"},
+        {"@node3 priority 50\n", "'@node3 priority 50' is left out"},
+    };
+    for (const auto& [more, wanted] : kCases)
+        EXPECT_THAT(said(import_pair(more, {}).remarks),
+                    HasSubstr(std::string("node1.conf:7:1: warning: ") + wanted));
+}
+
+TEST(Import, APasswordIsNotReported) {
+    EXPECT_THAT(said(import_pair("auth_pass secret\n@node3 auth_pass secret\nauthentication {\n"
+                                 "auth_pass secret\n}\n",
+                                 {})
                          .remarks),
-                HasSubstr("error: no vrrp_instance has"));
+                Not(HasSubstr("secret")));
+}
+
+TEST(Import, BlocksOfOneNameAreJoined) {
+    const Imported got =
+        import_text("vrrp_script c { script /c }\nvrrp_script d { script /d }\n" +
+                    instance_with("virtual_ipaddress { 10.0.0.6/24 }\ntrack_script { c }\n"
+                                  "track_script { d }\n"));
+    EXPECT_THAT(got.haresources, HasSubstr(" = 10.0.0.5/24/eth0 10.0.0.6/24/eth0\n"));
+    EXPECT_THAT(got.ha_cf, testing::AllOf(HasSubstr("script /c\n"), HasSubstr("script /d\n")));
+}
+
+std::string with_script(const std::string& settings, const std::string& more = {}) {
+    return "vrrp_script c {\nscript /c\n" + settings + "}\n" +
+           instance_with("track_script { c }\n" + more);
+}
+
+TEST(Import, ASlowScriptKeepsItsTime) {
+    EXPECT_THAT(import_text(with_script("interval 1\ntimeout 5\n")).ha_cf,
+                HasSubstr("\nhealth a user=root interval=5s timeout=5s "));
+    EXPECT_THAT(import_text(with_script("interval 5\ntimeout 1\n")).ha_cf,
+                HasSubstr(" interval=5s timeout=1s "));
+}
+
+TEST(Import, AWeightThatCannotBeExpressedIsAWarning) {
+    const auto remarks = [](const std::string& weight, const std::string& there) {
+        return said(
+            import_text(with_script(weight, "priority 110\n"), with_script(weight, there)).remarks);
+    };
+    EXPECT_THAT(remarks("weight -20\n", ""), Not(HasSubstr("warning")));
+    EXPECT_THAT(remarks("weight 2\n", ""), HasSubstr("(weight 2, and priorities 10 apart)"));
+    EXPECT_THAT(remarks("weight -20\n", "nopreempt\n"), HasSubstr("moved it (nopreempt)"));
+    EXPECT_THAT(remarks("weight 20 reverse\n", ""), HasSubstr("warning: c is left out: 'reverse'"));
+    EXPECT_THAT(import_text(with_script("weight 20 reverse\n")).ha_cf, HasSubstr("\n#health a "));
+}
+
+TEST(Import, TheFileOfAPeerCountsToo) {
+    const Imported got = import_text(instance_with(""),
+                                     instance_with("virtual_ipaddress { 10.0.0.6/24 }\nodd\n") +
+                                         "vrrp_instance b {\ninterface eth0\nvirtual_router_id 8\n"
+                                         "virtual_ipaddress { 10.0.0.7/24 }\n}\n");
+    EXPECT_THAT(got.haresources, HasSubstr(" a = 10.0.0.5/24/eth0 10.0.0.6/24/eth0\n"
+                                           "node2 b = 10.0.0.7/24/eth0\n"));
+    for (const char* remark : {"node2.conf:7:1: warning: not every file has 10.0.0.6",
+                               "node2.conf:8:1: warning: 'odd' is not known",
+                               "node2.conf:10:1: warning: the file of node1 has no such"})
+        EXPECT_THAT(said(got.remarks), HasSubstr(remark));
+    std::string renamed = instance_with("");
+    renamed.replace(renamed.find("eth0"), 4, "ens18");
+    EXPECT_THAT(said(import_text(instance_with(""), renamed).remarks),
+                HasSubstr("warning: node2 uses ens18, not eth0"));
+}
+
+TEST(Import, AHostThatIsLeftOverIsAWarning) {
+    const std::string conf =
+        instance_with("unicast_src_ip 10.0.0.1\nunicast_peer {\n10.0.0.2\n10.0.0.3\n}\n");
+    const std::string of_two = said(
+        import_text(conf, instance_with("unicast_src_ip 10.0.0.2\nunicast_peer { 10.0.0.1 }\n"))
+            .remarks);
+    EXPECT_THAT(of_two, HasSubstr(":10:1: warning: 10.0.0.3 may be a host that is left over"));
+    EXPECT_THAT(of_two, Not(HasSubstr("10.0.0.2 may be")));
+    const std::string unnamed = said(import_pair("unicast_peer {\n10.0.0.2\n10.0.0.3\n}\n",
+                                                 "unicast_peer {\n10.0.0.1\n10.0.0.3\n}\n")
+                                         .remarks);
+    EXPECT_THAT(unnamed, HasSubstr("10.0.0.3 may be"));
+    EXPECT_THAT(unnamed, Not(HasSubstr("10.0.0.2 may be")));
+    const Imported three = import_hosts({conf, "", ""});
+    EXPECT_THAT(three.ha_cf, HasSubstr("\nnode node1 node2 node3\n"));
+    EXPECT_THAT(said(three.remarks), Not(HasSubstr("warning")));
+}
+
+TEST(Import, WhatTheSuiteWouldRefuseIsAnError) {
+    std::string interfaces;
+    for (int i = 1; i <= 201; ++i)
+        interfaces += fmt::format("eth{}\n", i);
+    EXPECT_THAT(
+        said(import_hosts({instance_with("track_interface {\n" + interfaces + "}\n"), ""}).remarks),
+        HasSubstr("error: the suite would refuse the new ha.cf: more than 200 health lines"));
 }
 
 TEST(ConfTree, IsReadAsKeepalivedReadsIt) {
@@ -321,13 +423,49 @@ TEST(ConfTree, IsReadAsKeepalivedReadsIt) {
     EXPECT_EQ(all,
               "a(7)+ mine() not(theirs) from(/etc/keepalived/keepalived.conf) say(a # b cd {) "
               "$UNKNOWN() ");
-    EXPECT_EQ(tree.statements.front().value_of("b"), "7");
+    EXPECT_EQ(tree.statements.front().block.at(0).rest(), "7");
     EXPECT_EQ(tree.statements.at(1).at.line, 7U);
 }
 
-TEST(ConfTree, EndsWhatGrowsWithoutBounds) {
-    EXPECT_THAT(said(read("$A=$A$A$A$A$A$A$A$A\n$A\n").diagnostics), HasSubstr("contains itself"));
-    EXPECT_THAT(said(read(std::string(1000, '{')).diagnostics), HasSubstr("too many blocks"));
+TEST(ConfTree, AHostIsNamedAsKeepalivedNamesIt) {
+    EXPECT_EQ(instance_of_host("LB1.example.org"), "LB1");
+}
+
+TEST(ConfTree, KnowsOtherWaysToSaveAFile) {
+    using namespace std::string_literals;
+    EXPECT_EQ(read("\xef\xbb\xbfz\r\n").statements.at(0).name(), "z");
+    EXPECT_EQ(read("\xff\xfez\0\n\0"s).statements.at(0).name(), "z");
+    EXPECT_THAT(said(read("a\rb\r").diagnostics), HasSubstr("CR alone"));
+    EXPECT_THAT(said(read("a\xc2\xa0z\n").diagnostics), HasSubstr("no-break space"));
+    EXPECT_EQ(read("a ${_HASH}1\n").statements.at(0).rest(), "#1");
+}
+
+TEST(ConfTree, StopsAtTheFirstLimit) {
+    const auto times = [](std::size_t count, const std::string& part) {
+        std::string text;
+        while (count-- > 0)
+            text += part;
+        return text;
+    };
+    const std::pair<std::string, const char*> kCases[] = {
+        {"$A=$A$A$A$A$A$A$A$A\n$A\n", "contains itself"},
+        {"$A=" + times(1000, "a") + "\n" + times(2000, "$A\n"), "definitions grow"},
+        {times(1000, "{"), "too many blocks"},
+        {times(5000, "a"), "this line has more than"},
+        {times(100'001, "\n"), "100000 lines"},
+        {times(600, times(1000, "a ") + "\n"), "500000 words"},
+        {times(1001, "include a\n"), "1000 files"},
+        {std::string(kMostConfBytes + 1, '#'), "the files have more than"},
+    };
+    const FindFiles empty = [](const std::string& name, const std::string&) {
+        return std::vector<ConfFile>{{name, ""}};
+    };
+    for (const auto& [text, wanted] : kCases) {
+        const config::Diagnostics diagnostics = read(text, empty).diagnostics;
+        EXPECT_TRUE(diagnostics.has_errors()) << wanted;
+        EXPECT_EQ(diagnostics.sorted().size(), 1U) << wanted;
+        EXPECT_THAT(said(diagnostics), HasSubstr(wanted));
+    }
 }
 
 TEST(ConfTree, SaysWhatIsWrong) {

@@ -1,0 +1,229 @@
+#include "tools/keepalived/ha_cf_lines.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <limits>
+#include <map>
+#include <set>
+
+namespace hb::keepalived {
+
+namespace {
+
+constexpr double kLeastDeadtime = 0.02;
+constexpr double kHeartbeats = 5;  // in a deadtime: as many as ping nodes want
+
+// Every node gets the line of every other, so that all can have the same file.
+void add_unicast(const Group& group, const Instance& instance, const Site& site, Remarks& remarks,
+                 std::set<std::string>& media) {
+    std::set<std::string> of_nodes;
+    std::map<std::string, config::Position> named;
+    for (const Line* line : group.lines)
+        if (const Instance* const same = same_router(instance, line)) {
+            if (!same->own_address.empty()) of_nodes.insert(same->own_address);
+            for (const Placed& peer : same->peers)
+                named.try_emplace(peer.text, peer.at);
+            if (same->peers.empty())
+                remarks.warning(same->at,
+                                "this file uses multicast, but heartbeats go by unicast, "
+                                "as in the file of another node");
+        }
+    std::set<std::string> hosts = of_nodes;
+    for (const auto& [host, at] : named)
+        hosts.insert(host);
+    for (const std::string& host : hosts)
+        media.insert(fmt::format("{} {} {}\n", host.contains(':') ? "ucast6" : "ucast",
+                                 instance.interface, host));
+
+    // A host does not list itself, so the one address that its list lacks is its own.
+    for (const Line* line : group.lines)
+        if (const Instance* const same = same_router(instance, line)) {
+            std::set<std::string> unlisted = hosts;
+            for (const Placed& peer : same->peers)
+                unlisted.erase(peer.text);
+            if (unlisted.size() == 1) of_nodes.merge(unlisted);
+        }
+    const bool has_one_list =
+        std::ranges::count(group.lines, nullptr) + 1 == std::ssize(group.lines);
+    const bool lacks_own = instance.own_address.empty() && has_one_list;
+    const std::size_t count = hosts.size() + (lacks_own ? 1 : 0);
+    if (lacks_own)
+        remarks.warning(instance.at,
+                        fmt::format("its own address is not named: add 'ucast {} ADDRESS', with "
+                                    "that of {}",
+                                    instance.interface, site.nodes.front().name));
+    if (count < site.nodes.size())
+        remarks.warning(instance.at, fmt::format("it names {} of the {} nodes: add 'ucast {} "
+                                                 "ADDRESS' for each of the others",
+                                                 count, site.nodes.size(), instance.interface));
+    if (count <= site.nodes.size()) return;
+    for (const auto& [host, at] : named)
+        if (!of_nodes.contains(host))
+            remarks.warning(
+                at, fmt::format("{} may be a host that is left over: {} hosts share the addresses, "
+                                "but there are {} nodes. A host that goes on with keepalived takes "
+                                "the addresses, too. Name each with --peer",
+                                host, count, site.nodes.size()));
+}
+
+}  // namespace
+
+std::string media_lines(const Groups& groups, const Site& site, Remarks& remarks) {
+    std::set<std::string> media;
+    for (const Group& group : groups)
+        for (const Instance& instance : group.first->instances) {
+            const bool is_unicast = std::ranges::any_of(group.lines, [&](const Line* line) {
+                const Instance* const same = same_router(instance, line);
+                return same != nullptr && !same->peers.empty();
+            });
+            if (is_unicast) {
+                add_unicast(group, instance, site, remarks, media);
+                continue;
+            }
+            media.insert(fmt::format("bcast {}\n", instance.interface));
+            remarks.note(instance.at,
+                         "with multicast the file does not show which hosts share the "
+                         "addresses: --peer has to name each of them");
+        }
+    return fmt::format("{}", fmt::join(media, ""));
+}
+
+std::string timing_lines(const Groups& groups, Remarks& remarks) {
+    std::vector<std::pair<const Group*, const Instance*>> all;
+    double deadtime = std::numeric_limits<double>::max();
+    for (const Group& group : groups)
+        for (const Line* line : group.lines)
+            for (std::size_t i = 0; line != nullptr && i < line->instances.size(); ++i) {
+                all.emplace_back(&group, &line->instances[i]);
+                deadtime = std::min(deadtime, line->instances[i].deadtime);
+            }
+    deadtime = std::max(deadtime, kLeastDeadtime);
+    const bool returns = std::ranges::any_of(groups, &Group::returns);
+    for (const auto& [group, instance] : all) {
+        if (time_of(instance->deadtime) != time_of(deadtime))
+            remarks.note(instance->at,
+                         fmt::format("deadtime is for all groups: {}, where this instance has {}",
+                                     time_of(deadtime), time_of(instance->deadtime)));
+        if (returns && !group->returns)
+            remarks.warning(instance->at,
+                            fmt::format("{} now returns to the node that it prefers: auto_failback "
+                                        "is for all groups, and on for the others",
+                                        group->label));
+        if (!instance->preempt_delay) continue;
+        if (returns)
+            remarks.note(
+                *instance->preempt_delay,
+                fmt::format("preempt_delay: a group returns once its node is back, and {} after a "
+                            "check or a cable there has failed; after 'auto_failback off' when you "
+                            "say 'hactl failback'",
+                            time_of(2 * deadtime)));
+        else
+            remarks.note(*instance->preempt_delay, "this delay is not needed: no group returns");
+    }
+    return fmt::format("keepalive {}\ndeadtime {}\n\nauto_failback {}\n",
+                       time_of(deadtime / kHeartbeats), time_of(deadtime), returns ? "on" : "off");
+}
+
+std::string health_lines(const Groups& groups) {
+    std::vector<const Check*> checks;
+    std::map<std::pair<bool, std::string>, std::vector<std::string>> labels;
+    for (const Group& group : groups)
+        for (const Check& check : group.first->checks) {
+            if (check.text.empty()) continue;
+            std::vector<std::string>& users = labels[{check.is_left_out, check.text}];
+            if (users.empty()) checks.push_back(&check);
+            if (users.empty() || users.back() != group.label) users.push_back(group.label);
+        }
+    std::string result;
+    for (const Check* check : checks) {
+        std::string text = check->text;
+        // Not even a comment may have control characters.
+        if (check->is_left_out)
+            std::ranges::replace_if(
+                text, [](unsigned char c) { return c < ' ' || c == 0x7f; }, '?');
+        result += fmt::format("{}health {} {}\n", check->is_left_out ? "#" : "",
+                              fmt::join(labels[{check->is_left_out, check->text}], ","), text);
+    }
+    return result;
+}
+
+// A script that not all nodes have is written with the name of its node.
+std::string role_lines(const Groups& groups, const Site& site) {
+    std::map<std::string, std::string> words;  // of hb-role, by user
+    for (const Group& group : groups) {
+        std::vector<std::vector<Script>> left;  // by node
+        for (std::size_t node = 0; node < site.nodes.size(); ++node) {
+            // A node that can run the group now also needs the scripts that make it work.
+            const Line* const line = group.lines[node] != nullptr ? group.lines[node] : group.first;
+            left.push_back(line->scripts);
+        }
+        for (std::size_t node = 0; node < left.size(); ++node)
+            while (!left[node].empty()) {
+                // A node keeps the order of its scripts, so a common one has to be next on all.
+                const Script script = left[node].front();
+                const auto has_it = [&](const std::vector<Script>& scripts) {
+                    return std::ranges::find(scripts, script) != scripts.end();
+                };
+                const auto put_next = [&](std::size_t of, const std::string& suffix) {
+                    const Script& next = left[of].front();
+                    words[next.user] +=
+                        fmt::format(" @{}:{}{} {}", group.label, next.state, suffix, next.command);
+                };
+                if (!std::ranges::all_of(left, has_it)) {
+                    put_next(node, "@" + site.nodes[node].name);
+                    left[node].erase(left[node].begin());
+                    continue;
+                }
+                for (std::size_t other = 0; other < left.size(); ++other)
+                    for (; left[other].front() != script; left[other].erase(left[other].begin()))
+                        put_next(other, "@" + site.nodes[other].name);
+                put_next(node, "");
+                for (std::vector<Script>& scripts : left)
+                    scripts.erase(scripts.begin());
+            }
+    }
+    std::string result;
+    for (const auto& [user, arguments] : words)
+        result += fmt::format("notify {} {}{}\n", user,
+                              quoted_command({site.libexec_dir + "/hb-role"}), arguments);
+    return result;
+}
+
+std::string mail_lines(const Routers& routers, const Site& site, Remarks& remarks) {
+    std::vector<Placed> recipients;
+    std::vector<config::Position> alerts;
+    for (const std::optional<Router>& router : routers)
+        if (router) {
+            std::ranges::copy(router->recipients, std::back_inserter(recipients));
+            std::ranges::copy(router->alerts, std::back_inserter(alerts));
+        }
+    std::set<std::string> lines;
+    for (const auto& [address, at] : recipients) {
+        if (address.empty() || address.starts_with('-') || !why_unwritable(address).empty()) {
+            remarks.warning(at, fmt::format("'{}' is no mail address: it is left out", address));
+            continue;
+        }
+        lines.insert(
+            fmt::format("{}notify {}\n", alerts.empty() ? "#" : "",
+                        quoted_command({site.libexec_dir + "/hb-message", "mail", address})));
+        if (alerts.empty())
+            remarks.note(at,
+                         "without smtp_alert keepalived sends no mail about instances, so the "
+                         "line for this address is a comment in ha.cf");
+        else
+            remarks.note(at, "this address gets the mail of all nodes");
+    }
+    for (const config::Position& at : alerts)
+        if (lines.empty())
+            remarks.note(at, "smtp_alert has no effect: notification_email names no address");
+        else if (site.find_program("sendmail").empty())
+            remarks.warning(at, "smtp_alert: hb-message needs a sendmail, and this host has none");
+        else
+            remarks.note(at,
+                         "smtp_alert: hb-message tells of the moves and problems of all groups");
+    return fmt::format("{}", fmt::join(lines, ""));
+}
+
+}  // namespace hb::keepalived

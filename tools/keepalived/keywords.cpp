@@ -1,0 +1,134 @@
+#include "tools/keepalived/keywords.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+
+namespace hb::keepalived {
+
+namespace {
+
+// Keywords are separated by blanks. One that ends with '*' stands for all that begin so.
+bool is_among(std::string_view name, std::string_view keywords) {
+    while (!keywords.empty()) {
+        const std::string_view keyword = keywords.substr(0, keywords.find(' '));
+        if (keyword.ends_with('*') ? name.starts_with(keyword.substr(0, keyword.size() - 1))
+                                   : name == keyword)
+            return true;
+        keywords.remove_prefix(std::min(keyword.size() + 1, keywords.size()));
+    }
+    return false;
+}
+
+// These set up keepalived's process or the packets of VRRP, and no client can tell that they are
+// gone.
+constexpr std::string_view kOwnSwitches =
+    "check_unicast_src vrrp_check_unicast_src global_tracking native_ipv6 vmac_xmit_base "
+    "unicast_fault_no_peer process_names use_pid_dir log_unknown_vrids vrrp_no_swap "
+    "checker_no_swap bfd_no_swap nftables_counters nftables_ifindex disable_local_igmp";
+constexpr std::string_view kOwnValues =
+    "router_id lvs_id debug version vrrp_version mcast_src_ip mcast_dst_ip vrrp_mcast_group4 "
+    "vrrp_mcast_group6 unicast_ttl higher_prio_send_advert vrrp_higher_prio_send_advert "
+    "lower_prio_no_advert vrrp_lower_prio_no_advert skip_check_adv_addr vrrp_skip_check_adv_addr "
+    "old_unicast_checksum max_auto_priority min_auto_priority_delay vrrp_priority vrrp_rt_priority "
+    "vrrp_rlimit_rttime vrrp_netlink_* vrrp_rx_bufs_* process_monitor_rcv_bufs* kernel_rx_buf_size "
+    "process_name vrrp_process_name instance child_wait_time include_check dynamic_interfaces "
+    "vrrp_iptables nftables nftables_priority reload_* tmp_config_directory config_save_dir";
+
+struct Reason {
+    std::string_view keywords;
+    Severity severity;
+    std::string_view text;
+};
+constexpr auto kNote = Severity::kNote;
+constexpr auto kWarning = Severity::kWarning;
+constexpr auto kReasons = std::to_array<Reason>({
+    {"garp_master_refresh* vrrp_garp_master_refresh* garp_extra_if vrrp_garp_extra_if", kWarning,
+     "an address is announced several times after it has moved, and not periodically"},
+    {"garp_* vrrp_garp_* gna_interval vrrp_gna_interval vrrp_min_garp", kNote,
+     "an address is announced at fixed times after it has moved"},
+    {"use_vmac* use_ipvlan vmac_prefix vmac_addr_prefix", kWarning,
+     "addresses are on the interface itself, so their MAC address changes when they move"},
+    {"accept", kNote, "the owner always accepts packets for its addresses"},
+    {"no_accept", kWarning, "the owner always accepts packets for its addresses"},
+    {"vrrp_strict strict_mode", kNote,
+     "VRRP's rules do not apply, and the owner always accepts packets for its addresses"},
+    {"promote_secondaries", kNote,
+     "the sysctl net.ipv4.conf.all.promote_secondaries does the same for the host"},
+    {"notification_email_from smtp_server smtp_helo_name smtp_connect_timeout", kNote,
+     "mail goes through the sendmail of the host"},
+    {"no_email_faults", kWarning, "mail tells of all problems"},
+    {"enable_script_security", kNote,
+     "make sure that only root can change the scripts that root runs"},
+    {"init_fail", kNote, "a group goes to no node where a check has not passed yet"},
+    {"sync_group_tracking_weight", kNote, "checks have no weight"},
+    {"vrrp_startup_delay", kNote, "see initdead in ha.cf"},
+    {"linkbeat_*", kWarning, "the carrier counts as the kernel reports it"},
+    {"notify_fifo* vrrp_notify_fifo* fifo_write_vrrp_states_on_reload", kWarning,
+     "the program of a 'notify' line in ha.cf is told every event, as JSON"},
+    {"notify_priority_changes vrrp_notify_priority_changes", kWarning, "nodes have no priorities"},
+    {"enable_snmp* enable_traps snmp_socket enable_dbus dbus_service_name", kWarning,
+     "see status_page in ha.cf"},
+    {"startup_script* shutdown_script*", kWarning,
+     "use ExecStartPre= and ExecStopPost= in a drop-in for ha-suite.service"},
+    {"net_namespace* namespace_with_ipsets vrf", kWarning,
+     "the suite works in the network in which it is started"},
+    {"notify_master_rx_lower_pri", kWarning, "no second node takes a group that runs"},
+    {"notify_deleted", kWarning, "a group that is taken out of haresources is FAULT"},
+    {"track_bfd bfd_instance", kWarning, "heartbeats find a dead peer as fast; see deadtime"},
+    {"track_src_ip", kWarning, "write a health check for it"},
+    {"quorum quorum_max", kWarning, "one process of that name is enough"},
+    {"delay fork_delay terminate_delay", kWarning,
+     "a process counts as it is at each check; see 'fall'"},
+    {"full_command param_match", kWarning, "the name of the process alone counts"},
+    {"init_file", kWarning, "nothing writes the file, and a missing file counts as 0"},
+    {"lvs_sync_daemon*", kWarning, "start both daemons on each node with 'ipvsadm --start-daemon'"},
+    {"static_ipaddress static_routes static_rules track_group", kWarning,
+     "it belongs to the network configuration of the host"},
+});
+
+void report_statement(const Statement& statement, Ledger& ledger) {
+    const auto* const reason = std::ranges::find_if(
+        kReasons, [&](const Reason& one) { return is_among(statement.name(), one.keywords); });
+    if (reason == kReasons.end())
+        ledger.leave_out(statement, kWarning, "is not known here, and left out");
+    else
+        ledger.leave_out(statement, reason->severity,
+                         fmt::format("has no counterpart: {}", reason->text));
+}
+
+void report_block(const std::vector<Statement>& block, Ledger& ledger) {
+    for (const Statement& statement : block) {
+        if (!ledger.is_taken(statement, 0)) {
+            const bool has_value = is_among(statement.name(), kOwnValues);
+            if (!has_value && !is_among(statement.name(), kOwnSwitches)) {
+                report_statement(statement, ledger);
+                continue;
+            }
+            ledger.word(statement, 0);
+            if (has_value) ledger.word(statement, 1);
+            ledger.remarks().note(
+                statement.at,
+                fmt::format("'{}' is not needed: it is about keepalived's own process or packets",
+                            statement.written));
+        }
+        std::vector<std::string> rest;
+        for (std::size_t i = 1; i < statement.words.size(); ++i)
+            if (!ledger.is_taken(statement, i)) rest.push_back(statement.words[i]);
+        if (!rest.empty())
+            ledger.remarks().warning(
+                statement.at,
+                fmt::format("'{}' behind {} is left out", fmt::join(rest, " "), statement.name()));
+        report_block(statement.block, ledger);
+    }
+}
+
+}  // namespace
+
+void report_rest(const ConfTree& conf, Ledger& ledger) {
+    report_block(conf.statements, ledger);
+}
+
+}  // namespace hb::keepalived

@@ -13,9 +13,11 @@ tool_sources += files(
   'hactl/health.cpp', 'hactl/import.cpp', 'hactl/nagios.cpp', 'hactl/proposal.cpp', 'hactl/show.cpp', 'hactl/timeline.cpp', 'hactl/usage.cpp', 'hactl/why.cpp', 'hactl/why_json.cpp', 'hactl/witness.cpp',
 )
 tool_sources += files(
-  'keepalived/check_command.cpp', 'keepalived/conf_tree.cpp', 'keepalived/health_lines.cpp',
-  'keepalived/import.cpp', 'keepalived/instances.cpp', 'keepalived/notify_lines.cpp',
-  'keepalived/remarks.cpp', 'keepalived/routing_words.cpp',
+  'keepalived/balancer.cpp', 'keepalived/check_command.cpp', 'keepalived/conf_tree.cpp',
+  'keepalived/groups.cpp', 'keepalived/ha_cf_lines.cpp', 'keepalived/import.cpp',
+  'keepalived/keywords.cpp', 'keepalived/ledger.cpp', 'keepalived/remarks.cpp',
+  'keepalived/router.cpp', 'keepalived/routing_words.cpp', 'keepalived/scripts.cpp',
+  'keepalived/tracking.cpp',
 )
 tool_sources += files(
   'heartbeat/cl_status.cpp', 'heartbeat/cl_status_main.cpp', 'heartbeat/cl_status_question.cpp',

@@ -27,8 +27,8 @@ foreach folder, names : {
   'daemons/hb-witness': ['witness_core'],
   'tools/control': ['line_cipher', 'local_interfaces'],
   'tools/hactl': ['first_files', 'join_talk', 'net_packets', 'timeline'],
-  'tools/keepalived': ['check_command', 'conf_tree', 'health_lines', 'import', 'instances', 'notify_lines',
-    'remarks', 'routing_words'],
+  'tools/keepalived': ['balancer', 'check_command', 'conf_tree', 'groups', 'ha_cf_lines', 'import', 'keywords',
+    'ledger', 'remarks', 'router', 'routing_words', 'scripts', 'tracking'],
 }
   foreach name : names
     readers += files('../..' / folder / name + '.cpp')

@@ -116,8 +116,8 @@ foreach folder, names : {
     'json', 'nagios', 'net_filter', 'net_packets', 'net_report', 'show',
     'timeline', 'usage', 'why', 'why_json'],
   'tools/heartbeat': ['cl_status', 'cl_status_question', 'send_arp', 'standby_words'],
-  'tools/keepalived': ['check_command', 'conf_tree', 'health_lines', 'import', 'instances', 'notify_lines',
-    'remarks', 'routing_words'],
+  'tools/keepalived': ['balancer', 'check_command', 'conf_tree', 'groups', 'ha_cf_lines', 'import', 'keywords',
+    'ledger', 'remarks', 'router', 'routing_words', 'scripts', 'tracking'],
 }
   foreach name : names
     tested_sources += files('../..' / folder / name + '.cpp')

@@ -37,9 +37,9 @@ struct ImportOptions {
     std::string config_dir;
     std::string libexec_dir;  // where hb-role is
     std::string file = "/etc/keepalived/keepalived.conf";
-    std::string instance;   // whose @NAME lines count; empty: this node's name
-    std::string peer;       // name of the other node
-    std::string peer_file;  // its keepalived.conf, copied here; may be empty
+    std::string instance;                 // whose @NAME lines count; empty: this host's
+    std::vector<std::string> peers;       // the names of the other nodes
+    std::vector<std::string> peer_files;  // their keepalived.conf, copied here; may be fewer
     bool print = false;     // and write nothing
 };
 // keepalived's configuration in the words of ha.cf and haresources.

@@ -59,8 +59,8 @@ struct Arguments {
     ImportOptions import{.config_dir = kConfigDir,
                          .libexec_dir = kLibexecDir,
                          .instance = {},
-                         .peer = {},
-                         .peer_file = {}};
+                         .peers = {},
+                         .peer_files = {}};
     HealthOptions health{.config_dir = kConfigDir, .libexec_dir = own_libexec_dir(), .group = {}};
     LogLevelOptions log_level;
     NetOptions net{.run_dir = {}, .config_dir = kConfigDir};
@@ -266,10 +266,15 @@ int run(int argc, char** argv) {
     CLI::App* import = app.add_subcommand(
         "import", "write ha.cf, haresources and authkeys from a keepalived.conf");
     import->add_option("file", arguments.import.file, "which")->capture_default_str();
-    import->add_option("--peer", arguments.import.peer, "name of the other host (uname -n)")
+    import
+        ->add_option("--peer", arguments.import.peers,
+                     "name of another host (uname -n); once for each")
+        ->allow_extra_args(false)
         ->required();
-    import->add_option("--peer-file", arguments.import.peer_file,
-                       "its keepalived.conf, copied here: then the priorities decide");
+    import
+        ->add_option("--peer-file", arguments.import.peer_files,
+                     "its keepalived.conf, copied here: then the priorities decide")
+        ->allow_extra_args(false);
     import->add_option("--instance", arguments.import.instance,
                        "as keepalived -i: whose @NAME lines count (default: this host's)");
     import->add_option("--config-dir", arguments.import.config_dir, "where the files go")
@@ -277,7 +282,7 @@ int run(int argc, char** argv) {
     import->add_option("--libexec-dir", arguments.import.libexec_dir, "where hb-role is")
         ->capture_default_str();
     import->add_flag("--print", arguments.import.print,
-                     "show ha.cf and haresources, write nothing");
+                     "show the files but authkeys, write nothing");
 
     CLI::App* health =
         app.add_subcommand("health", "what the health checks of ha.cf say, on each node");

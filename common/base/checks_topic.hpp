@@ -18,8 +18,10 @@ struct CheckState {
     std::uint64_t since = 0;  // unix time, by the clock of that node
     Duration took{};          // the newest, as of what follows
     std::string said;
+    std::string stale = {};  // why the check has no fresh result; empty: it has one
+    bool idle = false;       // `on=owner`, and the group does not run there or is in maintenance
     HB_FIELDS(CheckState, HB_F(check), HB_F(answered), HB_F(fails), HB_F(since), HB_F(took),
-              HB_F(said))
+              HB_F(said), HB_F(stale), HB_F(idle))
 };
 
 // Topic `checks`, by hb-health.

@@ -35,6 +35,7 @@ Result<ipc::Message> decode(ipc::Program from, ipc::Program to, std::string_view
     if (is(kResource, kFence)) return decode_as<ipc::ResourceToFence>(bytes);
     if (is(kFence, kResource)) return decode_as<ipc::FenceToResource>(bytes);
     if (is(kHealth, kResource)) return decode_as<ipc::HealthToResource>(bytes);
+    if (is(kResource, kHealth)) return decode_as<ipc::ResourceToHealth>(bytes);
     if (is(kHealth, kMembership)) return decode_as<ipc::HealthToMembership>(bytes);
     return failure("no message is expected of it");
 }

@@ -16,6 +16,7 @@
 #include "common/base/cluster_state.hpp"
 #include "common/base/fields.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/ipc/check_memory.hpp"
 #include "common/base/ipc/files.hpp"
 #include "common/base/ipc/program.hpp"
 #include "common/base/reload_outcome.hpp"
@@ -61,13 +62,15 @@ struct Setup {
     ConfigDigests digests;     // hb-membership only: of the settings before secrets were taken out
     // hb-comm only: where the witness answered last, also before a reboot.
     std::optional<IpAddress> witness_address;
+    std::vector<CheckMemory> checks = {};  // hb-health only: as its predecessor left them
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
               HB_F(cgroup_tree, NameOrNone{kPathBytes}), HB_F(lookers, Spread{}),
               HB_F(known_generations, Most{limits::kNodes}, Given{}, Given{}), HB_F(keys),
               HB_F(pings_known), HB_F(witness_word, Spread{}), HB_F(files, OrNone{}),
-              HB_F(suite_age), HB_F(digests, Spread{}), HB_F(witness_address))
+              HB_F(suite_age), HB_F(digests, Spread{}), HB_F(witness_address),
+              HB_F(checks, Most{limits::kHealthChecks}))
 };
 inline std::string_view fault(const Setup& setup) {
     return rank(setup.self) < setup.settings.nodes.size() ? "" : "self: not among the nodes";
@@ -187,6 +190,16 @@ struct RememberWitnessAddress {
     IpAddress address;
     HB_MESSAGE(RememberWitnessAddress, remember_witness_address, HB_F(address))
 };
+// hb-health: keep this for my successor, in place of the last one.
+struct RememberChecks {
+    std::vector<CheckMemory> checks;
+    HB_MESSAGE(RememberChecks, remember_checks, HB_F(checks, Most{limits::kHealthChecks}))
+};
+// hb-health: the checker of this user no longer answers, and is to be replaced.
+struct CheckerSilent {
+    std::string user;
+    HB_MESSAGE(CheckerSilent, checker_silent, HB_F(user, Name{kPathBytes}))
+};
 // A neighbour sent what does not decode or may not be, or does not read: it is to be respawned.
 struct Fault {
     Program neighbour{};
@@ -246,6 +259,7 @@ struct ReloadRequest {
 using DaemonToMaster =
     std::variant<Ready, RememberGeneration, Fault, CallStarted, CallFinished, LeaveDone, Alive,
                  EnlargeBuffer, OpenLine, SettingsPrepared, SettingsAdopted, ReloadRequest,
-                 SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress>;
+                 SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress,
+                 RememberChecks, CheckerSilent>;
 
 }  // namespace hb::ipc

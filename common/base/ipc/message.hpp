@@ -13,9 +13,9 @@
 
 namespace hb::ipc {
 
-using Message =
-    std::variant<CommToMembership, MembershipToComm, CommToResource, ResourceToComm,
-                 MembershipToResource, ResourceToMembership, MembershipToIpfail, IpfailToMembership,
-                 ResourceToFence, FenceToResource, HealthToResource, HealthToMembership>;
+using Message = std::variant<CommToMembership, MembershipToComm, CommToResource, ResourceToComm,
+                             MembershipToResource, ResourceToMembership, MembershipToIpfail,
+                             IpfailToMembership, ResourceToFence, FenceToResource, HealthToResource,
+                             HealthToMembership, ResourceToHealth>;
 
 }  // namespace hb::ipc

@@ -52,6 +52,7 @@ std::vector<Codec> all_codecs() {
         codec<ipc::IpfailToMembership>("IpfailToMembership"),
         codec<ipc::ResourceToFence>("ResourceToFence"),
         codec<ipc::HealthToResource>("HealthToResource"),
+        codec<ipc::ResourceToHealth>("ResourceToHealth"),
         codec<ipc::HealthToChecker>("HealthToChecker"),
         codec<ipc::CheckerToHealth>("CheckerToHealth"),
         codec<ipc::HealthToMembership>("HealthToMembership"),

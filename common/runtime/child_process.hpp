@@ -83,6 +83,9 @@ struct ChildSpec {
     bool is_confined = false;
     std::optional<gid_t> gid = {};  // its only one, of those that we have; the groups stay
     std::string private_text = {};  // on kWordsFd (private_words.hpp); empty: there is no such file
+    // Runs in the child in place of the program, for a system call that may hang. It returns the
+    // exit code, and has no descriptor but 0, 1 and 2. Only a process without threads may use it.
+    std::function<int()> function = {};
 };
 
 class ChildProcess {

@@ -64,6 +64,10 @@ void PreparedExec::run() const noexcept {
     // After the change of user, which would clear it.
     if (spec_.death_signal != 0) ::prctl(PR_SET_PDEATHSIG, spec_.death_signal, 0, 0, 0);
     if (::chdir(spec_.directory.c_str()) != 0) cannot("no working directory for", 126);
+    if (spec_.function) {
+        ::close_range(3, ~0U, 0);
+        ::_exit(spec_.function());
+    }
     ::execve(spec_.program != nullptr ? spec_.program : argv_[0], argv_.data(),
              environment_.data());
     cannot("cannot execute", errno == ENOENT ? 127 : 126);

@@ -112,20 +112,6 @@ void check_monitoring(const Settings& settings, Diagnostics& diagnostics) {
         if (!o.resource.empty()) check("agent_timeout", o.resource, o.position);
 }
 
-void check_health_groups(const Settings& settings, Diagnostics& diagnostics) {
-    std::vector<std::string_view> known;
-    for (const Group& group : settings.groups) {
-        known.emplace_back(group.name);
-        if (!group.label.empty()) known.emplace_back(group.label);
-    }
-    for (const HealthCheck& check : settings.health)
-        for (const std::string& name : check.groups)
-            if (std::ranges::find(known, name) == known.end())
-                diagnostics.error(check.position,
-                                  fmt::format("health: haresources has no group '{}'{}",
-                                              printable(name), did_you_mean(name, known)));
-}
-
 void check_source_addresses(const Settings& settings, Diagnostics& diagnostics) {
     using Routes = std::tuple<std::string, IpAddress, unsigned, std::optional<std::uint32_t>>;
     std::map<Routes, Position> of_others;  // of the groups before this one

@@ -12,9 +12,6 @@ namespace hb::config {
 // `monitor` and `agent_timeout` lines that name nothing of haresources.
 void check_monitoring(const Settings& settings, Diagnostics& diagnostics);
 
-// `health` lines of groups that are not there.
-void check_health_groups(const Settings& settings, Diagnostics& diagnostics);
-
 // IPsrcaddr: a source address that nothing to the left of it provides; one route with two.
 void check_source_addresses(const Settings& settings, Diagnostics& diagnostics);
 

@@ -65,7 +65,8 @@ constexpr OnReload kPingsAnew = {true, "hb-comm and hb-ipfail are restarted: no 
                                  kCommAndIpfail};
 constexpr OnReload kFencesAnew = {
     true, "hb-fence is restarted; a fencing that is under way is asked for again", kFence};
-constexpr OnReload kHealthAnew = {true, "hb-health is restarted", kHealth};
+constexpr OnReload kHealthAnew = {true, "hb-health is restarted: checks that stay keep their state",
+                                  kHealth};
 constexpr OnReload kOneProgram = takes_effect("only the program of that line is started or ended");
 
 // ---- when a default is printed

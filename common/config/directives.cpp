@@ -426,13 +426,15 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = kHealthAnew,
      .redact = shown_health_line,
      .help =
-         "A check that every node makes all the time, whether it has the group or not. A group "
-         "leaves a node where it fails for one where it passes (docs/health.md). KIND and "
-         "TARGET: `tcp ADDRESS:PORT`, `http URL`, `https URL`, `dns ADDRESS NAME`, `unit NAME`, "
-         "`file PATH`, `process NAME`, `script PROGRAM...` and `nagios PROGRAM...`. Options: "
-         "`interval` (1s), `timeout` (as long), `fall` (3), `rise` (2), `delay` after the "
-         "start of the suite (0), `user` (hacluster); of http and https `word` in the answer "
-         "and `host` name; `verify=no` for any certificate; `name` for the status; "
+         "A check of a service (docs/health.md). With `on=owner` it is made where the group runs, "
+         "and a failure restarts the service as a failed monitor does. Otherwise every node makes "
+         "it all the time, and a group leaves a node where it fails for one where it passes. KIND "
+         "and TARGET: `tcp ADDRESS:PORT`, `http URL`, `https URL`, `dns ADDRESS NAME`, `unit "
+         "NAME`, `file PATH`, `process NAME`, `script PROGRAM...` and `nagios PROGRAM...`. "
+         "Options: `interval` (1s), `timeout` (as long), `fall` (3), `rise` (2), `delay` after the "
+         "start of the suite or of the group (0), `user` (hacluster); of http and https `word` in "
+         "the body, `status` codes (200-399), `host` name and `proxy`; `verify=no` for any "
+         "certificate; `name` for the status; "
          "`env=NAME=VALUE` "
          "for a program. Quotes keep words together, and `${file:PATH}` stands for the secret in "
          "that file. A directive of this suite, not of Heartbeat."},

@@ -7,6 +7,7 @@
 
 #include "common/base/limits.hpp"
 #include "common/base/text.hpp"
+#include "common/config/check_target.hpp"
 #include "common/config/command_words.hpp"
 #include "common/config/ha_cf_parser.hpp"
 #include "common/config/redaction.hpp"
@@ -22,22 +23,57 @@ constexpr Duration kLeastCheckInterval = 50ms;
 constexpr std::int64_t kMostInARow = 1000;
 constexpr std::size_t kCheckNameBytes = 64;
 
-// 127.0.0.1:80, [::1]:80
 bool is_endpoint(std::string_view text) {
-    const std::size_t colon = text.rfind(':');
-    if (colon == std::string_view::npos) return false;
-    std::string_view host = text.substr(0, colon);
-    if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-    return IpAddress::parse(host) && parse_number(text.substr(colon + 1), 1, 65535);
+    return parse_server(text).has_value();
 }
 
-// "http://127.0.0.1:8080/healthz", "https://[::1]"
-bool is_url(std::string_view text, std::string_view begin) {
-    if (!text.starts_with(begin) || text.find_first_of(" \t") != std::string_view::npos)
-        return false;
-    text.remove_prefix(begin.size());
-    const std::string host(text.substr(0, text.find('/')));
-    return is_endpoint(host) || is_endpoint(host + ":80");
+bool is_url(const HealthCheck& check) {
+    return unquoted(check.target).find_first_of(" \t") == std::string::npos && server_of(check);
+}
+
+// An address, since no check waits for DNS, and no password, since the line is shown.
+bool is_proxy(std::string_view text) {
+    for (const std::string_view scheme : {"http://", "socks5://"})
+        if (text.starts_with(scheme)) {
+            text.remove_prefix(scheme.size());
+            if (text.ends_with('/')) text.remove_suffix(1);
+            const auto server = parse_server(text);
+            return server && text.starts_with('[') != server->address.is_v4();
+        }
+    return false;
+}
+
+// "200,204,300-399". Empty: the text is no such list.
+std::vector<StatusRange> parse_statuses(std::string_view text) {
+    constexpr std::int64_t kLeast = 200, kMost = 599;  // a code below 200 ends no answer
+    std::vector<StatusRange> ranges;
+    for (const std::string_view part : split(text, ',')) {
+        const std::size_t dash = part.find('-');
+        const auto from = parse_number(part.substr(0, dash), kLeast, kMost);
+        const auto to = dash == std::string_view::npos
+                            ? from
+                            : parse_number(part.substr(dash + 1), kLeast, kMost);
+        if (!from || !to || *to < *from) return {};
+        ranges.push_back({static_cast<std::uint32_t>(*from), static_cast<std::uint32_t>(*to)});
+    }
+    return ranges;
+}
+
+std::string statuses_text(const std::vector<StatusRange>& ranges) {
+    std::vector<std::string> parts;
+    for (const auto& [from, to] : ranges)
+        parts.push_back(from == to ? fmt::format("{}", from) : fmt::format("{}-{}", from, to));
+    return fmt::format("{}", fmt::join(parts, ","));
+}
+
+// The first option that the kind of the check does not have; empty: it has all.
+std::string_view foreign_option(const HealthCheck& check) {
+    if (check.unverified && check.kind != CheckKind::kHttps) return "verify";
+    if (!check.host.empty() && !check.asks_http()) return "host";
+    if (!check.statuses.empty() && !check.asks_http()) return "status";
+    if (!check.proxy.empty() && !check.asks_http()) return "proxy";
+    if (!check.environment.empty() && !check.runs_program()) return "env";
+    return "";
 }
 
 // As systemctl completes it: "nginx" is "nginx.service".
@@ -62,9 +98,10 @@ bool is_unit(std::string_view name) {
            !whole.starts_with('@') && !whole.starts_with('.') && !whole.contains("@.");
 }
 
-// "www.example.org", of labels that DNS takes.
+// "www.example.org" or "www.example.org.", of labels that DNS takes.
 bool is_dns_name(std::string_view name) {
     constexpr std::size_t kLabelBytes = 63, kNameBytes = 253;
+    if (name.ends_with('.')) name.remove_suffix(1);
     if (name.empty() || name.size() > kNameBytes) return false;
     while (true) {
         const std::string_view label = name.substr(0, name.find('.'));
@@ -77,16 +114,15 @@ bool is_dns_name(std::string_view name) {
 }
 
 // Why a target is none of that kind; empty: it is.
-std::string_view wrong_target(CheckKind kind, std::string_view target) {
-    switch (kind) {
+std::string_view wrong_target(const HealthCheck& check) {
+    const std::string_view target = check.target;
+    switch (check.kind) {
         case CheckKind::kTcp:
             return is_endpoint(target) ? "" : "ADDRESS:PORT, such as 127.0.0.1:80";
         case CheckKind::kHttp:
-            return is_url(unquoted(target), "http://")
-                       ? ""
-                       : "a URL with an address, such as http://127.0.0.1/healthz";
+            return is_url(check) ? "" : "a URL with an address, such as http://127.0.0.1/healthz";
         case CheckKind::kHttps:
-            return is_url(unquoted(target), "https://")
+            return is_url(check)
                        ? ""
                        : "a URL with an address, such as https://127.0.0.1/healthz (the name of "
                          "the server: host=NAME)";
@@ -98,11 +134,8 @@ std::string_view wrong_target(CheckKind kind, std::string_view target) {
             return split_command(target).program().starts_with('/') ? ""
                                                                     : "a path that begins with /";
         case CheckKind::kDns: {
-            const std::string_view server = target.substr(0, target.find(' '));
-            const std::string_view name = target.substr(std::min(server.size() + 1, target.size()));
-            const bool is_good =
-                is_endpoint(server) || IpAddress::parse(std::string(server)).has_value();
-            return is_good && is_dns_name(name)
+            const auto server = server_of(check);
+            return server && is_dns_name(server->rest)
                        ? ""
                        : "ADDRESS[:PORT] NAME, such as 127.0.0.1 www.example.org";
         }
@@ -143,6 +176,28 @@ std::string shown_target(std::string_view kind, std::string_view target) {
     return shown_url(unquoted(target));
 }
 
+// `pace`: the options for times and counts. Their order is part of the digest that nodes compare.
+std::string line_with(const HealthCheck& check, const std::string& pace) {
+    std::string line =
+        check.groups.empty() ? "all" : fmt::format("{}", fmt::join(check.groups, ","));
+    const auto option = [&line](const char* name, const std::string& value) {
+        if (!value.empty()) line += fmt::format(" {}={}", name, value);
+    };
+    option("on", check.on_owner ? "owner" : "");
+    line += pace;
+    option("delay", check.delay == Duration{} ? "" : hb::to_string(check.delay));
+    option("user", quoted_if_needed(check.user));
+    option("word", check.word);
+    option("host", quoted_if_needed(check.host));
+    option("verify", check.unverified ? "no" : "");
+    option("status", statuses_text(check.statuses));
+    option("proxy", check.proxy);
+    option("name", quoted_if_needed(check.name));
+    for (const std::string& variable : check.environment)
+        option("env", variable);
+    return fmt::format("{} {} {}", line, kind_name(check.kind), check.target);
+}
+
 }  // namespace
 
 void HaCfParser::take_health_option(const Statement& s, const Word& word, HealthCheck& check) {
@@ -161,9 +216,9 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
         if (!read) return bad_value(s, word.at, read.error().text);
         to = static_cast<std::uint32_t>(*read);
     };
-    constexpr std::array<std::string_view, 11> kOptions = {"interval", "timeout", "fall",   "rise",
-                                                           "word",     "host",    "verify", "user",
-                                                           "delay",    "name",    "env"};
+    constexpr std::array<std::string_view, 14> kOptions = {
+        "interval", "timeout", "fall", "rise", "word", "host",   "verify",
+        "user",     "delay",   "name", "env",  "on",   "status", "proxy"};
     if (name == "interval")
         time(check.interval);
     else if (name == "timeout")
@@ -184,6 +239,21 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
         bad_value(s, word.at, "env wants NAME=VALUE, such as env=PGPASSWORD=${file:/etc/ha.d/pg}");
     else if (name == "delay")
         time(check.delay);
+    else if (name == "on" && (value == "owner" || value == "all"))
+        check.on_owner = value == "owner";
+    else if (name == "on")
+        bad_value(s, word.at, fmt::format("on wants owner or all, not '{}'", printable(value)));
+    else if (name == "status" && !parse_statuses(value).empty())
+        check.statuses = parse_statuses(value);
+    else if (name == "status")
+        bad_value(s, word.at,
+                  fmt::format("status wants codes from 200 to 599, such as status=200,204,300-399, "
+                              "not '{}'",
+                              printable(value)));
+    else if (name == "proxy" && is_proxy(value))
+        check.proxy = value;
+    else if (name == "proxy")
+        bad_value(s, word.at, "proxy wants http://ADDRESS:PORT or socks5://ADDRESS:PORT");
     else if (name == "user" && !value.empty())
         check.user = value;
     else if (name == "host" && is_dns_name(value))
@@ -221,14 +291,8 @@ void HaCfParser::take_health(const Statement& s) {
             fmt::format("'{}' is no kind of check: {}{}", printable(word.text),
                         fmt::join(kCheckKinds, ", "), did_you_mean(word.text, kCheckKinds)));
     check.kind = static_cast<CheckKind>(kind - kCheckKinds.begin() + 1);
-    const bool is_https = check.kind == CheckKind::kHttps;
-    if ((check.unverified && !is_https) ||
-        (!check.host.empty() && !is_https && check.kind != CheckKind::kHttp))
-        return broken(s, word.at,
-                      fmt::format("health {} has no option '{}'", word.text,
-                                  check.unverified ? "verify" : "host"));
-    if (!check.environment.empty() && !check.runs_program())
-        return broken(s, word.at, fmt::format("health {} has no option 'env'", word.text));
+    if (const std::string_view option = foreign_option(check); !option.empty())
+        return broken(s, word.at, fmt::format("health {} has no option '{}'", word.text, option));
     const auto namesake = std::ranges::find(out_.settings.health, check.name, &HealthCheck::name);
     if (!check.name.empty() && namesake != out_.settings.health.end())
         return broken(s, s.name.at,
@@ -236,7 +300,7 @@ void HaCfParser::take_health(const Statement& s) {
                                   to_string(namesake->position), printable(check.name)));
     check.target = target_of(check.kind, rest.text);
     explain_words(s, rest, check.runs_program());
-    if (const std::string_view wanted = wrong_target(check.kind, check.target);
+    if (const std::string_view wanted = wrong_target(check);
         check.target.empty() || !wanted.empty())
         return broken(s, rest.text.empty() ? word.at : rest.at,
                       fmt::format("health {} wants {}", word.text,
@@ -265,27 +329,30 @@ std::string shown_health_line(std::string_view line) {
     Line rest{line, {}};
     std::string shown = shown_url(take_word(rest, kBlanks).text);
     Word word = take_quoted_word(rest);
-    for (; word.text.contains('=') && !word.text.contains("://"); word = take_quoted_word(rest))
+    for (; word.text.contains('='); word = take_quoted_word(rest)) {
+        const bool is_plain_proxy =
+            word.text.starts_with("proxy=") && is_proxy(word.text.substr(word.text.find('=') + 1));
+        if (word.text.contains("://") && !is_plain_proxy) break;
         shown += fmt::format(" {}", word.text.starts_with("env=") ? "env=..." : word.text);
+    }
     if (std::ranges::find(kCheckKinds, word.text) == kCheckKinds.end()) return shown + " ...";
     return fmt::format("{} {} {}", shown, word.text, shown_target(word.text, rest.text));
 }
 
 std::string line_of(const HealthCheck& check) {
-    const auto option = [](const char* name, const std::string& value) {
-        return value.empty() ? value : fmt::format(" {}={}", name, value);
-    };
-    std::string later = option("name", quoted_if_needed(check.name));
-    for (const std::string& variable : check.environment)
-        later += option("env", variable);
-    return fmt::format(
-        "{} interval={} timeout={} fall={} rise={}{}{}{}{}{}{} {} {}",
-        check.groups.empty() ? "all" : fmt::format("{}", fmt::join(check.groups, ",")),
-        hb::to_string(check.interval), hb::to_string(check.timeout), check.fall, check.rise,
-        option("delay", check.delay == Duration{} ? "" : hb::to_string(check.delay)),
-        option("user", quoted_if_needed(check.user)), option("word", check.word),
-        option("host", quoted_if_needed(check.host)), check.unverified ? " verify=no" : "", later,
-        kind_name(check.kind), check.target);
+    return line_with(
+        check, fmt::format(" interval={} timeout={} fall={} rise={}", hb::to_string(check.interval),
+                           hb::to_string(check.timeout), check.fall, check.rise));
+}
+
+std::string suggested_line(const HealthCheck& check) {
+    const HealthCheck usual;
+    std::string pace;
+    if (check.interval != usual.interval) pace += " interval=" + hb::to_string(check.interval);
+    if (check.timeout != check.interval) pace += " timeout=" + hb::to_string(check.timeout);
+    if (check.fall != usual.fall) pace += fmt::format(" fall={}", check.fall);
+    if (check.rise != usual.rise) pace += fmt::format(" rise={}", check.rise);
+    return "health " + shown_health_line(line_with(check, pace));
 }
 
 void print_health(const Settings& s, CanonicalText& text) {

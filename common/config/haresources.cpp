@@ -10,6 +10,7 @@
 #include "common/base/limits.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/built_in.hpp"
+#include "common/config/check_health.hpp"
 #include "common/config/check_resources.hpp"
 #include "common/config/encoding.hpp"
 #include "common/config/lexer.hpp"
@@ -169,7 +170,7 @@ void HaresourcesParser::parse(std::string_view text, std::string_view file) {
     // What is wrong here would be missed there, too.
     if (!diagnostics_.has_errors()) {
         check_monitoring(settings_, diagnostics_);
-        check_health_groups(settings_, diagnostics_);
+        check_health_lines(settings_, diagnostics_);
     }
     check_source_addresses(settings_, diagnostics_);
     check_shared_resources(settings_, diagnostics_);

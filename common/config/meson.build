@@ -6,6 +6,7 @@ common_sources += files(
   'ocf_call.cpp', 'ocf_times.cpp', 'own_ucast.cpp', 'public_keys.cpp', 'rc_scripts.cpp', 'redaction.cpp', 'regroup.cpp',
   'reload_plan.cpp', 'script_environment.cpp', 'script_facts.cpp', 'settings.cpp',
   'suggest.cpp', 'validate.cpp', 'values.cpp', 'agents/signals.cpp',
+  'check_health.cpp', 'check_target.cpp',
 )
 
 # The built-in agents. daemons/meson.build has their other files.

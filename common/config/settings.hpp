@@ -266,14 +266,20 @@ enum class CheckKind : std::uint8_t {
 };
 HB_VALUES(CheckKind, kTcp, kUnit)
 
-// `health GROUPS [OPTION=VALUE...] KIND TARGET`: a check on every node, all the time. `target`
-// and `word` keep their quotes (command_words.hpp).
+struct StatusRange {  // HTTP status codes, both ends included
+    std::uint32_t from = 0;
+    std::uint32_t to = 0;
+    HB_FIELDS(StatusRange, HB_F(from), HB_F(to))
+};
+
+// `health GROUPS [OPTION=VALUE...] KIND TARGET`: a check on every node, all the time, or on the
+// owner of one group. `target` and `word` keep their quotes (command_words.hpp).
 struct HealthCheck {
     std::vector<std::string> groups;  // as written, by any name; empty: all
     CheckKind kind{};
     std::string target;      // "127.0.0.1:80", a URL, a path, the name of a process, a command, a
                              // server and a name, a unit
-    std::string word;        // kHttp, kHttps: the answer has it
+    std::string word;        // kHttp, kHttps: the body has it
     std::string host;        // ... and of which name it is asked; empty: the URL's address
     bool unverified = false;  // kHttps: any certificate will do
     std::string user;         // that makes it; empty: hacluster
@@ -286,6 +292,12 @@ struct HealthCheck {
     std::string name = {};                      // for people; empty: it is shown by its target
     std::vector<std::string> environment = {};  // of a program: NAME=VALUE, as written
     std::map<std::string, std::string> secrets = {};  // of each ${file:PATH}, by its path
+    bool on_owner = false;  // it is made where its group runs, and fails like a monitor
+    std::vector<StatusRange> statuses = {};  // kHttp, kHttps: accepted codes; empty: 200 to 399
+    std::string proxy = {};                  // kHttp, kHttps: a URL with an address; empty: none
+    [[nodiscard]] bool asks_http() const {
+        return kind == CheckKind::kHttp || kind == CheckKind::kHttps;
+    }
     [[nodiscard]] bool runs_program() const {
         return kind == CheckKind::kScript || kind == CheckKind::kNagios;
     }
@@ -295,13 +307,16 @@ struct HealthCheck {
               HB_F(delay), HB_F(interval, Deadtime{}), HB_F(timeout, Deadtime{}),
               HB_F(fall, Given{}), HB_F(rise, Given{}), HB_F(position),
               HB_F(name, Bytes{kWordBytes}), HB_F(environment, Most{kFileLines}, Bytes{kWordBytes}),
-              HB_F(secrets, Most{kFileLines}, Bytes{kWordBytes}, Bytes{kWordBytes}))
+              HB_F(secrets, Most{kFileLines}, Bytes{kWordBytes}, Bytes{kWordBytes}), HB_F(on_owner),
+              HB_F(statuses, Most{kFileLines}), HB_F(proxy, Bytes{kWordBytes}))
 };
 
 // For people, without anything that may be a secret: its name, or "tcp 127.0.0.1:80".
 [[nodiscard]] std::string to_string(const HealthCheck& check);
 // All of it, as it follows `health` in ha.cf.
 [[nodiscard]] std::string line_of(const HealthCheck& check);
+// The line as advice for people: with `health`, without defaults and possible secrets.
+[[nodiscard]] std::string suggested_line(const HealthCheck& check);
 
 struct Settings {
     std::vector<std::string> nodes;  // by rank, lower case

@@ -1,0 +1,264 @@
+#include "common/config/check_health.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <array>
+#include <string_view>
+#include <vector>
+
+#include "common/base/text.hpp"
+#include "common/config/address_spec.hpp"
+#include "common/config/built_in.hpp"
+#include "common/config/check_target.hpp"
+#include "common/config/command_words.hpp"
+#include "common/config/suggest.hpp"
+#include "common/config/values.hpp"
+
+namespace hb::config {
+
+namespace {
+
+struct UsualPort {
+    std::uint16_t port;
+    std::string_view services;  // as haresources or an OCF agent calls them
+};
+constexpr std::string_view kWebServers =
+    "nginx apache apache2 httpd haproxy lighttpd caddy varnish";
+constexpr auto kUsualPorts = std::to_array<UsualPort>({
+    {25, "postfix exim4 sendmail"},
+    {53, "bind9 named unbound dnsmasq pdns knot nsd"},
+    {80, kWebServers},
+    {143, "dovecot"},
+    {389, "slapd"},
+    {443, kWebServers},
+    {445, "smbd samba"},
+    {2049, "nfs-server nfs-kernel-server nfsserver"},
+    {3128, "squid Squid"},
+    {3306, "mysql mysqld mariadb"},
+    {5432, "postgresql pgsql"},
+    {6379, "redis redis-server"},
+});
+
+// "nginx" for "nginx.service" and "ocf::heartbeat:nginx". Empty for a built-in agent.
+std::string service_name(const Resource& resource) {
+    if (find_built_in(resource.type) != nullptr) return {};
+    std::string_view name =
+        resource.type == "ocf" && !resource.args.empty() ? resource.args.front() : resource.type;
+    name.remove_prefix(name.find_last_of(":/") + 1);
+    if (name.ends_with(".service")) name = name.substr(0, name.rfind('.'));
+    return std::string(name);
+}
+
+bool is_on_file_system(std::string_view path, const Resource& resource) {
+    if (resource.type != "Filesystem") return false;
+    const Parameters given = built_in_arguments(*find_built_in(resource.type), resource.args).given;
+    const auto directory = given.find("directory");
+    if (directory == given.end()) return false;
+    return path.starts_with(directory->second + (directory->second.ends_with('/') ? "" : "/"));
+}
+
+// "/run/nginx.pid", "/run/nginx/ready"
+bool is_run_file_of(std::string_view path, const std::string& service) {
+    return (path.starts_with("/run/") || path.starts_with("/var/run/")) &&
+           (path.contains(fmt::format("/{}/", service)) || path.contains("/" + service + ".pid") ||
+            path.contains("/" + service + ".sock"));
+}
+
+// "systemctl is-active nginx", "pidof nginx", "/etc/init.d/nginx status"
+bool is_command_about(const std::string& command, const std::string& service) {
+    const CommandWords split = split_command(command);
+    constexpr std::array<std::string_view, 7> kAskers = {
+        "/systemctl", "/service", "/pidof", "/pgrep", "/killall", "/pkill", "/check_procs"};
+    const std::string program = split.program();
+    const bool is_asker =
+        std::ranges::any_of(kAskers, [&](std::string_view one) { return program.ends_with(one); });
+    return program == "/etc/init.d/" + service ||
+           (is_asker && std::ranges::any_of(split.words, [&](const std::string& word) {
+                return word == service || word == service + ".service";
+            }));
+}
+
+bool is_loopback_server(const CheckedServer& server) {
+    const std::string address = server.address.to_string();
+    return address.starts_with("127.") || address == "::1";
+}
+
+bool is_usual_port_of(const HealthCheck& check, const std::string& service) {
+    const auto server = server_of(check);
+    if (!server || !is_loopback_server(*server)) return false;
+    return std::ranges::any_of(kUsualPorts, [&](const UsualPort& usual) {
+        const std::vector<std::string_view> names = split(usual.services, ' ');
+        return usual.port == server->port && std::ranges::find(names, service) != names.end();
+    });
+}
+
+bool asks_resource(const HealthCheck& check, const Resource& resource) {
+    const bool is_file = check.kind == CheckKind::kFile;
+    if (is_file && is_on_file_system(unquoted(check.target), resource)) return true;
+    if (check.runs_program() && is_on_file_system(first_program(check.target), resource))
+        return true;
+    const std::string service = service_name(resource);
+    if (service.empty()) return false;
+    if (is_file) return is_run_file_of(unquoted(check.target), service);
+    if (check.runs_program()) return is_command_about(check.target, service);
+    return check.target == service || check.target == service + ".service" ||
+           is_usual_port_of(check, service);
+}
+
+struct GroupResource {
+    const Group* group = nullptr;
+    const Resource* resource = nullptr;
+};
+
+template <typename Test>
+GroupResource find_group_resource(const Settings& settings, const Test& is_wanted) {
+    for (const Group& group : settings.groups)
+        for (const Resource& resource : group.resources)
+            if (is_wanted(group, resource)) return {&group, &resource};
+    return {};
+}
+
+GroupResource asked_resource(const Settings& settings, const HealthCheck& check) {
+    if (check.on_owner) return {};
+    return find_group_resource(settings, [&](const Group&, const Resource& resource) {
+        return asks_resource(check, resource);
+    });
+}
+
+std::string line_on_owner(HealthCheck check, const Group& group) {
+    check.on_owner = true;
+    check.groups = {group.label.empty() ? group.name : group.label};
+    return suggested_line(check);
+}
+
+bool has_service(const Group& group) {
+    return std::ranges::any_of(group.resources,
+                               [](const Resource& r) { return !service_name(r).empty(); });
+}
+
+bool is_checked_by(const Settings& settings, const Group& group, const HealthCheck& check) {
+    const std::vector<GroupName> names = settings.groups_of(check);
+    return std::ranges::find(names, group.name) != names.end();
+}
+
+// Empty: the check asks no virtual address, or asks it where it is.
+std::string virtual_address_warning(const Settings& settings, const HealthCheck& check) {
+    auto server = server_of(check);
+    if (!server) return {};
+    const Group* const group = find_group_resource(settings, [&](const Group&, const Resource& r) {
+                                   const auto spec = address_of(r);
+                                   return spec && spec->address == server->address;
+                               }).group;
+    if (group == nullptr || check.on_owner) return {};
+    const std::string address = server->address.to_string();
+    HealthCheck local = check;
+    server->address = *IpAddress::parse(server->address.is_v4() ? "127.0.0.1" : "::1");
+    local.target = target_at(check, *server);
+    const bool is_managed = has_service(*group) && is_checked_by(settings, *group, check);
+    return fmt::format(
+        "health: {} is a virtual address, so every node asks its owner, all get the same answer, "
+        "and nothing ever moves. Write: {}",
+        address, is_managed ? line_on_owner(check, *group) : suggested_line(local));
+}
+
+// Empty: the program's exit code can vary.
+std::string constant_program_warning(const HealthCheck& check) {
+    if (!check.runs_program()) return {};
+    const CommandWords command = split_command(check.target);
+    const auto is_called = [](std::string_view word, std::string_view name) {
+        return word.substr(word.rfind('/') + 1) == name;
+    };
+    const bool is_nagios = check.kind == CheckKind::kNagios;
+    if (!command.needs_shell()) {
+        const bool is_false = is_called(command.program(), "false");
+        if (!is_false && !is_called(command.program(), "true")) return {};
+        return fmt::format("health: {} can never {}: name a program that asks the service",
+                           command.program(), is_false && !is_nagios ? "pass" : "fail");
+    }
+    for (const std::string_view end :
+         {"|| true", "|| /bin/true", "|| :", "|| exit 0", "; true", "; exit 0"})
+        if (check.target.ends_with(end))
+            return fmt::format(
+                "health: a command that ends with '{0}' can never fail: remove '{0}'", end);
+    return {};
+}
+
+std::string idle_word_warning(const HealthCheck& check) {
+    if (check.word.empty() || check.asks_http()) return {};
+    HealthCheck better = check;
+    if (check.kind == CheckKind::kTcp) {
+        better.kind = CheckKind::kHttp;
+        better.target = fmt::format("http://{}/", check.target);
+    } else {
+        better.word.clear();
+    }
+    return fmt::format(
+        "health: only http and https look for a word, so this check passes without it. Write: {}",
+        suggested_line(better));
+}
+
+void check_groups_exist(const Settings& settings, const HealthCheck& check,
+                        Diagnostics& diagnostics) {
+    std::vector<std::string_view> known;
+    for (const Group& group : settings.groups) {
+        known.emplace_back(group.name);
+        if (!group.label.empty()) known.emplace_back(group.label);
+    }
+    for (const std::string& name : check.groups)
+        if (std::ranges::find(known, name) == known.end())
+            diagnostics.error(check.position,
+                              fmt::format("health: haresources has no group '{}'{}",
+                                          printable(name), did_you_mean(name, known)));
+    if (const std::size_t groups = settings.groups_of(check).size(); check.on_owner && groups > 1)
+        diagnostics.error(check.position,
+                          fmt::format("health: a check with on=owner belongs to one group, not to "
+                                      "{}: write a line for each",
+                                      groups));
+}
+
+void check_managed_service(const Settings& settings, const HealthCheck& check,
+                           Diagnostics& diagnostics) {
+    if (const Group* const group = asked_resource(settings, check).group)
+        return diagnostics.warning(
+            check.position,
+            fmt::format("health: {} is in haresources and runs on one node only, so this check "
+                        "fails on all others. Write: {}",
+                        printable(managed_resource_of(settings, check)),
+                        line_on_owner(check, *group)));
+    // The files do not say on which port a service listens, so this is no more than a note.
+    const auto server = server_of(check);
+    if (check.on_owner || !server || !is_loopback_server(*server)) return;
+    const auto [group, resource] =
+        find_group_resource(settings, [&](const Group& g, const Resource& r) {
+            return !service_name(r).empty() && is_checked_by(settings, g, check);
+        });
+    if (group != nullptr)
+        diagnostics.note(
+            check.position,
+            fmt::format("health: every node makes this check. If it asks {}, which "
+                        "haresources runs on one node only, write: {}",
+                        printable(service_name(*resource)), line_on_owner(check, *group)));
+}
+
+}  // namespace
+
+void check_health_lines(const Settings& settings, Diagnostics& diagnostics) {
+    for (const HealthCheck& check : settings.health) {
+        check_groups_exist(settings, check, diagnostics);
+        check_managed_service(settings, check, diagnostics);
+        for (const std::string& warning :
+             {virtual_address_warning(settings, check), constant_program_warning(check),
+              idle_word_warning(check)})
+            if (!warning.empty()) diagnostics.warning(check.position, warning);
+    }
+}
+
+std::string managed_resource_of(const Settings& settings, const HealthCheck& check) {
+    const Resource* const resource = asked_resource(settings, check).resource;
+    if (resource == nullptr) return {};
+    const std::string service = service_name(*resource);
+    return service.empty() ? resource->type : service;
+}
+
+}  // namespace hb::config

@@ -1,0 +1,81 @@
+#include "common/config/check_target.hpp"
+
+#include <fmt/format.h>
+
+#include "common/base/text.hpp"
+#include "common/config/command_words.hpp"
+#include "common/config/values.hpp"
+
+namespace hb::config {
+
+namespace {
+
+constexpr std::uint16_t kDnsPort = 53, kHttpPort = 80, kHttpsPort = 443;
+
+std::optional<IpAddress> address_in_brackets(std::string_view host) {
+    if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+    return IpAddress::parse(std::string(host));
+}
+
+std::string_view scheme_of(const HealthCheck& check) {
+    return check.kind == CheckKind::kHttps ? "https://" : "http://";
+}
+
+std::optional<CheckedServer> web_server_of(const HealthCheck& check) {
+    const std::string url = unquoted(check.target, check.secrets);
+    if (!url.starts_with(scheme_of(check))) return std::nullopt;
+    std::string_view rest = std::string_view(url).substr(scheme_of(check).size());
+    auto server = parse_server(take_until(rest, '/'),
+                               check.kind == CheckKind::kHttps ? kHttpsPort : kHttpPort);
+    if (server) server->rest = fmt::format("/{}", rest);
+    return server;
+}
+
+std::optional<CheckedServer> name_server_of(const HealthCheck& check) {
+    std::string_view name = check.target;
+    const std::string_view written = take_until(name, ' ');
+    // "fd00::1:53" is an address, not one with a port.
+    const auto plain = IpAddress::parse(std::string(written));
+    auto server = plain ? CheckedServer{*plain, kDnsPort} : parse_server(written);
+    if (server) server->rest = name;
+    return server;
+}
+
+}  // namespace
+
+std::string CheckedServer::host() const {
+    return address.is_v4() ? address.to_string() : fmt::format("[{}]", address.to_string());
+}
+
+std::string CheckedServer::endpoint() const {
+    return fmt::format("{}:{}", host(), port);
+}
+
+std::optional<CheckedServer> parse_server(std::string_view text, std::uint16_t default_port) {
+    if (const std::size_t colon = text.rfind(':'); colon != std::string_view::npos) {
+        const auto address = address_in_brackets(text.substr(0, colon));
+        const auto port = parse_number(text.substr(colon + 1), 1, UINT16_MAX);
+        if (address && port)
+            return CheckedServer{*address, static_cast<std::uint16_t>(*port), true};
+    }
+    const auto address = address_in_brackets(text);
+    if (!address || default_port == 0) return std::nullopt;
+    return CheckedServer{*address, default_port};
+}
+
+std::optional<CheckedServer> server_of(const HealthCheck& check) {
+    if (check.asks_http()) return web_server_of(check);
+    if (check.kind == CheckKind::kDns) return name_server_of(check);
+    return check.kind == CheckKind::kTcp ? parse_server(check.target) : std::nullopt;
+}
+
+std::string target_at(const HealthCheck& check, const CheckedServer& server) {
+    if (check.asks_http())
+        return fmt::format("{}{}{}", scheme_of(check),
+                           server.names_port ? server.endpoint() : server.host(), server.rest);
+    if (check.kind != CheckKind::kDns) return server.endpoint();
+    return fmt::format("{} {}", server.names_port ? server.endpoint() : server.address.to_string(),
+                       server.rest);
+}
+
+}  // namespace hb::config

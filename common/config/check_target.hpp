@@ -1,0 +1,32 @@
+// The server that a `tcp`, `http`, `https` or `dns` check asks. Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "common/base/ip_address.hpp"
+#include "common/config/settings.hpp"
+
+namespace hb::config {
+
+struct CheckedServer {
+    IpAddress address;
+    std::uint16_t port = 0;
+    bool names_port = false;  // false: the port is that of the kind
+    std::string rest = {};    // the path of a URL, with its secrets; the name of a DNS question
+
+    [[nodiscard]] std::string host() const;      // "127.0.0.1", "[::1]"
+    [[nodiscard]] std::string endpoint() const;  // "127.0.0.1:80", "[::1]:80"
+};
+
+// "ADDRESS:PORT", or "ADDRESS" if there is a default port.
+[[nodiscard]] std::optional<CheckedServer> parse_server(std::string_view text,
+                                                        std::uint16_t default_port = 0);
+// None: the check is of another kind, or its target is wrong.
+[[nodiscard]] std::optional<CheckedServer> server_of(const HealthCheck& check);
+// The target of the same check at another server.
+[[nodiscard]] std::string target_at(const HealthCheck& check, const CheckedServer& server);
+
+}  // namespace hb::config

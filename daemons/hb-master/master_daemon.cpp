@@ -52,6 +52,8 @@ bool may_say(Program from, const ipc::DaemonToMaster& message) {
         bool operator()(const ipc::RememberPing&) const { return from == Program::kComm; }
         bool operator()(const ipc::RememberWitness&) const { return from == Program::kMembership; }
         bool operator()(const ipc::RememberWitnessAddress&) const { return from == Program::kComm; }
+        bool operator()(const ipc::RememberChecks&) const { return from == Program::kHealth; }
+        bool operator()(const ipc::CheckerSilent&) const { return from == Program::kHealth; }
         bool operator()(const ipc::CallStarted&) const { return from == Program::kResource; }
         bool operator()(const ipc::CallFinished&) const { return from == Program::kResource; }
         bool operator()(const ipc::LeaveDone&) const { return from == Program::kResource; }
@@ -332,6 +334,20 @@ void MasterDaemon::tell_of_checker(std::size_t client) {
     health->send(ipc::CheckerChannel{suite_.prepared.clients.at(client).line.user}, std::move(fds));
 }
 
+// It is started again like any client that has ended.
+void MasterDaemon::replace_checker(const std::string& user) {
+    for (const auto& [client, channel] : checkers_) {
+        const auto process = clients_.find(client);
+        if (process == clients_.end() || suite_.prepared.clients.at(client).line.user != user)
+            continue;
+        suite_.log.log(
+            Level::kError, "checker-silent",
+            fmt::format("the process for the health checks of {} does not answer: killing it",
+                        user));
+        process->second->signal_group(SIGKILL);
+    }
+}
+
 void MasterDaemon::carry_out(const EndClient& action) {
     const auto at = clients_.find(action.client);
     if (at != clients_.end()) at->second->end(kClientGrace);
@@ -419,6 +435,8 @@ void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
             if (const auto& witness = daemon.reload_.settings_for(from).settings.witness)
                 daemon.suite_.witness_address.remember(witness->host, m.address);
         }
+        void operator()(const ipc::RememberChecks& m) const { daemon.suite_.checks = m.checks; }
+        void operator()(const ipc::CheckerSilent& m) const { daemon.replace_checker(m.user); }
         void operator()(const ipc::CallStarted& m) const {
             const std::string& tree = daemon.suite_.prepared.cgroup_tree;
             daemon.calls_.add(m.group, tree.empty() || m.cgroup == 0

@@ -67,6 +67,7 @@ class MasterDaemon {
     [[nodiscard]] std::vector<std::string> client_environment() const;
     [[nodiscard]] runtime::UniqueFd open_checker(std::size_t client);
     void tell_of_checker(std::size_t client);
+    void replace_checker(const std::string& user);
 
     void watch_groups() noexcept;
     bool kill_call(int group) noexcept;

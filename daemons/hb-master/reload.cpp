@@ -170,6 +170,7 @@ void Reload::carry_out(const SettingsInForce&) {
         logs_.use_files(LogFiles(now.logfile, now.debugfile, suite_.prepared.accounts.haclient));
     suite_.core.set_deadtime(now.deadtime);
     std::vector<SupervisorAction> out;
+    if (before.health.empty()) suite_.checks.clear();  // of lines that were removed long ago
     suite_.core.want_health(!now.health.empty(), runtime::now(), out);
     carry_out_(out);
     adopt_clients();

@@ -74,6 +74,7 @@ ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
         setup.files = files_memory();
         setup.digests = config::digests(loaded.settings);
     }
+    if (program == Program::kHealth) setup.checks = checks;
     if (program != Program::kComm) return setup;
     if (loaded.settings.witness)
         setup.witness_address = witness_address.of(loaded.settings.witness->host);

@@ -43,6 +43,7 @@ struct Suite {
     WitnessWord witness_kept;  // Q2: on disk
     bool is_ready = false;     // all daemons were, once
     MonoTime began = runtime::now();
+    std::vector<ipc::CheckMemory> checks;  // for the next hb-health
 };
 
 }  // namespace hb::master

@@ -85,7 +85,12 @@ struct MembershipCore::Impl {
         own.publish_checks(checks);
         flush(out);
     }
-    void on(const HealthGone&, MonoTime now, Actions& out) { on(ChecksTopic{}, now, out); }
+    void on(const HealthGone&, MonoTime now, Actions& out) {
+        ChecksTopic last = own.checks() != nullptr ? *own.checks() : ChecksTopic{};
+        for (CheckState& check : last.checks)
+            check.stale = "hb-health does not run";
+        on(last, now, out);
+    }
     void on(const ipc::ProgramsOnDisk& programs, MonoTime now, Actions& out) {
         settings.release.restart_due = programs.are_replaced;
         settle(now, out);

@@ -22,6 +22,9 @@ using ipc::Program;
 // How soon to ask whether hb-comm has read what waited for it.
 constexpr Duration kAskAgain = 1ms;
 
+// The results of hb-health stand for so long after its end: a reload replaces it, which is no news.
+constexpr Duration kHealthReturns = 5s;
+
 MembershipSettings core_settings(const ipc::Setup& setup, const TestOnlyRulesDropped& dropped) {
     return {.self = setup.self,
             .node_names = setup.settings.nodes,
@@ -143,7 +146,8 @@ void MembershipDaemon::on_neighbour_gone(Program neighbour) noexcept {
         ipfail_news_.gone();
         handle(IpfailGone{});
     }
-    if (neighbour == Program::kHealth) handle(HealthGone{});
+    if (neighbour == Program::kHealth && setup_.settings.health.empty()) handle(ChecksTopic{});
+    if (neighbour == Program::kHealth) health_gone_.arm(host_.now() + kHealthReturns);
     if (neighbour == Program::kComm && comm_behind_) release();
     if (neighbour != Program::kResource) return;
     pending_.clear();
@@ -248,6 +252,7 @@ void MembershipDaemon::from_resource(const ipc::ResourceToMembership& message) {
 }
 
 void MembershipDaemon::from_health(const ipc::HealthToMembership& message) {
+    health_gone_.disarm();
     handle(std::get<ChecksTopic>(message));
     control_.changed();
 }
@@ -361,6 +366,7 @@ void MembershipDaemon::adopt_settings(const ipc::Setup& before) noexcept {
     const config::Settings& s = setup_.settings;
     groups_ = configured_groups(s);
     history_.keep(group_names(s));
+    if (s.health.empty() && !before.settings.health.empty()) handle(ChecksTopic{});
     const auto as_hosts = [](const config::PingNode& p) {
         return std::tuple(p.name, p.members, p.is_group, p.v6);
     };

@@ -86,6 +86,7 @@ class MembershipDaemon final
     std::vector<ipc::MembershipToResource> pending_;  // ... and these, behind it
     std::optional<int> leaving_;                      // the exit code, once hb-resource has gone
     runtime::Timer release_;
+    runtime::Timer health_gone_{host_.clock(), [this]() noexcept { handle(HealthGone{}); }};
     ControlServer control_;
 };
 

@@ -46,8 +46,9 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
     result.ipfail = std::ranges::any_of(settings.respawn, &config::RespawnLine::is_ipfail);
     result.isolation_stop = settings.isolation_stop;
     for (const config::HealthCheck& check : settings.health)
-        for (GroupName& group : settings.groups_of(check))
-            result.checked.insert(std::move(group));
+        if (!check.on_owner)
+            for (GroupName& group : settings.groups_of(check))
+                result.checked.insert(std::move(group));
     for (std::size_t by = 0; by < settings.nodes.size(); by++) {
         NodeSet& covers = result.fencing.emplace_back();
         for (std::size_t peer = 0; peer < settings.nodes.size(); peer++)
@@ -85,7 +86,11 @@ GroupAgents::Callbacks ResourceDaemon::callbacks() {
         .on_event = [this](const Event& event) noexcept { say(event); },
         .on_places = [this](const GroupPlaces& places) noexcept { handle(places); },
         .on_no_carrier = [this](const NoCarrier& missing) noexcept { handle(missing); },
-        .on_ping_places = [this](const PingPlaces& places) noexcept { handle(places); }};
+        .on_ping_places = [this](const PingPlaces& places) noexcept { handle(places); },
+        .on_runs =
+            [this](const ipc::GroupRuns& runs) noexcept {
+                host_.send(Program::kHealth, ipc::ResourceToHealth(runs));
+            }};
 }
 
 void ResourceDaemon::say_what_was_found() {
@@ -116,6 +121,9 @@ void ResourceDaemon::say_what_was_found() {
 void ResourceDaemon::on_neighbour(Program neighbour) noexcept {
     if (neighbour == Program::kMembership) handle(MembershipHere{});
     if (neighbour == Program::kFence) handle(FenceHere{});
+    if (neighbour == Program::kHealth &&
+        std::ranges::any_of(setup_.settings.health, &config::HealthCheck::on_owner))
+        host_.send(Program::kHealth, ipc::ResourceToHealth(agents_->runs()));
     // hb-comm speaks first: CommReady.
 }
 
@@ -131,9 +139,16 @@ void ResourceDaemon::on_message(Program, ipc::Message message) noexcept {
     else if (auto* of_comm = std::get_if<ipc::CommToResource>(&message))
         handle(std::move(*of_comm));
     else if (auto* of_health = std::get_if<ipc::HealthToResource>(&message))
-        handle(std::move(*of_health));
+        from_health(std::get<ipc::GroupsHealth>(*of_health));
     else
         handle(std::get<ipc::FenceToResource>(std::move(message)));
+}
+
+// The core comes first: a group that it stops is not restarted.
+void ResourceDaemon::from_health(const ipc::GroupsHealth& health) {
+    handle(health);
+    for (const ipc::RunFailed& failure : health.failed)
+        agents_->check_failed(failure);
 }
 
 std::string ResourceDaemon::prepare_settings(const ipc::Setup& fresh) noexcept {

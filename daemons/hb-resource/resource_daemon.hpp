@@ -42,6 +42,7 @@ class ResourceDaemon final
   private:
     [[nodiscard]] GroupAgents::Callbacks callbacks();
     void say_what_was_found();
+    void from_health(const ipc::GroupsHealth& health);
     // Why the groups cannot be changed so now; empty: they can.
     [[nodiscard]] std::string may_regroup(const config::Regrouping& change) const;
     void write_groups();

@@ -36,6 +36,7 @@ GroupAgents::GroupAgents(runtime::Clock& clock, Callbacks callbacks)
 
 void GroupAgents::begin(const config::Settings& settings,
                         const std::vector<config::Group>& retired) {
+    note_checks(settings);
     for (const config::Group& group : settings.groups) {
         has_resources(group, {});
         add(settings, group);
@@ -98,6 +99,45 @@ void GroupAgents::forget_restarts(const GroupName& group) {
 void GroupAgents::look(const GroupName& group, std::size_t resource) {
     std::vector<RunnerAction> actions;
     groups_.at(group).runner->look(resource, clock_.now(), actions);
+    carry_out(actions);
+}
+
+// ---- health checks on the owner
+
+void GroupAgents::note_checks(const config::Settings& settings) {
+    checked_.clear();
+    for (const config::HealthCheck& check : settings.health)
+        if (check.on_owner)
+            for (GroupName& group : settings.groups_of(check))
+                checked_.insert(std::move(group));
+}
+
+ipc::GroupRuns GroupAgents::runs() const {
+    ipc::GroupRuns runs;
+    for (const GroupName& name : checked_) {
+        const auto group = groups_.find(name);
+        if (group == groups_.end()) continue;
+        const GroupRunner& runner = *group->second.runner;
+        if (const auto run = runner.checked_run())
+            runs.running.push_back({name, run->began, run->is_found});
+        else if (runner.is_undecided())
+            runs.unknown.push_back(name);
+    }
+    return runs;
+}
+
+void GroupAgents::tell_runs() {
+    ipc::GroupRuns present = runs();
+    if (present == told_runs_) return;
+    told_runs_ = std::move(present);
+    if (callbacks_.on_runs) callbacks_.on_runs(told_runs_);
+}
+
+void GroupAgents::check_failed(const ipc::RunFailed& failure) {
+    const auto group = groups_.find(failure.group);
+    if (group == groups_.end() || !checked_.contains(failure.group)) return;
+    std::vector<RunnerAction> actions;
+    group->second.runner->check_failed(failure.run, failure.why, clock_.now(), actions);
     carry_out(actions);
 }
 
@@ -204,6 +244,8 @@ void GroupAgents::configure(const config::Settings& settings, bool /*other_ping_
             known->second.runner->configure(runner_settings(settings, group), clock_.now());
             watch_copies(group.name);
         }
+    note_checks(settings);
+    tell_runs();
     arm_timer();
 }
 
@@ -313,6 +355,7 @@ void GroupAgents::work() noexcept {
             run(id, operation);
     }
     if (!results_.empty()) tell();
+    tell_runs();
     arm_timer();
 }
 

@@ -13,12 +13,14 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <variant>
 #include <vector>
 
 #include "common/base/event.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/ipc/health_resource.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/settings.hpp"
 #include "common/runtime/clock.hpp"
@@ -47,6 +49,8 @@ class GroupAgents {
         std::move_only_function<void(const PingPlaces&) noexcept> on_ping_places;
         std::move_only_function<bool(pid_t group, std::uint32_t cgroup) noexcept> call_started;
         std::move_only_function<void(pid_t group) noexcept> call_finished;
+        // runs() has changed. May be empty.
+        std::move_only_function<void(const ipc::GroupRuns&) noexcept> on_runs;
     };
     virtual ~GroupAgents() = default;
     GroupAgents(const GroupAgents&) = delete;
@@ -76,6 +80,10 @@ class GroupAgents {
     virtual void leave_alone(const GroupName& group, bool on);
     // Earlier restarts in place count no more: an admin has looked at it.
     virtual void forget_restarts(const GroupName& group);
+
+    // The groups that have a health check with `on=owner`, for hb-health.
+    [[nodiscard]] ipc::GroupRuns runs() const;
+    void check_failed(const ipc::RunFailed& failure);
 
   protected:
     GroupAgents(runtime::Clock& clock, Callbacks callbacks);
@@ -132,6 +140,8 @@ class GroupAgents {
     void work() noexcept;
     void tell() noexcept;
     [[nodiscard]] std::vector<GroupDone> next_results();
+    void note_checks(const config::Settings& settings);
+    void tell_runs();
     void wake_runners() noexcept;
     void arm_timer();
 
@@ -143,6 +153,8 @@ class GroupAgents {
     std::vector<OperationDone> answers_;  // with our ids, not given to runners yet
     std::deque<News> results_;            // not told yet
     MonoTime told_at_ = kNever;
+    std::set<GroupName> checked_;  // by a health check with `on=owner`
+    ipc::GroupRuns told_runs_;
     runtime::Timer work_;
     runtime::Timer tell_timer_;
     runtime::Timer runner_timer_;

@@ -355,6 +355,7 @@ void GroupRunner::look(std::size_t resource, MonoTime now, std::vector<RunnerAct
 void GroupRunner::end_monitoring(std::vector<RunnerAction>& out) {
     ill_.clear();
     guard_.statuses.clear();
+    guard_.failed_check.reset();
     guard_.failing_since.clear();
     for (const auto& [id, resource] : std::exchange(statuses_, {}))
         out.emplace_back(CancelOperation{id, settings_.group});
@@ -452,6 +453,35 @@ void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoT
     begin_stop(waves_.size(), now, out);
 }
 
+// ---- health checks on the owner
+
+std::optional<GroupRunner::Run> GroupRunner::checked_run() const {
+    return monitor_.active() && !left_alone_ ? run_ : std::nullopt;
+}
+
+bool GroupRunner::is_undecided() const {
+    return !left_alone_ && (phase_ == Phase::kAsking || (idle() && (!run_ || change_.waits)));
+}
+
+void GroupRunner::check_failed(MonoTime run, const std::string& why, MonoTime now,
+                               std::vector<RunnerAction>& out) {
+    const std::optional<Run> present = checked_run();
+    if (!present || present->began != run || settings_.resources.empty()) return;
+    if (phase_ == Phase::kPuttingBack)
+        guard_.failed_check = why;
+    else
+        failed(first_service(), "health check " + why, now, out);
+}
+
+// In a group without a service, the first resource that is more than an address stands in.
+std::size_t GroupRunner::first_service() const {
+    const std::vector<RunnerResource>& all = settings_.resources;
+    auto found =
+        std::ranges::find_if(all, [](const RunnerResource& r) { return r.monitor.is_service; });
+    if (found == all.end()) found = std::ranges::find(all, false, &RunnerResource::alone);
+    return found == all.end() ? 0 : static_cast<std::size_t>(found - all.begin());
+}
+
 // ---- routes and rules
 
 void GroupRunner::put_back(std::size_t resource, MonoTime now, std::vector<RunnerAction>& out) {
@@ -491,6 +521,8 @@ void GroupRunner::put_back_ended(MonoTime now, std::vector<RunnerAction>& out) {
         guard_.statuses.pop_front();
         health(asked, done, now, out);
     }
+    if (const auto why = std::exchange(guard_.failed_check, {}); why && run_)
+        check_failed(run_->began, *why, now, out);
 }
 
 bool GroupRunner::may_need(std::size_t resource) const {
@@ -613,6 +645,7 @@ void GroupRunner::finish(GroupAnswer answer, bool after_start, MonoTime now,
                                .after_start = after_start,
                                .detail = answer == GroupAnswer::kFailed ? stop_problem_ : problem_,
                                .worn_out = std::exchange(worn_out_, false)});
+    run_ = Run{now, asked};
     if (answer == GroupAnswer::kRunning) monitor_.begin(now, asked);
     if (std::exchange(wanted_.ask, false)) begin_ask(now, out);
 }

@@ -18,6 +18,9 @@
 // Whoever wants to stop the group does not wait for a status: it is cancelled. A group that is left
 // alone (maintenance) is asked, and what failed is said and not touched.
 //
+// A health check with `on=owner` asks the group as a whole. Its failure counts as one of the
+// leftmost service, so that every service of the group is restarted.
+//
 // A `guarded` resource is put back while everything else goes on, after growing pauses, and that is
 // no restart. Only when it cannot be put back for kPutBackPatience is the group undone.
 //
@@ -142,6 +145,18 @@ class GroupRunner {
     void on_deadline(MonoTime now, std::vector<RunnerAction>& out);
     // Something happened to a resource that runs: it is asked for its status now.
     void look(std::size_t resource, MonoTime now, std::vector<RunnerAction>& out);
+    // From the end of a start or restart until the next stop.
+    struct Run {
+        MonoTime began{};
+        bool is_found = false;  // by an ask: the group was started earlier
+    };
+    // None: the group does not run, or is left alone.
+    [[nodiscard]] std::optional<Run> checked_run() const;
+    // Whether the group runs is not known yet, or its resources are being exchanged.
+    [[nodiscard]] bool is_undecided() const;
+    // A health check has failed in the run that began then. Any other run is not touched.
+    void check_failed(MonoTime run, const std::string& why, MonoTime now,
+                      std::vector<RunnerAction>& out);
     // What is under way goes to its end.
     void leave_alone(bool on, MonoTime now, std::vector<RunnerAction>& out);
     [[nodiscard]] bool left_alone() const { return left_alone_; }
@@ -217,6 +232,7 @@ class GroupRunner {
     [[nodiscard]] Duration timeout(std::size_t resource, Operation operation) const;
     [[nodiscard]] std::int64_t patience(std::size_t resource) const;
     [[nodiscard]] std::size_t wave_of(std::size_t resource) const;
+    [[nodiscard]] std::size_t first_service() const;
     [[nodiscard]] std::string group_line() const;
 
     struct Step {  // the calls of one wave
@@ -245,6 +261,7 @@ class GroupRunner {
         std::map<std::size_t, GrowingPause> pauses;                  // by resource
         std::map<std::size_t, MonoTime> failing_since;               // to be put back
         std::deque<std::pair<std::size_t, OperationDone>> statuses;  // that came meanwhile
+        std::optional<std::string> failed_check;                     // the same
     };
     struct Change {                   // by a reload, of a group that runs
         bool waits = false;           // for complete()
@@ -263,6 +280,7 @@ class GroupRunner {
     Change change_;
     std::uint64_t next_id_ = 1;
     GroupMonitor monitor_;
+    std::optional<Run> run_;  // the newest, also when it is over; none: nothing was found out yet
     std::map<std::uint64_t, std::size_t> statuses_;  // of the monitor, call id -> resource
     std::map<std::size_t, unsigned> too_slow_;       // starts in a row whose time was over
     std::set<std::size_t> warned_of_;                // resources whose status is of no use

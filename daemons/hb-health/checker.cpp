@@ -35,6 +35,8 @@ int run_checker(const std::vector<std::string>& arguments) {
     }
     runtime::EventLoop loop;
     HostChecks checks(loop);
+    for (const auto& [line, check] : mine)
+        checks.prepare(check);
     std::unique_ptr<runtime::Channel> channel;
     const auto answer = [&channel](const ipc::CheckMade& made) {
         channel->send(proto::encode(ipc::CheckerToHealth(made)));

@@ -1,5 +1,6 @@
 // CheckerLink: has the checks of a user made by the process that runs as that user (checker.hpp).
-// What is asked while that process is not there waits for it, for the check's timeout.
+// What is asked while that process is not there waits for it, for the check's timeout. A process
+// that is there and has stopped answering is reported, so that it can be replaced.
 #pragma once
 
 #include <cstdint>
@@ -15,7 +16,7 @@ namespace hb::health {
 
 class CheckerLink final : public Checks {
   public:
-    explicit CheckerLink(runtime::EventLoop& loop);
+    explicit CheckerLink(runtime::EventLoop& loop, std::function<void()> on_silent = {});
     void start(const config::HealthCheck& check, Done done) override;
     // The channel to that process, instead of an older one.
     void use(runtime::UniqueFd channel);
@@ -23,6 +24,7 @@ class CheckerLink final : public Checks {
   private:
     struct Call {
         std::string line;
+        Duration patience{};
         MonoTime give_up_at{};
         Done done;
     };
@@ -31,6 +33,8 @@ class CheckerLink final : public Checks {
     void look_at_time() noexcept;
 
     runtime::EventLoop& loop_;
+    std::function<void()> on_silent_;
+    MonoTime unanswered_since_ = kForever;  // the first question after its last answer
     std::uint64_t next_id_;
     std::map<std::uint64_t, Call> calls_;
     std::unique_ptr<runtime::Channel> channel_;

@@ -4,34 +4,95 @@
 
 #include <algorithm>
 #include <set>
+#include <tuple>
 #include <utility>
+
+#include "common/base/fingerprint.hpp"
+#include "common/base/text.hpp"
 
 namespace hb::health {
 
 namespace {
+
 constexpr Duration kTellPeople = 60s;
+constexpr int kStaleIntervals = 3;
+constexpr Duration kLeastStale = 5s;  // longer than it takes to replace a process of the checks
+
+// A line with other times, counts or names still asks the same, and its verdict still holds.
+std::uint64_t question_of(config::HealthCheck check) {
+    const config::HealthCheck usual;
+    if (!check.on_owner) check.groups.clear();
+    check.name.clear();
+    check.delay = usual.delay;
+    check.interval = check.timeout = usual.interval;
+    check.fall = check.rise = usual.fall;
+    return fingerprint64(line_of(check));
 }
 
-HealthCore::HealthCore(HealthSettings settings, MonoTime now)
+// The part of the memory that a successor must have exactly.
+auto counters_of(const ipc::CheckMemory& m) {
+    return std::tuple(m.against, m.not_made, m.is_awaited, m.waits_since);
+}
+
+// No verdict, and no count towards one.
+ipc::CheckMemory begun_anew(const ipc::CheckMemory& m) {
+    return {.line = m.line,
+            .question = m.question,
+            .idle = m.idle,
+            .run = m.run,
+            .delay_from = m.delay_from};
+}
+
+}  // namespace
+
+HealthCore::HealthCore(HealthSettings settings, MonoTime now,
+                       const std::vector<ipc::CheckMemory>& memory)
     : settings_(std::move(settings)),
       states_(settings_.checks.size()),
       people_told_(now),
       reworded_(now - kTellPeople) {
-    // Not all at one moment.
-    for (std::size_t i = 0; i < states_.size(); ++i)
-        states_[i].due = now + settings_.checks[i].line.interval * static_cast<int>(i) /
-                                   static_cast<int>(10 * states_.size());
+    for (std::size_t i = 0; i < states_.size(); ++i) {
+        const config::HealthCheck& line = settings_.checks[i].line;
+        states_[i].kept = {.line = fingerprint64(line_of(line)),
+                           .question = question_of(line),
+                           .idle = line.on_owner};
+        // Not all at one moment.
+        states_[i].due =
+            now + line.interval * static_cast<int>(i) / static_cast<int>(10 * states_.size());
+    }
+    recall(memory);
+    for (State& state : states_) {
+        if (state.kept.waits_since == kNever) state.kept.waits_since = now;
+        state.heard = state.kept.waits_since;
+    }
     told_ = of_groups();
 }
 
+// Lines that are unchanged choose first, because several lines may ask the same.
+void HealthCore::recall(std::vector<ipc::CheckMemory> memory) {
+    std::vector<bool> is_recalled(states_.size());
+    for (const auto key : {&ipc::CheckMemory::line, &ipc::CheckMemory::question})
+        for (std::size_t i = 0; i < states_.size(); ++i) {
+            ipc::CheckMemory& kept = states_[i].kept;
+            const auto found = std::ranges::find(memory, kept.*key, key);
+            if (is_recalled[i] || found == memory.end()) continue;
+            is_recalled[i] = true;
+            found->line = kept.line;
+            kept = std::move(*found);
+            memory.erase(found);
+        }
+}
+
 void HealthCore::handle(const HealthInput& input, MonoTime now, std::vector<HealthAction>& out) {
-    if (const auto* answer = std::get_if<CheckDone>(&input)) {
-        done(*answer, now, out);
-        if (now - people_told_ < kTellPeople) return;
-        tell_people(now, out);
-        return tell_groups(out);
+    if (const auto* result = std::get_if<CheckDone>(&input)) return done(*result, now, out);
+    if (std::holds_alternative<MembershipHere>(input)) return tell_all(now, out);
+    if (const auto* runs = std::get_if<ipc::GroupRuns>(&input)) {
+        bool has_news = false;
+        for (std::size_t i = 0; i < states_.size(); ++i)
+            has_news = follow(i, *runs, now) || has_news;
+        if (has_news) tell_all(now, out);
+        return;
     }
-    if (std::holds_alternative<MembershipHere>(input)) return tell_people(now, out);
     if (const auto* change = std::get_if<GroupsChange>(&input)) {
         settings_ = change->to;
         told_ = of_groups();
@@ -39,56 +100,134 @@ void HealthCore::handle(const HealthInput& input, MonoTime now, std::vector<Heal
     out.emplace_back(told_);
 }
 
+bool HealthCore::follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime now) {
+    if (!settings_.checks[check].line.on_owner) return false;
+    const std::vector<GroupName>& groups = settings_.checks[check].groups;
+    const GroupName group = groups.empty() ? GroupName() : groups.front();
+    if (std::ranges::find(runs.unknown, group) != runs.unknown.end()) return false;
+    State& state = states_[check];
+    ipc::CheckMemory& kept = state.kept;
+    const auto run = std::ranges::find(runs.running, group, &ipc::GroupRun::group);
+    const bool is_idle = run == runs.running.end();
+    if (is_idle ? kept.idle : !kept.idle && kept.run == run->run) return false;
+    state.is_outdated = state.running;
+    const bool was_idle = std::exchange(kept.idle, is_idle);
+    if (is_idle) {
+        kept.stale.clear();
+        return true;
+    }
+    const bool goes_on = kept.run == run->run || (run->is_found && kept.run != kNever);
+    // A failure that hb-resource may have acted on must not restart the service a second time.
+    if (!goes_on || kept.fails) kept = begun_anew(kept);
+    if (!goes_on) kept.delay_from = run->run;
+    kept.run = run->run;
+    if (goes_on && !was_idle) return true;
+    kept.against = 0;
+    kept.waits_since = state.heard = state.due = now;
+    return true;
+}
+
 void HealthCore::done(const CheckDone& m, MonoTime now, std::vector<HealthAction>& out) {
     State& state = states_.at(m.check);
-    const HealthSettings::Check& check = settings_.checks[m.check];
+    ipc::CheckMemory& kept = state.kept;
     state.running = false;
-    state.took = now - state.began;
-    state.said = m.result.problem.empty() ? m.result.output : m.result.problem;
-    if (!m.result.is_known) return not_made(m, out);
-    state.not_made = 0;
-    const Verdict says = m.result.problem.empty() ? Verdict::kPasses : Verdict::kFails;
-    const bool may_come_yet = now < settings_.suite_began + check.line.delay;
-    if (says == Verdict::kFails && state.verdict == Verdict::kUnknown && may_come_yet) {
-        if (!std::exchange(state.is_awaited, true))
-            out.emplace_back(
-                Event{"health-awaited",
-                      Level::kInfo,
-                      fmt::format(
-                          "{} does not pass yet, which counts {} after the start of the suite: {}",
-                          to_string(check.line), to_string(check.line.delay), m.result.problem),
-                      {{"HB_REASON", m.result.problem}}});
-        return;
+    if (std::exchange(state.is_outdated, false)) return;
+    const auto counters = counters_of(kept);
+    kept.took = now - state.began;
+    kept.said = plain_text(m.result.problem.empty() ? m.result.output : m.result.problem,
+                           limits::kReasonBytes);
+    bool has_news = now - people_told_ >= kTellPeople;
+    if (m.result.is_known) {
+        state.heard = now;
+        state.hindrance.clear();
+        kept.waits_since = kNever;
+        kept.not_made = 0;
+        const bool was_stale = !std::exchange(kept.stale, {}).empty();
+        has_news = judge(m, now, out) || was_stale || has_news;
+    } else {
+        not_made(m, out);
     }
-    const bool says_more = says == Verdict::kFails && state.problem != m.result.problem;
-    if (says == Verdict::kFails) state.problem = m.result.problem;
-    if (says == state.verdict) {
-        state.against = 0;
-        if (!says_more || now - reworded_ < kTellPeople) return;
+    if (has_news)
+        tell_all(now, out);
+    else if (counters != counters_of(kept))
+        remember(out);
+}
+
+bool HealthCore::judge(const CheckDone& m, MonoTime now, std::vector<HealthAction>& out) {
+    ipc::CheckMemory& kept = states_[m.check].kept;
+    const config::HealthCheck& line = settings_.checks[m.check].line;
+    const bool fails = !m.result.problem.empty();
+    const MonoTime delay_from = line.on_owner ? kept.delay_from : settings_.suite_began;
+    if (fails && !kept.answered && now < delay_from + line.delay) {
+        await(m.check, kept.said, out);
+        return false;
+    }
+    const bool says_more = fails && kept.problem != kept.said;
+    if (fails) kept.problem = kept.said;
+    if (kept.answered && fails == kept.fails) {
+        kept.against = 0;
+        if (!says_more || now - reworded_ < kTellPeople) return false;
         reworded_ = now;
-        tell_people(now, out);
-        return tell_groups(out);
+        return true;
     }
-    const std::uint32_t enough = state.verdict == Verdict::kUnknown ? 1
-                                 : says == Verdict::kFails          ? check.line.fall
-                                                                    : check.line.rise;
-    if (++state.against < enough) return;
-    state.against = 0;
-    const bool is_first = std::exchange(state.verdict, says) == Verdict::kUnknown;
-    state.since = now;
-    const std::string what = to_string(check.line);
-    if (says == Verdict::kFails)
+    const bool is_first = !kept.answered;
+    const bool decides_alone = is_first && !(fails && line.on_owner);
+    if (!decides_alone && ++kept.against < (fails ? line.fall : line.rise)) return false;
+    kept.against = 0;
+    kept.answered = true;
+    kept.fails = fails;
+    kept.since = now;
+    const std::string what = to_string(line);
+    if (fails)
         out.emplace_back(Event{"health-fails",
                                Level::kWarn,
-                               fmt::format("{} fails: {}", what, state.problem),
-                               {{"HB_REASON", state.problem}}});
+                               fmt::format("{} fails: {}", what, m.result.problem),
+                               {{"HB_REASON", m.result.problem}}});
     else
         out.emplace_back(Event{"health-passes",
                                is_first ? Level::kInfo : Level::kNotice,
                                fmt::format("{} passes{}", what, is_first ? "" : " again"),
                                {}});
-    tell_people(now, out);
+    return true;
+}
+
+void HealthCore::await(std::size_t check, const std::string& problem,
+                       std::vector<HealthAction>& out) {
+    if (std::exchange(states_[check].kept.is_awaited, true)) return;
+    const config::HealthCheck& line = settings_.checks[check].line;
+    out.emplace_back(
+        Event{"health-awaited",
+              Level::kInfo,
+              fmt::format("{} does not pass yet, which counts {} after the start of {}: {}",
+                          to_string(line), to_string(line.delay),
+                          line.on_owner ? "its group" : "the suite", problem),
+              {{"HB_REASON", problem}}});
+}
+
+// The verdict stays, also when there is none.
+void HealthCore::not_made(const CheckDone& m, std::vector<HealthAction>& out) {
+    const config::HealthCheck& check = settings_.checks[m.check].line;
+    State& state = states_[m.check];
+    state.hindrance = state.kept.said;
+    if (state.kept.not_made >= check.fall || ++state.kept.not_made < check.fall) return;
+    out.emplace_back(Event{"health-unknown",
+                           Level::kWarn,
+                           fmt::format("{} cannot be made: {}", to_string(check), m.result.problem),
+                           {{"HB_REASON", m.result.problem}}});
+}
+
+MonoTime HealthCore::stale_at(std::size_t check) const {
+    const State& state = states_[check];
+    if (state.kept.idle || !state.kept.stale.empty()) return kForever;
+    const config::HealthCheck& line = settings_.checks[check].line;
+    return state.heard + std::max(kStaleIntervals * line.interval + line.timeout, kLeastStale);
+}
+
+// hb-resource comes first: a failover waits for it.
+void HealthCore::tell_all(MonoTime now, std::vector<HealthAction>& out) {
     tell_groups(out);
+    remember(out);
+    tell_people(now, out);
 }
 
 void HealthCore::tell_groups(std::vector<HealthAction>& out) {
@@ -98,40 +237,52 @@ void HealthCore::tell_groups(std::vector<HealthAction>& out) {
     out.emplace_back(told_);
 }
 
-// What is known stays, also when it is nothing.
-void HealthCore::not_made(const CheckDone& m, std::vector<HealthAction>& out) {
-    const config::HealthCheck& check = settings_.checks[m.check].line;
-    if (++states_[m.check].not_made != check.fall) return;
-    out.emplace_back(Event{"health-unknown",
-                           Level::kWarn,
-                           fmt::format("{} cannot be made: {}", to_string(check), m.result.problem),
-                           {{"HB_REASON", m.result.problem}}});
+void HealthCore::remember(std::vector<HealthAction>& out) const {
+    ipc::RememberChecks memory;
+    for (const State& state : states_)
+        memory.checks.push_back(state.kept);
+    out.emplace_back(std::move(memory));
 }
 
 void HealthCore::tell_people(MonoTime now, std::vector<HealthAction>& out) {
     people_told_ = now;
     ChecksSay say;
-    for (const State& state : states_)
-        say.checks.push_back({.answered = state.verdict != Verdict::kUnknown,
-                              .fails = state.verdict == Verdict::kFails,
-                              .since = state.since,
-                              .took = state.took,
-                              .said = state.said});
+    for (const State& state : states_) {
+        const ipc::CheckMemory& kept = state.kept;
+        say.checks.push_back(kept.idle ? ChecksSay::One{.idle = true}
+                                       : ChecksSay::One{.answered = kept.answered,
+                                                        .fails = kept.fails,
+                                                        .since = kept.since,
+                                                        .took = kept.took,
+                                                        .said = kept.said,
+                                                        .stale = kept.stale});
+    }
     out.emplace_back(std::move(say));
 }
 
 ipc::GroupsHealth HealthCore::of_groups() const {
+    ipc::GroupsHealth health;
     std::map<GroupName, std::string> ill;
     std::set<GroupName> unchecked;
-    for (std::size_t i = 0; i < states_.size(); ++i)
-        for (const GroupName& group : settings_.checks[i].groups) {
-            if (states_[i].verdict == Verdict::kUnknown) unchecked.insert(group);
-            if (states_[i].verdict != Verdict::kFails) continue;
-            std::string& why = ill[group];
-            why += fmt::format("{}{}: {}", why.empty() ? "" : "; ",
-                               to_string(settings_.checks[i].line), states_[i].problem);
+    for (std::size_t i = 0; i < states_.size(); ++i) {
+        const ipc::CheckMemory& kept = states_[i].kept;
+        const HealthSettings::Check& check = settings_.checks[i];
+        if (!kept.answered && !check.line.on_owner)
+            unchecked.insert(check.groups.begin(), check.groups.end());
+        if (!kept.fails || kept.idle || check.groups.empty()) continue;
+        std::string why = fmt::format("{}: {}", to_string(check.line), kept.problem);
+        if (!check.managed.empty())
+            why +=
+                fmt::format(" ({} is in haresources, so the check needs on=owner)", check.managed);
+        if (check.line.on_owner) {
+            health.failed.push_back({check.groups.front(), kept.run, why});
+            continue;
         }
-    ipc::GroupsHealth health;
+        for (const GroupName& group : check.groups) {
+            std::string& all = ill[group];
+            all += (all.empty() ? "" : "; ") + why;
+        }
+    }
     for (const auto& [group, why] : ill)
         health.ill.push_back({group, why});
     health.unchecked.assign(unchecked.begin(), unchecked.end());
@@ -139,20 +290,31 @@ ipc::GroupsHealth HealthCore::of_groups() const {
 }
 
 void HealthCore::on_deadline(MonoTime now, std::vector<HealthAction>& out) {
+    bool has_news = false;
     for (std::size_t i = 0; i < states_.size(); ++i) {
         State& state = states_[i];
-        if (state.running || state.due > now) continue;
+        if (stale_at(i) <= now) {
+            state.kept.stale = state.hindrance.empty() ? "hb-health has had no result for too long"
+                                                       : state.hindrance;
+            has_news = true;
+        }
+        if (state.running || state.kept.idle || state.due > now) continue;
         state.running = true;
         state.began = now;
-        state.due = std::max(state.due + settings_.checks[i].line.interval, now);
+        // After a pause the checks that were missed are not made up for: they would count at once.
+        const Duration interval = settings_.checks[i].line.interval;
+        state.due = state.due + interval > now ? state.due + interval : now + interval;
         out.emplace_back(RunCheck{i});
     }
+    if (has_news) tell_all(now, out);
 }
 
 MonoTime HealthCore::next_deadline() const {
     MonoTime next = kForever;
-    for (const State& state : states_)
-        if (!state.running) next = std::min(next, state.due);
+    for (std::size_t i = 0; i < states_.size(); ++i) {
+        next = std::min(next, stale_at(i));
+        if (!states_[i].running && !states_[i].kept.idle) next = std::min(next, states_[i].due);
+    }
     return next;
 }
 

@@ -1,6 +1,11 @@
-// HealthCore: when to make each check of ha.cf, and what its answers say of the groups. The first
-// answer decides at once; after that `fall` failures in a row, or `rise` successes. Until a check
-// has passed once, a failure within its `delay` is no answer.
+// HealthCore: when to make each check of ha.cf, and what its results say of the groups. The first
+// result decides at once; after that `fall` failures in a row, or `rise` successes. Until a check
+// has passed once, a failure within its `delay` is no result.
+//
+// A check with `on=owner` is made only while its group runs here, and begins anew with each start.
+// It always takes `fall` failures, because they restart a service.
+//
+// A check without a result for several intervals is stale. Its verdict stands.
 #pragma once
 
 #include <cstddef>
@@ -11,6 +16,7 @@
 
 #include "common/base/event.hpp"
 #include "common/base/ipc/health_resource.hpp"
+#include "common/base/ipc/master.hpp"
 #include "common/base/time.hpp"
 #include "common/config/settings.hpp"
 
@@ -19,13 +25,14 @@ namespace hb::health {
 struct CheckResult {
     std::string problem;   // empty: it passed
     bool is_known = true;  // false: the problem kept it from being made, and says nothing of groups
-    std::string output;    // of a program that passed: its last line
+    std::string output;    // of a program that passed: its one line for people
 };
 
 struct HealthSettings {
     struct Check {
         config::HealthCheck line;
         std::vector<GroupName> groups;
+        std::string managed = {};  // the resource of haresources that it asks on all nodes
     };
     std::vector<Check> checks;
     MonoTime suite_began{};
@@ -41,14 +48,15 @@ struct CheckDone {         // once for each RunCheck
 struct GroupsChange {  // by a reload; the checks are the same
     HealthSettings to;
 };
-using HealthInput = std::variant<ResourceHere, MembershipHere, CheckDone, GroupsChange>;
+using HealthInput =
+    std::variant<ResourceHere, MembershipHere, CheckDone, GroupsChange, ipc::GroupRuns>;
 
 // ---- actions
 struct RunCheck {
     std::size_t check = 0;
 };
-// What each check says, for people. When a verdict changes; how long checks take and what they say
-// else, once a minute.
+// What each check says, for people. When a verdict changes or goes stale; how long checks take and
+// what they say else, once a minute.
 struct ChecksSay {
     struct One {
         bool answered = false;
@@ -56,35 +64,44 @@ struct ChecksSay {
         MonoTime since{};
         Duration took{};
         std::string said;
+        std::string stale;
+        bool idle = false;
     };
     std::vector<One> checks;
 };
-using HealthAction = std::variant<RunCheck, ipc::GroupsHealth, ChecksSay, Event>;
+using HealthAction =
+    std::variant<RunCheck, ipc::GroupsHealth, ChecksSay, Event, ipc::RememberChecks>;
 
 class HealthCore {
   public:
-    HealthCore(HealthSettings settings, MonoTime now);
+    // `memory`: the state that an earlier hb-health has left.
+    HealthCore(HealthSettings settings, MonoTime now,
+               const std::vector<ipc::CheckMemory>& memory = {});
 
     void handle(const HealthInput& input, MonoTime now, std::vector<HealthAction>& out);
     void on_deadline(MonoTime now, std::vector<HealthAction>& out);
     [[nodiscard]] MonoTime next_deadline() const;
 
   private:
-    enum class Verdict : std::uint8_t { kUnknown, kPasses, kFails };
     struct State {
+        ipc::CheckMemory kept;
         MonoTime due{};
+        MonoTime began{};  // of the newest check
+        MonoTime heard{};  // the newest result
         bool running = false;
-        Verdict verdict = Verdict::kUnknown;
-        std::uint32_t against = 0;   // answers in a row that contradict the verdict
-        bool is_awaited = false;     // said: it failed within its delay
-        std::uint32_t not_made = 0;  // times in a row
-        std::string problem;         // of the newest failure
-        MonoTime began{}, since{};   // the newest check; the verdict
-        Duration took{};
-        std::string said;
+        bool is_outdated = false;  // the running check was begun in an earlier run of its group
+        std::string hindrance;     // why the newest check could not be made
     };
+    void recall(std::vector<ipc::CheckMemory> memory);
     void done(const CheckDone& m, MonoTime now, std::vector<HealthAction>& out);
+    // These return whether people are to hear of it at once.
+    [[nodiscard]] bool judge(const CheckDone& m, MonoTime now, std::vector<HealthAction>& out);
+    [[nodiscard]] bool follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime now);
+    void await(std::size_t check, const std::string& problem, std::vector<HealthAction>& out);
     void not_made(const CheckDone& m, std::vector<HealthAction>& out);
+    [[nodiscard]] MonoTime stale_at(std::size_t check) const;
+    void tell_all(MonoTime now, std::vector<HealthAction>& out);
+    void remember(std::vector<HealthAction>& out) const;
     [[nodiscard]] ipc::GroupsHealth of_groups() const;
     void tell_people(MonoTime now, std::vector<HealthAction>& out);
     void tell_groups(std::vector<HealthAction>& out);  // if there is news

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/base/overloaded.hpp"
+#include "common/config/check_health.hpp"
 
 namespace hb::health {
 
@@ -16,7 +17,8 @@ namespace {
 HealthSettings health_settings(const config::Settings& settings, MonoTime suite_began) {
     HealthSettings result{.checks = {}, .suite_began = suite_began};
     for (const config::HealthCheck& check : settings.health)
-        result.checks.push_back({check, settings.groups_of(check)});
+        result.checks.push_back(
+            {check, settings.groups_of(check), config::managed_resource_of(settings, check)});
     return result;
 }
 
@@ -25,15 +27,16 @@ std::string name_of(const config::HealthCheck& check) {
     if (!check.name.empty()) return check.name;
     const std::string groups =
         check.groups.empty() ? "all" : fmt::format("{}", fmt::join(check.groups, ","));
-    return fmt::format("{}{}{} {}", groups, check.user.empty() ? "" : " user=", check.user,
-                       to_string(check));
+    return fmt::format("{}{}{}{} {}", groups, check.on_owner ? " on=owner" : "",
+                       check.user.empty() ? "" : " user=", check.user, to_string(check));
 }
 
 }  // namespace
 
 HealthDaemon::HealthDaemon(skeleton::Host& host, const ipc::Setup& setup,
                            std::unique_ptr<Checks> checks)
-    : Shell(host, health_settings(setup.settings, host.now() - setup.suite_age), host.now()),
+    : Shell(host, health_settings(setup.settings, host.now() - setup.suite_age), host.now(),
+            setup.checks),
       setup_(setup),
       suite_began_(host.now() - setup.suite_age),
       checks_(std::move(checks)) {}
@@ -45,40 +48,47 @@ void HealthDaemon::adopt_settings(const ipc::Setup& before) noexcept {
 }
 
 ChecksTopic HealthDaemon::topic_of(const ChecksSay& say) const {
-    using std::chrono::duration_cast, std::chrono::seconds;
-    const std::int64_t wall = host_.clock().wall_time().seconds;
+    using std::chrono::duration_cast, std::chrono::nanoseconds, std::chrono::seconds;
+    // Rounded last, so that one moment is always the same second.
+    const runtime::WallTime wall = host_.clock().wall_time();
+    const auto unix_time = [&, now = host_.now()](MonoTime then) {
+        const Duration time = seconds(wall.seconds) + nanoseconds(wall.nanoseconds) - (now - then);
+        return static_cast<std::uint64_t>(
+            duration_cast<seconds>(std::max(time, Duration{})).count());
+    };
     ChecksTopic topic;
     for (std::size_t i = 0; i < say.checks.size(); ++i) {
         const ChecksSay::One& one = say.checks[i];
-        const std::int64_t ago = duration_cast<seconds>(host_.now() - one.since).count();
-        topic.checks.push_back(
-            {.check = name_of(setup_.settings.health.at(i)),
-             .answered = one.answered,
-             .fails = one.fails,
-             .since = one.answered ? static_cast<std::uint64_t>(std::max(wall - ago, 0L)) : 0,
-             .took = one.took,
-             .said = one.said});
+        topic.checks.push_back({.check = name_of(setup_.settings.health.at(i)),
+                                .answered = one.answered,
+                                .fails = one.fails,
+                                .since = one.answered ? unix_time(one.since) : 0,
+                                .took = one.took,
+                                .said = one.said,
+                                .stale = one.stale,
+                                .idle = one.idle});
     }
     return topic;
 }
 
 void HealthDaemon::carry_out(HealthAction& action) {
-    std::visit(Overloaded{[this](const RunCheck& run) {
-                              checks_->start(setup_.settings.health.at(run.check),
-                                             [this, check = run.check](const CheckResult& result) {
-                                                 handle(CheckDone{check, result});
-                                             });
-                          },
-                          [this](ipc::GroupsHealth& health) {
-                              host_.send(ipc::Program::kResource,
-                                         ipc::HealthToResource(std::move(health)));
-                          },
-                          [this](const ChecksSay& say) {
-                              host_.send(ipc::Program::kMembership,
-                                         ipc::HealthToMembership(topic_of(say)));
-                          },
-                          [this](Event& event) { host_.log(event); }},
-               action);
+    std::visit(
+        Overloaded{
+            [this](const RunCheck& run) {
+                checks_->start(setup_.settings.health.at(run.check),
+                               [this, check = run.check](const CheckResult& result) {
+                                   handle(CheckDone{check, result});
+                               });
+            },
+            [this](ipc::GroupsHealth& health) {
+                host_.send(ipc::Program::kResource, ipc::HealthToResource(std::move(health)));
+            },
+            [this](const ChecksSay& say) {
+                host_.send(ipc::Program::kMembership, ipc::HealthToMembership(topic_of(say)));
+            },
+            [this](ipc::RememberChecks& memory) { host_.tell_master(std::move(memory)); },
+            [this](Event& event) { host_.log(event); }},
+        action);
 }
 
 }  // namespace hb::health

@@ -21,7 +21,9 @@ class HealthDaemon final : public skeleton::Shell<HealthCore, HealthInput, Healt
         else
             handle(ResourceHere{});
     }
-    void on_message(ipc::Program, ipc::Message) noexcept override {}
+    void on_message(ipc::Program, ipc::Message message) noexcept override {
+        handle(std::get<ipc::ResourceToHealth>(std::move(message)));
+    }
     void on_neighbour_gone(ipc::Program) noexcept override {}
     void on_checker(const std::string& user, runtime::UniqueFd channel) noexcept override {
         checks_->connect(user, std::move(channel));

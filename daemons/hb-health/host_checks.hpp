@@ -1,6 +1,5 @@
-// HostChecks: the checks of a real host: connections, HTTP and systemd units without a process,
-// files, processes, and programs. Each ends at its timeout; a program is killed then, with all that
-// it started.
+// HostChecks: the checks of a real host. It hands each to the code of its kind, and ends it at its
+// timeout. Nothing here blocks the loop: a call that may hang is made in a child.
 #pragma once
 
 #include <cstdint>
@@ -13,6 +12,9 @@
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 #include "daemons/hb-health/checks.hpp"
+#include "daemons/hb-health/child_checks.hpp"
+#include "daemons/hb-health/http_checks.hpp"
+#include "daemons/hb-health/running_check.hpp"
 #include "daemons/hb-health/unit_states.hpp"
 
 namespace hb::health {
@@ -21,25 +23,25 @@ class HostChecks final : public Checks {
   public:
     explicit HostChecks(runtime::EventLoop& loop);
     ~HostChecks() override;
+    // Loads what the check needs, so that this does not take from its first timeout.
+    void prepare(const config::HealthCheck& check);
     void start(const config::HealthCheck& check, Done done) override;
 
-    // One that is being made.
-    class Running {
-      public:
-        virtual ~Running() = default;
-    };
-
   private:
-    [[nodiscard]] std::unique_ptr<Running> make(const config::HealthCheck& check, std::uint64_t id);
+    [[nodiscard]] std::unique_ptr<RunningCheck> make(const config::HealthCheck& check,
+                                                     std::uint64_t id);
     void ended(std::uint64_t id, CheckResult result);
     void deliver() noexcept;
 
     runtime::EventLoop& loop_;
     UnitStates units_;
+    HttpChecks http_;
+    ChildChecks children_;
     std::uint64_t next_id_ = 1;
     struct Call {
         Done done;
-        std::unique_ptr<Running> running;
+        std::unique_ptr<RunningCheck> running;
+        std::unique_ptr<runtime::Timer> timeout;
     };
     std::map<std::uint64_t, Call> calls_;
     std::vector<std::pair<std::uint64_t, CheckResult>> ended_;

@@ -1,5 +1,5 @@
 // hb-health: checks whether the services of groups work on this node, whether it has the group or
-// not. A program file of its own: no other program of the suite needs TLS.
+// not. A program file of its own: no other program of the suite needs libcurl.
 #include <fmt/format.h>
 
 #include <exception>
@@ -19,7 +19,11 @@ namespace {
 // Those of hacluster are made here, all others by a process of their user.
 class AllChecks final : public Checks {
   public:
-    explicit AllChecks(runtime::EventLoop& loop) : loop_(loop), own_(loop) {}
+    AllChecks(skeleton::Process& process, const config::Settings& settings)
+        : process_(process), own_(process.loop()) {
+        for (const config::HealthCheck& check : settings.health)
+            if (check.user.empty()) own_.prepare(check);
+    }
     void start(const config::HealthCheck& check, Done done) override {
         Checks& made_by = check.user.empty() ? static_cast<Checks&>(own_) : link(check.user);
         made_by.start(check, std::move(done));
@@ -30,10 +34,11 @@ class AllChecks final : public Checks {
 
   private:
     CheckerLink& link(const std::string& user) {
-        return links_.try_emplace(user, loop_).first->second;
+        const auto on_silent = [this, user] { process_.tell_master(ipc::CheckerSilent{user}); };
+        return links_.try_emplace(user, process_.loop(), on_silent).first->second;
     }
 
-    runtime::EventLoop& loop_;
+    skeleton::Process& process_;
     HostChecks own_;
     std::map<std::string, CheckerLink> links_;
 };
@@ -46,7 +51,7 @@ int run(int argc, char** argv) {
                                   .make = [](skeleton::Process& process, const ipc::Setup& setup) {
                                       return std::make_unique<HealthDaemon>(
                                           process, setup,
-                                          std::make_unique<AllChecks>(process.loop()));
+                                          std::make_unique<AllChecks>(process, setup.settings));
                                   }});
 }
 

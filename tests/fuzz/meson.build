@@ -22,7 +22,7 @@ endforeach
 readers = []
 foreach folder, names : {
   'common': ['base/incident', 'runtime/interface_names'],
-  'daemons/hb-health': ['dns_question', 'http_answer'],
+  'daemons/hb-health': ['answers', 'dns_verdict'],
   'daemons/hb-web': ['content_policy', 'http_reply', 'incidents', 'page'],
   'daemons/hb-witness': ['witness_core'],
   'tools/control': ['line_cipher', 'local_interfaces'],
@@ -36,8 +36,8 @@ foreach folder, names : {
 endforeach
 readers_dep = [tool_dep, health_dep]
 if get_option('fuzz')
-  readers_dep = declare_dependency(dependencies: common_dep,
-    link_with: static_library('hb_readers', readers, dependencies: [common_dep, fuzzed_dep]))
+  readers_dep = declare_dependency(dependencies: [common_dep, cares_dep],
+    link_with: static_library('hb_readers', readers, dependencies: [common_dep, cares_dep, fuzzed_dep]))
 endif
 
 targets_dep = declare_dependency(dependencies: [readers_dep, codecs_dep],

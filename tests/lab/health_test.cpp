@@ -174,15 +174,22 @@ TEST_F(HealthOverTls, the_certificate_has_to_be_good) {
     EXPECT_THAT(checks(1), HasSubstr("https https://127.0.0.1/: passes, after "));
     serve_with("old");
     cluster().wait_owner(2);
-    says(1, "https https://127.0.0.1/ fails: its certificate has expired: it was good until ");
+    says(1, "https https://127.0.0.1/ fails: SSL certificate problem: certificate has expired");
     serve_with("foreign");
-    EXPECT_THAT(checks(1, 7), HasSubstr("of an issuer that this host does not know: "
-                                        "'The strange authority'"));
+    EXPECT_THAT(checks(1, 7), HasSubstr("unable to get local issuer certificate"));
     serve_with("other");
-    EXPECT_THAT(checks(1, 7),
-                HasSubstr("its certificate is for mail.example.org, not for www.example.org"));
+    EXPECT_THAT(checks(1, 7), HasSubstr("subject name matches target host name 'www.example.org'"));
     serve_with("good");
     cluster().wait_owner(1);
+}
+
+TEST_F(HealthOverTls, an_issuer_that_is_only_in_the_bundle_is_known) {
+    begin_with("health all host=www.example.org https https://127.0.0.1/");
+    serve_with("foreign");
+    checks(1, 7);
+    node(1).write_file("/etc/ssl/certs/ca-certificates.crt",
+                       node(1).read_file("/etc/tls/strange.pem"));
+    EXPECT_THAT(checks(1), HasSubstr("passes"));
 }
 
 TEST_F(HealthOverTls, without_verification_any_will_do) {

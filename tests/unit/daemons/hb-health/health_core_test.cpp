@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <optional>
+
 namespace hb::health {
 namespace {
 
@@ -18,12 +21,13 @@ class HealthCoreTest : public testing::Test {
     // One answer; what hb-resource is told of it.
     std::optional<ipc::GroupsHealth> answer(const std::string& problem) {
         std::vector<HealthAction> out;
-        core_.on_deadline(core_.next_deadline(), out);
+        const MonoTime due = core_.next_deadline();
+        core_.on_deadline(due, out);
         EXPECT_EQ(out.size(), 1U);
         EXPECT_TRUE(std::holds_alternative<RunCheck>(out.at(0)));
-        EXPECT_EQ(core_.next_deadline(), kForever) << "one at a time";
+        EXPECT_GE(core_.next_deadline(), due + 4s) << "one at a time";
         out.clear();
-        core_.handle(CheckDone{0, problem}, kBegin, out);
+        core_.handle(CheckDone{0, problem}, due, out);
         for (const HealthAction& action : out)
             if (const auto* health = std::get_if<ipc::GroupsHealth>(&action)) return *health;
         return std::nullopt;
@@ -107,10 +111,11 @@ TEST_F(HealthCoreTest, ACheckThatCannotBeMadeSaysNothingOfGroups) {
     const CheckDone away{0, {"systemd does not answer", false}};
     std::vector<HealthAction> out;
     core_.handle(away, kBegin, out);
-    EXPECT_TRUE(out.empty());
     EXPECT_EQ(answer("refused"), kIll);
     for (int i = 0; i < 5; ++i)
         core_.handle(away, kBegin, out);
+    std::erase_if(out,
+                  [](const auto& a) { return std::holds_alternative<ipc::RememberChecks>(a); });
     ASSERT_EQ(out.size(), 1U) << "said once";
     EXPECT_EQ(std::get<Event>(out[0]).text,
               "tcp 127.0.0.1:80 cannot be made: systemd does not answer");
@@ -144,6 +149,153 @@ TEST_F(HealthCoreTest, AfterAReloadTheChecksAreOfTheNewGroups) {
     std::vector<HealthAction> out;
     core_.handle(GroupsChange{to}, kBegin, out);
     EXPECT_EQ(std::get<ipc::GroupsHealth>(out.at(0)).ill.at(0).group, "mail");
+}
+
+// One check with its hb-master and its neighbours. Each result comes one interval after the last.
+class CheckLives : public testing::Test {
+  protected:
+    void start_daemon() {
+        core_.emplace(HealthSettings{{{line_, {"web"}}}, kBegin}, now_, memory_);
+        tell(MembershipHere{});
+        tell(ResourceHere{});
+    }
+    void tell(const HealthInput& input) {
+        std::vector<HealthAction> out;
+        core_->handle(input, now_, out);
+        note(out);
+    }
+    // False: no check was begun.
+    bool tick() {
+        now_ += line_.interval;
+        std::vector<HealthAction> out;
+        core_->on_deadline(now_, out);
+        note(out);
+        return std::ranges::any_of(out,
+                                   [](auto& a) { return std::holds_alternative<RunCheck>(a); });
+    }
+    void results(int count, const CheckResult& result) {
+        for (int i = 0; i < count; ++i) {
+            ASSERT_TRUE(tick());
+            tell(CheckDone{0, result});
+        }
+    }
+    MonoTime group_runs(bool is_found = false) {
+        tell(ipc::GroupRuns{.running = {{"web", now_, is_found}}});
+        return now_;
+    }
+    void note(const std::vector<HealthAction>& out) {
+        for (const HealthAction& action : out) {
+            if (const auto* m = std::get_if<ipc::RememberChecks>(&action)) memory_ = m->checks;
+            if (const auto* m = std::get_if<ipc::GroupsHealth>(&action)) groups_ = *m;
+            if (const auto* m = std::get_if<ChecksSay>(&action)) shown_ = m->checks.at(0);
+            if (const auto* m = std::get_if<Event>(&action)) events_.push_back(m->text);
+        }
+    }
+
+    const CheckResult passes_{};
+    const CheckResult refused_{.problem = "refused"};
+    config::HealthCheck line_{.kind = config::CheckKind::kTcp, .target = "127.0.0.1:80"};
+    MonoTime now_ = kBegin;
+    std::optional<HealthCore> core_;
+    std::vector<ipc::CheckMemory> memory_;
+    ipc::GroupsHealth groups_;
+    ChecksSay::One shown_;
+    std::vector<std::string> events_;
+};
+
+TEST_F(CheckLives, ASuccessorGoesOnWithVerdictCountAndDelay) {
+    line_.delay = 1h;
+    start_daemon();
+    results(1, passes_);
+    const MonoTime since = shown_.since;
+    results(2, refused_);
+    start_daemon();
+    EXPECT_EQ(groups_, kWell);
+    EXPECT_EQ(shown_.since, since);
+    results(1, refused_);
+    EXPECT_EQ(groups_, kIll) << "the third in a row, and it has passed within its delay";
+    line_.interval = 2s;
+    start_daemon();
+    EXPECT_EQ(groups_, kIll) << "it asks the same";
+    results(1, refused_);
+    EXPECT_EQ(events_.size(), 2U) << "passes, fails";
+    line_.target = "127.0.0.1:81";
+    start_daemon();
+    EXPECT_EQ(groups_, kUnchecked);
+}
+
+TEST_F(CheckLives, OneThatCannotBeMadeGoesStaleAndMovesNothing) {
+    start_daemon();
+    results(1, passes_);
+    results(4, {"systemd is away", false});
+    EXPECT_EQ(shown_.stale, "");
+    results(1, {"systemd is away", false});
+    EXPECT_EQ(shown_.stale, "systemd is away");
+    EXPECT_EQ(groups_, kWell);
+    start_daemon();
+    EXPECT_EQ(shown_.stale, "systemd is away");
+    results(1, passes_);
+    EXPECT_EQ(shown_.stale, "");
+}
+
+TEST_F(CheckLives, DaemonsThatEndBeforeTheirFirstResultDoNotKeepItFresh) {
+    start_daemon();
+    results(1, passes_);
+    for (int i = 0; i < 5; ++i) {
+        EXPECT_EQ(shown_.stale, "");
+        start_daemon();
+        tick();
+    }
+    EXPECT_NE(shown_.stale, "");
+}
+
+TEST_F(CheckLives, OnTheOwnerItIsMadeOnlyWhileTheGroupRuns) {
+    line_.on_owner = true;
+    line_.delay = 3s;
+    start_daemon();
+    for (int i = 0; i < 10; ++i)
+        EXPECT_FALSE(tick());
+    EXPECT_TRUE(shown_.idle && shown_.stale.empty());
+    const MonoTime run = group_runs();
+    results(4, refused_);
+    EXPECT_EQ(groups_, kWell) << "two within the delay, and two of three";
+    results(1, refused_);
+    EXPECT_EQ(groups_, (ipc::GroupsHealth{.failed = {{"web", run, "tcp 127.0.0.1:80: refused"}}}));
+    tell(ipc::GroupRuns{});
+    EXPECT_FALSE(tick());
+    group_runs();
+    results(4, refused_);
+    EXPECT_EQ(groups_, kWell) << "the delay begins again with a restart";
+}
+
+TEST_F(CheckLives, AResultFromBeforeARestartOfTheGroupDoesNotCount) {
+    line_.on_owner = true;
+    line_.fall = 1;
+    start_daemon();
+    group_runs();
+    ASSERT_TRUE(tick());
+    group_runs();
+    tell(CheckDone{0, refused_});
+    EXPECT_EQ(groups_, kWell);
+    results(1, refused_);
+    EXPECT_EQ(groups_.failed.size(), 1U);
+}
+
+TEST_F(CheckLives, ANewResourceDaemonThatFindsTheGroupIsNoNewStart) {
+    line_.on_owner = true;
+    line_.delay = 1h;
+    start_daemon();
+    group_runs();
+    results(1, passes_);
+    const MonoTime since = shown_.since;
+    results(2, refused_);
+    tell(ipc::GroupRuns{.unknown = {"web"}});
+    EXPECT_FALSE(shown_.idle);
+    const MonoTime run = group_runs(/*is_found=*/true);
+    EXPECT_EQ(shown_.since, since);
+    results(1, refused_);
+    ASSERT_EQ(groups_.failed.size(), 1U);
+    EXPECT_EQ(groups_.failed[0].run, run);
 }
 
 }  // namespace

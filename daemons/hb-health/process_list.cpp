@@ -1,0 +1,51 @@
+#include "daemons/hb-health/process_list.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <array>
+#include <filesystem>
+
+#include "common/base/text.hpp"
+#include "common/runtime/unique_fd.hpp"
+#include "daemons/hb-health/process_name.hpp"
+
+namespace hb::health {
+
+namespace {
+
+// Empty: the process has gone, or is hidden.
+std::string head_of_file(const std::filesystem::path& path) {
+    const runtime::UniqueFd file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
+    std::array<char, 4096> bytes;
+    const ssize_t got = file ? ::read(file.get(), bytes.data(), bytes.size()) : 0;
+    return {bytes.data(), got > 0 ? static_cast<std::size_t>(got) : 0};
+}
+
+bool is_process_of(const std::filesystem::path& directory, const std::string& name) {
+    // The kernel makes `comm` much faster than `stat`.
+    if (head_of_file(directory / "comm") != name.substr(0, kCommBytes) + "\n") return false;
+    if (!is_alive(head_of_file(directory / "stat"))) return false;
+    if (name.size() <= kCommBytes) return true;
+    std::error_code error;  // only its own user and root can read the link
+    return names_program(head_of_file(directory / "cmdline"), name) ||
+           std::filesystem::read_symlink(directory / "exe", error).filename() == name;
+}
+
+}  // namespace
+
+bool process_runs(const std::string& name) {
+    std::error_code error;
+    const std::filesystem::directory_iterator end;
+    for (std::filesystem::directory_iterator at("/proc", error); at != end; at.increment(error)) {
+        const auto pid = whole_number<pid_t>(at->path().filename().native());
+        if (pid && *pid != ::getpid() && is_process_of(at->path(), name)) return true;
+    }
+    return false;
+}
+
+bool hides_processes() {
+    return head_of_file("/proc/1/comm").empty();
+}
+
+}  // namespace hb::health

@@ -1,0 +1,168 @@
+// Each kind of health check follows its conventions, a check on the owner restarts its service, and
+// checks survive what happens to the processes that make them (docs/health.md).
+#include "tests/lab/cluster_test.hpp"
+
+namespace hb::lab {
+namespace {
+
+class HealthKinds : public ClusterTest {
+  protected:
+    void prepare(const std::vector<std::string>& lines) {
+        config_.more = lines;
+        prepare_cluster(config_);
+    }
+    void shell(unsigned n, const std::string& commands) {
+        const CommandResult result = node(n).run({"sh", "-ec", commands});
+        ASSERT_EQ(result.exit_code, 0) << commands << ": " << result.err;
+    }
+    std::string test(unsigned n, int exit_code) {
+        return hactl(n, {"health", "test", "--libexec-dir", "/media/libexec"}, exit_code);
+    }
+    void shows(unsigned n, const std::string& text) {
+        cluster().wait(text, [&] { return cluster().hactl(n, {"health"}).out.contains(text); });
+    }
+    ClusterConfig config_;
+};
+
+// It keeps every connection open, and sends a word far back and in two chunks.
+constexpr const char* kOddWebServer = R"py(import socket
+server = socket.create_server(("127.0.0.1", 8080))
+open("/run/listens", "w")
+kept = []
+while True:
+    client = server.accept()[0]
+    kept.append(client)
+    request = client.recv(4096).decode()
+    path, version = request.split()[1:3]
+    status = {"/closed": 401}.get(path, 200) if version == "HTTP/1.1" else 426
+    chunks = {"/far": ["x" * 200000, "rea", "dy"], "/echo": [request]}.get(path, ["FAILED"])
+    if path.startswith("http:"):
+        chunks = ["proxied"]
+    body = "".join(f"{len(chunk):x}\r\n{chunk}\r\n" for chunk in chunks + [""])
+    client.sendall(f"HTTP/1.1 {status} OK\r\nTransfer-Encoding: chunked\r\n\r\n{body}".encode())
+)py";
+
+TEST_F(HealthKinds, http_is_parsed) {
+    const auto line = [](const std::string& options, const std::string& path) {
+        return fmt::format("health all interval=20s {} http http://127.0.0.1:8080{}", options,
+                           path);
+    };
+    prepare({line("name=head word=OK", "/"), line("name=far word=ready", "/far"),
+             line("name=unlisted", "/closed"), line("name=listed status=401", "/closed"),
+             line("name=port host=example.org word=example.org:8080", "/echo"),
+             line("name=proxy proxy=http://127.0.0.1:8080 word=proxied", "/")});
+    node(1).write_file("/tmp/web.py", kOddWebServer);
+    const auto server = node(1).spawn({"python3", "/tmp/web.py"}, "web");
+    cluster().wait("the server listens", [&] { return node(1).has_file("/run/listens"); });
+    EXPECT_THAT(
+        test(1, 7),
+        AllOf(HasSubstr("head: fails: the answer does not have 'OK'"), HasSubstr("far: passes"),
+              HasSubstr("unlisted: fails: HTTP status 401"), HasSubstr("listed: passes"),
+              HasSubstr("port: passes"), HasSubstr("proxy: passes")));
+}
+
+TEST_F(HealthKinds, programs_and_processes_follow_their_conventions) {
+    prepare({"health all interval=20s name=plugin nagios /run/plugin",
+             "health all interval=20s name=home user=root script /run/of-root",
+             "health all interval=20s name=closed script /run/of-root",
+             "health all interval=20s name=whole process a-very-long-name-one",
+             "health all interval=20s name=other process a-very-long-name-two"});
+    node(1).write_file("/run/plugin",
+                       "#!/bin/sh\necho noise >&2; echo 'FULL | a=1'; echo more; exit 2\n", 0755);
+    node(1).write_file("/run/of-root",
+                       "#!/bin/sh -e\ntest $HOME = /root; echo $PATH | grep -q /usr/local/bin\n"
+                       "touch /run/given; chown daemon /run/given\n",
+                       0700);
+    shell(1, "cp /bin/sleep /run/a-very-long-name-one");
+    const auto process = node(1).spawn({"/run/a-very-long-name-one", "600"}, "sleeper");
+    cluster().wait("it runs", [&] { return node(1).pid_of("a-very-long-nam").has_value(); });
+    EXPECT_THAT(test(1, 7), AllOf(HasSubstr("plugin: fails: FULL (exited with return code 2)"),
+                                  HasSubstr("home: passes"), HasSubstr("closed: fails"),
+                                  HasSubstr("whole: passes"), HasSubstr("other: fails")));
+    EXPECT_THAT(hactl(1, {"check"}), AllOf(HasSubstr("hacluster cannot execute /run/of-root"),
+                                           Not(HasSubstr("root cannot"))));
+}
+
+// A FUSE mount whose server never answers.
+constexpr const char* kHangingMount = R"(mknod /dev/shm/fuse c 10 229; exec 3<>/dev/shm/fuse
+mount -i -t fuse -o fd=3,rootmode=40000,user_id=0,group_id=0,allow_other silent /run/share
+exec sleep 600)";
+
+TEST_F(HealthKinds, a_file_on_a_hanging_mount_fails_at_its_timeout) {
+    prepare({"health all interval=300ms fall=2 file /run/share/ready"});
+    for (const unsigned n : {1U, 2U})
+        shell(n, "mkdir -m 755 /run/share; touch /run/share/ready");
+    start_cluster();
+    const auto mount = node(1).spawn({"sh", "-ec", kHangingMount}, "mount");
+    says(1, "file /run/share/ready fails: no answer in time");
+    cluster().wait_owner(2);
+}
+
+constexpr const char* kShop = R"(#!/bin/sh
+case $1 in
+    start) touch /run/shop; [ -e /run/broken ] || touch /run/answers ;;
+    stop) rm -f /run/shop /run/answers ;;
+    status) [ -e /run/shop ] && echo running || echo stopped ;;
+esac
+)";
+
+TEST_F(HealthKinds, on_the_owner_a_failure_restarts_the_service_and_then_moves_it) {
+    config_.groups = {{.resources = "10.77.0.100/24/eth0 shop"}};
+    prepare({"restarts 1", "health all on=owner interval=300ms fall=2 file /run/answers"});
+    cluster().write_script("/etc/ha.d/resource.d/shop", kShop);
+    start_cluster();
+    shows(2, "node1  passes");
+    shows(1, "node2  not made");
+    EXPECT_THAT(test(2, 0), HasSubstr("not made, its group does not run here"));
+    cluster().respawn(1, "hb-resource");
+    cluster().respawn(1, "hb-health");
+
+    hactl(1, {"maintenance", "on"});
+    shows(1, "node1  not made");
+    node(1).remove_file("/run/answers");
+    EXPECT_TRUE(stays([&] { return !node(1).has_file("/run/answers"); }));
+    unsaid({"file /run/answers fails"});
+    hactl(1, {"maintenance", "off"});
+    says(1,
+         "shop has failed (health check file /run/answers: No such file or directory): restarting");
+    cluster().wait("it answers again", [&] { return node(1).has_file("/run/answers"); });
+    nothing_moved();
+
+    shell(1, "touch /run/broken; rm /run/answers");
+    cluster().wait_owner(2);
+    shows(1, "node2  passes");
+}
+
+TEST_F(HealthKinds, a_reload_and_a_new_daemon_are_no_news) {
+    prepare({"health all interval=300ms fall=1000 name=steady file /run/ready"});
+    for (const unsigned n : {1U, 2U})
+        node(n).write_file("/run/ready", "");
+    start_cluster();
+    shows(1, "node1  passes");
+    shows(1, "node2  passes");
+    begin();
+    node(1).remove_file("/run/ready");  // a first result would decide at once
+    cluster().respawn(1, "hb-health");
+    config_.more.emplace_back("health all name=added file /etc");
+    node(1).write_file("/etc/ha.d/ha.cf", config_.ha_cf());
+    hactl(1, {"reload"});
+    says(1, "added passes");
+    EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }));
+    unsaid({"steady passes", "steady fails"});
+}
+
+TEST_F(HealthKinds, a_frozen_checker_is_replaced_and_a_check_without_results_goes_stale) {
+    prepare({"health all interval=300ms user=daemon name=frozen tcp 127.0.0.1:1",
+             "health all interval=300ms unit nginx"});
+    start_cluster();
+    shows(1, "node1  fails");
+    shell(1, "pkill -STOP -u daemon -x hb-health");
+    says(1, "the process for the health checks of daemon does not answer: killing it");
+    says(1, "Respawning client");
+    shows(2, "node1  no fresh result: systemd cannot be asked");
+    shows(2, "node1  fails");
+    nothing_moved();
+}
+
+}  // namespace
+}  // namespace hb::lab

@@ -11,6 +11,7 @@
 #include "common/config/load.hpp"
 #include "tools/hactl/check_agents.hpp"
 #include "tools/hactl/check_pings.hpp"
+#include "tools/hactl/check_rights.hpp"
 #include "tools/hactl/files.hpp"
 
 namespace hb::hactl {
@@ -105,6 +106,7 @@ ExitCode run_check(const CheckOptions& given) {
     if (options.node.empty()) {  // the files are this host's
         config::check_any_medium(loaded.settings, system);
         check_pings(loaded.settings, system);
+        check_rights_of_checks(loaded.settings, system);
         config::check_exposure(loaded, options.config_dir, system);
     }
     if (options.agents && loaded.ok())

@@ -27,6 +27,7 @@ struct HealthOptions {
     std::string config_dir;
     std::string libexec_dir;  // where hb-health is
     std::string group;        // empty: all
+    std::string run_dir = {};  // of the suite that says where groups run
 };
 // Where the daemons of this hactl are: installed, or beside it in a build directory.
 [[nodiscard]] std::string own_libexec_dir();

@@ -3,6 +3,7 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
@@ -22,6 +23,7 @@
 #include "daemons/hb-health/checker_link.hpp"
 #include "daemons/hb-master/start.hpp"
 #include "daemons/skeleton/checker_start.hpp"
+#include "tools/control/client.hpp"
 #include "tools/hactl/files.hpp"
 
 namespace hb::hactl {
@@ -43,7 +45,6 @@ class Checker {
         auto channel = runtime::make_channel_pair();
         if (!start || !channel || (is_root && !accounts)) return;
         if (!is_root) start->identity.reset();
-        start->environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin"};
         start->fds = {{channel->second.get(), health::kCheckerFd}};
         start->death_signal = SIGKILL;
         auto process = runtime::ChildProcess::start(
@@ -76,6 +77,22 @@ bool is_about(const config::Settings& settings, const config::HealthCheck& check
     return false;
 }
 
+// Whether a running suite says that the group of an `on=owner` check is not here. Without a suite
+// the check is made: an admin may have started the service by hand to try the line.
+bool is_for_another_node(const config::Loaded& loaded, const config::HealthCheck& check,
+                         const std::string& run_dir) {
+    if (!check.on_owner) return false;
+    auto client = control::Client::connect(run_dir);
+    if (!client) return false;
+    const auto status = client->status();
+    if (!status) return false;
+    const std::vector<GroupName> names = loaded.settings.groups_of(check);
+    return std::ranges::any_of(status->groups, [&](const GroupSummary& group) {
+        return std::ranges::find(names, group.name) != names.end() &&
+               (group.owner != loaded.self || group.state != GroupState::kRunning);
+    });
+}
+
 }  // namespace
 
 std::string own_libexec_dir() {
@@ -97,8 +114,15 @@ ExitCode run_health_test(const HealthOptions& options) {
     runtime::EventLoop loop;
     std::map<std::string, Checker> checkers;
     std::vector<config::HealthCheck> wanted;
+    bool has_left_out = false;
     for (const config::HealthCheck& check : loaded.settings.health) {
         if (!is_about(loaded.settings, check, options.group)) continue;
+        if (is_for_another_node(loaded, check, options.run_dir)) {
+            fmt::print("{}: not made, its group does not run here (line {})\n", to_string(check),
+                       check.position.line);
+            has_left_out = true;
+            continue;
+        }
         wanted.push_back(check);
         const auto [checker, is_new] =
             checkers.try_emplace(check.user, loop, program, check.user, loaded.settings.health);
@@ -108,6 +132,11 @@ ExitCode run_health_test(const HealthOptions& options) {
             return ExitCode::kNotRunning;
         }
     }
+    if (wanted.empty() && has_left_out) return ExitCode::kDone;
+    if (!wanted.empty() && ::geteuid() != 0)
+        fmt::print(stderr,
+                   "hactl health: only root can make checks as their users. These are made as you, "
+                   "so the suite may get other results\n");
     std::size_t running = wanted.size();
     std::size_t failed = 0;
     for (const config::HealthCheck& check : wanted) {

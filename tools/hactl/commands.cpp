@@ -169,7 +169,9 @@ ExitCode run_health(const std::string& run_dir) {
     if (!status) return fail(status.error());
     print(show_health(*status, static_cast<std::uint64_t>(runtime::wall_time().seconds)));
     const auto fails = [](const NodeSummary& node) {
-        return std::ranges::any_of(node.checks, &CheckState::fails);
+        return std::ranges::any_of(node.checks, [](const CheckState& check) {
+            return check.fails || !check.stale.empty();
+        });
     };
     return std::ranges::any_of(status->nodes, fails) ? ExitCode::kTrouble : ExitCode::kDone;
 }

@@ -380,6 +380,7 @@ int run(int argc, char** argv) {
     if (why->parsed()) return code(run_why(arguments.why));
     if (check->parsed()) return code(run_check(arguments.check));
     if (import->parsed()) return code(run_import(arguments.import));
+    arguments.health.run_dir = arguments.run_dir;
     if (health_test->parsed()) return code(run_health_test(arguments.health));
     if (health->parsed()) return code(run_health(arguments.run_dir));
     if (explain->parsed()) return code(run_explain(arguments.explain));

@@ -245,6 +245,11 @@ std::vector<Event> waiting_groups(const ClusterStatus& before, const ClusterStat
 namespace {
 
 std::string check_text(const CheckState& check, std::uint64_t now) {
+    if (!check.stale.empty()) {
+        const char* const last = check.fails ? " (it failed last)" : " (it passed last)";
+        return fmt::format("no fresh result{}: {}", check.answered ? last : "", check.stale);
+    }
+    if (check.idle) return "not made: the group does not run there, or is in maintenance";
     if (!check.answered)
         return check.said.empty() ? "no answer yet" : "no answer yet: " + check.said;
     const std::chrono::seconds since(now > check.since ? now - check.since : 1);

@@ -110,6 +110,12 @@ TEST(Show, WhatHealthChecksSayOnEachNode) {
               "nagios /bin/check_load\n"
               "  node1  no answer yet\n"
               "  node2  this node does not say\n");
+    status.nodes[0].checks = {{.check = "unit a", .answered = true, .stale = "systemd is away"}};
+    status.nodes[1].checks = {{.check = "unit a", .idle = true}};
+    EXPECT_EQ(show_health(status, 1000),
+              "unit a\n"
+              "  node1  no fresh result (it passed last): systemd is away\n"
+              "  node2  not made: the group does not run there, or is in maintenance\n");
 }
 
 TEST(Show, ALonelyNode) {

@@ -1,5 +1,6 @@
 common_sources += files('hb-comm/probes/ping_packet.cpp')  # it is fuzzed
 common_sources += files('hb-master/file_rules.cpp')  # so is this
+common_sources += files('hb-health/process_name.cpp')  # and this
 
 # What decides, and the shells around it: no socket, no clock, no libevent. The simulator links it.
 core_sources += files(
@@ -57,7 +58,7 @@ process_sources += files(
   'skeleton/arguments.cpp', 'skeleton/checker_start.cpp',
   'skeleton/daemon_main.cpp', 'skeleton/line_command.cpp',
   'skeleton/program_table.cpp',
-  'hb-health/checker_link.cpp',
+  'hb-health/checker_link.cpp', 'hb-health/process_list.cpp',
 )
 daemon_sources += files(
   'skeleton/control_watch.cpp', 'skeleton/line_input.cpp',
@@ -131,10 +132,11 @@ common_lib = static_library('hb_common', common_sources, cpp_pch: pch, include_d
 common_dep = declare_dependency(link_with: [common_lib, proto_lib, pb_lib],
   include_directories: root_inc, dependencies: [common_deps, protobuf_dep])
 core_dep = declare_dependency(link_with: core_lib, dependencies: [common_dep, pch_dep])
+cares_dep = dependency('libcares')
 # Apart from the other cores, which would come along into the program file hb-health.
-health_lib = static_library('hb_health_core', 'hb-health/dns_question.cpp', 'hb-health/health_core.cpp',
-  'hb-health/health_daemon.cpp', 'hb-health/http_answer.cpp', dependencies: core_dep)
-health_dep = declare_dependency(link_with: health_lib, dependencies: core_dep)
+health_lib = static_library('hb_health_core', 'hb-health/answers.cpp', 'hb-health/dns_verdict.cpp',
+  'hb-health/health_core.cpp', 'hb-health/health_daemon.cpp', dependencies: [core_dep, cares_dep])
+health_dep = declare_dependency(link_with: health_lib, dependencies: [core_dep, cares_dep])
 
 process_deps = [
   core_dep, dependency('libevent_core'), dependency('libsystemd'), dependency('libcap-ng'),

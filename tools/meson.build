@@ -7,6 +7,7 @@ tool_sources += files(
 tool_sources += files(
   'hactl/check.cpp', 'hactl/check_agents.cpp', 'hactl/check_pings.cpp', 'hactl/commands.cpp',
   'hactl/diff.cpp', 'hactl/explain.cpp', 'hactl/first_files.cpp', 'hactl/init.cpp', 'hactl/join.cpp', 'hactl/journal.cpp', 'hactl/json.cpp', 'hactl/key_rotate.cpp', 'hactl/keygen.cpp', 'hactl/main.cpp', 'hactl/net.cpp', 'hactl/net_filter.cpp',
+  'hactl/check_rights.cpp',
   'hactl/address_in_use.cpp', 'hactl/link_trial.cpp', 'hactl/link_verdict.cpp', 'hactl/wanted_checks.cpp',
   'hactl/join_talk.cpp', 'hactl/journal_entry.cpp', 'hactl/timeline_command.cpp',
   'hactl/net_listen.cpp', 'hactl/net_packets.cpp', 'hactl/net_report.cpp', 'hactl/reload.cpp', 'hactl/set_up.cpp',

@@ -70,6 +70,7 @@ lab_stories = {
   'hactl net': {'file': 'hactl_net_test.cpp', 'cases': 'HactlNet.*'},
   'hooks': {'file': 'hooks_test.cpp', 'cases': 'Hooks.*', 'alone': 'Hooks.delay*', 'beside': [2]},
   'health proxy': {'file': 'health_proxy_test.cpp', 'cases': 'HealthProxy.*'},
+  'health kinds': {'file': 'health_kinds_test.cpp', 'cases': 'HealthKinds.*'},
   'health': {'file': 'health_test.cpp', 'cases': 'Health.*:HealthOverTls.*'},
   'host interfaces': {'file': 'host_interfaces_test.cpp', 'cases': 'Each/HostInterfaces.*'},
   'host network': {'file': 'host_network_test.cpp', 'cases': 'HostNetwork.*:Each/HeartbeatNetwork.*:LatePort.*', 'timeout': 300},

@@ -90,6 +90,7 @@ class MembershipDaemon final
     std::optional<int> leaving_;                      // the exit code, once hb-resource has gone
     runtime::Timer release_;
     runtime::Timer passing_ends_;
+    runtime::Timer health_gone_{host_.clock(), [this]() noexcept { handle(HealthGone{}); }};
     ControlServer control_;
 };
 

@@ -34,6 +34,7 @@ class NodeSearch {
         look_at_membership();
         look_at_willingness();
         look_at_files();
+        look_at_checks();
         if (!is_self_ && status_.view)
             for (const LinkStatus& link : node_.links)
                 look_at(link);
@@ -82,6 +83,15 @@ class NodeSearch {
             warn("fence-trouble",
                  fmt::format("a fence device of {} does not answer: {}", n, node_.fence_trouble),
                  "hactl fence test NODE");
+    }
+
+    void look_at_checks() {
+        for (const CheckState& check : node_.checks)
+            if (!check.stale.empty())
+                warn("health-stale",
+                     fmt::format("the health check {} has no fresh result on {}: {}", check.check,
+                                 node_.name, check.stale),
+                     fmt::format("on {}: hactl health test", node_.name));
     }
 
     void look_at_files() {

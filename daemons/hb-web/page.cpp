@@ -248,7 +248,12 @@ std::string checks_of(const NodeSummary& node) {
     std::string text;
     std::vector<std::string_view> pass;
     for (const CheckState& check : node.checks) {
-        if (check.fails)
+        if (check.idle)
+            text += small(check.check + " is made only where the group runs");
+        else if (!check.stale.empty())
+            text +=
+                small(fmt::format("{} has no fresh result: {}", check.check, check.stale), "odd");
+        else if (check.fails)
             text += small(fmt::format("{} fails: {}", check.check, check.said), "odd");
         else if (check.answered)
             pass.emplace_back(check.check);

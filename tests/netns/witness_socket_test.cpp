@@ -74,8 +74,9 @@ TEST(WitnessSocketTest, AsksFromTheAddressThatTheHostHasNow) {
     SilentHost host;
     ipc::Setup setup;
     setup.settings.witness = {.host = "10.0.0.9"};
-    WitnessSocket socket(host, setup, wire::new_witness_key(),
-                         [](const FrameHeader&, const WitnessFrame&, bool) {});
+    WitnessSocket socket(
+        host, setup, wire::new_witness_key(), [](const FrameHeader&, const WitnessFrame&, bool) {},
+        [](WitnessSilence) {});
     auto beat = [&socket, sequence = std::uint64_t{0}]() mutable {
         socket.send({.generation = 1, .session = {1, 1}, .sequence = ++sequence}, {});
     };
@@ -98,8 +99,9 @@ TEST(WitnessSocketTest, AsksWhereTheWitnessAnsweredLastIfItsNameIsNotResolved) {
     ipc::Setup setup;
     setup.settings.witness = {.host = "witness.invalid"};
     setup.witness_address = IpAddress::parse("10.0.0.9");
-    WitnessSocket socket(host, setup, wire::new_witness_key(),
-                         [](const FrameHeader&, const WitnessFrame&, bool) {});
+    WitnessSocket socket(
+        host, setup, wire::new_witness_key(), [](const FrameHeader&, const WitnessFrame&, bool) {},
+        [](WitnessSilence) {});
     socket.send({.generation = 1, .session = {1, 1}, .sequence = 1}, {});
     EXPECT_EQ(cable.next_sender(), "10.0.0.1");
 }

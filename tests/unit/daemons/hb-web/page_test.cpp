@@ -157,7 +157,7 @@ TEST(Metrics, SayWhyAGroupMovedOrIsNotStarted) {
     incidents.look(status, status, 0);
     ClusterStatus moved = status;
     moved.groups[0].owner = kB;
-    moved.groups[0].reason = "table of node1: its health check fails on node1; and more";
+    moved.groups[0].cause = {CauseKind::kHealth, kA};
     moved.groups[1].blocked_by = "G8";
     moved.nodes[1].checks = {{.check = "tcp 127.0.0.1:80", .answered = true, .said = {}}};
     incidents.look(status, moved, 0);
@@ -170,8 +170,7 @@ TEST(Metrics, SayWhyAGroupMovedOrIsNotStarted) {
                        {{"HB_REASON", "another key"}, {"HB_COUNT", "5"}}},
                       0);
     const std::string text = metrics(moved, incidents);
-    EXPECT_THAT(text,
-                HasSubstr("{group=\"10.0.0.5\",cause=\"its health check fails on a node\"} 1\n"));
+    EXPECT_THAT(text, HasSubstr("cause=\"its health check fails on a node\",kind=\"health\"} 1\n"));
     for (const char* line : {
              "\nha_suite_group_blocked{group=\"10.0.0.6\",rule=\"G8\"} 1\n",
              "\nha_suite_health_check_passes{node=\"node2\",check=\"tcp 127.0.0.1:80\"} 1\n",

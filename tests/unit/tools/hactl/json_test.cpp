@@ -126,6 +126,8 @@ TEST(StatusJson, IsAContract) {
       "owner": "node1",
       "state": "running",
       "reason": "table of node1: preferred node",
+      "cause": "unknown",
+      "served": true,
       "age_ms": 180000,
       "nodes": {
         "node1": "running",
@@ -146,6 +148,8 @@ TEST(StatusJson, IsAContract) {
       "owner": "node2",
       "state": "stopped",
       "reason": "node2 may not start it: address held by 52:54:00:00:00:01",
+      "cause": "unknown",
+      "served": false,
       "age_ms": null,
       "nodes": {
         "node1": "stopped",
@@ -187,7 +191,8 @@ TEST(StatusJson, IsAContract) {
       "text": "ping node far-router does not answer: its name is not resolved",
       "remedy": "is it on, and is the cable of its network in?"
     }
-  ]
+  ],
+  "in_progress": []
 })");
 }
 

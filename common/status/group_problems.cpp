@@ -248,11 +248,18 @@ class GroupSearch {
             case Obstacle::kUnchecked:
                 return is_unchecked(node);
             case Obstacle::kNotReported:
-                if (status_.nodes.at(rank(node)).config_differs.haresources) return;
+                if (status_.nodes.at(rank(node)).config_differs.haresources || runs_too(node)) return;
                 warn("not-ready", text, fmt::format("on {}: hactl status", there));
                 return allow(kStepTime,
                              fmt::format("{} is asking what it has of {}", there, shown_));
         }
+    }
+
+    // That has been noted as `group-twice`.
+    [[nodiscard]] bool runs_too(NodeId node) const {
+        const auto there = group_.by_node.find(node);
+        return group_.state == GroupState::kRunning && there != group_.by_node.end() &&
+               (there->second == GroupState::kRunning || there->second == GroupState::kStopping);
     }
 
     void could_not_start(NodeId node) {

@@ -162,7 +162,7 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
         if (auto client = control::Client::connect(run_dir))
             if (auto status = client->status()) {
                 last = std::move(*status);
-                if (all_run(*last)) break;
+                if (all_run(*last) && in_progress(*last).empty()) break;
             }
         std::this_thread::sleep_for(kAskStatusAgain);
     }

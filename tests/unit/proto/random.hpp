@@ -284,6 +284,14 @@ class Random {
             std::erase_if(g.cut_off,
                           [&](const auto& e) { return rank(e.first) >= s.nodes.size(); });
             if (coin()) fill(g.cut_off[s.self]);
+            std::erase_if(g.failed_before,
+                          [&](const auto& e) { return rank(e.first) >= s.nodes.size(); });
+            if (coin()) fill(g.failed_before[s.self]);
+            if (g.cause.node) g.cause.node = known(*g.cause.node);
+            if (g.decided_by) g.decided_by = known(*g.decided_by);
+            for (GroupTroubleOn& trouble : g.troubles)
+                trouble.node = known(trouble.node);
+            std::ranges::transform(g.unchecked, g.unchecked.begin(), known);
         }
         if (s.view) s.view->coordinator = known(s.view->coordinator);
         if (s.witness && s.witness->vote) s.witness->vote = known(*s.witness->vote);

@@ -234,7 +234,7 @@ TEST(Refusal, PingReport) {
 TEST(Refusal, CommToMembership) {
     const auto say = [](const ipc::CommToMembership& m) { return sent<ipc::CommToMembership>(m); };
     EXPECT_EQ(read<ipc::CommToMembership>(""), "message: of an unknown kind");
-    EXPECT_EQ(read<ipc::CommToMembership>(bytes(10, "")), "message: of an unknown kind");
+    EXPECT_EQ(read<ipc::CommToMembership>(bytes(11, "")), "message: of an unknown kind");
     EXPECT_EQ(say(ipc::CommHello{{1, 2}, {""}}), "links: missing");
     EXPECT_EQ(say(ipc::CommHello{{1, 2}, std::vector<std::string>(33, "e")}), "links: too many");
     ipc::FrameSeen seen{node_id(1),          5,  {1, 2},      1, link_id(0), MonoTime(1s), true,

@@ -243,11 +243,11 @@ TEST(Verdict, NamesEachProblem) {
 TEST(Verdict, OutagesComeFirstAndGroupsHaveTheirLabels) {
     ClusterStatus status = healthy();
     status.nodes[1].status = NodeStatus::kDead;
-    status.groups[0].cannot_run[kB] = "start failed";
+    status.groups[0].may_run_twice = true;
     status.groups[1].label = "web";
     status.groups[1].state = GroupState::kUnknown;
     const std::vector<Problem> found = find_problems(status);
-    EXPECT_THAT(ids(status), ElementsAre("group-down", "no-takeover", "node-dead"));
+    EXPECT_THAT(ids(status), ElementsAre("group-down", "may-run-twice", "node-dead"));
     EXPECT_THAT(found[0].text, HasSubstr("web runs on no node"));
     EXPECT_EQ(found[0].about, "10.0.0.6");
     EXPECT_EQ(verdict(status, found), "3 problems:");

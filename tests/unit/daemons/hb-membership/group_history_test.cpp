@@ -23,9 +23,11 @@ struct History : testing::Test {
         Report report;
         report.groups["web"] = {
             .state = state, .reason = reason, .gate_reason = gate, .transition = id};
+        report.groups["web"].gate_rule = rule;
         reports[node] = report;
         history.see(node, report, now);
     }
+    std::string rule;  // of the gate, in the next reports
     [[nodiscard]] std::vector<std::string> told() const {
         std::vector<std::string> lines;
         const auto story = history.tell("web", {});
@@ -68,11 +70,13 @@ TEST_F(History, WhatRanBeforeIsFound) {
     EXPECT_THAT(told(), ElementsAre("found a running", "is a stopping"));
 }
 
-TEST_F(History, AWaitIsSeenWithItsReasonAndWhatChangesInBracketsIsNone) {
+TEST_F(History, AWaitIsSeenWithItsReasonAndTheProgressOfAFencingIsNone) {
+    rule = "G5";
     says(kB, GroupState::kStopped, "", "fencing a (trial 1)");
     says(kB, GroupState::kStopped, "", "fencing a (trial 2)");
     EXPECT_THAT(told(), ElementsAre("waits b stopped: fencing a (trial 2)"));
     EXPECT_EQ(history.tell("web", {})->moments[0].at_ns, 1001 * kSecond) << "since then";
+    rule = "G8";
     says(kB, GroupState::kStopped, "", "address held");
     says(kB, GroupState::kStarting);
     EXPECT_THAT(told(), ElementsAre("waits b stopped: fencing a (trial 2)",

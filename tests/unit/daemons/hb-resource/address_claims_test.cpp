@@ -80,7 +80,7 @@ TEST(AddressClaims, AConflictIsNamedWhileTheGroupIsHere) {
     a.claims.heard(conflict, kStart);
     a.claims.heard(conflict, kStart + 100ms);
     EXPECT_EQ(a.events(), std::vector<std::string>{"address-conflict"});
-    EXPECT_TRUE(a.g().addresses.conflict.starts_with(kConflict));
+    EXPECT_TRUE(a.g().addresses.conflict.starts_with("address conflict: "));
     a.claims.forget_conflicts(kStart + 1s);
     EXPECT_FALSE(a.g().addresses.conflict.empty());
     a.claims.forget_conflicts(kStart + 2min);

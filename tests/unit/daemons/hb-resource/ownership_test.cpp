@@ -30,7 +30,8 @@ TEST(Ownership, ColdStart) {
                    .owner = kA,
                    .pred = 0,
                    .reason = "its preferred node",
-                   .transition = transition_id(a.view().id, "g", 1)}));
+                   .transition = transition_id(a.view().id, "g", 1),
+                   .cause = {CauseKind::kPreferred}}));
     a.forget();
     a.acknowledged();
     ASSERT_TRUE(a.did<StartGroup>());

@@ -34,8 +34,10 @@ TEST(PortWatch, IsNewsOnceAndNotAtOnce) {
     PortWatch ports(kBorn);
     EXPECT_EQ(ports.next_deadline(kBorn), kBorn + PortWatch::kWorthAWord);
     EXPECT_FALSE(ports.is_news("eth0", kBorn + 2s));
-    EXPECT_TRUE(ports.is_news("eth0", kBorn + 3s));
-    EXPECT_FALSE(ports.is_news("eth0", kBorn + 4s));
+    EXPECT_FALSE(ports.is_news("eth0", kBorn + 3s)) << "the owner has been asked for a second";
+    EXPECT_EQ(ports.next_deadline(kBorn + 3s), kBorn + 5s);
+    EXPECT_TRUE(ports.is_news("eth0", kBorn + 5s));
+    EXPECT_FALSE(ports.is_news("eth0", kBorn + 6s));
 }
 
 }  // namespace

@@ -248,7 +248,8 @@ class GroupSearch {
             case Obstacle::kUnchecked:
                 return is_unchecked(node);
             case Obstacle::kNotReported:
-                if (status_.nodes.at(rank(node)).config_differs.haresources || runs_too(node)) return;
+                if (status_.nodes.at(rank(node)).config_differs.haresources || runs_too(node))
+                    return;
                 warn("not-ready", text, fmt::format("on {}: hactl status", there));
                 return allow(kStepTime,
                              fmt::format("{} is asking what it has of {}", there, shown_));

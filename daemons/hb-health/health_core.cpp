@@ -209,7 +209,8 @@ void HealthCore::not_made(const CheckDone& m, std::vector<HealthAction>& out) {
     const config::HealthCheck& check = settings_.checks[m.check].line;
     State& state = states_[m.check];
     state.hindrance = state.kept.said;
-    if (state.kept.not_made >= check.fall || ++state.kept.not_made < check.fall) return;
+    if (state.kept.not_made >= check.fall) return;
+    if (++state.kept.not_made < check.fall) return;
     out.emplace_back(Event{"health-unknown",
                            Level::kWarn,
                            fmt::format("{} cannot be made: {}", to_string(check), m.result.problem),

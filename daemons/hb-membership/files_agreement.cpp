@@ -152,7 +152,8 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
         failure_.reset();
         // Something has begun since the trial, such as maintenance. The admin has to hear of it.
         topic_.not_in_effect = done.outcome.ok ? std::string() : problems_in(done.outcome).front();
-        if (!done.outcome.ok && topic_.not_in_effect.empty()) topic_.not_in_effect = "no reason given";
+        if (!done.outcome.ok && topic_.not_in_effect.empty())
+            topic_.not_in_effect = "no reason given";
         if (offer_ && offer_->made.number == done.number) {
             offer_->is_taken = true;
             offer_->since = now;

@@ -59,7 +59,7 @@ std::string RoutingWords::word_of(config::RoutingKind kind, const Statement& ent
         words.insert(words.end(), {"priority", std::to_string(next_priority_--)});
     std::string text = fmt::format("{}", fmt::join(words, ","));
     if (text.contains(':')) text = "[" + text + "]";
-    const std::string word =
+    std::string word =
         fmt::format("{}::{}::optional=yes", is_rule ? "VirtualRule" : "VirtualRoute", text);
 
     const auto commands = config::routing_commands(kind, text);

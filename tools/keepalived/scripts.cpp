@@ -40,7 +40,7 @@ Scripts::Scripts(const Block& globals, const Site& site, Ledger& ledger)
 
 std::optional<std::string> Scripts::user_at(const Statement* statement, std::size_t index) {
     if (statement == nullptr || statement->words.size() <= index) return default_user_;
-    const std::string user = ledger_.word(*statement, index);
+    std::string user = ledger_.word(*statement, index);
     if (!can_be_user(user)) return std::nullopt;
     if (const std::string group = ledger_.word(*statement, index + 1);
         !group.empty() && group != user)

@@ -25,13 +25,12 @@ TEST(Ownership, ColdStart) {
     a.peer_reports(GroupState::kStopped);
     EXPECT_FALSE(a.did<StartGroup>()) << "no lease yet";
     ASSERT_TRUE(a.core().table());
-    EXPECT_EQ(a.core().table()->rows.at("g"),
-              (Row{.version = 1,
-                   .owner = kA,
-                   .pred = 0,
-                   .reason = "its preferred node",
-                   .transition = transition_id(a.view().id, "g", 1),
-                   .cause = {CauseKind::kPreferred}}));
+    EXPECT_EQ(a.core().table()->rows.at("g"), (Row{.version = 1,
+                                                   .owner = kA,
+                                                   .pred = 0,
+                                                   .reason = "its preferred node",
+                                                   .transition = transition_id(a.view().id, "g", 1),
+                                                   .cause = {CauseKind::kPreferred}}));
     a.forget();
     a.acknowledged();
     ASSERT_TRUE(a.did<StartGroup>());

@@ -1,4 +1,4 @@
-// What keeps a node from serving a group when its owner fails, as far as a status shows it. Pure.
+// An Obstacle keeps a node from taking a group over, as far as a status shows it. Pure.
 #pragma once
 
 #include <cstdint>

@@ -43,7 +43,7 @@ void CheckerLink::use(runtime::UniqueFd channel) {
             .on_closed = [](runtime::CloseReason) noexcept {}});
     unanswered_since_ = kForever;
     for (auto& [id, call] : calls_) {
-        call.give_up_at = runtime::now() + call.patience;  // the check begins anew
+        call.give_up_at = runtime::now() + call.patience;  // the timeout restarts
         ask(id, call);
     }
 }

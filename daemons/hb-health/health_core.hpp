@@ -2,7 +2,7 @@
 // result decides at once; after that `fall` failures in a row, or `rise` successes. Until a check
 // has passed once, a failure within its `delay` is no result.
 //
-// A check with `on=owner` is made only while its group runs here, and begins anew with each start.
+// A check with `on=owner` is made only while its group runs here, and is reset at each start.
 // It always takes `fall` failures, because they restart a service.
 //
 // A check without a result for several intervals is stale. Its verdict stands.

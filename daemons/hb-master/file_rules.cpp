@@ -70,7 +70,7 @@ Age age_of(const SharedFile& here, const SharedFile& offered, const TextHistory&
     return here.edited_ms > offered.edited_ms ? Age::kDiverged : Age::kOlderHere;
 }
 
-// An admin who takes a change back writes the file anew. A backup comes back with its old time.
+// An admin who takes a change back writes the file again. A restored backup has its old time.
 bool is_restored_copy(const SharedFile& here, const SharedFile& offered,
                       const TextHistory& own_history) {
     return offered.name != config::kAuthkeysFile && is_in(own_history, digest_of(offered)) &&

@@ -31,7 +31,7 @@ class AddressService {
         std::move_only_function<void() noexcept> on_change;
         // The kernel's table is complete, for the first time or again.
         std::move_only_function<void() noexcept> on_synced;
-        // The kernel has this address, whoever added it.
+        // The kernel has this address; another program may have added it.
         std::move_only_function<void(const IpAddress&) noexcept> on_address = {};
     };
     [[nodiscard]] static Result<std::unique_ptr<AddressService>> open(runtime::EventLoop& loop,

@@ -119,7 +119,7 @@ void CopyWatch::stands(const GroupName& name, bool is_stopped, MonoTime now) {
     }
     if (group.started_at != kForever) return;
     group.started_at = now;
-    // What is still stopped then is known not to have come with this start.
+    // A resource that is still stopped then cannot have come with this start.
     for (auto& [other_name, other] : groups_)
         for (Resource& r : other.resources)
             if (other.is_stopped && r.settings.copies != Copies::kAddress) r.look_by(now + kSoon);

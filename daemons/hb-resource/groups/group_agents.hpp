@@ -97,7 +97,7 @@ class GroupAgents {
     virtual void has_resources(const config::Group& group, const GroupName& whole) = 0;
     // answer() follows, with this id, once; inside, or later.
     virtual void run(std::uint64_t id, const RunOperation& operation) = 0;
-    // Of a status or a start, which is to end as soon as it can. It is still answered.
+    // Ends a status or start call as soon as possible. The call is still answered.
     virtual void cancel(std::uint64_t id) = 0;
     // The group runs: from now on, notice when another program removes one of its resources.
     virtual void keep_running(const GroupName& /*group*/) {}

@@ -4,7 +4,7 @@
 // A resource that says "not running" has failed. One that gives no answer in time has failed only
 // when it does so twice in a row: a busy host is no reason to restart a service. One that could not
 // be asked (systemd is away) is asked again, however long that takes. A unit that ended in order
-// gets a moment, because whoever stopped it may be about to start it.
+// gets a moment, because the program that stopped it may be about to start it.
 //
 // A service is looked at closely after its start, because a daemon that cannot work often ends just
 // after its start has succeeded. One that ends in its first second is restarted once; if it does so
@@ -47,7 +47,7 @@ enum class Health : std::uint8_t {
 
 class GroupMonitor {
   public:
-    // What runs so long after its start has come up.
+    // A service has come up if it still runs this long after its start.
     static constexpr Duration kFirstLook = 1s;
     static constexpr Duration kSecondLook = 2s;
     // A restart of a unit, or of systemd, is over by then.

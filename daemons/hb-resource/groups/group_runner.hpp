@@ -84,7 +84,7 @@ struct OperationDone {
     std::string detail;
     bool refused = false;         // a start that the agent did not even try: nothing was changed
     std::uint32_t restarted = 0;  // a status: so often since the last one, by the service manager
-    // What else a status has found out.
+    // A status call may report one further finding.
     enum class Hint : std::uint8_t {
         kNone,
         kSaidStopped,   // not running, and a script has said so outright

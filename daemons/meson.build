@@ -51,6 +51,7 @@ core_sources += files(
   'hb-fence/fence_core.cpp', 'hb-fence/fence_core_desk.cpp', 'hb-fence/fence_daemon.cpp',
   'hb-witness/witness_core.cpp',
   'hb-master/reload_core.cpp', 'hb-master/supervisor_core.cpp', 'hb-master/watchdog_core.cpp',
+  'hb-master/silence_core.cpp',
 )
 
 # What carries it out.
@@ -116,6 +117,9 @@ daemon_sources += files(
   'hb-master/reread.cpp', 'hb-master/run_lock.cpp', 'hb-master/serial_device.cpp',
   'hb-master/start.cpp', 'hb-master/suite.cpp', 'hb-master/watchdog_device.cpp',
   'hb-master/watchdog_shell.cpp', 'hb-master/witness_address.cpp', 'hb-master/upgrade_watch.cpp',
+  'hb-master/files_watch.cpp', 'hb-master/trouble_watch.cpp', 'hb-message/command_pipe.cpp',
+  'hb-message/outbox.cpp', 'hb-notify/program_record.cpp', 'hb-role/role_memory.cpp', 'hb-web/healthz.cpp',
+  'skeleton/supervisor_link.cpp',
 )
 foreach file : hb_agent_files
   daemon_sources += files('hb-resource/agents/@0@.cpp'.format(file))

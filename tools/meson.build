@@ -9,6 +9,7 @@ tool_sources += files(
   'hactl/diff.cpp', 'hactl/explain.cpp', 'hactl/first_files.cpp', 'hactl/init.cpp', 'hactl/join.cpp', 'hactl/journal.cpp', 'hactl/json.cpp', 'hactl/key_rotate.cpp', 'hactl/keygen.cpp', 'hactl/main.cpp', 'hactl/net.cpp', 'hactl/net_filter.cpp',
   'hactl/check_rights.cpp',
   'hactl/address_in_use.cpp', 'hactl/link_trial.cpp', 'hactl/link_verdict.cpp', 'hactl/wanted_checks.cpp',
+  'hactl/notify.cpp',
   'hactl/join_talk.cpp', 'hactl/journal_entry.cpp', 'hactl/timeline_command.cpp',
   'hactl/net_listen.cpp', 'hactl/net_packets.cpp', 'hactl/net_report.cpp', 'hactl/reload.cpp', 'hactl/set_up.cpp',
   'hactl/health.cpp', 'hactl/import.cpp', 'hactl/nagios.cpp', 'hactl/proposal.cpp', 'hactl/show.cpp', 'hactl/timeline.cpp', 'hactl/usage.cpp', 'hactl/why.cpp', 'hactl/why_json.cpp', 'hactl/witness.cpp',

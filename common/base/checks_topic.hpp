@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/base/fields.hpp"
+#include "common/base/host_trouble.hpp"
 #include "common/base/limits.hpp"
 #include "common/base/time.hpp"
 
@@ -27,7 +28,10 @@ struct CheckState {
 // Topic `checks`, by hb-health.
 struct ChecksTopic {
     std::vector<CheckState> checks;  // in the order of ha.cf
-    HB_MESSAGE(ChecksTopic, checks_topic, HB_F(checks, Most{limits::kHealthChecks}))
+    // hb-membership adds these from hb-master. 0.1.0 would refuse a frame with a new topic.
+    std::vector<HostTrouble> troubles = {};
+    HB_MESSAGE(ChecksTopic, checks_topic, HB_F(checks, Most{limits::kHealthChecks}),
+               HB_F(troubles, Most{HostTrouble::kMost}))
 };
 
 }  // namespace hb

@@ -35,6 +35,7 @@ struct NodeView {
     std::optional<Table> table;
     std::vector<CheckState> checks;
     Release release;
+    std::vector<HostTrouble> troubles = {};
 };
 struct WitnessView {
     bool is_heard = false;

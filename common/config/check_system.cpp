@@ -16,9 +16,9 @@
 #include <string>
 #include <string_view>
 
-#include "common/base/message_ways.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/built_in.hpp"
+#include "common/config/check_messages.hpp"
 #include "common/config/command_words.hpp"
 #include "common/config/fence_types.hpp"
 #include "common/config/lexer.hpp"
@@ -133,16 +133,6 @@ void check_program(std::string_view directive, const std::string& command, const
                               directive, program.substr(0, blank)));
 }
 
-// With other words hb-message ends at once, and no message would ever arrive.
-void check_message_words(const NotifyLine& line, Diagnostics& diagnostics) {
-    const CommandWords split = split_command(line.command);
-    if (split.needs_shell() || !split.program().ends_with("/hb-message") ||
-        is_message_way(std::span(split.words).subspan(1)))
-        return;
-    diagnostics.warning(line.position,
-                        fmt::format("notify: hb-message sends nothing: it wants {}", kMessageWays));
-}
-
 void check_health(const Settings& settings, const AgentDirectories& directories,
                   Diagnostics& diagnostics) {
     for (const HealthCheck& check : settings.health) {
@@ -162,7 +152,7 @@ void check_hooks(const Settings& settings, const std::string& rc_directory,
             diagnostics.error(line.position,
                               fmt::format("notify: there is no user '{}' here", line.user));
         check_program("notify", line.command, line.position, diagnostics);
-        check_message_words(line, diagnostics);
+        check_message_line(line, diagnostics);
     }
     for (const RcScript& script : find_rc_scripts(rc_directory))
         if (!script.moves_resources.empty())

@@ -6,6 +6,8 @@
 #include <cstdint>
 #include <utility>
 
+#include "common/status/host_problems.hpp"
+
 namespace hb {
 
 namespace {
@@ -35,6 +37,8 @@ class NodeSearch {
         look_at_willingness();
         look_at_files();
         look_at_checks();
+        for (const HostTrouble& trouble : node_.troubles)
+            out_.push_back(problem_of(trouble, n));
         if (!is_self_ && status_.view)
             for (const LinkStatus& link : node_.links)
                 look_at(link);

@@ -1,6 +1,6 @@
 // CheckerLink: has the checks of a user made by the process that runs as that user (checker.hpp).
-// What is asked while that process is not there waits for it, for the check's timeout. A process
-// that is there and has stopped answering is reported, so that it can be replaced.
+// While that process is not there, a request waits for it until the check's timeout. A process that
+// is there and has stopped answering is reported, so that it can be replaced.
 #pragma once
 
 #include <cstdint>

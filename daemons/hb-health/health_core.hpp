@@ -55,8 +55,8 @@ using HealthInput =
 struct RunCheck {
     std::size_t check = 0;
 };
-// What each check says, for people. When a verdict changes or goes stale; how long checks take and
-// what they say else, once a minute.
+// The result of each check, for people. It is sent when a verdict changes or goes stale. Durations
+// and output alone are sent once a minute.
 struct ChecksSay {
     struct One {
         bool answered = false;

@@ -2,11 +2,16 @@
 
 #include <fmt/format.h>
 #include <signal.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
+#include <cerrno>
+#include <cstdlib>
 #include <optional>
 #include <set>
 #include <utility>
 
+#include "common/base/message_ways.hpp"
 #include "common/config/command_words.hpp"
 #include "common/config/rc_scripts.hpp"
 #include "common/config/redaction.hpp"
@@ -22,6 +27,17 @@ namespace hb::master {
 namespace {
 
 using skeleton::Role;
+
+constexpr char kPath[] = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+// The way of hb-message tells its lines apart.
+std::string name_of_line(const config::NotifyLine& line) {
+    const config::CommandWords command = config::split_command(line.command);
+    if (skeleton::is_program(command, "hb-message") &&
+        is_message_way(std::span(command.words).subspan(1)))
+        return "hb-message " + command.words[1];
+    return config::first_program(line.command);
+}
 
 // sendmail is a set-uid program, and a named user keeps what a login would have.
 Role role_of_line(const config::NotifyLine& line) {
@@ -40,8 +56,8 @@ class ClientList {
     std::vector<RespawnClient> make() && {
         for (const config::RespawnLine& line : loaded_.settings.respawn)
             add_respawn(line);
-        for (const config::NotifyLine& line : loaded_.settings.notify)
-            add_notifier(line);
+        for (std::size_t n = 0; n < loaded_.settings.notify.size(); ++n)
+            add_notifier(n);
         add_hooks();
         add_status_page();
         add_checkers();
@@ -55,7 +71,9 @@ class ClientList {
         start.is_ordinary = true;
         ClientLine line{user, std::move(shown),
                         runtime::packed_words(start.argv) + start.private_text};
-        return clients_.emplace_back(RespawnClient{std::move(line), std::move(start)});
+        std::string name = line.command;
+        return clients_.emplace_back(RespawnClient{
+            .line = std::move(line), .start = std::move(start), .name = std::move(name)});
     }
 
     // Empty if it is not there. `loss` says what is missing then.
@@ -80,10 +98,12 @@ class ClientList {
         if (line.is_ipfail || line.is_heartbeat_client) return;
         if (std::optional<runtime::Identity> user = runtime::login_of(line.user))
             add(line.user, line.command,
-                {.argv = {"/bin/sh", "-c", "exec " + line.command}, .identity = std::move(user)});
+                {.argv = {"/bin/sh", "-c", "exec " + line.command}, .identity = std::move(user)})
+                .name = config::first_program(line.command);
     }
 
-    void add_notifier(const config::NotifyLine& line) {
+    void add_notifier(std::size_t number) {
+        const config::NotifyLine& line = loaded_.settings.notify[number];
         const std::string path = find("hb-notify", "no program is told what happens");
         const auto login = line.user.empty() ? std::nullopt : runtime::login_of(line.user);
         if (path.empty() || (!line.user.empty() && !login)) return;  // errors, said before
@@ -92,8 +112,14 @@ class ClientList {
         start.identity = skeleton::identity_of(role, accounts_, login);
         start.is_confined = skeleton::row_of(role).is_confined;
         skeleton::give_lines({{line.command}, line.secrets}, start);
-        add(line.user, fmt::format("{} for {}", path, config::shown_command(line.command)),
-            std::move(start));
+        RespawnClient& client =
+            add(line.user, fmt::format("{} for {}", path, config::shown_command(line.command)),
+                std::move(start));
+        client.is_watched = true;
+        client.tells_roles = skeleton::is_program(config::split_command(line.command), "hb-role");
+        client.works_for = name_of_line(line);
+        client.name = "hb-notify for " + client.works_for;
+        if (role != Role::kNotify) client.message_line = number;
     }
 
     void add_hooks() {
@@ -106,7 +132,10 @@ class ClientList {
         start.identity = skeleton::identity_of(Role::kHooks, accounts_);
         start.environment =
             config::script_environment(loaded_.settings, *loaded_.self, options_.config_dir);
-        add("root", fmt::format("{} for {}", path, directory), std::move(start));
+        RespawnClient& client =
+            add("root", fmt::format("{} for {}", path, directory), std::move(start));
+        client.is_watched = true;
+        client.name = "hb-notify for " + directory;
     }
 
     // One process serves all addresses. It opens them as root, and then confines itself.
@@ -123,7 +152,9 @@ class ClientList {
             start.argv.push_back(page.at);
             shown += " " + page.at;
         }
-        add(skeleton::kReaderAccount, std::move(shown), std::move(start)).has_memory = true;
+        RespawnClient& client = add(skeleton::kReaderAccount, std::move(shown), std::move(start));
+        client.has_memory = client.is_watched = true;
+        client.name = "hb-web";
     }
 
     void add_checkers() {
@@ -152,6 +183,31 @@ class ClientList {
 std::vector<RespawnClient> clients_of(const Options& options, const config::Loaded& loaded,
                                       const skeleton::Accounts& accounts, log::Logger& log) {
     return ClientList(options, loaded, accounts, log).make();
+}
+
+// The options of sanitizers are for tests.
+std::vector<std::string> daemon_environment() {
+    std::vector<std::string> to = {kPath, "LANG=C"};
+    for (const char* name : {"TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS", "LSAN_OPTIONS"})
+        if (const char* value = ::getenv(name)) to.push_back(fmt::format("{}={}", name, value));
+    return to;
+}
+
+std::vector<std::string> client_environment(const Options& options, const config::Loaded& loaded) {
+    std::vector<std::string> to = daemon_environment();
+    to.push_back("HA_DIR=" + options.config_dir);
+    to.push_back("HA_CURHOST=" + loaded.own_node);
+    for (const auto& [name, value] : config::ha_variables(loaded.settings))
+        to.push_back(fmt::format("{}={}", name, value));
+    return to;
+}
+
+void give_role_memory(const std::string& run_dir, runtime::ChildSpec& client) {
+    const runtime::Identity who = client.identity.value_or(runtime::Identity{});
+    const std::string path = fmt::format("{}/roles-{}", run_dir, who.uid);
+    if ((::mkdir(path.c_str(), 0700) == 0 || errno == EEXIST) &&
+        ::lchown(path.c_str(), who.uid, who.gid) == 0)
+        client.environment.push_back(fmt::format("{}={}", skeleton::kRoleMemoryVariable, path));
 }
 
 }  // namespace hb::master

@@ -4,6 +4,7 @@
 // programs says.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -24,11 +25,25 @@ struct RespawnClient {
     runtime::ChildSpec start;  // without descriptors; no environment: that of all clients
     bool is_checker = false;   // it gets a channel to hb-health
     bool has_memory = false;   // it gets Prepared::client_memory
+    bool is_watched = false;   // it answers hb-master (skeleton/supervisor_link.hpp)
+    bool tells_roles = false;  // it feeds hb-role
+    // Both are for the status, and have no secret: its own name, and that of the program it feeds.
+    std::string name = {};
+    std::string works_for = {};
+    std::optional<std::size_t> message_line = {};  // in Settings::notify, if it feeds hb-message
 };
 
 [[nodiscard]] std::vector<RespawnClient> clients_of(const Options& options,
                                                     const config::Loaded& loaded,
                                                     const skeleton::Accounts& accounts,
                                                     log::Logger& log);
+
+[[nodiscard]] std::vector<std::string> daemon_environment();
+[[nodiscard]] std::vector<std::string> client_environment(const Options& options,
+                                                          const config::Loaded& loaded);
+
+// Gives the hb-role behind that client a directory of its user in the run directory, which outlives
+// the suite but not a reboot. Without one, hb-role remembers nothing.
+void give_role_memory(const std::string& run_dir, runtime::ChildSpec& client);
 
 }  // namespace hb::master

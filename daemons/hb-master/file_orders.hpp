@@ -31,6 +31,10 @@ class FileOrders {
     // The next one waits for the end of this.
     void carry_out(const ipc::FilesOrder& order);
     void check() noexcept;  // as BackgroundWriter
+    // The files on disk may be of two different sets now.
+    [[nodiscard]] bool is_writing() const {
+        return is_busy_ && order_.task == ipc::FilesTask::kTake;
+    }
 
   private:
     using Step = std::move_only_function<void()>;

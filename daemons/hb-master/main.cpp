@@ -15,6 +15,7 @@
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/privileges.hpp"
 #include "daemons/hb-master/file_store.hpp"
+#include "daemons/hb-master/files_watch.hpp"
 #include "daemons/hb-master/generation_store.hpp"
 #include "daemons/hb-master/master_daemon.hpp"
 #include "daemons/hb-master/start.hpp"
@@ -35,6 +36,7 @@ struct Kept {
     bool witness_address = false;
     bool files = false;
     bool trial_of_files = false;
+    bool verdict_on_files = false;
 };
 
 // An exit code when the process is to end.
@@ -63,6 +65,7 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             {"keep-witness-address", "", &keep.witness_address},
             {"keep-files", "", &keep.files},
             {"try-files", "", &keep.trial_of_files},
+            {"judge-files", "", &keep.verdict_on_files},
         }};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return end;
     options.log = target == "journal" ? log::Target::kJournal : log::Target::kStderr;
@@ -137,6 +140,7 @@ int hb::master_main(int argc, char** argv) {
         if (keep.history) return master::keep_history(options);
         if (keep.files || keep.trial_of_files)
             return master::keep_files(options, keep.trial_of_files);
+        if (keep.verdict_on_files) return master::judge_files(options);
         return master::run(options);
     } catch (const std::exception& problem) {
         fmt::print(stderr, "hb-master: {}\n", problem.what());

@@ -13,7 +13,6 @@
 #include <utility>
 
 #include "common/base/limits.hpp"
-#include "common/config/script_environment.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/cgroup_tree.hpp"
@@ -28,15 +27,6 @@ namespace {
 
 constexpr Duration kGroupPoll = 5ms;    // until killed calls are gone
 constexpr Duration kClientGrace = 30s;  // between SIGTERM and SIGKILL
-constexpr char kPath[] = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-
-// What daemons are started with. The options of sanitizers are for tests.
-std::vector<std::string> daemon_environment() {
-    std::vector<std::string> to = {kPath, "LANG=C"};
-    for (const char* name : {"TZ", "ASAN_OPTIONS", "UBSAN_OPTIONS", "LSAN_OPTIONS"})
-        if (const char* value = ::getenv(name)) to.push_back(fmt::format("{}={}", name, value));
-    return to;
-}
 
 Exit exit_of(const runtime::ExitStatus& status) {
     return {.signalled = status.signalled, .code = status.code, .text = status.to_string()};
@@ -58,6 +48,7 @@ bool may_say(Program from, const ipc::DaemonToMaster& message) {
         bool operator()(const ipc::CallFinished&) const { return from == Program::kResource; }
         bool operator()(const ipc::LeaveDone&) const { return from == Program::kResource; }
         bool operator()(const ipc::Alive&) const { return true; }
+        bool operator()(const ipc::StillHere&) const { return true; }
         bool operator()(const ipc::EnlargeBuffer&) const { return from == Program::kComm; }
         bool operator()(const ipc::OpenLine&) const { return from == Program::kComm; }
         bool operator()(const ipc::SetLogLevel&) const { return from == Program::kMembership; }
@@ -74,11 +65,13 @@ bool may_say(Program from, const ipc::DaemonToMaster& message) {
 MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
     : suite_(std::move(prepared), log),
       logs_(suite_),
-      reload_(suite_, logs_,
-              [this](const std::vector<SupervisorAction>& actions) {
-                  act(actions);
-                  work();
-              }),
+      reload_(
+          suite_, logs_,
+          [this](const std::vector<SupervisorAction>& actions) {
+              act(actions);
+              work();
+          },
+          [this] { reloaded(); }),
       calls_(suite_.prepared.options.run_dir),
       keeper_(suite_.loop,
               {.argv = {find_program(suite_.prepared.options.libexec_dir, "hb-master"),
@@ -91,6 +84,11 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
                  is_restarting_ = true;
                  feed(StopAsked{});
              }),
+      troubles_(suite_, files_,
+                [this](std::size_t client, int signal) {
+                    if (const auto at = clients_.find(client); at != clients_.end())
+                        at->second->signal_group(signal);
+                }),
       reap_more_(suite_.loop, [this]() noexcept { reap_orphans(); }),
       deadline_(suite_.loop, [this]() noexcept { deadline(); }),
       groups_(suite_.loop, [this]() noexcept { watch_groups(); }),
@@ -208,6 +206,7 @@ void MasterDaemon::carry_out(const StartProgram& action) {
              },
          .on_exit =
              [this, program](const runtime::ExitStatus& status) noexcept {
+                 troubles_.daemon_ended(program);
                  reload_.ended(program);
                  feed(ProgramExited{program, exit_of(status)});
              }});
@@ -237,6 +236,7 @@ void MasterDaemon::carry_out(const StartProgram& action) {
         daemon.send(ipc::ControlSocket{}, std::move(fds));
         upgrades_.tell_newcomer();
     }
+    troubles_.daemon_started(program);
 }
 
 void MasterDaemon::carry_out(const Connect& action) {
@@ -275,13 +275,12 @@ void MasterDaemon::carry_out(const TellStop& action) {
     if (DaemonProcess* daemon = suite_.find(action.program)) daemon->send(ipc::Stop{});
 }
 
-std::vector<std::string> MasterDaemon::client_environment() const {
-    std::vector<std::string> to = daemon_environment();
-    to.push_back("HA_DIR=" + suite_.prepared.options.config_dir);
-    to.push_back("HA_CURHOST=" + suite_.prepared.loaded.own_node);
-    for (const auto& [name, value] : config::ha_variables(suite_.prepared.loaded.settings))
-        to.push_back(fmt::format("{}={}", name, value));
-    return to;
+void MasterDaemon::reloaded() {
+    std::vector<SupervisorAction> out;
+    suite_.core.retry_clients(runtime::now(), out);
+    act(out);
+    work();
+    troubles_.reloaded();
 }
 
 void MasterDaemon::carry_out(const StartClient& action) {
@@ -294,7 +293,10 @@ void MasterDaemon::carry_out(const StartClient& action) {
     suite_.log.log(
         Level::kInfo, "client-started",
         fmt::format("Starting child client \"{}\" ({},{})", client.line.command, who.uid, who.gid));
-    if (start.environment.empty()) start.environment = client_environment();
+    if (start.environment.empty())
+        start.environment = client_environment(suite_.prepared.options, suite_.prepared.loaded);
+    if (client.tells_roles) give_role_memory(suite_.prepared.options.run_dir, start);
+    if (client.is_watched) troubles_.client_starts(action.client, start);
     if (client.has_memory && suite_.prepared.client_memory)
         start.fds.push_back({.fd = suite_.prepared.client_memory.get(), .as = kMemoryFd});
     if (channel) start.fds.push_back({.fd = channel.get(), .as = skeleton::kMasterFd});
@@ -302,12 +304,14 @@ void MasterDaemon::carry_out(const StartClient& action) {
         suite_.loop, start,
         {.on_exit = [this, index = action.client](const runtime::ExitStatus& status) noexcept {
             checkers_.erase(index);
+            troubles_.client_ended(index);
             feed(ClientExited{index, exit_of(status)});
         }});
     if (started) {
         clients_[action.client] = std::move(*started);
         return;
     }
+    troubles_.client_ended(action.client);
     inputs_.push_back(
         ClientExited{action.client,
                      {.code = kExitFailed,
@@ -424,7 +428,9 @@ void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
         void operator()(const ipc::Ready&) const {
             daemon.feed(ProgramReady{from});
             daemon.reload_.replaced(from);
+            daemon.troubles_.daemon_answered(from);
         }
+        void operator()(const ipc::StillHere&) const { daemon.troubles_.daemon_answered(from); }
         void operator()(const ipc::Fault& m) const {
             daemon.feed(FaultFound{m.neighbour, from, m.reason});
         }
@@ -548,6 +554,7 @@ void MasterDaemon::reap_orphans() noexcept {
             client->check();
         keeper_.check();
         files_.check();
+        troubles_.check();
         suite_.history.check();
         suite_.witness_address.check();
         ::waitid(P_PID, static_cast<id_t>(info.si_pid), &info, WEXITED | WNOHANG);

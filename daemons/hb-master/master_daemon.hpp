@@ -21,6 +21,7 @@
 #include "daemons/hb-master/log_control.hpp"
 #include "daemons/hb-master/reload.hpp"
 #include "daemons/hb-master/suite.hpp"
+#include "daemons/hb-master/trouble_watch.hpp"
 #include "daemons/hb-master/upgrade_watch.hpp"
 #include "daemons/hb-master/watchdog_shell.hpp"
 
@@ -64,7 +65,7 @@ class MasterDaemon {
     void is_not_kept(const std::string& why) noexcept;
     void keeps_slowly() noexcept;
     void tell_of_witness();
-    [[nodiscard]] std::vector<std::string> client_environment() const;
+    void reloaded();
     [[nodiscard]] runtime::UniqueFd open_checker(std::size_t client);
     void tell_of_checker(std::size_t client);
     void replace_checker(const std::string& user);
@@ -81,6 +82,7 @@ class MasterDaemon {
     CallRecord calls_;
     runtime::BackgroundWriter keeper_;  // of generations
     FileOrders files_;
+    TroubleWatch troubles_;
     std::optional<Watchdog> watchdog_;  // none configured, or not armed any more
     runtime::UniqueFd control_;
     std::map<std::size_t, std::unique_ptr<runtime::ChildProcess>> clients_;

@@ -12,10 +12,11 @@
 
 namespace hb::master {
 
-Reload::Reload(Suite& suite, LogControl& logs, CarryOut carry_out)
+Reload::Reload(Suite& suite, LogControl& logs, CarryOut carry_out, OnDone on_done)
     : suite_(suite),
       logs_(logs),
       carry_out_(std::move(carry_out)),
+      on_done_(std::move(on_done)),
       again_(suite.loop, [this]() noexcept { ask(Wanted{}); }),
       deadline_(suite.loop, [this]() noexcept { deadline(); }),
       hangup_(suite.loop, SIGHUP, [this]() noexcept { ask(Wanted{}); }) {}
@@ -191,6 +192,7 @@ void Reload::end() {
         // Also if only a comment has changed, and no setting.
         std::swap(suite_.prepared.loaded.texts, fresh_->loaded.texts);
         suite_.history.note(suite_.prepared.loaded.texts);
+        on_done_();
     }
     wipe(fresh_->loaded);
     fresh_.reset();

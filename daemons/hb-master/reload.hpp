@@ -20,7 +20,9 @@ class Reload {
   public:
     // Carries out what the supervisor decided about the programs of new respawn lines.
     using CarryOut = std::move_only_function<void(const std::vector<SupervisorAction>&)>;
-    Reload(Suite& suite, LogControl& logs, CarryOut carry_out);
+    // Called after each reload that was taken, also if nothing had changed.
+    using OnDone = std::move_only_function<void()>;
+    Reload(Suite& suite, LogControl& logs, CarryOut carry_out, OnDone on_done);
 
     // Told how it went, in the end or at once.
     using Then = std::function<void(const ReloadOutcome&)>;
@@ -64,6 +66,7 @@ class Reload {
     Suite& suite_;
     LogControl& logs_;
     CarryOut carry_out_;
+    OnDone on_done_;
     ReloadCore core_;
     std::optional<Reread> fresh_;   // while a reload is under way
     Then then_;                     // who asked is told

@@ -21,6 +21,7 @@ constexpr Duration kLeaveStepWithin = 2min;
 constexpr Duration kShortClientLife = 30s;      // as Heartbeat
 constexpr Duration kClientPause = 1s;           // as Heartbeat, after a short life
 constexpr unsigned kMostShortClientLives = 10;  // as Heartbeat: the eleventh is the last
+constexpr unsigned kKeepsFailing = 3;           // short lives in a row
 constexpr unsigned kMostDeathsWhileLeaving = 5;
 constexpr unsigned kLoudLives = 5;  // short lives in a row that are logged one by one
 constexpr int kExitPrivileges = 4;
@@ -147,6 +148,8 @@ void SupervisorCore::bury_daemon(Daemon& dead, const ProgramExited& in, MonoTime
                                fmt::format("{} ended", to_string(in.program))));
         return;
     }
+    dead.crashes = now - dead.started < kShortClientLife ? dead.crashes + 1 : 0;
+    dead.last_end = in.exit.text;
     const bool is_over = phase_ == Phase::kEndingClients || phase_ == Phase::kEndingDaemons;
     const Duration pause = back_off(dead.short_lives);
     const bool ends_all = !in.exit.signalled && in.exit.code == ipc::kNeverAgain;
@@ -189,10 +192,12 @@ void SupervisorCore::on(const ClientExited& in, MonoTime now, Out& out) {
     if (phase_ != Phase::kRunning || client.gone) return;
     if (!in.exit.signalled && in.exit.code == ipc::kNeverAgain) {
         client.over = true;
+        client.short_lives = 0;
         return;
     }
     const bool was_short = now - client.started < kShortClientLife;
     client.short_lives = was_short ? client.short_lives + 1 : 0;
+    client.last_end = in.exit.text;
     if (client.short_lives > kMostShortClientLives) {
         client.over = true;
         out.emplace_back(event(Level::kError, "client-given-up",
@@ -304,6 +309,44 @@ std::vector<std::size_t> SupervisorCore::set_clients(const std::vector<ClientLin
     }
     if (phase_ == Phase::kRunning) start_due_clients(now, out);
     return places;
+}
+
+void SupervisorCore::retry_clients(MonoTime now, Out& out) {
+    if (phase_ != Phase::kRunning) return;
+    for (Client& client : clients_) {
+        if (client.gone || client.short_lives <= kMostShortClientLives) continue;
+        client.over = false;
+        client.short_lives = 0;
+        client.start_at = now;
+    }
+    start_due_clients(now, out);
+}
+
+// ---- who keeps failing
+
+std::map<Program, std::string> SupervisorCore::crashing_daemons(MonoTime now) const {
+    std::map<Program, std::string> found;
+    for (const auto& [program, daemon] : daemons_)
+        if (daemon.crashes >= kKeepsFailing &&
+            (!daemon.ready || now - daemon.started < kShortClientLife))
+            found[program] = daemon.last_end;
+    return found;
+}
+
+std::map<std::size_t, std::string> SupervisorCore::failing_clients(MonoTime now) const {
+    std::map<std::size_t, std::string> found;
+    for (std::size_t i = 0; i < clients_.size(); ++i) {
+        const Client& client = clients_[i];
+        if (!client.gone && client.short_lives >= kKeepsFailing &&
+            (!client.alive || now - client.started < kShortClientLife))
+            found[i] = client.last_end;
+    }
+    return found;
+}
+
+bool SupervisorCore::wants(Program program) const {
+    const auto at = daemons_.find(program);
+    return at != daemons_.end() && !at->second.unwanted;
 }
 
 // ---- what follows

@@ -140,6 +140,12 @@ class SupervisorCore {
     [[nodiscard]] bool is_stopping() const { return phase_ != Phase::kRunning; }
     [[nodiscard]] bool all_ready() const;
     [[nodiscard]] std::set<Program> ready_programs() const;
+    // Those that had three short lives in a row and no long one since, each with its last end.
+    [[nodiscard]] std::map<Program, std::string> crashing_daemons(MonoTime now) const;
+    [[nodiscard]] std::map<std::size_t, std::string> failing_clients(MonoTime now) const;
+    // It runs, or will be started again.
+    [[nodiscard]] bool wants(Program program) const;
+    [[nodiscard]] bool wants(std::size_t client) const { return !clients_.at(client).over; }
 
     // The configuration was read again.
     void set_deadtime(Duration deadtime) { settings_.deadtime = deadtime; }
@@ -147,6 +153,8 @@ class SupervisorCore {
     // from now on: a new one behind all that there ever were, in the order given.
     std::vector<std::size_t> set_clients(const std::vector<ClientLine>& lines, MonoTime now,
                                          std::vector<SupervisorAction>& out);
+    // Clients that were given up get another chance.
+    void retry_clients(MonoTime now, std::vector<SupervisorAction>& out);
     // hb-health runs from now on, or ends.
     void want_health(bool wanted, MonoTime now, std::vector<SupervisorAction>& out);
     // It is about to be killed, to be started anew: no failure.
@@ -163,6 +171,8 @@ class SupervisorCore {
         bool unwanted = false;  // not started again
         std::uint32_t starts = 0;
         unsigned short_lives = 0;  // in a row
+        unsigned crashes = 0;      // in a row, each after a life that is short for a client
+        std::string last_end;
         MonoTime started{};
         MonoTime start_at = kForever;    // to be started then
         MonoTime give_up_at = kForever;  // not ready, or not ended, by then: killed
@@ -172,6 +182,7 @@ class SupervisorCore {
         bool over = false;  // never again
         bool gone = false;  // its line is
         unsigned short_lives = 0;
+        std::string last_end;
         MonoTime started{};
         MonoTime start_at = kForever;
     };

@@ -6,12 +6,6 @@
 
 namespace hb::master {
 
-namespace {
-
-constexpr Program kWatched[] = {Program::kComm, Program::kMembership, Program::kResource};
-
-}  // namespace
-
 std::vector<std::string> problems_of(const DeviceFacts& device, Duration deadtime) {
     std::vector<std::string> problems;
     if (!device.stays_armed)
@@ -35,7 +29,7 @@ std::vector<std::string> problems_of(const DeviceFacts& device, Duration deadtim
 }
 
 WatchdogCore::WatchdogCore(Duration limit, Duration start_limit, MonoTime now) : limit_(limit) {
-    for (const Program program : kWatched)
+    for (const Program program : kWatchedDaemons)
         health_[program].until = now + start_limit;
 }
 

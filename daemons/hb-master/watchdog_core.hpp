@@ -6,6 +6,7 @@
 // resets nothing, one that cannot come back does.
 #pragma once
 
+#include <array>
 #include <map>
 #include <optional>
 #include <string>
@@ -18,6 +19,9 @@
 namespace hb::master {
 
 using ipc::Program;
+
+inline constexpr std::array kWatchedDaemons = {Program::kComm, Program::kMembership,
+                                               Program::kResource};
 
 // What a device says of itself.
 struct DeviceFacts {

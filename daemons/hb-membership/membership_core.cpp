@@ -91,6 +91,10 @@ struct MembershipCore::Impl {
             check.stale = "hb-health does not run";
         on(last, now, out);
     }
+    void on(const ipc::HostTroubles& host, MonoTime, Actions& out) {
+        own.publish_troubles(host.troubles);
+        flush(out);
+    }
     void on(const ipc::ProgramsOnDisk& programs, MonoTime now, Actions& out) {
         settings.release.restart_due = programs.are_replaced;
         settle(now, out);

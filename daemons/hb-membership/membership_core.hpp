@@ -108,7 +108,8 @@ using MembershipInput =
     std::variant<ipc::CommHello, PeerFrame, ipc::LinkChanged, ipc::LinkMeasured, ipc::CommGap,
                  ipc::CommListens, CommGone, ipc::ResourceHello, ipc::Publish, ResourceGone,
                  IpfailSays, IpfailGone, NewConfig, NewTimings, ipc::WitnessSeen, WitnessWordKept,
-                 FilesRequest, ipc::FilesDone, ChecksTopic, HealthGone, ipc::ProgramsOnDisk>;
+                 FilesRequest, ipc::FilesDone, ChecksTopic, HealthGone, ipc::ProgramsOnDisk,
+                 ipc::HostTroubles>;
 
 // ---- actions
 

@@ -240,6 +240,8 @@ void MembershipDaemon::look_at_topics(const PeerFrame& frame) {
             tell_ipfail(ipc::PeerPings{peer, *ping});
         } else if (const auto* report = std::get_if<Report>(&value)) {
             look_at_report(peer, *report);
+        } else if (std::holds_alternative<ChecksTopic>(value)) {
+            control_.figures_changed();
         }
     }
 }
@@ -417,6 +419,11 @@ void MembershipDaemon::on_files_done(const ipc::FilesDone& done) noexcept {
 
 void MembershipDaemon::on_programs_on_disk(const ipc::ProgramsOnDisk& programs) noexcept {
     handle(programs);
+}
+
+void MembershipDaemon::on_host_troubles(const ipc::HostTroubles& troubles) noexcept {
+    handle(troubles);
+    control_.changed();
 }
 
 void MembershipDaemon::on_stop(skeleton::Host&) noexcept {

@@ -44,6 +44,7 @@ class MembershipDaemon final
     void on_witness_kept(WitnessWord word) noexcept override;
     void on_files_done(const ipc::FilesDone& done) noexcept override;
     void on_programs_on_disk(const ipc::ProgramsOnDisk& programs) noexcept override;
+    void on_host_troubles(const ipc::HostTroubles& troubles) noexcept override;
     // hb-resource leaves the cluster through us: we go when it has gone.
     void on_stop(skeleton::Host& host) noexcept override;
     void on_master_gone(skeleton::Host& host) noexcept override;

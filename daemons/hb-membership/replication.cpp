@@ -33,8 +33,16 @@ void Replication::publish_files(const FilesTopic& files) {
 }
 
 void Replication::publish_checks(ChecksTopic checks) {
+    checks.troubles = own_checks_ ? this->checks()->troubles : std::vector<HostTrouble>();
     if (own_checks_ || checks != ChecksTopic{})
         set(own_checks_, std::move(checks), /*may_wait=*/true);
+}
+
+void Replication::publish_troubles(std::vector<HostTrouble> troubles) {
+    if (!own_checks_ && troubles.empty()) return;
+    ChecksTopic topic = own_checks_ ? *checks() : ChecksTopic{};
+    topic.troubles = std::move(troubles);
+    set(own_checks_, std::move(topic), /*may_wait=*/true);
 }
 
 void Replication::publish_unknown_states() {

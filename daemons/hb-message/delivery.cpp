@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/base/message_ways.hpp"
+#include "common/base/text.hpp"
 #include "common/runtime/private_words.hpp"
 
 namespace hb::message {
@@ -38,11 +39,13 @@ std::string header_text(const std::string& text) {
 
 // The URL is the secret of a webhook, so curl reads it from a file and not from its command line.
 Delivery post(const std::string& url, std::vector<std::string> headers, std::string body) {
-    Delivery how{.argv = {"/usr/bin/curl", "--silent", "--show-error", "--fail", "--globoff",
-                          "--output", "/dev/null", "--max-time", "10", "--data-binary", "@-",
-                          "--config", runtime::kWordsPath},
+    // --fail would take a redirect for a success. To follow it could send the message in the clear.
+    Delivery how{.argv = {kCurl, "--silent", "--show-error", "--globoff", "--output", "/dev/null",
+                          "--write-out", "\\n%{http_code}\\n", "--max-time", "10", "--data-binary",
+                          "@-", "--config", runtime::kWordsPath},
                  .input = std::move(body),
-                 .private_text = "url = \""};
+                 .private_text = "url = \"",
+                 .is_http = true};
     for (std::string& header : headers) {
         how.argv.emplace_back("--header");
         how.argv.push_back(std::move(header));
@@ -63,7 +66,7 @@ std::optional<Delivery> delivery(const std::vector<std::string>& words, const Me
     if (!is_message_way(words)) return std::nullopt;
     if (words[0] == "mail")
         return Delivery{
-            {"/usr/sbin/sendmail", "-t"},
+            {kSendmail, "-t"},
             fmt::format("To: {}\nSubject: [{}] {}\nAuto-Submitted: auto-generated\n"
                         "MIME-Version: 1.0\nContent-Type: text/plain; charset=utf-8\n"
                         "Content-Transfer-Encoding: 8bit\n\n{}",
@@ -88,11 +91,31 @@ std::optional<Delivery> delivery(const std::vector<std::string>& words, const Me
              std::string("Priority: ") + kPriority.at(static_cast<std::size_t>(message.health))},
             message.body);
     }
-    if (words[0] == "nagios")
-        return Delivery{{"/usr/bin/tee", "--append", words[3]},
-                        fmt::format("[{}] PROCESS_SERVICE_CHECK_RESULT;{};{};{};{}\n", unix_time,
-                                    words[1], words[2], static_cast<int>(message.health), subject)};
-    return std::nullopt;
+    std::string output = subject;
+    std::ranges::replace(output, '|', '/');  // Nagios takes the rest for performance data
+    return Delivery{
+        .input = fmt::format("[{}] PROCESS_SERVICE_CHECK_RESULT;{};{};{};{}\n", unix_time, words[1],
+                             words[2], static_cast<int>(message.health), output),
+        .pipe = words[3]};
+}
+
+std::string why_not_delivered(const Delivery& how, std::vector<std::string> output,
+                              const std::string& failure) {
+    std::erase(output, "");
+    unsigned code = 0;
+    if (how.is_http && !output.empty()) {
+        if (const auto number = whole_number<unsigned>(output.back())) {
+            code = *number;
+            output.pop_back();
+        }
+    }
+    if (!failure.empty() && output.empty()) return failure;
+    // curl begins with its reason, and may go on with advice.
+    if (!failure.empty()) return how.is_http ? output.front() : output.back();
+    if (!how.is_http || code / 100 == 2) return {};
+    if (code / 100 == 3)
+        return fmt::format("the server answers {}, a redirect: use the URL that it leads to", code);
+    return fmt::format("the server answers {}", code);
 }
 
 }  // namespace hb::message

@@ -3,9 +3,9 @@
 #include <signal.h>
 
 #include <algorithm>
-#include <deque>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/base/message_ways.hpp"
@@ -15,18 +15,19 @@
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/private_words.hpp"
+#include "daemons/hb-message/command_pipe.hpp"
 #include "daemons/hb-message/delivery.hpp"
 #include "daemons/hb-message/message_core.hpp"
+#include "daemons/hb-message/outbox.hpp"
 #include "daemons/programs.hpp"
 #include "daemons/skeleton/line_input.hpp"
+#include "daemons/skeleton/supervisor_link.hpp"
 
 namespace hb::message {
 namespace {
 
 constexpr Duration kDeliverWithin = 15s;
-constexpr Duration kAgain = 10s;
-constexpr unsigned kMostTries = 6;
-constexpr std::size_t kMostWaiting = 20;
+constexpr std::size_t kMostOutputLines = 20;
 
 class Sender {
   public:
@@ -39,76 +40,80 @@ class Sender {
               {.on_line = [this](std::string_view line) noexcept { core_.take(line, loop_.now()); },
                .on_read = [this](bool has_ended) noexcept { were_read(has_ended); }}),
           timer_(loop_, [this]() noexcept { go_on(); }) {}
-    void run() { loop_.run(); }
+    // False: not every message has arrived.
+    [[nodiscard]] bool run() {
+        loop_.run();
+        return !outbox_.has_lost_any();
+    }
 
   private:
     void were_read(bool has_ended) {
         has_ended_ = has_ended;
-        if (has_ended_)
-            if (auto message = core_.last(loop_.now())) keep(std::move(*message));
+        if (has_ended_) {
+            if (auto message = core_.last(loop_.now())) outbox_.put(std::move(*message));
+            outbox_.close();
+        }
         go_on();
     }
-    void keep(Message message) {
-        if (waiting_.size() == kMostWaiting) waiting_.pop_front();
-        waiting_.push_back(std::move(message));
-    }
     void go_on() {
-        if (auto message = core_.due(loop_.now())) keep(std::move(*message));
-        if (!child_ && !waiting_.empty() && loop_.now() >= not_before_) deliver();
-        if (!child_ && waiting_.empty() && has_ended_) return loop_.stop();
-        timer_.arm(
-            std::min(core_.next_deadline(), child_ || waiting_.empty() ? kForever : not_before_));
+        if (auto message = core_.due(loop_.now())) outbox_.put(std::move(*message));
+        while (outbox_.next_try() <= loop_.now())
+            deliver(outbox_.take());
+        if (outbox_.empty() && has_ended_) return loop_.stop();
+        timer_.arm(std::min(core_.next_deadline(), outbox_.next_try()));
     }
-    void deliver() {
-        const auto how = delivery(words_, waiting_.front(), loop_.wall_time().seconds);
+    void deliver(const Message& message) {
+        subject_ = message.subject;
+        how_ = delivery(words_, message, loop_.wall_time().seconds).value_or(Delivery{});
+        if (how_.argv.empty()) {
+            const Result<void> written = write_to_pipe(how_.pipe, how_.input);
+            return tried(written ? "" : written.error().text);
+        }
         auto child = runtime::ChildProcess::start(
             loop_,
-            {.argv = how->argv,
+            {.argv = how_.argv,
              .environment = {"PATH=/usr/sbin:/usr/bin:/sbin:/bin", "LC_ALL=C.UTF-8"},
-             .input = how->input,
+             .input = how_.input,
              .timeout = kDeliverWithin,
              .grace = Duration::zero(),
+             .most_lines = kMostOutputLines,
              .is_ordinary = true,
              .has_sigpipe = true,
-             .private_text = how->private_text},
+             .private_text = how_.private_text},
             {.before_exec = {},
-             .on_line = [this](std::string_view line) noexcept { said_ = redacted_(line); },
+             .on_line = [this](std::string_view line) noexcept { output_.emplace_back(line); },
              .on_exit = [this](const runtime::ExitStatus& end) noexcept { ended(end); }});
         if (child)
             child_ = std::move(*child);
         else
-            failed(child.error().text);
+            tried(child.error().text);
     }
     void ended(const runtime::ExitStatus& end) {
         child_.reset();
-        if (end.ok()) {
-            waiting_.pop_front();
-            tries_ = 0;
-        } else {
-            failed(said_.empty() ? end.to_string() : said_);
-        }
-        said_.clear();
+        const std::string why =
+            why_not_delivered(how_, std::exchange(output_, {}), end.ok() ? "" : end.to_string());
+        tried(end.ok() ? why : redacted_(why));
         go_on();
     }
-    // What is printed is in the journal, by hb-notify.
-    void failed(const std::string& why) {
-        fmt::print(stderr, "{}: not delivered: {} ({})\n", words_[0], waiting_.front().subject,
-                   why);
-        not_before_ = loop_.now() + kAgain;
-        if (++tries_ < kMostTries && !has_ended_) return;
-        waiting_.pop_front();
-        tries_ = 0;
+    // hb-notify puts the printed line into the journal, and the report into the status.
+    void tried(const std::string& why_not) {
+        outbox_.tried(why_not.empty(), loop_.now());
+        if (why_not.empty()) return supervisor_.report(std::nullopt);
+        fmt::print(stderr, "{}: not delivered: {} ({})\n", words_[0], subject_, why_not);
+        supervisor_.report(
+            HostTrouble{.kind = HostTrouble::Kind::kNotDelivered, .detail = why_not});
     }
 
     std::vector<std::string> words_;
     config::Redaction redacted_;
     MessageCore core_;
-    std::string said_;  // the last line of the child
-    std::deque<Message> waiting_;
-    unsigned tries_ = 0;
+    Outbox outbox_;
+    std::string subject_;  // these three are of the try that is under way
+    Delivery how_;
+    std::vector<std::string> output_;
     bool has_ended_ = false;
-    MonoTime not_before_{};
     runtime::EventLoop loop_;
+    skeleton::SupervisorLink supervisor_{loop_};
     skeleton::LineInput input_;
     runtime::Timer timer_;
     std::unique_ptr<runtime::ChildProcess> child_;
@@ -135,6 +140,5 @@ int hb::message_main(int argc, char** argv) {
         return 2;
     }
     ::signal(SIGPIPE, SIG_IGN);
-    message::Sender(std::move(words)).run();
-    return 0;
+    return message::Sender(std::move(words)).run() ? 0 : 1;
 }

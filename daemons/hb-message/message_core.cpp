@@ -19,8 +19,9 @@ using Json = nlohmann::json;
 
 constexpr std::size_t kMostStories = 30;
 constexpr std::size_t kMostProblems = 10;
-constexpr const char* kState = "state";  // the key of what a monitor shows
-constexpr std::size_t kLineBytes = 900;  // mail servers take 998
+constexpr const char* kState = "state";    // the key of what a monitor shows
+constexpr const char* kOutage = "outage";  // the key of the story of `outages_`
+constexpr std::size_t kLineBytes = 900;    // mail servers take 998
 constexpr std::size_t kSubjectBytes = 200;
 constexpr std::string_view kWithout = "without ";  // begins the keys of groups that run nowhere
 
@@ -114,6 +115,8 @@ void MessageCore::is_away(const Told& told) {
     const std::string label = text_of(told.json, "label");
     const std::string& shown = label.empty() ? told.group : label;
     Away& away = without_node_.try_emplace(told.group, Away{shown, told.now, {}}).first->second;
+    if (outages_.erase(told.group) == 1 && outages_.empty())
+        std::erase_if(stories_, [](const auto& s) { return s.first == kOutage; });
     const std::string state = text_of(told.json, "state");
     Story story = told.story;
     story.text = plain_text(fmt::format("{} {}: {}", shown,
@@ -179,12 +182,41 @@ void MessageCore::take_problems(const Told& told) {
             problems_.push_back(
                 fmt::format("* {}\n  {}\n", text, plain_text(text_of(one, "remedy"), kLineBytes)));
         }
+    take_outages(told);
     if (reader_ != Reader::kMonitor) return;
     std::erase_if(stories_, [](const auto& s) { return s.first == kState; });
     if (health() == sent_health_) return;
     story.weight = 0;
     story.from = told.now + kLasting;
     add(kState, story);
+}
+
+void MessageCore::take_outages(const Told& told) {
+    const std::map<std::string, std::string> before = std::exchange(outages_, {});
+    if (const auto all = told.json.find("problems"); all != told.json.end() && all->is_array())
+        for (const Json& one : *all) {
+            if (!one.is_object() || one.value("outage", Json()) != true) continue;
+            // These two keep all groups from running, and each group has its own story.
+            const std::string id = text_of(one, "id");
+            const std::string about = text_of(one, "about");
+            if (id != "starting" && id != "no-quorum" && !without_node_.contains(about))
+                outages_.try_emplace(about, plain_text(text_of(one, "text"), kLineBytes));
+        }
+    Story story = told.story;
+    const auto fresh = std::ranges::find_if(
+        outages_, [&](const auto& outage) { return !before.contains(outage.first); });
+    if (fresh != outages_.end()) {
+        story.text = fresh->second;
+        story.weight = 5;
+        story.from =
+            told.now + (is_coordinator_ || reader_ == Reader::kMonitor ? kLasting : kStill);
+        return add(kOutage, story);
+    }
+    if (!outages_.empty()) return;
+    std::erase_if(stories_, [](const auto& s) { return s.first == kOutage; });
+    if (!without_node_.empty() || !std::exchange(has_told_outage_, false)) return;
+    story.text = "all groups are served again";
+    add("served", story);
 }
 
 bool MessageCore::is_up(const std::string& group) {
@@ -228,12 +260,12 @@ std::optional<Message> MessageCore::last(MonoTime now) {
 }
 
 Health MessageCore::health() const {
-    if (!without_node_.empty()) return Health::kOutage;
+    if (!without_node_.empty() || !outages_.empty()) return Health::kOutage;
     return dead_.empty() && problems_.empty() ? Health::kGood : Health::kAtRisk;
 }
 
 std::string MessageCore::state() const {
-    std::string text = "Now all groups run.\n";
+    std::string text = outages_.empty() ? "Now all groups run.\n" : "Now there is an outage.\n";
     if (!without_node_.empty())
         text = fmt::format("Now clients are without {}.\n",
                            fmt::join(without_node_ | std::views::values | std::views::take(10) |
@@ -258,6 +290,7 @@ Message MessageCore::write(MonoTime now) {
                     .health = {}};
     for (const auto& [key, story] : told) {
         message.body += fmt::format("{}  {}\n", story.time, story.text);
+        has_told_outage_ = has_told_outage_ || key == kOutage;
         if (key.starts_with(kWithout))
             without_node_.at(key.substr(kWithout.size())).told = story.text;
     }

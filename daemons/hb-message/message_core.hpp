@@ -64,6 +64,7 @@ class MessageCore {
     void take_view(const Told& told);
     void take_snapshot(const nlohmann::json& json);
     void take_problems(const Told& told);
+    void take_outages(const Told& told);
     void is_away(const Told& told);
     // Says whether that is the end of an outage of which people were told here.
     bool is_up(const std::string& group);
@@ -87,6 +88,10 @@ class MessageCore {
     };
     std::map<std::string, Away> without_node_;  // groups that run nowhere
     std::vector<std::string> problems_;         // and what to do
+    // The verdict may find an outage although the group has an owner: clients do not reach it, its
+    // health check fails, or it runs twice. The key is the group.
+    std::map<std::string, std::string> outages_;
+    bool has_told_outage_ = false;
     std::optional<Health> sent_health_;
     std::vector<MonoTime> sent_;  // within the last kForget
 };

@@ -45,9 +45,9 @@ std::vector<Event> GroupRoles::take(const ClusterStatus& status, bool anew) {
         const std::optional<Role> role = role_in(status, group);
         if (!role) continue;
         Known& known = known_[group.name];
-        if (!anew && known.word == role->word) continue;
-        known = {group.label, role->word};
-        all.push_back(news(group.name, group.label, *role));
+        const bool is_news = anew || known.word != role->word;
+        known = {group.label, role->word, group.maintenance};
+        if (is_news) all.push_back(news(group.name, group.label, *role));
     }
     return all;
 }
@@ -55,7 +55,8 @@ std::vector<Event> GroupRoles::take(const ClusterStatus& status, bool anew) {
 std::vector<Event> GroupRoles::end() {
     std::vector<Event> all;
     for (const auto& [group, known] : known_)
-        if (known.word != "stopped") all.push_back(news(group, known.label, {"stopped", {}}));
+        if (known.word != "stopped" && (known.word != "owner" || !known.is_maintained))
+            all.push_back(news(group, known.label, {"stopped", {}}));
     known_.clear();
     return all;
 }

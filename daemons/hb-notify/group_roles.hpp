@@ -16,6 +16,7 @@ class GroupRoles {
   public:
     // What has changed since the last one, or all that is known where the listener begins anew.
     [[nodiscard]] std::vector<Event> take(const ClusterStatus& status, bool anew);
+    // The suite ends on this node. A group that runs on in maintenance keeps its owner.
     [[nodiscard]] std::vector<Event> end();
 
   private:
@@ -26,6 +27,7 @@ class GroupRoles {
     struct Known {
         std::string label;
         std::string word;
+        bool is_maintained = false;
     };
     // Nothing while a group starts or stops, or is asked for: the last word stands.
     [[nodiscard]] static std::optional<Role> role_in(const ClusterStatus& status,

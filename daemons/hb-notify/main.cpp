@@ -6,9 +6,11 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <cstdio>
 #include <memory>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "common/config/redaction.hpp"
@@ -27,11 +29,15 @@
 #include "daemons/programs.hpp"
 #include "daemons/skeleton/control_watch.hpp"
 #include "daemons/skeleton/line_command.hpp"
+#include "daemons/skeleton/supervisor_link.hpp"
 
 namespace hb::notify {
 namespace {
 
 constexpr Duration kLastLines = 2s;  // for the program, at the end
+constexpr Duration kLastStatus = 2s;  // for hb-membership to say whether the suite ends
+constexpr Duration kLastStops = 60s;  // for hb-resource to let go after the death of hb-master
+constexpr Duration kTestWithin = 30s;
 
 struct Options {
     std::string run_dir = "/run/ha-suite";
@@ -40,6 +46,7 @@ struct Options {
     std::string log = "journal";
     config::CommandWords program;  // or that
     config::SecretTexts secrets;
+    bool is_test = false;  // for `hactl notify test`
 };
 
 // hb-message hides its own words. The selectors and states of hb-role are no secrets.
@@ -64,7 +71,11 @@ std::vector<std::string> own_environment() {
 class Notifier {
   public:
     Notifier(const Options& options, log::Logger& log);
-    void run() { loop_.run(); }
+    // False: the test has failed.
+    [[nodiscard]] bool run() {
+        loop_.run();
+        return !is_test_ || feeder_->has_ended_well();
+    }
 
   private:
     [[nodiscard]] Stamp stamp() {
@@ -92,7 +103,9 @@ class Notifier {
             for (const Event& event : roles_.take(status, fresh))
                 tell(event);
         status_ = status;
+        is_connected_ = true;
         if (feeder_) look_for_problems(fresh);
+        if (is_test_) send_test();
     }
     // Their texts may have figures that change all the time.
     void look_for_problems(bool fresh) {
@@ -104,15 +117,59 @@ class Notifier {
         problems_ = std::move(problems);
         if (fresh || is_news) feeder_->push(problems_line(problems_, stamp()));
     }
+    // The status before it is the true one, so that a monitor is not told that all is well.
+    void send_test() {
+        if (has_finished_) return;
+        if (!status_)
+            feeder_->push(problems_line({{.id = "node-stopped",
+                                          .about = host_,
+                                          .text = "ha-suite does not answer on " + host_,
+                                          .remedy = "systemctl status ha-suite"}},
+                                        stamp()));
+        tell({"notify-test", Level::kError, fmt::format("test message from {}", host_), {}});
+        finish(kTestWithin);
+    }
+    // A reload ends this process, too. Only the newest status tells whether the roles end with it.
     void stop() {
         if (!feeder_) return loop_.stop();
-        for (const Event& event : roles_.end())
-            tell(event);
-        feeder_->finish(kLastLines, [this]() noexcept { loop_.stop(); });
+        if (std::exchange(is_stopping_, true)) return;
+        if (!is_connected_) return end();
+        watch_.ask_for_status();
+        patience_.arm(loop_.now() + (is_master_gone() ? kLastStops : kLastStatus));
+    }
+    void has_last_status() {
+        if (is_stopping_ && !is_master_gone()) end();
+    }
+    void has_lost_membership(const std::string& why) {
+        is_connected_ = false;
+        if (is_test_) return send_test();
+        if (is_stopping_) return end();
+        log_.log(Level::kInfo, "notify-waits", fmt::format("waiting for hb-membership ({})", why));
+    }
+    void end() {
+        if (is_master_gone() || (status_ && status_->nodes.at(rank(status_->self)).leaving))
+            for (const Event& event : roles_.end())
+                tell(event);
+        finish(kLastLines);
+    }
+    void finish(Duration grace) {
+        if (!std::exchange(has_finished_, true))
+            feeder_->finish(grace, [this]() noexcept { loop_.stop(); });
+    }
+    [[nodiscard]] bool is_master_gone() const { return ::getppid() != master_; }
+    void answer_master() {
+        if (!feeder_) return;
+        feeder_->look();
+        supervisor_.report(feeder_->trouble());
     }
 
     log::Logger& log_;
     std::string host_;
+    const bool is_test_;
+    const pid_t master_ = ::getppid();
+    bool is_connected_ = false;
+    bool is_stopping_ = false;
+    bool has_finished_ = false;
     std::uint64_t lines_ = 0;
     RcHooks rc_;
     std::optional<ClusterStatus> status_;
@@ -120,6 +177,8 @@ class Notifier {
     GroupRoles roles_;
     runtime::EventLoop loop_;
     runtime::SignalEvent terminate_;
+    runtime::Timer patience_;
+    skeleton::SupervisorLink supervisor_;
     std::unique_ptr<ProgramFeeder> feeder_;
     std::unique_ptr<HookRunner> hooks_;
     skeleton::ControlWatch watch_;
@@ -128,18 +187,24 @@ class Notifier {
 Notifier::Notifier(const Options& options, log::Logger& log)
     : log_(log),
       host_(options.host),
+      is_test_(options.is_test),
       rc_(options.host),
       terminate_(loop_, SIGTERM, [this]() noexcept { stop(); }),
+      patience_(loop_, [this]() noexcept { is_test_ ? send_test() : end(); }),
+      supervisor_(loop_, [this]() noexcept { answer_master(); }),
       watch_(loop_, "hb-notify", options.run_dir,
              {.on_status = [this](const ClusterStatus& status,
                                   bool fresh) noexcept { see(status, fresh); },
               .on_event = [this](const Event& event) noexcept { tell(event); },
-              .on_trouble =
-                  [this](const std::string& why) noexcept {
-                      log_.log(Level::kInfo, "notify-waits",
-                               fmt::format("waiting for hb-membership ({})", why));
-                  }}) {
-    const auto say = [this](const Event& event) noexcept { log_.log(event); };
+              .on_trouble = [this](const std::string& why) noexcept { has_lost_membership(why); },
+              .on_answer = [this]() noexcept { has_last_status(); }}) {
+    const auto say = [this](const Event& event) noexcept {
+        if (is_test_)
+            fmt::print(stderr, "{}\n", event.text);
+        else
+            log_.log(event);
+    };
+    if (is_test_) patience_.arm(loop_.now() + kLastStatus);
     if (!options.program.words.empty())
         feeder_ = std::make_unique<ProgramFeeder>(
             loop_, options.program, redaction_of(options), own_environment(),
@@ -155,12 +220,11 @@ int run(const Options& options) {
          .host = options.host,
          .target = options.log == "stderr" ? log::Target::kStderr : log::Target::kJournal});
     try {
-        Notifier(options, log).run();
+        return Notifier(options, log).run() ? 0 : 1;
     } catch (const std::exception& problem) {
         fmt::print(stderr, "hb-notify: {}\n", problem.what());
         return 1;
     }
-    return 0;
 }
 
 }  // namespace
@@ -179,6 +243,7 @@ int hb::notify_main(int argc, char** argv) {
                 {"run-dir", "of the suite", &options.run_dir},
                 {"rc-dir", "run the hooks there", &options.rc_dir},
                 {runtime::kWordsOption, "", &has_private_words},
+                {"test", "tell the program of a test, and end as it does", &options.is_test},
                 {"host", "this node's name", &options.host, true},
                 {"log", "journal or stderr", &options.log, false, {"journal", "stderr"}},
             },
@@ -190,7 +255,8 @@ int hb::notify_main(int argc, char** argv) {
         options.secrets = given->secrets;
         options.program = config::split_command(given->lines.front(), options.secrets);
     }
-    if (options.program.words.empty() == options.rc_dir.empty()) {
+    if (options.program.words.empty() == options.rc_dir.empty() ||
+        (options.is_test && options.program.words.empty())) {
         fmt::print(stderr, "hb-notify: either --rc-dir or a program\n");
         return runtime::kWrongUsage;
     }

@@ -31,6 +31,8 @@ ProgramFeeder::ProgramFeeder(runtime::EventLoop& loop, config::CommandWords comm
       environment_(std::move(environment)),
       on_event_(std::move(on_event)),
       queue_(kMostLines, std::move(lost_line)),
+      record_(skeleton::is_program(command_, "hb-message") ||
+              skeleton::is_program(command_, "hb-role")),
       rate_(kOutputLines, 1s),
       losses_(60s),
       writable_(loop, [this](runtime::Readiness) noexcept { feed(); }),
@@ -49,6 +51,16 @@ void ProgramFeeder::push(std::string line) {
         writable_.watch(input_.get(), runtime::Interest::kWrite);
     else
         start();
+}
+
+void ProgramFeeder::look() {
+    if (!process_) return;
+    settle();
+    if (record_.look(!queue_.empty(), queue_.delivered())) process_->signal_group(SIGKILL);
+}
+
+std::optional<HostTrouble> ProgramFeeder::trouble() const {
+    return record_.trouble().or_else([this] { return reported_; });
 }
 
 void ProgramFeeder::start() {
@@ -73,6 +85,9 @@ void ProgramFeeder::start() {
                                 .most_lines = std::numeric_limits<std::size_t>::max(),
                                 .is_ordinary = true};
         skeleton::set_command(command_, spec);
+        const auto hear = [this](const ipc::StillHere& news) noexcept { reported_ = news.trouble; };
+        if (skeleton::is_program(command_, "hb-message"))
+            link_ = skeleton::ChildLink::open(loop_, spec, hear).value_or(nullptr);
         auto started = runtime::ChildProcess::start(
             loop_, spec,
             {.on_line = [this](std::string_view line) noexcept { output(line); },
@@ -84,6 +99,7 @@ void ProgramFeeder::start() {
         problem = started.error().text;
     }
     close_input();
+    record_.failed(problem);
     pause_.ended(false, now);
     restart_.arm(pause_.not_before());
     say(Level::kError, "notify-not-run",
@@ -98,6 +114,7 @@ void ProgramFeeder::feed() noexcept {
         queue_.written(static_cast<std::size_t>(n));
     }
     writable_.cancel();
+    if (done_) input_.reset();
 }
 
 void ProgramFeeder::settle() {
@@ -120,16 +137,23 @@ void ProgramFeeder::ended(const runtime::ExitStatus& status) {
     close_input();
     const bool well = ok && queue_.delivered() > delivered_before_;
     const std::unique_ptr<runtime::ChildProcess> process = std::move(process_);
+    link_.reset();
+    reported_.reset();
+    has_ended_well_ = well;
     if (done_) {
         grace_.arm(runtime::now());
         return;
     }
     pause_.ended(well, runtime::now());
-    if (!well)
+    if (well) {
+        record_.ended_well();
+    } else {
+        const std::string how = ok ? text + " without having read anything" : text;
+        record_.failed(how);
         say(Level::kError, "notify-failed",
-            fmt::format("{} {}{}: it is started again in {} s", command_.program(), text,
-                        ok ? " without having read anything" : "",
+            fmt::format("{} {}: it is started again in {} s", command_.program(), how,
                         std::chrono::duration_cast<std::chrono::seconds>(pause_.pause()).count()));
+    }
     restart_.arm(pause_.not_before());
 }
 
@@ -143,7 +167,6 @@ void ProgramFeeder::output(std::string_view line) {
 void ProgramFeeder::finish(Duration grace, std::move_only_function<void() noexcept> done) {
     done_ = std::move(done);
     if (process_) feed();
-    close_input();
     grace_.arm(process_ ? runtime::now() + grace : runtime::now());
 }
 

@@ -8,6 +8,7 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,7 +20,9 @@
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 #include "daemons/hb-notify/line_queue.hpp"
+#include "daemons/hb-notify/program_record.hpp"
 #include "daemons/hb-notify/restart_pause.hpp"
+#include "daemons/skeleton/supervisor_link.hpp"
 
 namespace hb::notify {
 
@@ -35,6 +38,10 @@ class ProgramFeeder {
     ProgramFeeder& operator=(const ProgramFeeder&) = delete;
 
     void push(std::string line);
+    // For each question of hb-master.
+    void look();
+    [[nodiscard]] std::optional<HostTrouble> trouble() const;
+    [[nodiscard]] bool has_ended_well() const { return has_ended_well_; }
     // Its input ends; `done` is called when it has ended too, or after `grace`.
     void finish(Duration grace, std::move_only_function<void() noexcept> done);
 
@@ -54,6 +61,10 @@ class ProgramFeeder {
     OnEvent on_event_;
     LineQueue queue_;
     RestartPause pause_;
+    ProgramRecord record_;
+    std::optional<HostTrouble> reported_;  // by hb-message
+    std::unique_ptr<skeleton::ChildLink> link_;
+    bool has_ended_well_ = false;
     log::LineRate rate_;
     log::RateLimiter losses_;
     std::uint64_t delivered_before_ = 0;

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <cstdlib>
 #include <map>
 #include <memory>
 #include <string>
@@ -15,8 +16,10 @@
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/private_words.hpp"
+#include "daemons/hb-role/role_memory.hpp"
 #include "daemons/hb-role/role_scripts.hpp"
 #include "daemons/programs.hpp"
+#include "daemons/skeleton/line_command.hpp"
 #include "daemons/skeleton/line_input.hpp"
 
 namespace hb::role {
@@ -24,10 +27,19 @@ namespace {
 
 constexpr std::size_t kMostRunning = 50;  // then the oldest is killed: they never end
 
+// The scripts have no use for that variable.
+std::string take_memory_directory() {
+    const char* const given = ::getenv(skeleton::kRoleMemoryVariable);
+    std::string directory = given == nullptr ? "" : given;
+    ::unsetenv(skeleton::kRoleMemoryVariable);
+    return directory;
+}
+
 class Caller {
   public:
     explicit Caller(RoleScripts scripts)
         : scripts_(std::move(scripts)),
+          memory_(take_memory_directory(), scripts_),
           input_(loop_, {.on_line = [this](std::string_view line) noexcept { scripts_.take(line); },
                          .on_read =
                              [this](bool has_ended) noexcept {
@@ -42,6 +54,7 @@ class Caller {
 
   private:
     void go_on() {
+        memory_.keep(scripts_.known_states());
         for (std::vector<Call> calls = scripts_.due(loop_.now()); !calls.empty();
              calls = scripts_.due(loop_.now()))
             for (const Call& call : calls)
@@ -75,6 +88,7 @@ class Caller {
     }
 
     RoleScripts scripts_;
+    RoleMemory memory_;
     std::vector<std::string> environment_;
     bool has_ended_ = false;
     runtime::EventLoop loop_;

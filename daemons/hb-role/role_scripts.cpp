@@ -1,11 +1,14 @@
 #include "daemons/hb-role/role_scripts.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
 #include <utility>
+
+#include "common/base/fingerprint.hpp"
 
 namespace hb::role {
 
@@ -52,7 +55,27 @@ Result<RoleScripts> RoleScripts::read(const std::vector<std::string>& words) {
         if (script.argv.empty() || !script.argv.front().starts_with('/'))
             return failure(fmt::format("behind @{}:{} stands no program with its whole path",
                                        script.group, script.state));
+    for (Script& script : all.scripts_)
+        script.key = fmt::format(
+            "{:016x}", fingerprint64(fmt::format("{}\n{}\n{}\n{}", script.group, script.state,
+                                                 script.node, fmt::join(script.argv, "\n"))));
     return all;
+}
+
+KnownStates RoleScripts::known_states() const {
+    KnownStates states;
+    for (const Script& script : scripts_) {
+        const auto group = groups_.find(script.group_name);
+        const bool is_busy =
+            group != groups_.end() && (group->second.running || !group->second.waiting.empty());
+        states[script.key] = is_busy ? "" : script.known;
+    }
+    return states;
+}
+
+void RoleScripts::recall(const KnownStates& states) {
+    for (Script& script : scripts_)
+        if (const auto at = states.find(script.key); at != states.end()) script.known = at->second;
 }
 
 void RoleScripts::take(std::string_view line) {
@@ -69,10 +92,11 @@ void RoleScripts::take(std::string_view line) {
     if (known == kStates.end()) return;
     const std::string state(known->second);
     Group& group = groups_[name];
-    if (std::exchange(group.state, state) == state) return;
-    for (const Script& script : scripts_) {
+    for (Script& script : scripts_) {
         if (script.group != name && script.group != label) continue;
         if (!script.node.empty() && script.node != node) continue;
+        script.group_name = name;
+        if (std::exchange(script.known, state) == state) continue;
         if (script.state != kAny && script.state != state) continue;
         std::vector<std::string> argv = script.argv;
         if (script.state == kAny) std::ranges::replace(argv, kState, state);

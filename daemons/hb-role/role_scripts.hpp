@@ -22,6 +22,9 @@ struct Call {
     bool operator==(const Call&) const = default;
 };
 
+// The state that each script knows of, by a name for the script and its arguments. Empty: none.
+using KnownStates = std::map<std::string, std::string>;
+
 class RoleScripts {
   public:
     static constexpr Duration kPatience = 60s;
@@ -30,6 +33,11 @@ class RoleScripts {
     // `words`: @GROUP:STATE[@NODE] PROGRAM [ARGUMENT...], as often as wanted. STATE is MASTER,
     // BACKUP, FAULT, STOP, or `any`: then the argument STATE becomes the one that it is.
     [[nodiscard]] static Result<RoleScripts> read(const std::vector<std::string>& words);
+
+    // A script is not told again what a predecessor of this process has told it. While calls for
+    // its group are under way it knows no state, so a successor repeats what was cut off.
+    [[nodiscard]] KnownStates known_states() const;
+    void recall(const KnownStates& states);
 
     void take(std::string_view line);  // what is no line of hb-notify is passed over
     [[nodiscard]] std::vector<Call> due(MonoTime now);
@@ -41,9 +49,11 @@ class RoleScripts {
     struct Script {
         std::string group, state, node;  // no node: on all
         std::vector<std::string> argv;
+        std::string key = {};         // in KnownStates
+        std::string known = {};       // the last state of its group
+        std::string group_name = {};  // `group` may be a label
     };
     struct Group {
-        std::string state;
         std::deque<std::vector<std::string>> waiting;
         std::optional<std::uint64_t> running;  // the newest call
         MonoTime waits_until{};

@@ -17,6 +17,7 @@ constexpr std::string_view kEmptyLine = "\r\n\r\n";
 // Without the question. A server has to take a whole URL as well, as a proxy is sent one (RFC 9112,
 // 3.2.2).
 std::string_view path_in_target(std::string_view target) {
+    if (target == "*") return "/";  // OPTIONS asks so about the whole server
     target = target.substr(0, target.find('?'));
     for (const std::string_view scheme : {"http://", "https://"}) {
         const auto lower = [](unsigned char c) { return std::tolower(c); };
@@ -80,7 +81,8 @@ std::string reply(std::string_view request, const OnRequest& on_request) {
                   .text = fmt::format("the head of a request may have {} bytes\n", kMostHeadBytes)};
     } else if (first < last && line.substr(last + 1).starts_with("HTTP/1.")) {
         const std::string_view path = path_in_target(line.substr(first + 1, last - first - 1));
-        answer = method == "GET" || method == "HEAD"
+        // HAProxy checks with OPTIONS unless it is told otherwise, and goes by the status code.
+        answer = method == "GET" || method == "HEAD" || method == "OPTIONS"
                      ? on_request(decoded(path))
                      : Answer{.code = 405, .text = "nothing can be changed here\n"};
     }
@@ -89,8 +91,8 @@ std::string reply(std::string_view request, const OnRequest& on_request) {
         "Connection: close\r\nContent-Security-Policy: {}\r\nX-Content-Type-Options: nosniff\r\n"
         "X-Frame-Options: DENY\r\n\r\n{}",
         answer.code, reason_of(answer.code), answer.type, answer.text.size(),
-        answer.code == 405 ? "Allow: GET, HEAD\r\n" : "", content_policy(),
-        method == "HEAD" ? "" : answer.text);
+        answer.code == 405 || method == "OPTIONS" ? "Allow: GET, HEAD, OPTIONS\r\n" : "",
+        content_policy(), method == "HEAD" ? "" : answer.text);
 }
 
 }  // namespace hb::web

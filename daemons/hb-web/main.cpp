@@ -18,6 +18,7 @@
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "daemons/hb-web/healthz.hpp"
 #include "daemons/hb-web/incident_file.hpp"
 #include "daemons/hb-web/incidents.hpp"
 #include "daemons/hb-web/metrics.hpp"
@@ -26,6 +27,7 @@
 #include "daemons/programs.hpp"
 #include "daemons/skeleton/arguments.hpp"
 #include "daemons/skeleton/control_watch.hpp"
+#include "daemons/skeleton/supervisor_link.hpp"
 
 namespace hb::web {
 namespace {
@@ -70,9 +72,11 @@ class Site {
                  {.on_status =
                       [this](const ClusterStatus& status, bool is_fresh) noexcept {
                           if (is_fresh && said_ms_ != 0) incidents_.membership_is_back();
+                          if (is_fresh) status_.reset();
                           if (incidents_.look(status_.value_or(status), status, now()))
                               file_->changed();
                           status_ = status;
+                          healthz_.see(status, loop_.now());
                           said_ms_ = now();
                           metrics_.clear();
                       },
@@ -81,10 +85,15 @@ class Site {
                           if (incidents_.see(event, now())) file_->changed();
                           metrics_.clear();
                       },
-                  .on_trouble = [this](const std::string&) noexcept { status_.reset(); }}) {
-        for (const std::string& endpoint : options.endpoints)
-            if (const auto done = server_.listen(endpoint); !done)
-                log.log(Level::kError, "status-page", "no status page at " + done.error().text);
+                  .on_trouble = [](const std::string&) noexcept {},
+                  .on_answer = [this]() noexcept { healthz_.heard(loop_.now()); }}),
+          question_(loop_, [this]() noexcept { ask_membership(); }) {
+        for (const std::string& failure : server_.listen(options.endpoints)) {
+            log.log(Level::kError, "status-page", "no status page at " + failure);
+            supervisor_.report(
+                HostTrouble{.kind = HostTrouble::Kind::kNoStatusPage, .detail = failure});
+        }
+        ask_membership();
         leave_root(options.accounts);
         file_ = std::make_unique<IncidentFile>(loop_, log, options.state_dir, incidents_);
         must(runtime::load_syscall_filter(skeleton::row_of(skeleton::Role::kWeb).filter, false));
@@ -96,8 +105,14 @@ class Site {
         const runtime::WallTime wall = runtime::wall_time();
         return wall.seconds * 1000 + wall.nanoseconds / 1'000'000;
     }
+    // A hb-membership that hangs says as little as one that has no news.
+    void ask_membership() {
+        watch_.ask_for_a_sign();
+        question_.arm(loop_.now() + Healthz::kAskEvery);
+    }
     Answer answer(const std::string& path) {
-        if (!status_) return {.code = 503, .text = "hb-membership does not answer\n"};
+        if (!status_ || !healthz_.is_fresh(loop_.now()))
+            return {.code = 503, .text = "hb-membership does not answer\n"};
         if (path == "/")
             return {.type = "text/html; charset=utf-8",
                     .text = page(*status_, said_ms_, incidents_, now())};
@@ -108,19 +123,22 @@ class Site {
         if (!path.starts_with(kHealthz)) return {.code = 404, .text = "there is no such page\n"};
         std::string_view group = std::string_view(path).substr(kHealthz.size());
         if (group.starts_with('/')) group.remove_prefix(1);
-        HealthAnswer health = web::health(*status_, group);
+        HealthAnswer health = healthz_.answer(*status_, group, loop_.now());
         return {.code = health.code, .text = std::move(health.text)};
     }
 
     std::optional<ClusterStatus> status_;
     std::int64_t said_ms_ = 0;
+    Healthz healthz_;
     Incidents incidents_;
     std::string metrics_;  // empty: something happened since they were asked for
     runtime::EventLoop loop_;
+    skeleton::SupervisorLink supervisor_{loop_};
     std::unique_ptr<IncidentFile> file_;  // made when the ports are open and root is left
     runtime::SignalEvent terminate_;
     WebServer server_;
     skeleton::ControlWatch watch_;
+    runtime::Timer question_;
 };
 
 int serve(const Options& options) {

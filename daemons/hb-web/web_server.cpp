@@ -3,6 +3,7 @@
 #include "daemons/hb-web/web_server.hpp"
 
 #include <netinet/in.h>
+#include <poll.h>
 #include <sys/socket.h>
 
 #include <algorithm>
@@ -19,6 +20,25 @@ namespace {
 constexpr std::size_t kMostClients = 64;
 constexpr auto kLongest = std::chrono::seconds(5);  // from the connection to its end
 constexpr int kQueue = 128;
+// After a reload the hb-web of the old lines may not have ended yet.
+constexpr int kBindTries = 40;
+constexpr int kBindPauseMs = 50;
+
+// 2: every address of both families; 1: every IPv4 address; 0: one address.
+int breadth_of(const std::string& endpoint) {
+    const runtime::SocketAddress at = runtime::socket_address(endpoint);
+    if (at.any.sa_family == AF_INET6) return IN6_IS_ADDR_UNSPECIFIED(&at.v6.sin6_addr) ? 2 : 0;
+    return at.v4.sin_addr.s_addr == INADDR_ANY ? 1 : 0;
+}
+
+bool covers(const std::string& open, const std::string& endpoint) {
+    const runtime::SocketAddress a = runtime::socket_address(open);
+    const runtime::SocketAddress b = runtime::socket_address(endpoint);
+    // The port is at the same place in both families.
+    return a.v4.sin_port == b.v4.sin_port &&
+           (breadth_of(open) == 2 || (breadth_of(open) == 1 && b.any.sa_family == AF_INET) ||
+            runtime::ip_address(a) == runtime::ip_address(b));
+}
 
 }  // namespace
 
@@ -87,18 +107,38 @@ WebServer::WebServer(runtime::EventLoop& loop, OnRequest on_request)
 
 WebServer::~WebServer() = default;
 
-Result<void> WebServer::listen(const std::string& endpoint) {
+// The kernel refuses an address beside a wildcard of the same port, which answers there anyway.
+std::vector<std::string> WebServer::listen(std::vector<std::string> endpoints) {
+    std::ranges::stable_sort(endpoints, std::greater(), breadth_of);
+    std::vector<std::string> opened;
+    std::vector<std::string> failures;
+    for (const std::string& endpoint : endpoints) {
+        if (std::ranges::any_of(opened, [&](const auto& each) { return covers(each, endpoint); }))
+            continue;
+        if (const Result<void> done = open(endpoint))
+            opened.push_back(endpoint);
+        else
+            failures.push_back(done.error().text);
+    }
+    return failures;
+}
+
+Result<void> WebServer::open(const std::string& endpoint) {
     const runtime::SocketAddress at = runtime::socket_address(endpoint);
     runtime::UniqueFd socket(
         ::socket(at.any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    if (!socket) return errno_failure(endpoint);
     const int on = 1;
     const int off = 0;
     ::setsockopt(socket.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
     ::setsockopt(socket.get(), SOL_IP, IP_FREEBIND, &on, sizeof on);  // IPv6 heeds it too
     if (at.any.sa_family == AF_INET6)
         ::setsockopt(socket.get(), SOL_IPV6, IPV6_V6ONLY, &off, sizeof off);
-    if (::bind(socket.get(), &at.any, size_of(at)) != 0 || ::listen(socket.get(), kQueue) != 0)
-        return errno_failure(endpoint);
+    for (int tries = 1; ::bind(socket.get(), &at.any, size_of(at)) != 0; ++tries) {
+        if (errno != EADDRINUSE || tries == kBindTries) return errno_failure(endpoint);
+        ::poll(nullptr, 0, kBindPauseMs);
+    }
+    if (::listen(socket.get(), kQueue) != 0) return errno_failure(endpoint);
     Door& door = doors_.emplace_back(*this, std::move(socket));
     door.event.watch(door.fd.get(), runtime::Interest::kRead);
     return {};

@@ -1,9 +1,10 @@
-// WebServer: answers GET and HEAD over HTTP, one request a connection, of so many clients at most.
+// WebServer: answers over HTTP, one request a connection, of so many clients at most.
 // Who is slow or says too much is cut off, and a new client never waits for an old one.
 #pragma once
 
 #include <list>
 #include <string>
+#include <vector>
 
 #include "common/base/result.hpp"
 #include "common/runtime/event_loop.hpp"
@@ -21,9 +22,11 @@ class WebServer {
     WebServer& operator=(const WebServer&) = delete;
 
     // "127.0.0.1:9694", "[::]:9694" for both families; also an address that is not here yet.
-    [[nodiscard]] Result<void> listen(const std::string& endpoint);
+    // Returns what could not be opened, each with its reason.
+    [[nodiscard]] std::vector<std::string> listen(std::vector<std::string> endpoints);
 
   private:
+    [[nodiscard]] Result<void> open(const std::string& endpoint);
     struct Door;
     struct Client;
     void accept(int door);

@@ -19,6 +19,9 @@ namespace hb::skeleton {
 namespace {
 
 constexpr Duration kRetry = 1s;
+// hb-master keeps the socket open, so the connection waits there for the next hb-membership.
+constexpr Duration kReconnect = 10ms;
+constexpr std::uint64_t kQuestionId = 2;
 
 Result<runtime::UniqueFd> connect_to(const std::string& path) {
     sockaddr_un address{};
@@ -64,9 +67,21 @@ void ControlWatch::connect() noexcept {
         ipc::ToolToMembership(ipc::Subscribe{.id = 1, .status = true, .events = true})));
 }
 
+void ControlWatch::ask_for_status() {
+    if (channel_)
+        channel_->send(proto::encode(ipc::ToolToMembership(ipc::GetStatus{.id = kQuestionId})));
+}
+
+void ControlWatch::ask_for_a_sign() {
+    if (!channel_ || !channel_->is_open() || std::exchange(awaits_sign_, true)) return;
+    channel_->send(proto::encode(
+        ipc::ToolToMembership(ipc::GetParameter{.id = kQuestionId, .name = "deadtime"})));
+}
+
 void ControlWatch::lost(const std::string& why) {
     if (channel_) channel_->close();
-    retry_.arm(runtime::now() + kRetry);
+    retry_.arm(runtime::now() + (std::exchange(fresh_, true) ? kRetry : kReconnect));
+    awaits_sign_ = false;
     if (!std::exchange(told_, true)) callbacks_.on_trouble(why);
 }
 
@@ -80,10 +95,17 @@ void ControlWatch::received(std::string_view bytes) {
     const auto message = proto::decode<ipc::MembershipToTool>(bytes);
     if (!message) return lost("hb-membership: " + message.error().text);
     told_ = false;
-    if (const auto* status = std::get_if<ipc::Status>(&*message))
+    bool is_answer = false;
+    if (const auto* status = std::get_if<ipc::Status>(&*message)) {
         callbacks_.on_status(status->status, std::exchange(fresh_, false));
-    else if (const auto* note = std::get_if<ipc::EventNote>(&*message))
+        is_answer = status->id == kQuestionId;
+    } else if (const auto* note = std::get_if<ipc::EventNote>(&*message)) {
         callbacks_.on_event(note->event);
+    } else if (std::holds_alternative<ipc::Parameter>(*message)) {
+        awaits_sign_ = false;
+        is_answer = true;
+    }
+    if (is_answer && callbacks_.on_answer) callbacks_.on_answer();
 }
 
 }  // namespace hb::skeleton

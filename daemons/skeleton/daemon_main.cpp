@@ -97,6 +97,8 @@ class Skeleton final : public Process {
     void carry_out(ipc::ReloadAnswer& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::FilesDone& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::ProgramsOnDisk& message, std::vector<UniqueFd>& fds);
+    void carry_out(ipc::HostTroubles& message, std::vector<UniqueFd>& fds);
+    void carry_out(ipc::AreYouThere& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::Stop& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::LineOpened& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::LogLevel& message, std::vector<UniqueFd>& fds);
@@ -317,6 +319,14 @@ void Skeleton::carry_out(ipc::WitnessKept& message, std::vector<UniqueFd>&) {
 
 void Skeleton::carry_out(ipc::ProgramsOnDisk& message, std::vector<UniqueFd>&) {
     if (daemon_) daemon_->on_programs_on_disk(message);
+}
+
+void Skeleton::carry_out(ipc::HostTroubles& message, std::vector<UniqueFd>&) {
+    if (daemon_) daemon_->on_host_troubles(message);
+}
+
+void Skeleton::carry_out(ipc::AreYouThere&, std::vector<UniqueFd>&) {
+    tell_master(ipc::StillHere{});
 }
 
 void Skeleton::report_health() {

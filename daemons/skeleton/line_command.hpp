@@ -12,6 +12,9 @@
 
 namespace hb::skeleton {
 
+// Names the directory in which hb-role remembers what it has told its scripts.
+inline constexpr char kRoleMemoryVariable[] = "HA_SUITE_ROLE_MEMORY";
+
 struct PrivateLines {
     std::vector<std::string> lines;  // as written in ha.cf
     config::SecretTexts secrets;

@@ -1,5 +1,5 @@
 // What a client sends to hb-web. The reply is one well-formed answer under the policy, nothing of
-// the request gets into its head, and only GET and HEAD reach a page.
+// the request gets into its head, and only GET, HEAD and OPTIONS reach a page.
 #include <cstdint>
 #include <string>
 
@@ -26,18 +26,20 @@ int fuzz_web_request(const std::uint8_t* data, std::size_t size) {
     const std::string head = got.substr(0, end + 2), body = got.substr(end + 4);
     const std::string code = got.substr(9, 3);
     HB_ASSERT(head.contains("\r\nContent-Security-Policy: " + content_policy() + "\r\n"));
-    HB_ASSERT(head.contains("\r\nAllow: ") == (code == "405"));
+    const bool is_options = request.starts_with("OPTIONS ") || request.starts_with("OPTIONS\r\n");
+    HB_ASSERT(head.contains("\r\nAllow: ") == (code == "405" || is_options));
     HB_ASSERT(is_too_long(request) == (code == "431"));
     HB_ASSERT(asked == (code == "200" ? 1U : 0U));
     const bool is_head = request.starts_with("HEAD ") || request.starts_with("HEAD\r\n");
     HB_ASSERT(is_head ? body.empty()
                       : head.contains("Content-Length: " + std::to_string(body.size()) + "\r\n"));
     if (asked == 0) return 0;
-    HB_ASSERT(is_head || (request.starts_with("GET ") && body == path));
+    HB_ASSERT(is_head || ((is_options || request.starts_with("GET ")) && body == path));
     HB_ASSERT(path.size() < kMostHeadBytes);
     const auto as_long = [&](const std::string&) {
         return Answer{.text = std::string(path.size(), 'x')};
     };
-    HB_ASSERT(reply("HEAD / HTTP/1.1\r\n\r\n", as_long) == head + "\r\n");
+    const char* const plain = is_options ? "OPTIONS / HTTP/1.1\r\n\r\n" : "HEAD / HTTP/1.1\r\n\r\n";
+    HB_ASSERT(reply(plain, as_long).starts_with(head + "\r\n"));
     return 0;
 }

@@ -109,6 +109,7 @@ lab_stories = {
   'status page': {'file': 'status_page_test.cpp', 'cases': 'StatusPage.*'},
   'switches': {'file': 'switches_test.cpp', 'cases': 'Switches.*'},
   'timeline': {'file': 'timeline_test.cpp', 'cases': 'Timeline.*'},
+  'troubles': {'file': 'troubles_test.cpp', 'cases': 'Troubles.*:Roles.*', 'timeout': 300, 'parts': 2},
   'upgrade': {'file': 'upgrade_test.cpp', 'cases': 'Upgrade.*'},
   'watchdog': {'file': 'watchdog_test.cpp', 'cases': 'Watchdog.*', 'alone': 'Watchdog.kill_of_a_daemon*', 'parts': 2, 'long': true},
   'why': {'file': 'why_test.cpp', 'cases': 'Why.*'},

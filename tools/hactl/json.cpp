@@ -59,7 +59,9 @@ Json node_json(const NodeSummary& node) {
                           {"passes", check.answered ? Json(!check.fails) : Json(nullptr)},
                           {"since", check.answered ? Json(check.since) : Json(nullptr)},
                           {"took_us", us(check.took)},
-                          {"said", check.said}});
+                          {"said", check.said},
+                          {"stale", check.stale.empty() ? Json(nullptr) : Json(check.stale)},
+                          {"idle", check.idle}});
     return {
         {"name", node.name},
         {"status", to_string(node.status)},

@@ -8,6 +8,7 @@
 #include "tools/hactl/files.hpp"
 #include "tools/hactl/nagios.hpp"
 #include "tools/hactl/net.hpp"
+#include "tools/hactl/notify.hpp"
 #include "tools/hactl/set_up.hpp"
 #include "tools/hactl/timeline.hpp"
 #include "tools/hactl/usage.hpp"
@@ -63,6 +64,7 @@ struct Arguments {
                          .peer_files = {}};
     HealthOptions health{.config_dir = kConfigDir, .libexec_dir = own_libexec_dir(), .group = {}};
     LogLevelOptions log_level;
+    NotifyOptions notify{.config_dir = kConfigDir, .libexec_dir = own_libexec_dir(), .run_dir = {}};
     NetOptions net{.run_dir = {}, .config_dir = kConfigDir};
     WitnessOptions witness{.config_dir = kConfigDir, .words = {}};
     KeygenOptions keygen{.method = "hmac-sha256", .output = {}};
@@ -139,6 +141,15 @@ void add_force(CLI::App& command, Arguments& arguments) {
                      "also to a node where a health check fails");
 }
 
+void add_notify(CLI::App& app, NotifyOptions& o) {
+    CLI::App* notify = app.add_subcommand("notify", "the messages to people");
+    notify->require_subcommand(1);
+    CLI::App* test = notify->add_subcommand(
+        "test", "send one through each notify line of hb-message, and say whether it arrived");
+    test->add_option("--libexec-dir", o.libexec_dir, "where hb-notify is")->capture_default_str();
+    test->add_option("--config-dir", o.config_dir, "ha.cf")->capture_default_str();
+}
+
 void add_wait(CLI::App& command, Arguments& arguments) {
     command.add_flag("--wait,!--no-wait", arguments.request.wait,
                      "wait until it is true (default); --no-wait: only until it is accepted");
@@ -160,6 +171,7 @@ int run(int argc, char** argv) {
     add_set_up(app, arguments);
     add_files_of_all(app, arguments);
     add_timeline(app, arguments.timeline);
+    add_notify(app, arguments.notify);
     CLI::App* status =
         app.add_subcommand("status", "nodes, links and groups, each with its reason");
     status->add_flag("--json", arguments.status.json, "for scripts (docs/hactl-status-json.md)");
@@ -382,6 +394,8 @@ int run(int argc, char** argv) {
             arguments.reload.run_dir = arguments.init.run_dir = arguments.join.run_dir =
                 arguments.apply.run_dir = arguments.diff.run_dir = arguments.key_rotate.run_dir =
                     arguments.run_dir;
+    arguments.notify.run_dir = arguments.run_dir;
+    if (app.got_subcommand("notify")) return code(run_notify_test(arguments.notify));
     if (app.got_subcommand("init")) return code(run_init(arguments.init));
     if (app.got_subcommand("join")) return code(run_join(arguments.join));
     if (app.got_subcommand("apply")) return code(run_apply(arguments.apply));

@@ -15,6 +15,7 @@
 
 #include "common/base/cluster_state.hpp"
 #include "common/base/fields.hpp"
+#include "common/base/host_trouble.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ipc/check_memory.hpp"
 #include "common/base/ipc/files.hpp"
@@ -153,10 +154,21 @@ struct ProgramsOnDisk {
     HB_MESSAGE(ProgramsOnDisk, programs_on_disk, HB_F(are_replaced))
 };
 
+// hb-membership only: all that is wrong on this host now.
+struct HostTroubles {
+    std::vector<HostTrouble> troubles;
+    HB_MESSAGE(HostTroubles, host_troubles, HB_F(troubles, Most{HostTrouble::kMost}))
+};
+
+// hb-notify and hb-web are asked, too. The answer is StillHere.
+struct AreYouThere {
+    HB_MESSAGE(AreYouThere, are_you_there)
+};
+
 using MasterToDaemon =
     std::variant<SetupPart, NeighbourChannel, ControlSocket, LogFiles, Stop, LineOpened,
                  SettingsPart, CommitSettings, AbandonSettings, ReloadAnswer, LogLevel, WitnessKept,
-                 FilesDone, CheckerChannel, ProgramsOnDisk>;
+                 FilesDone, CheckerChannel, ProgramsOnDisk, HostTroubles, AreYouThere>;
 
 // ---- a daemon to hb-master
 
@@ -256,10 +268,16 @@ struct ReloadRequest {
     HB_MESSAGE(ReloadRequest, reload_request, HB_F(id), HB_F(dry_run), HB_F(who))
 };
 
+// The loop of this process works. hb-notify and hb-web also send it when their trouble changes.
+struct StillHere {
+    std::optional<HostTrouble> trouble;  // hb-master fills in `about`
+    HB_MESSAGE(StillHere, still_here, HB_F(trouble))
+};
+
 using DaemonToMaster =
     std::variant<Ready, RememberGeneration, Fault, CallStarted, CallFinished, LeaveDone, Alive,
                  EnlargeBuffer, OpenLine, SettingsPrepared, SettingsAdopted, ReloadRequest,
                  SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress,
-                 RememberChecks, CheckerSilent>;
+                 RememberChecks, CheckerSilent, StillHere>;
 
 }  // namespace hb::ipc

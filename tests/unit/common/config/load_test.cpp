@@ -203,6 +203,25 @@ TEST_F(Directory, WrongProgramsOfLinesAreNamedWithoutTheirArguments) {
     EXPECT_FALSE(said.contains("MARKER")) << said;
 }
 
+TEST_F(Directory, LinesOfMessagesThatCannotArriveAreNamed) {
+    write("hb-message", "#!/bin/sh\n", 0755);
+    write("plain", "");
+    for (const auto& [words, expected] : std::vector<std::pair<std::string, std::string>>{
+             {"webook https://h/MARKER", "does not know 'webook'; did you mean 'webhook'?"},
+             {"webhook htps://h/MARKER", "its URL is not of the form"},
+             {"ntfy https:/h/MARKER", "its URL is not of the form"},
+             {"mail https://h/MARKER", "its address is not of the form"},
+             {"nagios h 'a;b' /nowhere/cmd", "takes no ';'"},
+             {"nagios h s /nowhere/cmd", "there is no [/nowhere/cmd]"},
+             {"nagios h s " + dir_ + "/plain", "is no pipe"}}) {
+        write("ha.cf", "notify " + dir_ + "/hb-message " + words + "\n");
+        Diagnostics found;
+        check_system(load_directory(dir_, "node1").settings, agent_directories(dir_), found);
+        const std::string said = listing(found.sorted());
+        EXPECT_TRUE(said.contains(expected) && !said.contains("MARKER")) << words << ": " << said;
+    }
+}
+
 TEST_F(Directory, WhatLetsOthersInIsNamed) {
     write("check", "#!/bin/sh\n", 0777);
     write("ha.cf", "node node1 node2\nbcast eth1\nhealth all script " + dir_ + "/check\n", 0666);

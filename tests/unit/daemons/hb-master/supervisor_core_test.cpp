@@ -458,5 +458,33 @@ TEST_F(Supervisor, ADaemonThatIsReplacedHasNotFailed) {
     EXPECT_EQ(said_.back(), "hb-comm killed by signal 9 (Killed), respawning it");
 }
 
+TEST_F(Supervisor, ADaemonKeepsCrashingUntilOneHasLivedForAWhile) {
+    all_ready();
+    for (int death = 0; death < 4; ++death) {  // the first one ends a long life
+        EXPECT_TRUE(core_.crashing_daemons(now_).empty()) << death;
+        feed(ProgramExited{Program::kIpfail, kKilled});
+        feed(ProgramReady{Program::kIpfail});
+        wait(5s);
+    }
+    EXPECT_EQ(core_.crashing_daemons(now_).at(Program::kIpfail), kKilled.text);
+    wait(30s);
+    EXPECT_TRUE(core_.crashing_daemons(now_).empty());
+}
+
+TEST_F(Supervisor, AClientThatWasGivenUpFailsUntilAReloadTriesItAgain) {
+    use({.clients = {{"root", "/bin/false"}}, .deadtime = 800ms});
+    all_ready();
+    while (core_.wants(std::size_t{0})) {
+        feed(ClientExited{0, kKilled});
+        wait(2s);
+    }
+    wait(1h);
+    EXPECT_EQ(core_.failing_clients(now_).at(0), kKilled.text);
+    std::vector<SupervisorAction> out;
+    core_.retry_clients(now_, out);
+    EXPECT_EQ(take(std::move(out)), Lines{"start-client 0"});
+    EXPECT_TRUE(core_.failing_clients(now_).empty());
+}
+
 }  // namespace
 }  // namespace hb::master

@@ -138,6 +138,33 @@ TEST(PeerRestart, ChecksOfAnEarlierLifeAreForgotten) {
     EXPECT_TRUE(b.core.status().nodes.at(1).checks.empty());
 }
 
+TEST(HostTroubles, TravelBesideTheChecksAndOutliveHbHealth) {
+    Bench b;
+    b.hello_comm();
+    const std::vector<HostTrouble> troubles = {{HostTrouble::Kind::kDaemonSilent, "hb-health", ""}};
+    b.handle(ChecksTopic{.checks = {CheckState{}}});
+    b.handle(ipc::HostTroubles{troubles});
+    EXPECT_EQ(b.published<ChecksTopic>(),
+              (ChecksTopic{.checks = {CheckState{}}, .troubles = troubles}));
+    b.handle(HealthGone{});
+    EXPECT_EQ(b.core.status().nodes.at(0).troubles, troubles);
+    b.handle(ipc::HostTroubles{});
+    EXPECT_TRUE(b.core.status().nodes.at(0).troubles.empty());
+}
+
+TEST(HostTroubles, OfAPeerEndWithItsHbMembership) {
+    Bench b;
+    b.hello_comm();
+    FakePeer peer{.node = kB, .hears = {{kA, true}}};
+    peer.publish(Topic::kChecks, ChecksTopic{.troubles = {HostTrouble{}}});
+    b.frame(peer);
+    EXPECT_EQ(b.core.status().nodes.at(1).troubles.size(), 1U);
+    ++peer.incarnation.respawn;
+    peer.publish_view(kA);
+    b.frame(peer);
+    EXPECT_TRUE(b.core.status().nodes.at(1).troubles.empty());
+}
+
 TEST(Releases, APeerThatTellsNoVersionIsOfTheFirst) {
     Bench b;
     b.hello_comm();

@@ -3,6 +3,7 @@
 
 #include "daemons/hb-message/delivery.hpp"
 #include "daemons/hb-message/message_core.hpp"
+#include "daemons/hb-message/outbox.hpp"
 
 namespace hb::message {
 namespace {
@@ -118,6 +119,38 @@ TEST(MessageCore, AMessageEndsWithWhatIsWrongNow) {
     EXPECT_EQ(message->health, Health::kAtRisk);
 }
 
+const std::string kUnreachable =
+    told(R"("event":"problems","problems":[{"id":"group-unreachable","about":"g","outage":true,)"
+         R"("text":"clients cannot reach web","remedy":"look at the cable"}])");
+
+TEST(MessageCore, AGroupThatRunsAndIsNotServedIsAnOutage) {
+    MessageCore core;
+    core.take(kUnreachable, kBegin);
+    core.take(kNoProblem, kBegin + 9s);
+    EXPECT_EQ(core.next_deadline(), kForever) << "it has passed by itself";
+    core.take(kUnreachable, kBegin + 20s);
+    const auto message = core.due(kBegin + 30s);
+    ASSERT_TRUE(message);
+    EXPECT_EQ(message->subject, "clients cannot reach web");
+    EXPECT_EQ(message->health, Health::kOutage);
+    EXPECT_THAT(message->body, Not(HasSubstr("all groups run")));
+    core.take(kNoProblem, kBegin + 60s);
+    const auto end = core.due(kBegin + 61s);
+    ASSERT_TRUE(end);
+    EXPECT_EQ(end->subject, "all groups are served again");
+    EXPECT_EQ(end->health, Health::kGood);
+}
+
+TEST(MessageCore, AnOutageIsToldOnceAlthoughTheVerdictNamesItToo) {
+    for (const bool verdict_first : {false, true}) {
+        MessageCore core;
+        core.take(verdict_first ? kUnreachable : kBlocked, kBegin);
+        core.take(verdict_first ? kBlocked : kUnreachable, kBegin);
+        EXPECT_THAT(core.due(kBegin + 10s)->body,
+                    StartsWith("2026-12-24 10:54:37 UTC  web is down: address held\n\n"));
+    }
+}
+
 TEST(MessageCore, AMonitorHearsOfEachChangeThatLasts) {
     MessageCore core(Reader::kMonitor);
     core.take(kNoProblem, kBegin);
@@ -230,6 +263,55 @@ TEST(Delivery, OtherwiseNot) {
     EXPECT_FALSE(delivery({}, kMessage, 7));
     EXPECT_FALSE(delivery({"mail"}, kMessage, 7));
     EXPECT_FALSE(delivery({"pigeon", "home"}, kMessage, 7));
+}
+
+TEST(Delivery, ToNagiosHasNoPerformanceData) {
+    const auto how = delivery({"nagios", "pair", "cluster", "/run/cmd"}, {"n", "a|b", ""}, 7);
+    EXPECT_THAT(how->input, EndsWith(";0;a/b\n"));
+    EXPECT_EQ(how->pipe, "/run/cmd");
+}
+
+TEST(Delivery, ByHttpCountsOnlyWithASuccess) {
+    const Delivery how = *delivery({"webhook", "https://example.org/a"}, kMessage, 7);
+    EXPECT_EQ(why_not_delivered(how, {"", "204"}, ""), "");
+    EXPECT_THAT(why_not_delivered(how, {"", "301"}, ""), HasSubstr("301, a redirect"));
+    EXPECT_EQ(why_not_delivered(how, {"", "500"}, ""), "the server answers 500");
+    EXPECT_NE(why_not_delivered(how, {}, ""), "");
+    EXPECT_EQ(why_not_delivered(how, {"curl: (60) no trust", "advice", "", "000"}, "exited"),
+              "curl: (60) no trust");
+    EXPECT_EQ(why_not_delivered(how, {"", "200"}, "killed"), "killed");
+}
+
+TEST(MessageOutbox, TriesTheNewestMessageUntilItArrives) {
+    Outbox outbox;
+    outbox.put({.subject = "old"});
+    MonoTime now{1000s};
+    for (int i = 0; i < 100; ++i) {
+        EXPECT_EQ(outbox.take().subject, "old");
+        EXPECT_EQ(outbox.next_try(), kForever);
+        outbox.tried(false, now);
+        EXPECT_GE(outbox.next_try(), now + Outbox::kAgain);
+        ASSERT_LE(outbox.next_try(), now + Outbox::kLongestPause);
+        now = outbox.next_try();
+    }
+    outbox.put({.subject = "new"});
+    EXPECT_LT(outbox.next_try(), now);
+    EXPECT_EQ(outbox.take().subject, "new");
+    outbox.tried(true, now);
+    EXPECT_TRUE(outbox.empty() && outbox.has_lost_any());
+}
+
+TEST(MessageOutbox, AtTheEndTriesEachOnce) {
+    Outbox outbox;
+    outbox.put({});
+    outbox.put({});
+    outbox.close();
+    for (const bool has_arrived : {false, true}) {
+        EXPECT_EQ(outbox.next_try(), MonoTime{});
+        static_cast<void>(outbox.take());
+        outbox.tried(has_arrived, MonoTime{1000s});
+    }
+    EXPECT_TRUE(outbox.empty() && outbox.has_lost_any());
 }
 
 }  // namespace

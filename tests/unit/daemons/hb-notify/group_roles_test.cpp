@@ -85,5 +85,12 @@ TEST_F(GroupRolesTest, OneThatIsGoneIsNotForThisNode) {
     EXPECT_EQ(words(roles_.take(status_, false)), "");
 }
 
+TEST_F(GroupRolesTest, AGroupThatRunsOnInMaintenanceKeepsItsOwner) {
+    EXPECT_EQ(told(GroupState::kRunning), "owner");
+    group().maintenance = here().leaving = true;
+    EXPECT_EQ(told(GroupState::kRunning), "");
+    EXPECT_EQ(words(roles_.end()), "");
+}
+
 }  // namespace
 }  // namespace hb::notify

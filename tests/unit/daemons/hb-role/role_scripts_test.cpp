@@ -93,5 +93,23 @@ TEST(RoleScripts, SayWhatIsWrong) {
     EXPECT_THAT(why({"@web:MASTER", "n.sh"}), HasSubstr("its whole path"));
 }
 
+TEST(RoleScripts, ASuccessorTellsOnlyThoseThatDoNotKnow) {
+    RoleScripts first = scripts({"@web:any", "/any.sh", "STATE"});
+    first.take(role("g", "owner"));
+    ASSERT_EQ(first.due(kBegin).size(), 1U);
+    const KnownStates cut_off = first.known_states();
+    first.ended(1);
+    const auto calls_after = [](const KnownStates& known, const std::string& word) {
+        RoleScripts next = scripts({"@web:any", "/any.sh", "STATE", "@web:MASTER", "/new.sh"});
+        next.recall(known);
+        next.take(role("g", word));
+        return next.due(kBegin);
+    };
+    EXPECT_THAT(calls_after(first.known_states(), "owner"), ElementsAre(Call{1, {"/new.sh"}}));
+    EXPECT_THAT(calls_after(first.known_states(), "standby"),
+                ElementsAre(Call{1, {"/any.sh", "BACKUP"}}));
+    EXPECT_THAT(calls_after(cut_off, "owner"), ElementsAre(Call{1, {"/any.sh", "MASTER"}}));
+}
+
 }  // namespace
 }  // namespace hb::role

@@ -39,7 +39,8 @@ TEST(HttpReply, RefusesWhatItDoesNotKnow) {
 }
 
 TEST(HttpReply, NamesTheMethodsThatItAllows) {
-    EXPECT_THAT(reply("PUT / HTTP/1.1\r\n\r\n", echo), HasSubstr("\r\nAllow: GET, HEAD\r\n"));
+    EXPECT_THAT(reply("PUT / HTTP/1.1\r\n\r\n", echo),
+                HasSubstr("\r\nAllow: GET, HEAD, OPTIONS\r\n"));
 }
 
 TEST(HttpReply, TakesAWholeUrl) {
@@ -65,6 +66,13 @@ TEST(HttpReply, LetsABrowserRunOnlyThePagesOwnScript) {
                              "frame-ancestors 'none'", "\r\nX-Content-Type-Options: nosniff\r\n"})
         EXPECT_THAT(got, HasSubstr(part));
     EXPECT_THAT(got, Not(HasSubstr("unsafe")));
+}
+
+TEST(HttpReply, AnswersTheDefaultCheckOfHaproxy) {
+    EXPECT_THAT(reply("OPTIONS /healthz/web HTTP/1.0\r\n\r\n", echo), EndsWith("\n/healthz/web"));
+    EXPECT_THAT(reply("OPTIONS * HTTP/1.1\r\n\r\n", echo), EndsWith("\n/"));
+    const auto no = [](const std::string&) { return Answer{.code = 503}; };
+    EXPECT_THAT(reply("OPTIONS /healthz HTTP/1.0\r\n\r\n", no), StartsWith("HTTP/1.1 503 "));
 }
 
 }  // namespace

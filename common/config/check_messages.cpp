@@ -1,0 +1,91 @@
+#include "common/config/check_messages.hpp"
+
+#include <fmt/format.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "common/base/message_ways.hpp"
+#include "common/config/command_words.hpp"
+#include "common/config/suggest.hpp"
+#include "common/config/values.hpp"
+
+namespace hb::config {
+
+namespace {
+
+using Reasons = std::vector<std::string>;
+
+// Only a misspelt way is quoted: any other word may be a secret.
+std::string why_no_message_way(std::span<const std::string> words) {
+    constexpr std::array<std::string_view, 4> kWays = {"mail", "webhook", "ntfy", "nagios"};
+    const std::string_view meant = words.empty() ? "" : closest(words[0], kWays);
+    if (meant.empty() || meant == words[0]) return fmt::format("it wants {}", kMessageWays);
+    return fmt::format("it does not know '{}'; did you mean '{}'?", words[0], meant);
+}
+
+void check_message_url(const std::string& url, Reasons& reasons) {
+    const std::string lower = to_lower(url);
+    const std::size_t scheme = lower.find("://");
+    // curl takes a URL without a scheme for HTTP.
+    const std::size_t host = scheme == std::string::npos ? 0 : scheme + 3;
+    if ((host != 0 && !lower.starts_with("http://") && !lower.starts_with("https://")) ||
+        host == url.size() || url[host] == '/' || url.contains(' ') ||
+        (host == 0 && (lower.starts_with("http:") || lower.starts_with("https:") ||
+                       lower.starts_with("http/") || lower.starts_with("https/"))))
+        reasons.emplace_back("its URL is not of the form https://HOST/PATH");
+    if (::access(kCurl, X_OK) != 0)
+        reasons.push_back(fmt::format("there is no {}: install curl", kCurl));
+}
+
+void check_nagios_words(std::span<const std::string> words, bool has_user, Reasons& reasons) {
+    if (words[1].contains(';') || words[2].contains(';'))
+        reasons.emplace_back("Nagios takes no ';' in the name of a host or a service");
+    const std::string& path = words[3];
+    struct stat pipe{};
+    if (!path.starts_with('/')) {
+        reasons.push_back(fmt::format("[{}] is no whole path of a command file", path));
+    } else if (::stat(path.c_str(), &pipe) != 0) {
+        if (errno == ENOENT)
+            reasons.push_back(
+                fmt::format("there is no [{}]; Nagios makes it when it runs with "
+                            "check_external_commands=1",
+                            path));
+    } else if (!S_ISFIFO(pipe.st_mode)) {
+        reasons.push_back(fmt::format("[{}] is no pipe: remove it, and restart Nagios", path));
+    } else if (!has_user && (pipe.st_mode & S_IWOTH) == 0) {
+        reasons.push_back(
+            fmt::format("it may not write to [{}]: name its owner: notify nagios ...", path));
+    }
+}
+
+}  // namespace
+
+void check_message_line(const NotifyLine& line, Diagnostics& diagnostics) {
+    const CommandWords command = split_command(line.command, line.secrets);
+    if (command.needs_shell() || !command.program().ends_with("/hb-message")) return;
+    const auto words = std::span(command.words).subspan(1);
+    Reasons reasons;
+    if (!is_message_way(words))
+        reasons.push_back(why_no_message_way(words));
+    else if (words[0] == "nagios")
+        check_nagios_words(words, !line.user.empty(), reasons);
+    else if (words[0] != "mail")
+        check_message_url(words[1], reasons);
+    else if (words[1].contains("://") || words[1].empty() || words[1].ends_with('@') ||
+             words[1].starts_with('@'))
+        reasons.emplace_back("its address is not of the form USER or USER@DOMAIN");
+    else if (::access(kSendmail, X_OK) != 0)
+        reasons.push_back(
+            fmt::format("there is no {}: install a mail server, or msmtp-mta", kSendmail));
+    for (const std::string& reason : reasons)
+        diagnostics.warning(line.position, "notify: hb-message sends nothing: " + reason);
+}
+
+}  // namespace hb::config

@@ -1,0 +1,64 @@
+#include "common/status/host_problems.hpp"
+
+#include <fmt/format.h>
+
+#include "common/base/assert.hpp"
+
+namespace hb {
+
+Problem problem_of(const HostTrouble& trouble, const std::string& node) {
+    const auto problem = [&](const char* id, const std::string& text, const char* advice) {
+        return Problem{.id = id,
+                       .about = node,
+                       .text = trouble.detail.empty() ? text : text + ": " + trouble.detail,
+                       .remedy = fmt::format("on {}: {}", node, advice)};
+    };
+    const std::string& about = trouble.about;
+    using enum HostTrouble::Kind;
+    switch (trouble.kind) {
+        case kNotifyFails:
+            return problem("notify-fails",
+                           fmt::format("the notify program {} keeps failing on {}", about, node),
+                           "'hactl check' and 'journalctl -u ha-suite' say why");
+        case kNotDelivered:
+            return problem("messages-undelivered",
+                           fmt::format("{} on {} cannot deliver its messages", about, node),
+                           "repair the receiver or the notify line, then: hactl notify test");
+        case kProgramFails:
+            return problem("program-fails", fmt::format("{} keeps failing on {}", about, node),
+                           "'journalctl -u ha-suite' says why; repair that, then: hactl reload");
+        case kNoStatusPage:
+            return problem("no-status-page", fmt::format("{} cannot open its status page", node),
+                           "free the port or change the status_page line, then: hactl reload");
+        case kBadFiles:
+            return problem(
+                "files-broken",
+                fmt::format("ha-suite would not start again on {}, because of an error at {}", node,
+                            about),
+                "hactl check");
+        case kFilesUnread:
+            return problem("files-unreadable",
+                           fmt::format("{} cannot read its configuration in {}", node, about),
+                           "see whether that disk hangs, then: hactl check");
+        case kRotationInterrupted:
+            return problem(
+                "rotation-interrupted",
+                fmt::format("a key rotation was interrupted, and {} still accepts the old key",
+                            node),
+                "hactl key rotate");
+        case kDaemonSilent:
+            return problem("daemon-silent", fmt::format("{} does not answer on {}", about, node),
+                           "hb-master replaces it; if this lasts, look for a disk that hangs");
+        case kDaemonCrashes:
+            return problem("daemon-crashes", fmt::format("{} keeps crashing on {}", about, node),
+                           "journalctl -u ha-suite");
+        case kUnknown:
+            return problem("host-trouble",
+                           fmt::format("{} reports a problem that this version does not know{}",
+                                       node, about.empty() ? "" : fmt::format(" ({})", about)),
+                           "hactl status");
+    }
+    HB_UNREACHABLE();
+}
+
+}  // namespace hb

@@ -1,0 +1,159 @@
+#include "daemons/hb-master/trouble_watch.hpp"
+
+#include <fmt/format.h>
+#include <signal.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "common/status/host_problems.hpp"
+
+namespace hb::master {
+
+namespace {
+
+// Only the node on which `hactl key rotate` runs could know that it still does. Its steps follow
+// each other within a second, so all nodes go by the time since the last one.
+constexpr unsigned kRotationRestsAtMost = 4;
+
+}  // namespace
+
+TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, SignalClient signal_client)
+    : suite_(suite),
+      orders_(orders),
+      signal_client_(std::move(signal_client)),
+      silence_(!suite.prepared.loaded.settings.watchdog.empty()),
+      files_(suite, orders, [this] { update(); }),
+      timer_(suite.loop, [this]() noexcept { look(); }) {
+    timer_.arm(runtime::now() + SilenceCore::kBetweenLooks);
+}
+
+void TroubleWatch::daemon_started(Program program) {
+    silence_.started(program);
+    if (program == Program::kMembership && !told_.empty()) tell();
+}
+
+void TroubleWatch::daemon_answered(Program program) {
+    silence_.answered(program);
+    update();
+}
+
+void TroubleWatch::client_starts(std::size_t client, runtime::ChildSpec& start) {
+    auto link = skeleton::ChildLink::open(suite_.loop, start,
+                                          [this, client](const ipc::StillHere& answer) noexcept {
+                                              silence_.answered(client);
+                                              clients_.at(client).trouble = answer.trouble;
+                                              update();
+                                          });
+    if (!link) return suite_.log.log(Level::kError, "no-channel", link.error().text);
+    clients_[client] = {.link = std::move(*link)};
+    silence_.started(client);
+}
+
+void TroubleWatch::client_ended(std::size_t client) {
+    silence_.ended(client);
+    clients_.erase(client);
+}
+
+// hb-web has given up the right to open a port, so only a new one can try again.
+void TroubleWatch::reloaded() {
+    for (const auto& [place, client] : clients_)
+        if (client.trouble && client.trouble->kind == HostTrouble::Kind::kNoStatusPage)
+            signal_client_(place, SIGTERM);
+    if (files_.trouble()) files_.judge_soon();
+    if (rotation_rests_ > kRotationRestsAtMost) look_at_rotation();
+    update();
+}
+
+// While the suite stops, SupervisorCore has limits of its own.
+void TroubleWatch::look() noexcept {
+    if (suite_.core.is_stopping()) return;
+    timer_.arm(runtime::now() + SilenceCore::kBetweenLooks);
+    for (const Program program : kStartOrder)
+        if (!suite_.core.wants(program)) silence_.forget(program);
+    for (std::size_t client = 0; client < suite_.prepared.clients.size(); ++client)
+        if (!suite_.core.wants(client)) silence_.forget(client);
+    const SilenceCore::Look look = silence_.look(runtime::now());
+    for (const Watched who : look.ask)
+        ask(who);
+    for (const Watched who : look.replace)
+        replace(who);
+    look_at_rotation();
+    update();
+}
+
+void TroubleWatch::ask(Watched who) {
+    if (const Program* const program = std::get_if<Program>(&who)) {
+        if (DaemonProcess* daemon = suite_.find(*program)) daemon->send(ipc::AreYouThere{});
+    } else if (const auto at = clients_.find(std::get<std::size_t>(who)); at != clients_.end()) {
+        at->second.link->ask();
+    }
+}
+
+void TroubleWatch::replace(Watched who) {
+    suite_.log.log(Level::kError, "daemon-hangs",
+                   fmt::format("{} does not answer: killing it", name_of(who)),
+                   {{"HB_PROGRAM", name_of(who)}});
+    if (const std::size_t* const client = std::get_if<std::size_t>(&who))
+        signal_client_(*client, SIGKILL);
+    else if (DaemonProcess* daemon = suite_.find(std::get<Program>(who)))
+        daemon->kill();
+}
+
+// Once it counts as interrupted, it does so until the rotation is through.
+void TroubleWatch::look_at_rotation() {
+    const config::SharedFile* const keys = suite_.prepared.loaded.texts.find(config::kAuthkeysFile);
+    const std::uint64_t count = suite_.prepared.files.seen.count;
+    const bool has_moved = std::exchange(files_count_, count) != count || orders_.is_writing();
+    if (keys == nullptr || !keys->text.contains(config::kRotationMark))
+        rotation_rests_ = 0;
+    else if (rotation_rests_ <= kRotationRestsAtMost)
+        rotation_rests_ = has_moved ? 1 : rotation_rests_ + 1;
+}
+
+std::string TroubleWatch::name_of(Watched who) const {
+    if (const Program* const program = std::get_if<Program>(&who)) return to_string(*program);
+    return suite_.prepared.clients.at(std::get<std::size_t>(who)).name;
+}
+
+std::vector<HostTrouble> TroubleWatch::troubles() const {
+    using enum HostTrouble::Kind;
+    const MonoTime now = runtime::now();
+    std::vector<HostTrouble> all;
+    for (const Watched who : silence_.silent())
+        all.push_back({.kind = kDaemonSilent, .about = name_of(who)});
+    for (const auto& [program, end] : suite_.core.crashing_daemons(now))
+        all.push_back({kDaemonCrashes, name_of(program), end});
+    if (files_.trouble()) all.push_back(*files_.trouble());
+    if (rotation_rests_ > kRotationRestsAtMost) all.push_back({.kind = kRotationInterrupted});
+    for (const auto& [place, client] : clients_)
+        if (client.trouble && suite_.core.wants(place))
+            all.push_back({client.trouble->kind, suite_.prepared.clients.at(place).works_for,
+                           client.trouble->detail});
+    for (const auto& [place, end] : suite_.core.failing_clients(now))
+        all.push_back({kProgramFails, name_of(place), end});
+    if (all.size() > HostTrouble::kMost) all.resize(HostTrouble::kMost);
+    return all;
+}
+
+void TroubleWatch::update() {
+    std::vector<HostTrouble> now = troubles();
+    if (now == told_) return;
+    for (const HostTrouble& trouble : now) {
+        const auto is_same = [&](const HostTrouble& other) {
+            return other.kind == trouble.kind && other.about == trouble.about;
+        };
+        if (std::ranges::none_of(told_, is_same))
+            suite_.log.log(Level::kWarn, "host-trouble",
+                           problem_of(trouble, suite_.prepared.loaded.own_node).text);
+    }
+    told_ = std::move(now);
+    tell();
+}
+
+void TroubleWatch::tell() {
+    if (DaemonProcess* membership = suite_.find(Program::kMembership))
+        membership->send(ipc::HostTroubles{told_});
+}
+
+}  // namespace hb::master

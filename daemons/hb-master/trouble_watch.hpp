@@ -1,0 +1,60 @@
+// TroubleWatch: collects what is wrong on this host (common/base/host_trouble.hpp), and keeps
+// hb-membership told. It asks the suite's processes whether they are there, and kills those that
+// SilenceCore gives up; SupervisorCore then starts their successors.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <memory>
+#include <optional>
+#include <vector>
+
+#include "daemons/hb-master/files_watch.hpp"
+#include "daemons/hb-master/silence_core.hpp"
+#include "daemons/hb-master/suite.hpp"
+#include "daemons/skeleton/supervisor_link.hpp"
+
+namespace hb::master {
+
+class TroubleWatch {
+  public:
+    using SignalClient = std::move_only_function<void(std::size_t client, int signal)>;
+    TroubleWatch(Suite& suite, const FileOrders& orders, SignalClient signal_client);
+
+    void daemon_started(Program program);
+    void daemon_answered(Program program);
+    void daemon_ended(Program program) { silence_.ended(program); }
+    // Before its start: one of our own programs gets its channel.
+    void client_starts(std::size_t client, runtime::ChildSpec& start);
+    void client_ended(std::size_t client);
+    void reloaded();
+    void check() noexcept { files_.check(); }
+
+  private:
+    struct Client {
+        std::unique_ptr<skeleton::ChildLink> link;
+        std::optional<HostTrouble> trouble;  // as it said last
+    };
+
+    void look() noexcept;
+    void ask(Watched who);
+    void replace(Watched who);
+    void look_at_rotation();
+    [[nodiscard]] std::string name_of(Watched who) const;
+    [[nodiscard]] std::vector<HostTrouble> troubles() const;
+    void update();
+    void tell();
+
+    Suite& suite_;
+    const FileOrders& orders_;
+    SignalClient signal_client_;
+    SilenceCore silence_;
+    FilesWatch files_;
+    std::map<std::size_t, Client> clients_;
+    unsigned rotation_rests_ = 0;  // looks since the last step of a rotation that is not through
+    std::uint64_t files_count_ = 0;
+    std::vector<HostTrouble> told_;
+    runtime::Timer timer_;
+};
+
+}  // namespace hb::master

@@ -1,0 +1,86 @@
+#include "tools/hactl/notify.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <optional>
+#include <utility>
+
+#include "common/config/load.hpp"
+#include "common/runtime/child_process.hpp"
+#include "common/runtime/privileges.hpp"
+#include "daemons/hb-master/clients.hpp"
+#include "daemons/hb-master/start.hpp"
+
+namespace hb::hactl {
+
+namespace {
+
+using control::ExitCode;
+
+ExitCode cannot_test_messages(ExitCode code, const std::string& why) {
+    fmt::print(stderr, "hactl notify test: {}\n", why);
+    return code;
+}
+
+// Says how it went. hb-notify ends by itself in time, and has hidden the secrets in what it prints.
+bool send_test_message(runtime::ChildSpec start, const std::string& line) {
+    start.argv.emplace_back("--test");
+    start.capture_output = true;
+    runtime::EventLoop loop;
+    std::string output;
+    std::optional<bool> has_arrived;
+    const auto child = runtime::ChildProcess::start(
+        loop, start,
+        {.on_line = [&](std::string_view text) noexcept { output += fmt::format("  {}\n", text); },
+         .on_exit = [&](const runtime::ExitStatus& end) noexcept { has_arrived = end.ok(); }});
+    if (!child) output = fmt::format("  {}\n", child.error().text);
+    while (child && !has_arrived)
+        loop.wait();
+    fmt::print("{}: {}\n{}", line, has_arrived == true ? "delivered" : "NOT delivered", output);
+    std::fflush(stdout);
+    return has_arrived == true;
+}
+
+}  // namespace
+
+ExitCode run_notify_test(const NotifyOptions& options) {
+    if (::geteuid() != 0)
+        return cannot_test_messages(ExitCode::kRefused,
+                                    "only root can send as the users of the lines");
+    config::Loaded loaded = config::load_directory(options.config_dir);
+    config::wipe(loaded);
+    if (!loaded.ok())
+        return cannot_test_messages(ExitCode::kBadConfig, "the files have errors: hactl check");
+    const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
+    if (!accounts) return cannot_test_messages(ExitCode::kBadConfig, accounts.error().text);
+    if (master::find_program(options.libexec_dir, "hb-notify").empty())
+        return cannot_test_messages(ExitCode::kNotRunning,
+                                    "there is no hb-notify in " + options.libexec_dir);
+    for (const config::NotifyLine& line : loaded.settings.notify)
+        if (!line.user.empty() && !runtime::login_of(line.user))
+            return cannot_test_messages(ExitCode::kBadConfig,
+                                        fmt::format("{}: there is no user '{}' here",
+                                                    config::to_string(line.position), line.user));
+    const master::Options suite{.config_dir = options.config_dir,
+                                .run_dir = options.run_dir,
+                                .libexec_dir = options.libexec_dir};
+    log::Logger log({.daemon = "hactl", .host = loaded.own_node});
+    std::size_t lines = 0;
+    std::size_t delivered = 0;
+    for (master::RespawnClient& client : master::clients_of(suite, loaded, *accounts, log)) {
+        if (!client.message_line) continue;
+        ++lines;
+        client.start.environment = master::client_environment(suite, loaded);
+        const config::Position& at = loaded.settings.notify.at(*client.message_line).position;
+        if (send_test_message(std::move(client.start),
+                              fmt::format("{}:{}: {}", at.file, at.line, client.works_for)))
+            ++delivered;
+    }
+    if (lines == 0)
+        return cannot_test_messages(ExitCode::kRefused, "ha.cf has no notify line of hb-message");
+    return delivered == lines ? ExitCode::kDone : ExitCode::kTrouble;
+}
+
+}  // namespace hb::hactl

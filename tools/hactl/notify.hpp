@@ -1,0 +1,19 @@
+// hactl notify test: sends one message through each `notify` line of hb-message on this node. It
+// starts hb-notify as hb-master does, so program, user, words and environment are the same.
+#pragma once
+
+#include <string>
+
+#include "tools/control/exit_code.hpp"
+
+namespace hb::hactl {
+
+struct NotifyOptions {
+    std::string config_dir;
+    std::string libexec_dir;  // where hb-notify is
+    std::string run_dir;
+};
+
+[[nodiscard]] control::ExitCode run_notify_test(const NotifyOptions& options);
+
+}  // namespace hb::hactl

@@ -27,6 +27,7 @@ struct GroupSpec {
     bool has_address = true;    // then resource 0 is the address
     std::size_t resources = 1;  // the others are services: they live in no network
     IpAddress address;
+    [[nodiscard]] std::size_t first_service() const { return has_address ? 1 : 0; }
     // As haresources names that resource.
     [[nodiscard]] std::string word(std::size_t resource) const {
         return has_address && resource == 0 ? address.to_string()
@@ -45,7 +46,8 @@ struct AgentTimes {
     unsigned restarts = 2;
     Duration restart_window{20s};
     bool copies_are_watched = false;
-    bool are_scripts = false;  // services: their status is not trusted from the beginning
+    bool are_scripts = false;     // services: their status is not trusted from the beginning
+    bool have_no_status = false;  // these scripts never say that they run, nor that they do not
 };
 
 // What is dropped at the level of the simulator, where the rule is carried out by the world around
@@ -59,6 +61,7 @@ struct WorldRulesDropped {
     bool g9_nodes_only = false;   // whoever asks is taken for a node that wants the address
     bool t10_shows = false;       // a script that says "stopped" after its start is not believed
     bool t4_made = false;         // a check that could not be made counts as failed
+    bool owner_check = false;     // a check with on=owner passes whatever its service does
     std::set<std::string> findings;  // the verdict does not have those with these ids
 };
 
@@ -99,6 +102,7 @@ struct ClusterConfig {
     // the nodes are and whether or not a group has an address.
     bool always_one_owner = false;
     bool health = false;               // every node checks the services of all groups
+    bool owner_check = false;  // with `health`: the owner asks the first service of the first group
     bool fencing = false;
     std::optional<Duration> watchdog;     // of every node; its timeout
     bool watchdog_evidence = true;        // it is declared as evidence (G5)

@@ -282,9 +282,13 @@ void Faults::agents(FaultKind kind) {
         const std::size_t resource =
             cluster_.world().prng().index(cluster_.config().groups[group].resources);
         const int times = kind == FaultKind::kDies ? 1 : 6;
+        const bool hangs = cluster_.config().owner_check && group == 0 &&
+                           resource == cluster_.config().groups[0].first_service();
         Duration when{};
         for (int i = 0; i < times; i++) {
-            undo(when, [&n, group, resource] { n.kernel().dies(group, resource); });
+            undo(when, [&n, group, resource, hangs] {
+                hangs ? n.kernel().hang_service(group) : n.kernel().dies(group, resource);
+            });
             when += cluster_.config().agents.monitor * 2;
         }
         return;

@@ -11,13 +11,17 @@ void HealthChecks::start(const config::HealthCheck& check, Done done) {
     // What makes it may have died.
     const bool is_made = !node_.cluster().world().prng().chance(20);
     const bool counts = node_.cluster().config().drop_world.t4_made;
-    const bool hangs = node_.is_ill() && node_.cluster().world().prng().chance(200);
+    const auto fails = [&node = node_, on_owner = check.on_owner] {
+        if (!on_owner) return node.is_ill();
+        return node.kernel().service_hangs(0) && !node.cluster().config().drop_world.owner_check;
+    };
+    const bool hangs = fails() && node_.cluster().world().prng().chance(200);
     const Duration takes =
         hangs ? check.timeout : node_.cluster().world().prng().between(100us, check.timeout / 2);
     node_.post(Kind::kHealth, node_.life(Kind::kHealth), takes,
-               [&node = node_, is_made, counts, hangs, done = std::move(done)](auto&&...) {
+               [fails, is_made, counts, hangs, done = std::move(done)](auto&&...) {
                    if (!is_made) return done({"its process does not answer", counts});
-                   done({!node.is_ill() ? "" : hangs ? "no answer in time" : "Connection refused"});
+                   done({!fails() ? "" : hangs ? "no answer in time" : "Connection refused"});
                });
 }
 

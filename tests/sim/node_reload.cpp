@@ -60,6 +60,11 @@ ipc::Setup Node::setup(Kind k) const {
                             .timeout = c.deadtime / 20,
                             .fall = 2,
                             .rise = 2});
+    if (c.owner_check && !t.without.contains(c.groups[0].name)) {
+        s.health.push_back(s.health.front());
+        s.health.back().groups = {c.groups[0].name};
+        s.health.back().on_owner = true;
+    }
     // As configuration.md advises: longer than it takes to switch a node off.
     s.fencing.delay = c.deadtime / 2 + c.fence.longest() * 2;
     // Two levels: what the first cannot do, the second tries.

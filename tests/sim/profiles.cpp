@@ -47,7 +47,6 @@ Profile wishes_without_comm() {
     return base(2, 3, {{F::kStandby, 10}, {F::kTakeover, 4}, {F::kKillComm, 10}});
 }
 
-// Half of the groups have no address: only the vote keeps them from running twice.
 // Little happens before VerdictTrial, which brings its own faults.
 Profile verdicts() {
     Profile p = base(2, 2, {{F::kMove, 1}});
@@ -59,6 +58,36 @@ Profile verdicts() {
         c.health = true;
         c.witness = c.links == 1 && !c.fencing && !c.ping_nodes;
         if (c.witness) c.keepalive = c.deadtime / 8;
+    };
+    return p;
+}
+
+Profile verdicts_on_resources() {
+    Profile p = base(2, 2, {{F::kMove, 1}});
+    p.faults_low = 0;
+    p.faults_high = 1;
+    p.max_groups = 2;
+    p.adjust = [](ClusterConfig& c) {
+        c.groups[0].resources = 2;
+        c.agents.copies_are_watched = true;
+        c.agents.timeout = c.deadtime * 60;  // a call that hangs outlasts the trial
+        c.agents.are_scripts = c.agents.have_no_status = c.link_on_service;
+    };
+    return p;
+}
+
+Profile owner_checks() {
+    Profile p = base(2, 3,
+                     {{F::kDies, 12},
+                      {F::kDiesOften, 4},
+                      {F::kPowerOff, 2},
+                      {F::kStopStart, 2},
+                      {F::kKillResource, 3},
+                      {F::kKillMembership, 2},
+                      {F::kMove, 3}});
+    p.adjust = [](ClusterConfig& c) {
+        c.groups[0].resources = 2;
+        c.health = c.owner_check = true;
     };
     return p;
 }
@@ -94,6 +123,7 @@ Profile applies() {
     return p;
 }
 
+// Half of the groups have no address: only the vote keeps them from running twice.
 Profile witness() {
     Profile p = base(2, 2,
                      {{F::kWitnessOff, 6},

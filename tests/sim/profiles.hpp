@@ -10,6 +10,8 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile wishes_without_comm();
 [[nodiscard]] Profile health();
 [[nodiscard]] Profile verdicts();
+[[nodiscard]] Profile verdicts_on_resources();
+[[nodiscard]] Profile owner_checks();
 [[nodiscard]] Profile applies();
 [[nodiscard]] Profile witness();
 [[nodiscard]] Profile witness_and_slow_stops();

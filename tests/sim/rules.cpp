@@ -309,13 +309,9 @@ const std::vector<Rule>& let_go_rules() {
 // The parts of the verdict, each by the ids of its findings.
 const std::vector<Rule>& verdict_rules() {
     const auto part = [](const char* name, const char* without, const std::set<std::string>& ids,
-                         std::uint64_t from = 1) {
-        return Rule{name,
-                    without,
-                    "A1 all well is true",
-                    [ids](C& c) { c.drop_world.findings = ids; },
-                    p::verdicts,
-                    from};
+                         Profile (*profile)() = p::verdicts) {
+        return Rule{name, without, "A1 all well is true",
+                    [ids](C& c) { c.drop_world.findings = ids; }, profile};
     };
     static const std::vector<Rule> all = {
         part("a1-down", "a group starts nowhere", {"group-down", "group-failed", "group-retrying"}),
@@ -330,6 +326,15 @@ const std::vector<Rule>& verdict_rules() {
         part("a1-maintenance", "nothing is restarted or taken over", {"maintenance"}),
         part("a1-twice", "a cut gives a group without an address two owners", {"may-run-twice"}),
         part("a1-witness", "the same, because the witness is gone", {"witness-lost"}),
+        part("a1-slow", "a start hangs", {"group-slow"}, p::verdicts_on_resources),
+        part("a1-monitor", "the end of a service goes unnoticed", {"not-monitored"},
+             p::verdicts_on_resources),
+        part("a1-copy", "a service runs on the standby, too", {"copy-runs"},
+             p::verdicts_on_resources),
+        part("a1-leftover", "a group that was removed still runs", {"leftover"},
+             p::verdicts_on_resources),
+        {"a1-owner-check", "a service hangs, and its status says that it runs", "rest",
+         [](C& c) { c.drop_world.owner_check = true; }, p::owner_checks},
     };
     return all;
 }

@@ -93,7 +93,7 @@ void SimKernel::run(const resource::RunOperation& operation, Done done) {
         call.effective = prng.chance(300);
         call.result.outcome = OperationDone::Outcome::kFailed;
     } else if (operation.operation == Operation::kStop && faults.stop_fails &&
-               up_[group][operation.resource]) {
+               seems_to_run(group, operation.resource)) {
         call.effective = false;
         call.result.outcome = OperationDone::Outcome::kFailed;
     }
@@ -110,6 +110,11 @@ void SimKernel::run(const resource::RunOperation& operation, Done done) {
     calls_.push_back(std::move(call));
     if (operation.operation == Operation::kStart) changed_(group);
     plan(number, effect, end);
+}
+
+bool SimKernel::seems_to_run(std::size_t group, std::size_t resource) const {
+    return up_[group][resource] || copies_.contains({group, resource}) ||
+           (service_hangs(group) && resource == config_.groups[group].first_service());
 }
 
 // What is wrong with this call; a fault that repairs itself is used up.
@@ -147,6 +152,7 @@ void SimKernel::take_effect(std::uint64_t number) {
     if (call == nullptr || !call->effective) return;
     call->effective = false;
     copies_.erase({call->group, call->resource});
+    if (call->resource == config_.groups[call->group].first_service()) hanging_.erase(call->group);
     set(call->group, call->resource, call->operation == Operation::kStart);
 }
 
@@ -156,12 +162,14 @@ void SimKernel::finish(std::uint64_t number) {
     take_effect(number);
     Call call = std::move(*found);
     std::erase_if(calls_, [&](const Call& c) { return c.number == number; });
+    const bool says_nothing = config_.agents.have_no_status &&
+                              call.resource >= config_.groups[call.group].first_service();
     if (call.operation == Operation::kStatus && call.result.outcome == OperationDone::Outcome::kOk)
-        call.result.outcome =
-            up_[call.group][call.resource] || copies_.contains({call.group, call.resource})
-                ? OperationDone::Outcome::kRunning
-                : OperationDone::Outcome::kNotRunning;
-    if (call.result.outcome == OperationDone::Outcome::kNotRunning && !config_.drop_world.t10_shows)
+        call.result.outcome = seems_to_run(call.group, call.resource) && !says_nothing
+                                  ? OperationDone::Outcome::kRunning
+                                  : OperationDone::Outcome::kNotRunning;
+    if (call.result.outcome == OperationDone::Outcome::kNotRunning && !says_nothing &&
+        !config_.drop_world.t10_shows)
         call.result.hint = OperationDone::Hint::kSaidStopped;
     if (call.operation == Operation::kStart && faults_[call.group].ends_at_once &&
         call.resource + 1 == up_[call.group].size())
@@ -209,6 +217,13 @@ void SimKernel::dies(std::size_t group, std::size_t resource) {
     set(group, resource, false);
 }
 
+void SimKernel::hang_service(std::size_t group) {
+    const std::size_t service = config_.groups[group].first_service();
+    if (frozen_ || !up_.at(group).at(service)) return;
+    hanging_.insert(group);
+    dies(group, service);
+}
+
 void SimKernel::start_copy(std::size_t group, std::size_t resource) {
     world_.say(who_, "another program STARTS resource {} of group {}", resource,
                config_.groups[group].name);
@@ -217,6 +232,7 @@ void SimKernel::start_copy(std::size_t group, std::size_t resource) {
 
 void SimKernel::power_off() {
     copies_.clear();
+    hanging_.clear();
     boot_++;
     frozen_ = false;
     when_thawed_.clear();

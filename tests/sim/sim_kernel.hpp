@@ -83,6 +83,9 @@ class SimKernel {
     void cancel_clean_up() { clean_ups_++; }  // somebody started the suite before it was done
     // Behind everybody's back.
     void dies(std::size_t group, std::size_t resource);
+    // The first service stops serving, and its status says that it runs until it is stopped.
+    void hang_service(std::size_t group);
+    [[nodiscard]] bool service_hangs(std::size_t group) const { return hanging_.contains(group); }
     // Another program starts it where the suite has nothing of the group. That is not the suite's
     // doing, so up() and holds() do not count it until a start has taken it over.
     void start_copy(std::size_t group, std::size_t resource);
@@ -118,6 +121,7 @@ class SimKernel {
         Done done;
     };
     void set(std::size_t group, std::size_t resource, bool up);
+    [[nodiscard]] bool seems_to_run(std::size_t group, std::size_t resource) const;
     [[nodiscard]] AgentFaults take_faults(const Call& call);
     void plan(std::uint64_t number, Duration effect, Duration end);
     void later(Duration delay, std::function<void()> what);
@@ -139,6 +143,7 @@ class SimKernel {
     std::vector<WorldTime> bad_status_;
     std::vector<std::vector<WorldTime>> deaths_;            // as up_
     std::set<std::pair<std::size_t, std::size_t>> copies_;  // group and resource
+    std::set<std::size_t> hanging_;                         // groups
     std::list<Call> calls_;
     std::uint64_t next_call_ = 1;
     std::uint64_t boot_ = 0;  // of the machine: what was planned before a power-off never happens

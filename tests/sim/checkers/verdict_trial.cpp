@@ -21,6 +21,9 @@ enum class Lasting : std::uint8_t {
     kNoPing,
     kStartFails,
     kStopFails,
+    kCallHangs,
+    kCopyStays,
+    kRemovedStays,
     kWitnessOff
 };
 constexpr std::size_t kLastingKinds = static_cast<std::size_t>(Lasting::kWitnessOff) + 1;
@@ -74,6 +77,12 @@ void VerdictTrial::add_lasting_fault() {
         case Lasting::kStartFails:
         case Lasting::kStopFails:
             return break_agents(node, kind == Lasting::kStartFails);
+        case Lasting::kCallHangs:
+            return hang_agents(node);
+        case Lasting::kCopyStays:
+            return start_stubborn_copy(node);
+        case Lasting::kRemovedStays:
+            return remove_stubborn_group(node);
         case Lasting::kWitnessOff:
             if (cluster_.witness() != nullptr) cluster_.witness()->power_off();
             return;
@@ -93,6 +102,45 @@ void VerdictTrial::break_agents(Node& node, bool at_start) {
     }
     cluster_.wish(node.id(), is_here ? ipc::RequestKind::kStandby : ipc::RequestKind::kTakeover,
                   ipc::Scope::kGroup, name);
+}
+
+void VerdictTrial::hang_agents(Node& node) {
+    const std::size_t group = any_group();
+    node.kernel().faults(group).hangs = true;
+    cluster_.wish(
+        node.id(),
+        node.kernel().holds(group) ? ipc::RequestKind::kStandby : ipc::RequestKind::kTakeover,
+        ipc::Scope::kGroup, cluster_.config().groups[group].name);
+}
+
+void VerdictTrial::start_stubborn_copy(Node& node) {
+    const std::size_t group = any_group();
+    const ClusterConfig& c = cluster_.config();
+    if (!c.agents.copies_are_watched || c.agents.have_no_status || node.kernel().holds(group))
+        return;
+    node.kernel().faults(group).stop_fails = true;
+    node.kernel().start_copy(group, c.groups[group].resources - 1);
+    cluster_.disturbed();
+}
+
+void VerdictTrial::remove_stubborn_group(Node& node) {
+    const std::size_t group = any_group();
+    if (!node.kernel().holds(group) || !is_configured(group)) return;
+    node.kernel().faults(group).stop_fails = true;
+    for (std::size_t r = 0; r < cluster_.size(); r++) {
+        Node& each = cluster_.node(r);
+        each.write_groups({cluster_.config().groups[group].name});
+        each.reload(each.timings(Kind::kComm));
+    }
+}
+
+bool VerdictTrial::is_configured(std::size_t group) {
+    for (std::size_t r = 0; r < cluster_.size(); r++)
+        if (!cluster_.node(r)
+                 .timings(Kind::kComm)
+                 .without.contains(cluster_.config().groups[group].name))
+            return true;
+    return false;
 }
 
 void VerdictTrial::forget_hidden_faults(WorldTime since) {
@@ -126,14 +174,17 @@ std::optional<std::string> VerdictTrial::unserved() {
         bool is_served = false;
         for (std::size_t r = 0; r < cluster_.size(); r++) {
             Node& node = cluster_.node(r);
-            if (!node.powered() || !node.kernel().holds(g)) continue;
+            if (!node.powered() || !(node.kernel().holds(g) || node.kernel().has_copy(g))) continue;
             holding++;
             is_served = node.kernel().all_up(g) && !node.is_ill() &&
                         (node.carrier() || !groups[g].has_address);
         }
-        if (holding != 1 || !is_served)
+        if (!is_configured(g)) {
+            if (holding > 0) return groups[g].name + " was removed, and still runs";
+        } else if (holding != 1 || !is_served) {
             return fmt::format("{} is not served by one node (it is on {{{}}})", groups[g].name,
                                holders);
+        }
     }
     return std::nullopt;
 }
@@ -148,6 +199,9 @@ void VerdictTrial::deal_a_blow(const std::string& claim) {
         blow = "the heartbeats of " + node.name() + " were cut";
         for (std::size_t r = 0; r < cluster_.size(); r++)
             if (node_id(r) != node.id()) cluster_.network().cut_both(node.id(), node_id(r));
+    } else if (kind == 1 && c.owner_check && node.kernel().all_up(0)) {
+        blow = "a service hung on " + node.name();
+        node.kernel().hang_service(0);
     } else if (kind == 1 && node.kernel().all_up(group)) {
         blow = "a resource died on " + node.name();
         node.kernel().dies(group, c.groups[group].resources - 1);

@@ -25,10 +25,15 @@ class VerdictTrial {
   private:
     void add_lasting_fault();
     void break_agents(Node& node, bool at_start);
+    void hang_agents(Node& node);
+    // The stop of these two fails.
+    void start_stubborn_copy(Node& node);
+    void remove_stubborn_group(Node& node);
+    [[nodiscard]] bool is_configured(std::size_t group);  // on some node
     void forget_hidden_faults(WorldTime since);
     [[nodiscard]] Node* says_all_well();
     void deal_a_blow(const std::string& claim);
-    // What is wrong with the groups. None: each is served by one node.
+    // Says which group is not served by exactly one node, if any.
     [[nodiscard]] std::optional<std::string> unserved();
     void wait(Duration time) { world_.run_until(world_.now() + time); }
     [[nodiscard]] Node& any_node() { return cluster_.node(world_.prng().index(cluster_.size())); }

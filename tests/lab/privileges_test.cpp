@@ -178,8 +178,11 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
         for (const RunningProcess& one : {p, parent_of(p)})
             judge(one, is_confined ? Role::kMessage : Role::kMessageOfUser);
     }
+    // hb-files-check keeps hb-master's row, and ends too soon to be examined.
+    const std::set<std::string> unjudged = {"hb-lab-init", "hb-files-check"};
     for (const RunningProcess& p : all)
-        EXPECT_TRUE(!p.name.starts_with("hb-") || p.name == "hb-lab-init" || judged.contains(p.pid))
+        EXPECT_TRUE(!p.name.starts_with("hb-") || unjudged.contains(p.name) ||
+                    judged.contains(p.pid))
             << p.name << " has no row";
     for (const skeleton::ProgramRow& row : skeleton::kProgramTable)
         EXPECT_TRUE(seen_.contains(row.role)) << "no process of the row " << row.what;

@@ -42,6 +42,11 @@ auto_failback off
 C
 fi
 echo 'node1 10.1.1.100/24/dummy0 thing' > /etc/ha.d/haresources
+if [ "$case" = disk ]; then
+    for module in virtio_pci virtio_blk crc32c_generic ext4; do modprobe $module; done
+    sed -i /^watchdog/d /etc/ha.d/ha.cf
+    echo 'node1 Filesystem::/dev/vda::/data::ext4 thing' > /etc/ha.d/haresources
+fi
 # Two machines with a bond of two cards, a VLAN on it, and a dummy interface.
 if [ "$case" = interfaces ]; then
     modprobe virtio_pci
@@ -96,7 +101,7 @@ if [ "$case" = serial ]; then
     say "$node has the group"
     wait $master
 fi
-if [ "$case" = interfaces ]; then
+if [ "$case" = interfaces ] || [ "$case" = disk ]; then
     # What the test types on the console. The line it typed must not look like an answer.
     stty -echo
     while read -r order; do eval "$order"; done

@@ -9,7 +9,8 @@ import subprocess
 import threading
 import time
 
-PROGRAMS = ['hb-master', 'hb-comm', 'hb-membership', 'hb-resource', 'hb-ipfail']
+PROGRAMS = ['hb-master/hb-master', 'hb-comm/hb-comm', 'hb-membership/hb-membership', 'hb-resource/hb-resource',
+            'hb-resource/hb-agent', 'hb-ipfail/hb-ipfail']
 MODULES = ['softdog', 'dummy', 'virtio_pci', 'virtio_net', 'bonding', '8021q']
 PATIENCE = 400  # seconds for each thing that is waited for; emulated, on a busy machine
 
@@ -64,7 +65,7 @@ def conclude(machines, passed, failed):
     return 1 if failed else 0
 
 
-def play(story, machines, wires):
+def play(story, machines, wires=None):
     """Each step of it is (what, whether it was seen); none follows one that was not. Returns the exit code."""
     passed = failed = 0
     try:
@@ -77,8 +78,9 @@ def play(story, machines, wires):
     finally:
         for each in machines.values():
             each.off()
-        wires.kill()
-        wires.wait()
+        if wires:
+            wires.kill()
+            wires.wait()
     return conclude(machines.values(), passed, failed)
 
 
@@ -120,9 +122,10 @@ def make_initramfs(build, kernel, root, archive, init=None, modules=MODULES):
     put(root, init or pathlib.Path(__file__).with_name('init.sh'), '/init').chmod(0o755)
     wanted = set()
     for name in PROGRAMS if build else ():
-        program = put(root, build / 'daemons' / name / name, f'/suite/{name}')
+        built = build / 'daemons' / name
+        program = put(root, built, f'/suite/{built.name}')
         subprocess.run(['strip', program], check=True)
-        wanted |= libraries(build / 'daemons' / name / name)
+        wanted |= libraries(built)
     for library in wanted:
         put(root, library, library)
     put_modules(kernel, root, modules)

@@ -54,7 +54,8 @@ TEST(RoleScripts, TheSameRoleCallsNothing) {
 }
 
 TEST(RoleScripts, OneThatDoesNotEndHoldsUpTheNextForAWhile) {
-    RoleScripts all = scripts(kWords);
+    RoleScripts all =
+        scripts({"@g:any", "/any.sh", "web", "STATE", "100", "@other:STOP", "/end.sh"});
     all.take(role("g", "standby"));
     all.take(role("g", "stopped"));
     all.take(role("other", "stopped"));

@@ -40,4 +40,14 @@ config::CallTimes call_times(const config::Settings& settings, const config::Res
     return result;
 }
 
+RunnerResource configured_calls(const config::Settings& settings, const config::Resource& resource,
+                                const config::CallTimes& agent) {
+    const config::CallTimes times = call_times(settings, resource, agent);
+    return {.word = resource.word,
+            .monitor = {.interval = monitor_interval(settings.monitoring, resource)},
+            .start_timeout = times.start,
+            .stop_timeout = times.stop,
+            .status_timeout = times.status};
+}
+
 }  // namespace hb::resource

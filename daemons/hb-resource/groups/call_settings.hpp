@@ -3,6 +3,7 @@
 
 #include "common/base/time.hpp"
 #include "common/config/settings.hpp"
+#include "daemons/hb-resource/groups/group_runner.hpp"
 
 namespace hb::resource {
 
@@ -15,5 +16,10 @@ namespace hb::resource {
 [[nodiscard]] config::CallTimes call_times(const config::Settings& settings,
                                            const config::Resource& resource,
                                            const config::CallTimes& agent = {});
+
+// Returns a resource with its name, its monitor interval and its timeouts; its kind adds the rest.
+[[nodiscard]] RunnerResource configured_calls(const config::Settings& settings,
+                                              const config::Resource& resource,
+                                              const config::CallTimes& agent);
 
 }  // namespace hb::resource

@@ -159,6 +159,10 @@ void GroupAgents::look_for_copy(const std::string& identity) {
     if (copies_.hurry(identity, clock_.now())) work_.arm(clock_.now());
 }
 
+const std::string& GroupAgents::identity_of(const GroupName& group, std::size_t resource) const {
+    return groups_.at(group).runner->settings().resources.at(resource).identity;
+}
+
 // ---- a reload
 
 bool GroupAgents::is_idle(const GroupName& group) const {

@@ -107,6 +107,8 @@ class GroupAgents {
     void look(const GroupName& group, std::size_t resource);
     // Something may have started the resource of this identity.
     void look_for_copy(const std::string& identity);
+    [[nodiscard]] const std::string& identity_of(const GroupName& group,
+                                                 std::size_t resource) const;
     [[nodiscard]] bool is_released(const GroupName& group) const;
 
     runtime::Clock& clock_;

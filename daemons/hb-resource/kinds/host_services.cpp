@@ -1,0 +1,93 @@
+#include "daemons/hb-resource/kinds/host_services.hpp"
+
+#include <utility>
+
+namespace hb::resource {
+
+HostServices::HostServices(runtime::EventLoop& loop, Spec spec, GroupAgents::Callbacks& daemon,
+                           Callbacks callbacks)
+    : loop_(loop),
+      directories_(std::move(spec.directories)),
+      daemon_(daemon),
+      callbacks_(std::move(callbacks)),
+      started_(std::move(spec.run_dir), [this](const Event& event) noexcept { say(event); }),
+      scripts_(
+          loop, std::move(spec.environment), std::move(spec.cgroup_tree),
+          {.on_done = [this](const OperationDone& done) noexcept { answer(done); },
+           .on_event = [this](const Event& event) noexcept { say(event); },
+           .call_started =
+               [this](pid_t pid, std::uint32_t cgroup) noexcept {
+                   return daemon_.call_started(pid, cgroup);
+               },
+           .call_finished = [this](pid_t pid) noexcept { daemon_.call_finished(pid); },
+           .on_slow = [this](const GroupTrouble& line) noexcept { daemon_.on_trouble(line); }}),
+      units_(loop, {.on_done = [this](const OperationDone& done) noexcept { answer(done); },
+                    .on_event = [this](const Event& event) noexcept { say(event); },
+                    .on_change =
+                        [this](const GroupName& group, const std::string& word) noexcept {
+                            callbacks_.on_change({HostChange::Kind::kUnit, word, group});
+                        }}) {}
+
+Result<void> HostServices::open_addresses(AddressService::Callbacks callbacks) {
+    callbacks.on_done = [this](const AddressDone& done) noexcept {
+        answer({done.id, done.outcome, done.detail});
+    };
+    callbacks.on_event = [this](const Event& event) noexcept { say(event); };
+    auto opened = AddressService::open(loop_, std::move(callbacks));
+    if (!opened) return std::unexpected(opened.error());
+    addresses_ = std::move(*opened);
+    return {};
+}
+
+Result<void> HostServices::watch_mounts(const HostWatches& wanted) {
+    if (wanted.mount_points == mount_points_) return {};
+    std::unique_ptr<MountWatch> watch;
+    if (!wanted.mount_points.empty()) {
+        MountChanges directories;
+        for (const std::string& directory : wanted.mount_points)
+            directories.watch(directory);
+        auto opened = MountWatch::open(
+            loop_, std::move(directories), [this](const std::string& directory) noexcept {
+                callbacks_.on_change({HostChange::Kind::kMount, directory});
+            });
+        if (!opened) return std::unexpected(opened.error());
+        watch = std::move(*opened);
+    }
+    mounts_ = std::move(watch);
+    mount_points_ = wanted.mount_points;
+    return {};
+}
+
+Result<void> HostServices::watch_routing(const HostWatches& wanted) {
+    if (!wanted.routing || routing_) return {};
+    auto opened = RoutingWatch::open(
+        loop_, [this]() noexcept { callbacks_.on_change({HostChange::Kind::kRoutingLoss}); });
+    if (!opened) return std::unexpected(opened.error());
+    routing_ = std::move(*opened);
+    return {};
+}
+
+void HostServices::expect_mount(const std::string& directory) {
+    if (mounts_) mounts_->expect(directory);
+}
+
+void HostServices::judge_answer(std::uint64_t id, const std::string& word,
+                                const RunOperation& operation) {
+    judged_[id] = {word, operation.group, operation.operation};
+}
+
+void HostServices::answer(OperationDone done) {
+    if (auto call = judged_.extract(done.id); !call.empty()) {
+        const auto& [word, group, operation] = call.mapped();
+        started_.judge(word, group, operation, done);
+    }
+    callbacks_.on_done(std::move(done));
+}
+
+// There is nothing to cancel for an address, because the kernel answers at once.
+void HostServices::cancel(std::uint64_t id) {
+    scripts_.cancel(id);
+    units_.cancel(id);
+}
+
+}  // namespace hb::resource

@@ -1,0 +1,100 @@
+// HostServices: the machinery that all resources of this host share. It runs scripts, units and
+// addresses, reports each call's result once, and reports changes that other programs make.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/base/result.hpp"
+#include "common/config/find_agent.hpp"
+#include "common/runtime/event_loop.hpp"
+#include "daemons/hb-resource/addresses/address_service.hpp"
+#include "daemons/hb-resource/groups/group_agents.hpp"
+#include "daemons/hb-resource/groups/mount_watch.hpp"
+#include "daemons/hb-resource/groups/routing_watch.hpp"
+#include "daemons/hb-resource/groups/script_agent.hpp"
+#include "daemons/hb-resource/groups/started_here.hpp"
+#include "daemons/hb-resource/groups/unit_agent.hpp"
+
+namespace hb::resource {
+
+// The suite's own calls cause such changes, too. A group is not monitored during those calls.
+struct HostChange {
+    enum class Kind : std::uint8_t {
+        kUnit,         // `name` is the resource's word
+        kMount,        // `name` is the mount point
+        kRoutingLoss,  // a route or a rule of any table may be gone
+        kKernelTable,  // links, addresses or routes have changed
+    } kind{};
+    std::string name = {};
+    GroupName group = {};  // empty if the change may concern any group
+};
+
+struct HostWatches {
+    std::set<std::string> mount_points;
+    bool routing = false;
+};
+
+class HostServices {
+  public:
+    struct Spec {
+        config::AgentDirectories directories;
+        std::string run_dir;
+        std::string cgroup_tree;
+        std::vector<std::string> environment;
+    };
+    struct Callbacks {
+        std::move_only_function<void(OperationDone) noexcept> on_done;
+        std::move_only_function<void(const HostChange&) noexcept> on_change;
+    };
+    // `daemon` gets the events, the troubles and the process groups of calls.
+    HostServices(runtime::EventLoop& loop, Spec spec, GroupAgents::Callbacks& daemon,
+                 Callbacks callbacks);
+
+    // Only the callbacks about the kernel's table need to be set.
+    [[nodiscard]] Result<void> open_addresses(AddressService::Callbacks callbacks);
+    [[nodiscard]] Result<void> watch_mounts(const HostWatches& wanted);
+    [[nodiscard]] Result<void> watch_routing(const HostWatches& wanted);
+
+    [[nodiscard]] const config::AgentDirectories& directories() const { return directories_; }
+    [[nodiscard]] bool knows_kernel() const { return addresses_ && addresses_->synced(); }
+    [[nodiscard]] AddressService& addresses() { return *addresses_; }
+    [[nodiscard]] ScriptAgent& scripts() { return scripts_; }
+    [[nodiscard]] UnitAgent& units() { return units_; }
+    [[nodiscard]] StartedHere& started() { return started_; }
+    // Reports a change if the directory is not mounted now.
+    void expect_mount(const std::string& directory);
+
+    // StartedHere will judge the answer of this call.
+    void judge_answer(std::uint64_t id, const std::string& word, const RunOperation& operation);
+    void answer(OperationDone done);
+    void cancel(std::uint64_t id);
+    void say(const Event& event) { daemon_.on_event(event); }
+
+  private:
+    struct Call {
+        std::string word;
+        GroupName group;
+        Operation operation{};
+    };
+
+    runtime::EventLoop& loop_;
+    config::AgentDirectories directories_;
+    GroupAgents::Callbacks& daemon_;
+    Callbacks callbacks_;
+    std::map<std::uint64_t, Call> judged_;
+    StartedHere started_;
+    ScriptAgent scripts_;
+    UnitAgent units_;
+    std::unique_ptr<AddressService> addresses_;
+    std::unique_ptr<MountWatch> mounts_;  // null while there are no file systems
+    std::set<std::string> mount_points_;
+    std::unique_ptr<RoutingWatch> routing_;  // null while there are no routes or rules
+};
+
+}  // namespace hb::resource

@@ -1,0 +1,124 @@
+#include "daemons/hb-resource/kinds/service.hpp"
+
+#include <utility>
+
+#include "common/config/ocf_times.hpp"
+#include "common/config/script_facts.hpp"
+#include "daemons/hb-resource/groups/call_settings.hpp"
+#include "daemons/hb-resource/groups/script_rules.hpp"
+
+namespace hb::resource {
+
+using config::AgentKind;
+
+Service::Service(HostServices& host, const config::Resource& written)
+    : ResourceKind(host, written) {
+    const auto agent = config::find_agent(written, host.directories());
+    if (!agent || agent->kind != AgentKind::kScript) return;
+    const std::string text = config::script_text(agent->path);
+    has_status_ = config::knows_status(text);
+    has_word_for_running_ = has_word_for_running(text);
+}
+
+RunnerResource Service::describe(const config::Settings& settings, const GroupName&) const {
+    const auto agent = config::find_agent(written_, host_.directories());
+    const auto is = [&](AgentKind kind) { return agent && agent->kind == kind; };
+    const bool is_built_in =
+        is(AgentKind::kBuiltIn) || (agent && agent->path == host_.directories().hb_agent);
+
+    RunnerResource result =
+        configured_calls(settings, written_,
+                         is(AgentKind::kOcf) ? config::ocf_times(config::script_text(agent->path))
+                                             : config::CallTimes());
+    if (is(AgentKind::kScript) && !config::knows_status(config::script_text(agent->path)))
+        result.monitor.interval = Duration::zero();
+    // Only a script's status keeps no contract, and a built-in agent leaves no process that could
+    // end.
+    result.monitor.trusted = agent && !is(AgentKind::kScript);
+    result.monitor.is_service = agent && !is_built_in;
+    result.identity = is(AgentKind::kUnit) ? agent->unit : written_.word;
+    // No other program copies the work of a built-in agent: a route like ours is the host's own.
+    result.copies = is(AgentKind::kUnit) ? Copies::kUnit
+                    : is_built_in        ? Copies::kIgnored
+                                         : Copies::kAsked;
+    return result;
+}
+
+void Service::run(std::uint64_t id, const RunOperation& operation, const GroupName& line) {
+    using Outcome = OperationDone::Outcome;
+    const std::string& word = written_.word;
+    // A copy does not change what the suite has started here, and its errors are no news.
+    if (!operation.of_copy) host_.judge_answer(id, word, operation);
+    const auto agent = config::find_agent(written_, host_.directories());
+    if (!agent) {
+        if (!operation.of_copy)
+            host_.say({"script-missing",
+                       Level::kError,
+                       agent.error().text,
+                       {{"HB_GROUP", operation.group}}});
+        return host_.answer({id, Outcome::kFailed, agent.error().text});
+    }
+    if (operation.operation == Operation::kStatus && !has_status_)
+        return host_.answer(
+            {id, host_.started().may_run(word) ? Outcome::kRunning : Outcome::kNotRunning, ""});
+    if (operation.operation == Operation::kStart) {
+        if (std::string idle = config::why_idle(*agent, host_.directories()); !idle.empty())
+            return host_.answer({id, Outcome::kFailed, std::move(idle)});
+        host_.started().starting(word);
+    }
+    if (agent->kind != AgentKind::kUnit) return run_script(id, operation, line, *agent);
+    host_.units().run({.id = id,
+                       .operation = operation.operation,
+                       .unit = agent->unit,
+                       .word = word,
+                       .group = operation.group,
+                       .timeout = operation.timeout,
+                       .interval = operation.interval});
+}
+
+void Service::run_script(std::uint64_t id, const RunOperation& operation, const GroupName& line,
+                         const config::FoundAgent& agent) {
+    const std::string& word = written_.word;
+    ScriptOperation script{.id = id,
+                           .operation = operation.operation,
+                           .script = agent.path,
+                           .args = agent.args,
+                           .word = word,
+                           .group = operation.group,
+                           .is_init_script = config::is_init_script(agent, host_.directories()),
+                           .has_word_for_running = has_word_for_running_,
+                           .never_came_up = host_.started().never_came_up(word),
+                           .error_when_stopped = host_.started().error_when_stopped(word),
+                           .timeout = operation.timeout,
+                           .interval = operation.interval};
+    script.is_quiet = operation.of_copy && operation.operation == Operation::kStatus;
+    script.knows_better =
+        script.is_init_script && !config::find_unit(written_.type, host_.directories());
+    if (agent.kind == AgentKind::kOcf)
+        script.ocf = {.provider = agent.provider,
+                      .type = agent.type,
+                      .instance = config::ocf_instance(line, word),
+                      .parameters = agent.parameters};
+    host_.scripts().run(std::move(script));
+}
+
+Result<void> Service::fitness() const {
+    const auto agent = config::find_agent(written_, host_.directories());
+    if (!agent) return std::unexpected(agent.error());
+    return {};
+}
+
+ResourceKind::Concern Service::notice(const HostChange& change) {
+    const bool is_its_unit = change.kind == HostChange::Kind::kUnit && change.name == written_.word;
+    return is_its_unit ? Concern::kMayHaveChanged : Concern::kNone;
+}
+
+std::optional<std::string> parameter_of(const Result<config::FoundAgent>& agent,
+                                        std::string_view type, std::string_view name) {
+    if (!agent || agent->type != type) return std::nullopt;
+    for (const auto& [given, value] : agent->parameters)
+        if (given == name) return value;
+    return std::nullopt;
+}
+
+}  // namespace hb::resource

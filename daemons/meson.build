@@ -133,12 +133,12 @@ common_deps = [fmt_dep, dependency('libsodium'), dependency('nettle'), dependenc
 in_sections = ['-ffunction-sections', '-fdata-sections']
 only_used = ['-Wl,--gc-sections']
 core_lib = static_library('hb_core', core_sources, cpp_pch: pch, include_directories: root_inc,
-  cpp_args: in_sections, dependencies: [common_deps, pch_dep], override_options: core_options)
+  cpp_args: in_sections, dependencies: common_deps, override_options: core_options)
 common_lib = static_library('hb_common', common_sources, cpp_pch: pch, include_directories: root_inc,
   cpp_args: in_sections, dependencies: [common_deps, fuzzed_dep])
 common_dep = declare_dependency(link_with: [common_lib, proto_lib, pb_lib],
   include_directories: root_inc, dependencies: [common_deps, protobuf_dep])
-core_dep = declare_dependency(link_with: core_lib, dependencies: [common_dep, pch_dep])
+core_dep = declare_dependency(link_with: core_lib, dependencies: common_dep)
 cares_dep = dependency('libcares')
 # Apart from the other cores, which would come along into the program file hb-health.
 health_lib = static_library('hb_health_core', 'hb-health/answers.cpp', 'hb-health/dns_verdict.cpp',
@@ -162,9 +162,7 @@ daemon_dep = declare_dependency(link_with: daemon_lib, dependencies: daemon_deps
 
 # One program file with the names of all daemons (programs.hpp). In the build directory each name is in
 # its daemon's folder.
-hot_code = meson.current_source_dir() / 'hot_code.ld'
-hb_suite = executable('hb-suite', 'programs.cpp', dependencies: daemon_dep, link_depends: hot_code,
-  link_args: is_optimized and cpp.get_linker_id() == 'ld.bfd' ? ['-Wl,-T,' + hot_code] : [],
+hb_suite = executable('hb-suite', 'programs.cpp', dependencies: daemon_dep,
   install: true, install_dir: libexec_dir)
 link_to = [find_program('ln'), '-sfr', '@INPUT@', '@OUTPUT@']
 subdir('hb-comm')

@@ -6,7 +6,6 @@
 
 #include <array>
 #include <cstddef>
-#include <optional>
 #include <variant>
 
 #include "comm_membership.pb.h"
@@ -121,38 +120,15 @@ Result<Value> from_bytes(std::string_view bytes, std::size_t most) {
     });
 }
 
-// hb-membership hands each report that it has just read to hb-resource. To encode it again would
-// cost as much as reading did, for each of many nodes.
-struct NewestReport {
-    std::optional<Report> value;
-    std::string bytes;
-};
-thread_local NewestReport newest_report;
-
 }  // namespace
 
 void store(const Report& from, auto to, Writer&, Relayed) {
-    if (from == newest_report.value) return to.set(newest_report.bytes);
     to.set(to_bytes<pb::Report>(from));
 }
 void load(Report& to, auto from, Reader& in, Relayed) {
     Result<Report> report = from_bytes<pb::Report, Report>(from.get(), limits::kBodyBytes);
     if (!report) return in.refuse(report.error().text);
     to = std::move(*report);
-}
-
-template <>
-std::string encode(const Report& value) {
-    return to_bytes<pb::Report>(value);
-}
-template <>
-Result<Report> decode(std::string_view bytes) {
-    Result<Report> report = from_bytes<pb::Report, Report>(bytes, limits::kBodyBytes);
-    if (report) {
-        newest_report.value = *report;
-        newest_report.bytes = bytes;
-    }
-    return report;
 }
 
 #define HB_CODEC(Value, Message, most)                  \
@@ -188,6 +164,7 @@ HB_CODEC(ipc::DaemonToMaster, pb::DaemonToMaster, limits::kChannelBytes)
 HB_CODEC(ipc::Setup, pb::Setup, limits::kSetupBytes)
 HB_CODEC(FrameBody, pb::FrameBody, limits::kBodyBytes)
 HB_CODEC(ViewTopic, pb::ViewTopic, limits::kBodyBytes)
+HB_CODEC(Report, pb::Report, limits::kBodyBytes)
 HB_CODEC(Table, pb::Table, limits::kBodyBytes)
 HB_CODEC(PingReport, pb::PingReport, limits::kBodyBytes)
 HB_CODEC(FilesTopic, pb::FilesTopic, limits::kBodyBytes)

@@ -1,8 +1,6 @@
 # Generated code stays in this directory: codec.cpp includes it as a system header, nobody else may.
 protoc = find_program('protoc')
-# Linked in, which saves CPU time at rest (docs/hacking.md). Much of the parser is in headers and
-# generated code anyway.
-protobuf_dep = dependency('protobuf-lite', static: true)
+protobuf_dep = dependency('protobuf-lite')
 
 pb_sources = []
 foreach name : [

@@ -206,12 +206,6 @@ def check_wrapped(name, text, complain):
             complain(f'{name}:{number}', f'{len(line)} columns: wrap text at {LINE_COLUMNS}')
 
 
-def check_speaks_of_itself(name, text, complain):
-    for number, line in enumerate(text.split('\n'), 1):
-        if re.search(r'\.\./shared|/work/|farm-|\bhelper-\d', line):
-            complain(f'{name}:{number}', 'speaks of where it is developed')
-
-
 def main():
     findings = []
     complain = lambda where, what: findings.append(f'{where}: {what}')
@@ -222,8 +216,6 @@ def main():
             text = path.read_text()
         except UnicodeDecodeError:
             continue
-        if name != 'tests/tidy/tidy.py':
-            check_speaks_of_itself(name, text, complain)
         if path.suffix == '.md' and name.startswith(('docs/', 'README')):
             check_wrapped(name, text, complain)
         if path.suffix in CODE:

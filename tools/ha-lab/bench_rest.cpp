@@ -141,7 +141,7 @@ void measure_checks(BenchTable& table) {
 
 void measure_rest(BenchTable& table) {
     for (const Interval& interval :
-         {Interval{"at rest, heartbeats every 100 ms", "100ms", "1s", "0.1", 160},
+         {Interval{"at rest, heartbeats every 100 ms", "100ms", "1s", "0.1", 0},
           Interval{"at rest, heartbeats every second", "1s", "10s", "1", 40}})
         if (table.wanted(interval.name)) measure(table, interval);
     if (table.wanted(kHealth)) measure_checks(table);

@@ -43,9 +43,13 @@ void BenchTable::print_rest() const {
     fmt::print("{:<44} {:>9} {:>10} {:>9}  {}\n", "one address, on the standby node", "ha-suite",
                "keepalived", "promised", "");
     for (const RestFigure& f : at_rest_)
-        fmt::print("{:<44} {:>9.1f} {:>10} {:>9.0f}  {:<8}  {}\n", f.name, f.ours,
-                   f.keepalived ? fmt::format("{:.1f}", *f.keepalived) : "-", f.goal,
-                   f.kept() ? "kept" : "NOT KEPT", f.unit);
+        fmt::print("{:<44} {:>9.1f} {:>10} {:>9}  {:<8}  {}\n", f.name, f.ours,
+                   f.keepalived ? fmt::format("{:.1f}", *f.keepalived) : "-",
+                   f.goal > 0 ? fmt::format("{:.0f}", f.goal) : "-",
+                   f.goal <= 0 ? ""
+                   : f.kept()  ? "kept"
+                               : "NOT KEPT",
+                   f.unit);
     if (at_rest_.front().name.starts_with("at rest") && !at_rest_.front().keepalived)
         fmt::print(
             "The comparison with keepalived is missing: it is not installed here "

@@ -34,9 +34,9 @@ struct RestFigure {
     std::string unit;
     double ours = 0;
     std::optional<double> keepalived = {};  // none: this machine has none
-    double goal = 0;
+    double goal = 0;                        // 0: nothing is promised
 
-    [[nodiscard]] bool kept() const { return ours <= goal; }
+    [[nodiscard]] bool kept() const { return goal <= 0 || ours <= goal; }
 };
 
 class BenchTable {

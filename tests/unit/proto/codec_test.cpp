@@ -135,20 +135,12 @@ TEST(Codec, AReportOfManyGroupsSharesItsSentences) {
 
 // ---- hb-membership hands on the reports of peers
 
-TEST(Codec, AReportIsRelayedInTheBytesThatItCameIn) {
+TEST(Codec, ARelayedReportArrivesUnchanged) {
     Report report{.incarnation = {1, 1}};
     report.groups["web"].state = GroupState::kRunning;
-    const std::string unknown_field = "\xf8\x07\x01";
-    const std::string came = encode(report) + unknown_field;
-    ASSERT_EQ(decode<Report>(came), report);
-
-    const ipc::MembershipToResource same = ipc::PeerReport{node_id(1), report};
-    EXPECT_TRUE(encode(same).ends_with(came));
-    EXPECT_EQ(decode<ipc::MembershipToResource>(encode(same)), same);
-
-    report.groups["web"].state = GroupState::kStopped;
-    const ipc::MembershipToResource other = ipc::PeerReport{node_id(1), report};
-    EXPECT_EQ(decode<ipc::MembershipToResource>(encode(other)), other);
+    const ipc::MembershipToResource message = ipc::PeerReport{node_id(1), report};
+    EXPECT_TRUE(encode(message).ends_with(encode(report)));
+    EXPECT_EQ(decode<ipc::MembershipToResource>(encode(message)), message);
 }
 
 TEST(Codec, ARelayedReportIsCheckedLikeAnyOther) {

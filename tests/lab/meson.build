@@ -1,14 +1,12 @@
 # The lab needs root and network namespaces; its tests are skipped (77) without. Most of them wait: side
-# by side, more of them than there are processors (meson test --num-processes 6). What measures times of
-# the suite runs after the others: alone (suite alone), or, where it keeps no processor busy, one story of
-# each of three sets at a time (suites beside-1 to beside-3).
+# by side, more of them than there are processors (meson test --num-processes 6).
 threads_dep = dependency('threads')
 
 lab_os_lib = static_library('lab_os', 'os.cpp',
-  include_directories: root_inc, dependencies: [fmt_dep, pch_dep, threads_dep])
+  include_directories: root_inc, dependencies: [fmt_dep, threads_dep])
 
 lab_init = executable('hb-lab-init', 'node_init.cpp',
-  include_directories: root_inc, link_with: lab_os_lib, dependencies: [fmt_dep, pch_dep, nlohmann_dep])
+  include_directories: root_inc, link_with: lab_os_lib, dependencies: [fmt_dep, nlohmann_dep])
 
 # Stands in for the ioctls of a watchdog device, inside hb-master.
 # Loaded before everything else, so no sanitizer's.
@@ -39,7 +37,7 @@ foreach name : ['circumstances', 'judge_commands', 'judge_groups', 'judge_proces
   chaos_core_files += files('../../tools/ha-lab/chaos' / name + '.cpp')
 endforeach
 chaos_core_dep = declare_dependency(dependencies: common_dep,
-  link_with: static_library('chaos_core', chaos_core_files, dependencies: [common_dep, pch_dep]))
+  link_with: static_library('chaos_core', chaos_core_files, dependencies: common_dep))
 
 if not get_option('tests')
   subdir_done()
@@ -47,9 +45,7 @@ endif
 
 # One file per story with the real programs, one program for all of them. The plain stories are told by
 # ha-lab (scenarios.cpp).
-#   alone   cases that judge times of the suite: an outage, a late heartbeat, a flood
-#   beside  the sets that share them; none: they bear nobody
-#   parts   tests that the others are shared out to
+#   parts   tests that its cases are shared out to
 #   long    begins first
 lab_stories = {
   'alerts': {'file': 'alerts_test.cpp', 'cases': 'Alerts.*'},
@@ -57,33 +53,33 @@ lab_stories = {
   'articles': {'file': 'articles_test.cpp', 'cases': 'Each/Articles.*:ArticleLogs.*', 'timeout': 300, 'parts': 2, 'long': true},
   'cable': {'file': 'cable_test.cpp', 'cases': 'PulledCable.*'},
   'config differs': {'file': 'config_differs_test.cpp', 'cases': 'ConfigDiffers.*'},
-  'control groups': {'file': 'control_groups_test.cpp', 'cases': 'ControlGroups.*', 'timeout': 300, 'alone': 'ControlGroups.a_call_that_must_be_killed*', 'beside': [2]},
+  'control groups': {'file': 'control_groups_test.cpp', 'cases': 'ControlGroups.*', 'timeout': 300},
   'database': {'file': 'database_stories_test.cpp', 'cases': 'Database.*:Of/DatabaseMidway.*:Handovers.*', 'timeout': 600, 'parts': 4, 'long': true},
   'five nodes': {'file': 'five_nodes_test.cpp', 'cases': 'FiveNodes.*', 'parts': 2, 'long': true},
   'file system': {'file': 'file_system_test.cpp', 'cases': 'FileSystem.*'},
   'every agent': {'file': 'every_agent_test.cpp', 'cases': 'EveryAgent.*', 'timeout': 300, 'long': true},
   'fencing': {'file': 'fencing_test.cpp', 'cases': 'Fencing.*', 'timeout': 900, 'parts': 4, 'long': true},
   'firewall one way': {'file': 'firewall_one_way_test.cpp', 'cases': 'Each/Firewall.*'},
-  'flood': {'file': 'flood_test.cpp', 'cases': 'Flood.*', 'alone': '*'},
-  'forged frames': {'file': 'forged_frames_test.cpp', 'cases': 'ForgedFrames.*', 'timeout': 300, 'alone': 'ForgedFrames.a_recording_delays*:ForgedFrames.garbage*', 'parts': 2, 'beside': [2]},
+  'flood': {'file': 'flood_test.cpp', 'cases': 'Flood.*'},
+  'forged frames': {'file': 'forged_frames_test.cpp', 'cases': 'ForgedFrames.*', 'timeout': 300, 'parts': 2},
   'freeze': {'file': 'freeze_test.cpp', 'cases': 'Freeze.*'},
   'hactl net': {'file': 'hactl_net_test.cpp', 'cases': 'HactlNet.*'},
-  'hooks': {'file': 'hooks_test.cpp', 'cases': 'Hooks.*', 'alone': 'Hooks.delay*', 'beside': [2]},
+  'hooks': {'file': 'hooks_test.cpp', 'cases': 'Hooks.*'},
   'health proxy': {'file': 'health_proxy_test.cpp', 'cases': 'HealthProxy.*'},
   'health kinds': {'file': 'health_kinds_test.cpp', 'cases': 'HealthKinds.*'},
   'health': {'file': 'health_test.cpp', 'cases': 'Health.*:HealthOverTls.*'},
   'host interfaces': {'file': 'host_interfaces_test.cpp', 'cases': 'Each/HostInterfaces.*'},
   'host network': {'file': 'host_network_test.cpp', 'cases': 'HostNetwork.*:Each/HeartbeatNetwork.*:LatePort.*', 'timeout': 300},
   'ipfail': {'file': 'ipfail_test.cpp', 'cases': 'Ipfail.*', 'timeout': 300},
-  'ipv6': {'file': 'ipv6_test.cpp', 'cases': 'Ipv6.*:Each/Ipv6Firewall.*:Each/Thousand.*', 'timeout': 300, 'alone': 'Ipv6.AnOrderlyStop*:Each/Thousand.*', 'parts': 2},
+  'ipv6': {'file': 'ipv6_test.cpp', 'cases': 'Ipv6.*:Each/Ipv6Firewall.*:Each/Thousand.*', 'timeout': 300, 'parts': 2},
   'ipv6 media': {'file': 'ipv6_media_test.cpp', 'cases': 'Each/Ipv6Media.*:Ipv6Interface.*', 'timeout': 300, 'parts': 2, 'long': true},
-  'key rotation': {'file': 'key_rotation_test.cpp', 'cases': 'Keys.*', 'alone': 'Keys.rotate*', 'beside': [2]},
+  'key rotation': {'file': 'key_rotation_test.cpp', 'cases': 'Keys.*'},
   'kill daemon': {'file': 'kill_daemon_test.cpp', 'cases': 'KillDaemon.*', 'timeout': 900, 'long': true},
   'like keepalived': {'file': 'like_keepalived_test.cpp', 'cases': 'Each/LikeKeepalived.*:KeepalivedScripts.*', 'timeout': 600, 'parts': 4, 'long': true},
   'links': {'file': 'links_test.cpp', 'cases': 'Links.*', 'timeout': 300},
   'log level': {'file': 'loglevel_test.cpp', 'cases': 'LogLevel.*'},
-  'maintenance': {'file': 'maintenance_test.cpp', 'cases': 'Maintenance.*', 'alone': 'Maintenance.*without_a_gap', 'beside': [2]},
-  'many scripts': {'file': 'many_scripts_test.cpp', 'cases': 'ManyScripts.*', 'alone': '*'},
+  'maintenance': {'file': 'maintenance_test.cpp', 'cases': 'Maintenance.*'},
+  'many scripts': {'file': 'many_scripts_test.cpp', 'cases': 'ManyScripts.*'},
   'messages': {'file': 'messages_test.cpp', 'cases': 'Messages.*'},
   'nats': {'file': 'nats_test.cpp', 'cases': 'Nats.*'},
   'ocf agents': {'file': 'ocf_agents_test.cpp', 'cases': 'OcfAgents.*', 'timeout': 300, 'parts': 2, 'long': true},
@@ -91,27 +87,27 @@ lab_stories = {
   'orderly stop': {'file': 'orderly_stop_test.cpp', 'cases': 'OrderlyStop.*'},
   'ping nodes': {'file': 'ping_nodes_test.cpp', 'cases': 'PingNodes.*', 'timeout': 300},
   'power off': {'file': 'power_off_test.cpp', 'cases': 'PowerOff.*'},
-  'replace heartbeat': {'file': 'replace_heartbeat_test.cpp', 'cases': 'ReplaceHeartbeat.*', 'timeout': 300, 'alone': 'ReplaceHeartbeat.node_by_node*:ReplaceHeartbeat.without*:ReplaceHeartbeat.half_way*', 'beside': [1, 3]},
+  'replace heartbeat': {'file': 'replace_heartbeat_test.cpp', 'cases': 'ReplaceHeartbeat.*', 'timeout': 300, 'parts': 2, 'long': true},
   'privileges': {'file': 'privileges_test.cpp', 'cases': 'Privileges.*'},
   'problems': {'file': 'problems_test.cpp', 'cases': 'Problems.*', 'timeout': 300, 'parts': 2},
   'recipes': {'file': 'recipes_test.cpp', 'cases': 'Recipe.*:DatabaseRecipe.*'},
   'replace keepalived': {'file': 'replace_keepalived_test.cpp', 'cases': 'ReplaceKeepalived.*'},
-  'reload': {'file': 'reload_test.cpp', 'cases': 'Reload*.*', 'timeout': 300, 'parts': 2, 'long': true, 'alone': 'Reload.changes*:Reload.that*:Reload.adds*:ReloadResources.touches*', 'beside': [2]},
-  'scripts': {'file': 'scripts_test.cpp', 'cases': 'Scripts.*', 'timeout': 300, 'alone': '*', 'beside': [1]},
+  'reload': {'file': 'reload_test.cpp', 'cases': 'Reload*.*', 'timeout': 300, 'parts': 2, 'long': true},
+  'scripts': {'file': 'scripts_test.cpp', 'cases': 'Scripts.*', 'timeout': 300},
   'secrets': {'file': 'secrets_test.cpp', 'cases': 'Secrets.*'},
-  'self': {'file': ['self_test.cpp', 'disk_self_test.cpp'], 'cases': 'Lab*.*', 'alone': '*'},  # the lab itself
-  'serial': {'file': 'serial_test.cpp', 'cases': 'Serial.*', 'timeout': 300, 'parts': 3, 'long': true, 'alone': 'Serial.carries_large_state*'},
+  'self': {'file': ['self_test.cpp', 'disk_self_test.cpp'], 'cases': 'Lab*.*'},  # the lab itself
+  'serial': {'file': 'serial_test.cpp', 'cases': 'Serial.*', 'timeout': 300, 'parts': 3, 'long': true},
   'set up': {'file': 'set_up_test.cpp', 'cases': 'SetUpFiles.*:FreshHosts.*'},
   'source address': {'file': 'source_address_test.cpp', 'cases': 'SourceAddress.*'},
   'split heal': {'file': 'split_heal_test.cpp', 'cases': 'Split.*'},
   'standby': {'file': 'standby_test.cpp', 'cases': 'Standby.*:StandbyOfAService.*'},
-  'state disk': {'file': 'state_disk_test.cpp', 'cases': 'StateDisk.*', 'timeout': 180, 'alone': 'StateDisk.that_hangs*'},
+  'state disk': {'file': 'state_disk_test.cpp', 'cases': 'StateDisk.*', 'timeout': 180},
   'status page': {'file': 'status_page_test.cpp', 'cases': 'StatusPage.*'},
   'switches': {'file': 'switches_test.cpp', 'cases': 'Switches.*'},
   'timeline': {'file': 'timeline_test.cpp', 'cases': 'Timeline.*'},
   'troubles': {'file': 'troubles_test.cpp', 'cases': 'Troubles.*:Roles.*', 'timeout': 300, 'parts': 2},
   'upgrade': {'file': 'upgrade_test.cpp', 'cases': 'Upgrade.*'},
-  'watchdog': {'file': 'watchdog_test.cpp', 'cases': 'Watchdog.*', 'alone': 'Watchdog.kill_of_a_daemon*', 'parts': 2, 'long': true},
+  'watchdog': {'file': 'watchdog_test.cpp', 'cases': 'Watchdog.*', 'parts': 2, 'long': true},
   'why': {'file': 'why_test.cpp', 'cases': 'Why.*'},
   'witness': {'file': 'witness_test.cpp', 'cases': 'Witness.*:WitnessCuts.*:Each/WitnessCuts.*', 'timeout': 300, 'parts': 3, 'long': true},
   'wrong config': {'file': 'wrong_config_test.cpp', 'cases': 'WrongConfig.*'},
@@ -131,23 +127,13 @@ lab_test = executable('lab_test', 'lab_main.cpp', 'database_test.cpp', 'nats_cli
 stories = []
 foreach name, story : lab_stories
   stories += story['cases']
-  alone = story.get('alone', '')
-  parts = alone == '*' ? 0 : story.get('parts', 1)
+  parts = story.get('parts', 1)
   foreach part : range(parts)
     test(parts == 1 ? name : '@0@ @1@'.format(name, part + 1), lab_test,
-      args: '--gtest_filter=@0@-@1@'.format(story['cases'], alone),
+      args: '--gtest_filter=' + story['cases'],
       env: {'GTEST_TOTAL_SHARDS': parts.to_string(), 'GTEST_SHARD_INDEX': part.to_string()},
       suite: 'lab', protocol: 'gtest', priority: story.get('long', false) ? 10 : 0, timeout: story.get('timeout', 180))
   endforeach
-  if alone != ''
-    sets = story.get('beside', [0])
-    foreach part : range(sets.length())
-      test(name + ' alone', lab_test, args: '--gtest_filter=' + (alone == '*' ? story['cases'] : alone),
-        env: {'GTEST_TOTAL_SHARDS': sets.length().to_string(), 'GTEST_SHARD_INDEX': part.to_string()},
-        suite: ['lab'] + (sets[part] == 0 ? ['alone'] : ['beside', 'beside-@0@'.format(sets[part])]),
-        protocol: 'gtest', is_parallel: false, priority: -1, timeout: story.get('timeout', 180))
-    endforeach
-  endif
 endforeach
 
 # These need the released programs, which tools/check upgrade builds first.

@@ -97,48 +97,15 @@ foreach test : pure_tests
 endforeach
 # Random values of every message take long to compile: once, for these tests and for the fuzzer.
 codecs_dep = declare_dependency(dependencies: common_dep,
-  link_with: static_library('codecs', 'proto/codecs.cpp', dependencies: [common_dep, pch_dep],
+  link_with: static_library('codecs', 'proto/codecs.cpp', dependencies: common_dep,
     build_by_default: false))
-# What these tests and the golden ones use of hb_process, hb_daemon and hb_tool. The sanitizers' build
-# compiles only that third of the three libraries.
-tested_sources = []
-foreach folder, names : {
-  'common': ['status/incident', 'log/format', 'net/link_packet'],
-  'common/runtime': ['cgroup', 'child_process', 'private_words', 'file_access', 'interface_names', 'state_file', 'system_clock'],
-  'daemons/hb-fence': ['agent_rules'],
-  'daemons/hb-master': ['call_record', 'generation_store'],
-  'daemons/hb-message': ['delivery', 'message_core', 'outbox'],
-  'daemons/hb-notify': ['group_roles', 'line_queue', 'notify_line', 'program_record', 'rc_hooks'],
-  'daemons/hb-resource': ['addresses/announcer', 'agents/filesystem_core',
-    'agents/mount_table', 'agents/mount_tree', 'agents/run', 'agents/source_core', 'groups/groups_file',
-    'groups/started_here', 'ownership/memory_file'],
-  'daemons/hb-role': ['role_scripts'],
-  'daemons/hb-web': ['content_policy', 'healthz', 'http_reply', 'incidents', 'metrics', 'page'],
-  'tools/control': ['local_interfaces', 'names', 'wish'],
-  'tools/hactl': ['first_files', 'join_talk', 'journal_entry', 'link_verdict', 'wanted_checks',
-    'json', 'nagios', 'net_filter', 'net_packets', 'net_report', 'show',
-    'timeline', 'usage', 'why', 'why_json'],
-  'tools/heartbeat': ['cl_status', 'cl_status_question', 'send_arp', 'standby_words'],
-  'tools/keepalived': ['balancer', 'check_command', 'conf_tree', 'groups', 'ha_cf_lines', 'import', 'keywords',
-    'ledger', 'remarks', 'router', 'routing_words', 'scripts', 'tracking'],
-}
-  foreach name : names
-    tested_sources += files('../..' / folder / name + '.cpp')
-  endforeach
-endforeach
-tested_dep = tool_dep
-if get_option('fuzz')
-  tested_deps = [core_dep, cli11_dep, dependency('libsystemd'), dependency('libevent_core'), dependency('mount')]
-  tested_dep = declare_dependency(dependencies: tested_deps, link_args: only_used,
-    link_with: static_library('hb_tested', tested_sources, cpp_args: in_sections, dependencies: tested_deps))
-endif
 unit_test = executable('unit_test', joined_tests,
   '../sim/sim_network.cpp', '../sim/world.cpp',
   catalog_source, cpp_pch: '../pch/gtest.h', include_directories: root_inc,
   override_options: 'unity=off',
   build_by_default: false,  # tools/check builds it for the sanitizers
   cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root())],
-  dependencies: [tested_dep, health_dep, chaos_core_dep, codecs_dep, gtest_main_dep, gmock_dep],
+  dependencies: [tool_dep, health_dep, chaos_core_dep, codecs_dep, gtest_main_dep, gmock_dep],
 )
 foreach part : range(4)
   test('unit @0@'.format(part + 1), unit_test, suite: 'unit', protocol: 'gtest', timeout: 120,
@@ -173,4 +140,4 @@ runtime_test = executable('runtime_test',
 test('runtime', runtime_test, args: '--gtest_filter=-MasterRun.*', suite: 'runtime', protocol: 'gtest')
 # The real hb-master with daemons that do nothing; root.
 test('hb-master-run', runtime_test, args: '--gtest_filter=MasterRun.*', suite: 'runtime', protocol: 'gtest',
-  depends: [hb_master, dummy_daemon], is_parallel: false, priority: -1, timeout: 180)
+  depends: [hb_master, dummy_daemon], timeout: 180)

@@ -1,5 +1,5 @@
 # Writes pages of the manual from what the programs know; for the build, not installed.
-hb_manual = executable('hb-manual', 'main.cpp', dependencies: [common_dep, pch_dep])
+hb_manual = executable('hb-manual', 'main.cpp', dependencies: common_dep)
 
 # The journal's catalogue, from docs/log-messages.md. Of a package the journal hears by itself (a trigger of systemd's); else
 # `journalctl --update-catalog`.

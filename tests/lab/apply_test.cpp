@@ -105,7 +105,7 @@ TEST_F(Apply, rotates_the_key_in_one_command) {
                 testing::MatchesRegex("# Ask Ann before you change this.\nauth 2\n2 [^\n]*\n"));
     expect_same_files();
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }));
-    unsaid({"Late heartbeat", "is dead", "bad frame"});
+    unsaid({"is dead", "bad frame"});
     nothing_moved();
     cluster().stop(2);
     EXPECT_THAT(hactl(1, {"key", "rotate"}, 3), HasSubstr("node2 would be shut out"));

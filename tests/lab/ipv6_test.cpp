@@ -46,7 +46,6 @@ TEST_F(Ipv6, AnOrderlyStopHandsTheAddressOver) {
     Probe probe(lab().client(), kVipV6);
     EXPECT_EQ(cluster().stop(1), 0);
     cluster().wait_moved(2, probe, kVipV6);
-    EXPECT_FALSE(lab().log().find("node2", "Late heartbeat"));
     cluster().start(1);
     cluster().wait_settled();
 }

@@ -14,7 +14,7 @@ class Keys : public ClusterTest {
     }
 };
 
-TEST_F(Keys, rotate_without_a_lost_heartbeat) {
+TEST_F(Keys, rotate_without_a_refused_frame) {
     run_cluster();
     const std::string both = "1 sha1 a-key-of-the-lab\n2 hmac-sha256 a-newer-key-of-the-lab\n";
     for (const unsigned n : {1U, 2U})
@@ -24,7 +24,7 @@ TEST_F(Keys, rotate_without_a_lost_heartbeat) {
     for (const unsigned n : {1U, 2U})
         reload(n, "auth 2\n2 hmac-sha256 a-newer-key-of-the-lab\n");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }));
-    unsaid({"Late heartbeat", "is dead", "bad frame"});
+    unsaid({"is dead", "bad frame"});
     nothing_moved();
 }
 

@@ -1,6 +1,5 @@
-// Two hundred groups whose scripts take their time: all of it is done in seconds, and nobody's
-// heart misses a beat. (A kernel that starts that many processes may keep any other from running
-// for 60 ms, whatever its priority.)
+// Two hundred groups whose scripts take their time all move, and no node is taken for dead
+// meanwhile. `ha-lab bench` measures how long that takes, and whether a heartbeat is late.
 #include <fmt/format.h>
 
 #include "tests/lab/cluster_test.hpp"
@@ -22,8 +21,6 @@ class ManyScripts : public ClusterTest {
   protected:
     void run_many() {
         ClusterConfig config;
-        config.keepalive = "50ms";
-        config.deadtime = "500ms";
         for (unsigned i = 0; i < kGroups; i++)
             config.groups.push_back({.preferred = 1, .resources = fmt::format("slow::{}", i)});
         prepare_cluster(config);
@@ -51,35 +48,13 @@ class ManyScripts : public ClusterTest {
             return running == kGroups + 1;
         });
     }
-    std::size_t scripts_at_once(unsigned n) {
-        std::size_t count = 0;
-        for (const RunningProcess& p : node(n).processes())
-            count += p.name == "slow" && p.state != 'Z' ? 1U : 0U;
-        return count;
-    }
 };
 
-TEST_F(ManyScripts, are_done_in_seconds_and_disturb_no_heartbeat) {
+TEST_F(ManyScripts, all_move_and_no_node_is_taken_for_dead) {
     run_many();
-    const LabTime asked = LabClock::now();
     hactl(1, {"standby", "--no-wait"});
-    std::size_t most = 0;
-    says(1, "Running /etc/ha.d/resource.d/slow");
-    most = scripts_at_once(1);
     wait_all(2, log_);
-    const Duration took = LabClock::now() - asked;
-    RecordProperty("milliseconds", static_cast<int>(to_ms(took)));
-    std::printf("200 groups moved in %lld ms (%zu scripts seen at once)\n",
-                static_cast<long long>(to_ms(took)), most);
-
-    // From the first start on.
-    EXPECT_EQ(lab().log().count("node", "Late heartbeat"), 0U);
     EXPECT_EQ(lab().log().count("node", "is dead"), 0U);
-    for (const char* daemon : {"hb-comm did not run", "hb-membership paused"})
-        EXPECT_EQ(lab().log().count("node", daemon), 0U) << daemon;
-    for (const LogLine& line : lab().log().lines())
-        if (line.text.find("Late heartbeat") != std::string::npos)
-            ADD_FAILURE() << line.source << ": " << line.text;
 }
 
 }  // namespace

@@ -7,18 +7,6 @@
 
 #include "common/config/parser.hpp"
 
-// What is instrumented is slower than what was promised.
-#if defined(__SANITIZE_ADDRESS__)
-#define HB_LAB_JUDGES_TIMES 0
-#elif defined(__has_feature)
-#if __has_feature(address_sanitizer)
-#define HB_LAB_JUDGES_TIMES 0
-#endif
-#endif
-#ifndef HB_LAB_JUDGES_TIMES
-#define HB_LAB_JUDGES_TIMES 1
-#endif
-
 namespace hb::lab {
 
 namespace {
@@ -33,9 +21,10 @@ std::string vip_of(const ClusterConfig& config) {
 
 }  // namespace
 
-Narrator::Narrator(Lab& lab, Cluster& cluster)
+Narrator::Narrator(Lab& lab, Cluster& cluster, bool is_quiet)
     : lab_(lab),
       cluster_(cluster),
+      is_quiet_(is_quiet),
       settings_(config::parse_ha_cf(cluster.config().ha_cf()).settings),
       vip_(vip_of(cluster.config())),
       arp_(std::make_unique<ArpWatch>(lab.client(), cluster.addresses())) {}
@@ -59,7 +48,7 @@ void Narrator::give_watchdog(unsigned n) {
 
 void Narrator::step(const std::string& what) {
     tell_log();
-    fmt::print("\n>>> {}\n", what);
+    print("\n>>> {}\n", what);
     deeds_.push_back({.what = what});
     at_ = LabClock::now();
     told_ = log_mark_ = lab_.log().mark();
@@ -79,17 +68,14 @@ void Narrator::says(unsigned n, const std::string& text) {
     ++deeds_.back().lines;
 }
 
-void Narrator::outage_at_most(Duration promised) {
+void Narrator::measure_outage(Duration promised) {
     tell_log();
     const ProbeReport report = probe_->report();
     Deed& deed = deeds_.back();
     deed.outage = report.outage;
     deed.promised = promised;
-    // When the client itself was kept from asking, that is not the address's outage.
-    deed.late = HB_LAB_JUDGES_TIMES != 0 && report.outage > promised + report.last_pause;
-    fmt::print(
-        "    the client: {} of {} requests answered, longest outage {:.1f} ms, promised {:.0f}\n",
-        report.answered, report.sent, to_ms(report.outage), to_ms(promised));
+    print("    the client: {} of {} requests answered, longest outage {:.1f} ms, promised {:.0f}\n",
+          report.answered, report.sent, to_ms(report.outage), to_ms(promised));
 }
 
 void Narrator::nothing_moved() {
@@ -97,8 +83,8 @@ void Narrator::nothing_moved() {
     const ProbeReport report = probe_->report();
     Deed& deed = deeds_.back();
     deed.outage = report.lost() == 0 ? Duration::zero() : report.outage;
-    deed.late = HB_LAB_JUDGES_TIMES != 0 && report.lost() != 0;
-    fmt::print("    the client: {} of {} requests answered\n", report.answered, report.sent);
+    if (report.lost() != 0) deed.broken.emplace_back("the client missed answers");
+    print("    the client: {} of {} requests answered\n", report.answered, report.sent);
 }
 
 void Narrator::nothing_moved_since(std::size_t mark) {
@@ -116,36 +102,34 @@ void Narrator::watch(Duration how_long) {
 void Narrator::show_status(unsigned n) {
     tell_log();
     const CommandResult result = cluster_.hactl(n, {"status"});
-    fmt::print("\n    node{}# hactl status\n", n);
+    print("\n    node{}# hactl status\n", n);
     std::size_t at = 0;
     while (at < result.out.size()) {
         const std::size_t end = std::min(result.out.find('\n', at), result.out.size());
-        fmt::print("    {}\n", result.out.substr(at, end - at));
+        print("    {}\n", result.out.substr(at, end - at));
         at = end + 1;
     }
 }
 
 void Narrator::print_deed(const Deed& deed) const {
-    fmt::print("    {}\n", deed.what);
+    print("    {}\n", deed.what);
     if (deed.outage)
-        fmt::print("        outage {:.1f} ms, promised {:.0f}{}\n", to_ms(*deed.outage),
-                   to_ms(deed.promised), deed.late ? ": TOO LONG" : "");
+        print("        outage {:.1f} ms, promised {:.0f}\n", to_ms(*deed.outage),
+              to_ms(deed.promised));
     if (deed.lines > 0)
-        fmt::print("        the log tells why in {} line{}\n", deed.lines,
-                   deed.lines == 1 ? "" : "s");
-    if (deed.stayed.value_or(false)) fmt::print("        the address stayed where it was\n");
+        print("        the log tells why in {} line{}\n", deed.lines, deed.lines == 1 ? "" : "s");
+    if (deed.stayed.value_or(false)) print("        the address stayed where it was\n");
     for (const std::string& each : deed.broken)
-        fmt::print("        BROKEN: {}\n", each);
+        print("        BROKEN: {}\n", each);
 }
 
-Narrator::Verdict Narrator::end() {
+bool Narrator::end() {
     tell_log();
-    fmt::print("\n>>> In short\n");
-    Verdict verdict = Verdict::kKept;
+    print("\n>>> In short\n");
+    bool is_kept = true;
     for (const Deed& deed : deeds_) {
         if (deed.outage || deed.stayed || deed.lines > 0) print_deed(deed);
-        if (deed.late && verdict == Verdict::kKept) verdict = Verdict::kLate;
-        if (!deed.broken.empty()) verdict = Verdict::kBroken;
+        if (!deed.broken.empty()) is_kept = false;
     }
     const Duration answered = arp_->double_time(vip_);
     Duration had{};
@@ -154,12 +138,19 @@ Narrator::Verdict Narrator::end() {
     for (const std::string& address : addresses)
         for (const Overlap& each : lab_.addresses().overlaps(address))
             had += std::min(each.until, LabClock::now()) - each.from;
-    fmt::print(
+    print(
         "    Two hosts had the address for {:.1f} ms and answered for it for {:.1f} ms, "
         "promised 0\n",
         to_ms(had), to_ms(answered));
-    if (had > Duration::zero() || answered > Duration::zero()) verdict = Verdict::kBroken;
-    return verdict;
+    return is_kept && had == Duration::zero() && answered == Duration::zero();
+}
+
+std::vector<Narrator::Outage> Narrator::outages() const {
+    std::vector<Outage> all;
+    for (const Deed& deed : deeds_)
+        if (deed.outage && deed.promised > Duration::zero())
+            all.push_back({*deed.outage, deed.promised});
+    return all;
 }
 
 void Narrator::tell_log() {
@@ -167,8 +158,8 @@ void Narrator::tell_log() {
     std::stable_sort(lines.begin(), lines.end(),
                      [](const LogLine& a, const LogLine& b) { return a.at < b.at; });
     for (const LogLine& line : lines)
-        fmt::print("    {:+9.1f} ms  {}  {}\n", to_ms(line.at - at_),
-                   line.source.substr(0, line.source.find(' ')), line.text);
+        print("    {:+9.1f} ms  {}  {}\n", to_ms(line.at - at_),
+              line.source.substr(0, line.source.find(' ')), line.text);
     told_ = lab_.log().mark();
     std::fflush(stdout);
 }

@@ -1,12 +1,14 @@
 // Tells a story of the lab: prints what is done and what the nodes say meanwhile, with the time
-// since the last thing done, and judges it. What a step has to keep is said after it: how long the
-// client may miss the address, that nothing moves, which lines tell why. Two owners are judged at
+// since the last thing done, and judges it. What a step has to keep is said after it: that nothing
+// moves, and which lines tell why. Two owners are judged at
 // the end, over the whole story.
 //
-// A line that does not come, or a state, throws WaitError after a generous time. An outage beyond
-// its promise is kept apart from everything else that is broken: other work on the machine can be
-// the cause of that, and of nothing else here.
+// A line that does not come, or a state, throws WaitError after a generous time. Outages are
+// measured and printed beside their promise, but only `ha-lab bench` judges them, because other
+// work on the machine lengthens them.
 #pragma once
+
+#include <fmt/format.h>
 
 #include <map>
 #include <memory>
@@ -24,7 +26,13 @@ namespace hb::lab {
 
 class Narrator {
   public:
-    Narrator(Lab& lab, Cluster& cluster);
+    struct Outage {
+        Duration measured{};
+        Duration promised{};
+    };
+
+    // A quiet narrator prints nothing.
+    Narrator(Lab& lab, Cluster& cluster, bool is_quiet);
 
     // --- the beginning
     // Starts the suite on these nodes (on all of them) and waits until they have what is theirs;
@@ -43,7 +51,7 @@ class Narrator {
     // --- what has to come of it
     void wait_owner(unsigned node);
     void says(unsigned node, const std::string& text);
-    void outage_at_most(Duration promised);
+    void measure_outage(Duration promised);
     void nothing_moved();  // and the client missed nothing
     // Since that place in the record of addresses, whatever the client missed meanwhile.
     void nothing_moved_since(std::size_t mark);
@@ -53,8 +61,9 @@ class Narrator {
     void show_status(unsigned node);
 
     // --- the end
-    enum class Verdict { kKept, kLate, kBroken };  // kLate: only outages were longer than promised
-    Verdict end();
+    // Returns whether every promise about owners and order was kept.
+    [[nodiscard]] bool end();
+    [[nodiscard]] std::vector<Outage> outages() const;
 
     [[nodiscard]] Lab& lab() { return lab_; }
     [[nodiscard]] Cluster& cluster() { return cluster_; }
@@ -68,16 +77,20 @@ class Narrator {
         std::string what;
         std::optional<Duration> outage;
         Duration promised{};
-        bool late = false;
         std::optional<bool> stayed;
         std::vector<std::string> broken;
         std::size_t lines = 0;  // that had to be there, and were
     };
+    template <typename... Args>
+    void print(fmt::format_string<Args...> format, Args&&... args) const {
+        if (!is_quiet_) fmt::print(format, std::forward<Args>(args)...);
+    }
     void tell_log();
     void print_deed(const Deed& deed) const;
 
     Lab& lab_;
     Cluster& cluster_;
+    const bool is_quiet_;
     const config::Settings settings_;
     const std::string vip_;
     std::vector<std::string> more_addresses_;

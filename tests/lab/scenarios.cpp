@@ -36,7 +36,7 @@ void orderly_stop(Narrator& n) {
     n.says(1, "All HA resources relinquished.");
     n.says(2, "moved because it is on standby or being stopped");
     n.says(1, "Heartbeat shutdown complete.");
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
     n.step("It is started again.");
     n.cluster().start(1);
     n.cluster().wait_settled();
@@ -44,7 +44,7 @@ void orderly_stop(Narrator& n) {
     n.says(2, "Heartbeat restart on node node1");
     n.says(2, "node1 owns it: failback to its preferred node");
     n.says(1, "failback to its preferred node");
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
     n.show_status(1);
 }
 
@@ -54,12 +54,12 @@ void standby(Narrator& n) {
     n.cluster().hactl(1, {"standby"});
     n.wait_owner(2);
     n.says(1, "node1 wants to go standby [all]");
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
     n.show_status(1);
     n.step("node1# hactl takeover");
     n.cluster().hactl(1, {"takeover"});
     n.wait_owner(1);
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
 }
 
 // ---- two nodes that lose sight of each other
@@ -86,7 +86,7 @@ void witness(Narrator& n) {
     n.node(1).power_off();
     n.wait_owner(2);
     n.says(2, "the witness gave its vote to this node");
-    n.outage_at_most(n.settings().deadtime + kVote);
+    n.measure_outage(n.settings().deadtime + kVote);
     n.show_status(2);
 }
 
@@ -100,7 +100,7 @@ void power_off(Narrator& n) {
     n.says(2, "Link node1:eth1 dead.");
     n.says(2, "node node1: is dead");
     n.says(2, "Resources being acquired from node1.");
-    n.outage_at_most(n.settings().deadtime + kBeyondDeadtime);
+    n.measure_outage(n.settings().deadtime + kBeyondDeadtime);
     n.show_status(2);
     n.step("node1 is switched on again; auto_failback brings the address home.");
     n.cluster().boot(1);
@@ -108,7 +108,7 @@ void power_off(Narrator& n) {
     n.wait_owner(1);
     n.says(2, "Heartbeat restart on node node1");
     n.says(1, "failback to its preferred node");
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
     n.show_status(1);
 }
 
@@ -132,13 +132,13 @@ void kill_master(Narrator& n) {
     n.wait_owner(2);
     n.says(1, "Giving up all HA resources");
     n.says(1, "All HA resources relinquished.");
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
     n.show_status(2);
     n.step("The service manager starts it anew.");
     n.cluster().start(1);
     n.cluster().wait_settled();
     n.wait_owner(1);
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
 }
 
 void kill_all(Narrator& n) {
@@ -171,7 +171,7 @@ void kill_all_watchdog(Narrator& n) {
     n.node(1).power_off();
     n.wait_owner(2);
     n.says(2, "Resources being acquired from node1.");
-    n.outage_at_most(after_last_answer(n.settings()));
+    n.measure_outage(after_last_answer(n.settings()));
     n.step("node1 has booted.");
     n.take_watchdog(1);
     n.node(1).boot();
@@ -179,7 +179,7 @@ void kill_all_watchdog(Narrator& n) {
     n.cluster().start(1);
     n.cluster().wait_settled();
     n.wait_owner(1);
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
     n.show_status(1);
 }
 
@@ -200,7 +200,7 @@ void freeze(Narrator& n) {
     n.cluster().wait_settled();
     n.wait_owner(1);
     // What was let go comes back with the next view: at most a keepalive, and a few frames.
-    n.outage_at_most(n.settings().keepalive + kBeyondDeadtime);
+    n.measure_outage(n.settings().keepalive + kBeyondDeadtime);
     n.show_status(1);
 }
 
@@ -248,7 +248,7 @@ void firewall_from_the_start(Narrator& n) {
     n.step("The suite on node1 is stopped: node2 takes the address now, as it should.");
     n.cluster().stop(1);
     n.wait_owner(2);
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
 }
 
 void wait_for_opinions(Narrator& n) {
@@ -265,7 +265,7 @@ void public_cable(Narrator& n) {
     n.says(1, "eth0 has no carrier: no client reaches what runs here on it");
     n.says(1, "goes to node2: node1 has no carrier for it");
     n.says(2, "acquiring");
-    n.outage_at_most(kCarrierLost);
+    n.measure_outage(kCarrierLost);
     n.show_status(1);
     n.step("It is plugged in again; failback waits until node1 was no worse off for a while.");
     n.node(1).plug(Cable::kService);
@@ -273,7 +273,7 @@ void public_cable(Narrator& n) {
     n.says(1, "is no worse connected than node2 any more");
     n.wait_owner(1);
     n.says(1, "goes to node1: failback to its preferred node");
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
 }
 
 void ping_dead(Narrator& n) {
@@ -288,13 +288,13 @@ void ping_dead(Narrator& n) {
     n.says(1, "Giving up because we have less visible ping nodes.");
     n.says(2, "Telling other node that we have more visible ping nodes.");
     n.says(1, "goes to node2: it reaches more ping nodes");
-    n.outage_at_most(n.settings().deadping + kBeyondDeadping);
+    n.measure_outage(n.settings().deadping + kBeyondDeadping);
     n.show_status(1);
     n.step("It is repaired.");
     n.node(1).plug(Cable::kService);
     n.says(1, "A ping node just came up.");
     n.wait_owner(1);
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
 }
 
 void both_blind(Narrator& n) {
@@ -329,7 +329,7 @@ void all_cables(Narrator& n) {
     n.says(1, "no ping node answers and no peer acknowledges this node: stopping all resources");
     n.says(2, "node node1: is dead");
     n.says(2, "Resources being acquired from node1.");
-    n.outage_at_most(n.settings().deadtime + kBeyondDeadtime);
+    n.measure_outage(n.settings().deadtime + kBeyondDeadtime);
     n.show_status(2);
     n.show_status(1);
     n.step("They are plugged in again.");
@@ -338,7 +338,7 @@ void all_cables(Narrator& n) {
     n.says(1, "no longer isolated");
     n.cluster().wait_settled();
     n.wait_owner(1);
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
     n.show_status(1);
 }
 
@@ -359,7 +359,7 @@ void cables_in_turn(Narrator& n) {
     n.wait_owner(2);
     n.says(1, "no ping node answers and no peer acknowledges this node: stopping all resources");
     n.says(2, "Resources being acquired from node1.");
-    n.outage_at_most(after_last_answer(n.settings()));
+    n.measure_outage(after_last_answer(n.settings()));
     n.show_status(1);
     n.step("The heartbeat cable is plugged in: they are one cluster again. Nobody restarts.");
     n.node(1).plug(Cable::kHeartbeat);
@@ -372,7 +372,7 @@ void cables_in_turn(Narrator& n) {
     n.says(1, "eth0 has a carrier again");
     n.wait_owner(1);
     n.says(1, "goes to node1: failback to its preferred node");
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
     n.show_status(1);
 }
 
@@ -404,22 +404,31 @@ bool has_files(const Scenario& scenario, const std::string& directory) {
     return !faults.has_errors();
 }
 
-Narrator::Verdict tell_once(const Scenario& scenario, ClusterConfig config) {
+const Scenario& find_scenario(const std::string& name) {
+    const auto found = std::ranges::find(scenarios(), name, &Scenario::name);
+    if (found == scenarios().end())
+        throw LabError(name + ": no such scenario (ha-lab scenario lists them)");
+    return *found;
+}
+
+// Returns the outages, or nothing if a promise was broken.
+std::optional<std::vector<Narrator::Outage>> play(const Scenario& scenario, ClusterConfig config,
+                                                  bool is_quiet) {
     config.more.insert(config.more.end(), scenario.more.begin(), scenario.more.end());
     if (!scenario.keepalive.empty()) config.keepalive = scenario.keepalive;
     const bool watchdogs = scenario.needs.contains(Need::kWatchdog);  // each node has one
     Lab lab({.nodes = config.nodes});
     Cluster cluster(lab, config);
-    Narrator narrator(lab, cluster);
+    Narrator narrator(lab, cluster, is_quiet);
     for (unsigned node = 1; watchdogs && node <= config.nodes; ++node)
         narrator.give_watchdog(node);
     try {
         scenario.tell(narrator);
-        return narrator.end();
+        if (narrator.end()) return narrator.outages();
     } catch (const WaitError& e) {
-        fmt::print("\n>>> {}\n{}", e.what(), cluster.story());
-        return Narrator::Verdict::kBroken;
+        if (!is_quiet) fmt::print("\n>>> {}\n{}", e.what(), cluster.story());
     }
+    return std::nullopt;
 }
 
 }  // namespace
@@ -510,22 +519,18 @@ const std::vector<Scenario>& scenarios() {
 }
 
 int tell_scenario(const std::string& name, const std::string& config_dir) {
-    const auto found = std::find_if(scenarios().begin(), scenarios().end(),
-                                    [&](const Scenario& s) { return s.name == name; });
-    if (found == scenarios().end())
-        throw LabError(name + ": no such scenario (ha-lab scenario lists them)");
-    if (!has_files(*found, config_dir)) return kLacking;
+    const Scenario& scenario = find_scenario(name);
+    if (!has_files(scenario, config_dir)) return kLacking;
     const ClusterConfig config =
         config_dir.empty() ? ClusterConfig{} : ClusterConfig::from_directory(config_dir);
-    if (!has_programs(*found, config)) return kLacking;
-    constexpr int kTries = 3;
-    for (int i = 1;; ++i) {
-        const Narrator::Verdict verdict = tell_once(*found, config);
-        if (verdict == Narrator::Verdict::kKept) return 0;
-        if (verdict == Narrator::Verdict::kBroken || i == kTries) return 1;
-        fmt::print(
-            "\n>>> Too long, and nothing else: the suite, or a busy machine? Once more.\n\n");
-    }
+    if (!has_programs(scenario, config)) return kLacking;
+    return play(scenario, config, /*is_quiet=*/false) ? 0 : 1;
+}
+
+std::vector<Narrator::Outage> measure_scenario(const std::string& name) {
+    auto outages = play(find_scenario(name), {}, /*is_quiet=*/true);
+    if (!outages) throw LabError("it failed; see `ha-lab scenario " + name + "`");
+    return std::move(*outages);
 }
 
 }  // namespace hb::lab

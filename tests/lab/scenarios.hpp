@@ -32,9 +32,10 @@ void rolling_change(Narrator& n);
 void rolling_reload(Narrator& n);
 
 // Tells one, with the files of a directory or (empty) the lab's own; returns an exit code: 0, 1
-// when a promise was broken, or kLacking. When nothing but an outage was too long it is told again,
-// twice at most: what the suite costs comes back, what other work on the machine costs does not.
+// when a promise was broken, or kLacking.
 int tell_scenario(const std::string& name, const std::string& config_dir);
+// Plays one quietly with the lab's own files, for `ha-lab bench`. Throws LabError if it fails.
+[[nodiscard]] std::vector<Narrator::Outage> measure_scenario(const std::string& name);
 
 // Something that the story needs is not there: it was not begun.
 inline constexpr int kLacking = 2;

@@ -94,7 +94,7 @@ void change_on_both(Narrator& n, Apply apply) {
     n.cluster().wait_settled();
     n.wait_owner(1);
     wait_holder(n, 2, kSecond);
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
     n.show_status(1);
 
     const Files other = slower.with_group(kThird);
@@ -113,7 +113,7 @@ void change_on_both(Narrator& n, Apply apply) {
     wait_holder(n, 2, kThird);
     n.cluster().wait(std::string(kSecond) + " is nowhere",
                      [&] { return !n.node(1).holds(kSecond) && !n.node(2).holds(kSecond); });
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
     n.show_status(1);
 
     n.step("And back to what it was, on node2.");
@@ -126,7 +126,7 @@ void change_on_both(Narrator& n, Apply apply) {
     apply(n, 1);
     n.cluster().wait_settled();
     n.wait_owner(1);
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
     n.cluster().wait(std::string(kThird) + " is nowhere",
                      [&] { return !n.node(1).holds(kThird) && !n.node(2).holds(kThird); });
     n.show_status(1);
@@ -144,13 +144,13 @@ void rolling_restart(Narrator& n) {
     n.step("The suite on node1, which has the address, is stopped: node2 takes over.");
     n.cluster().stop(1);
     n.wait_owner(2);
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
     n.step("And started: auto_failback brings the address home.");
     n.cluster().start(1);
     n.cluster().wait_settled();
     n.wait_owner(1);
     n.says(2, "Heartbeat restart on node node1");
-    n.outage_at_most(kPlanned);
+    n.measure_outage(kPlanned);
     n.show_status(1);
 
     n.step("node1# hactl maintenance on: now nothing moves at all.");

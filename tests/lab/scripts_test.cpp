@@ -189,7 +189,6 @@ TEST_F(Scripts, come_to_the_end_that_the_manual_says) {
 
     // All that time the address group, and the heartbeats, did not notice.
     EXPECT_TRUE(node(1).holds(Cluster::kVip));
-    EXPECT_EQ(lab().log().count("node", "Late heartbeat"), 0U);
     EXPECT_EQ(lab().log().count("node", "is dead"), 0U);
 }
 

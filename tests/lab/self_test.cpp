@@ -248,14 +248,14 @@ TEST(LabProbe, measures_a_gap_that_we_made) {
     give(lab.node(1), kVip);
     Probe probe(lab.client(), kVip);
     ASSERT_TRUE(lab.wakeup().wait(5s, [&] { return probe.report().answered > 100; }));
-    const Duration quiet = probe.report().outage;
-    EXPECT_LT(quiet, 50ms);
+    EXPECT_EQ(probe.report().lost(), 0U);
 
     const LabTime begin = LabClock::now();
     take(lab.node(1), kVip);
     const LabTime taken = LabClock::now();
     const Duration gap = 50ms;
     lab.wakeup().wait(gap, [] { return false; });
+    ASSERT_TRUE(lab.wakeup().wait(5s, [&] { return probe.report().lost() >= 20; }));
     const LabTime given_from = LabClock::now();
     give(lab.node(2), kVip);
     const LabTime given = LabClock::now();

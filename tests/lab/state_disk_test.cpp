@@ -45,7 +45,7 @@ class StateDisk : public ClusterTest {
     bool frozen_ = false;
 };
 
-TEST_F(StateDisk, that_hangs_delays_nothing) {
+TEST_F(StateDisk, that_hangs_holds_nothing_up) {
     prepare();
     const SharedDisk& disk = lab().add_shared_disk("state", kDiskSize);
     must(1, {"mkdir", "-p", kStateDir});
@@ -65,7 +65,7 @@ TEST_F(StateDisk, that_hangs_delays_nothing) {
     }
     EXPECT_FALSE(dog(1).expired());
     EXPECT_EQ(lab().log().find("node1", "the watchdog is fed no more", mark), std::nullopt);
-    EXPECT_EQ(lab().log().find("node1", "Late heartbeat", mark), std::nullopt);
+    EXPECT_EQ(lab().log().find("node2", "node node1: is dead", mark), std::nullopt);
 
     thaw_disk();
     const std::string own = node(2).read_file(std::string(kStateDir) + "/generations");

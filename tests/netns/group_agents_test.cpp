@@ -183,7 +183,7 @@ TEST_F(GroupAgentsTest, AStopThatFailsThoughNothingRunsHasSucceeded) {
 }
 
 TEST_F(GroupAgentsTest, AHungScriptIsKilledWithItsChildren) {
-    settings_.call_times = {{.kind = config::CallKind::kStart, .time = 300ms}};
+    settings_.call_times = {{.kind = config::CallKind::kStart, .time = 3s}};
     open();
     dir_.write("hang-start", "");
     const GroupDone done = start();
@@ -289,7 +289,7 @@ TEST_F(GroupAgentsTest, ARouteOfTwoGroupsGoesWithTheLastOfThem) {
 
 // Whose end is kept from its parent, as that of a process that hangs in the kernel is.
 TEST_F(GroupAgentsTest, AStatusThatSurvivesItsKillIsAnsweredWithoutIt) {
-    settings_.call_times = {{.kind = config::CallKind::kStatus, .time = 500ms}};
+    settings_.call_times = {{.kind = config::CallKind::kStatus, .time = 3s}};
     open();
     dir_.write("hang-status", "");
     agents_->ask(name_);

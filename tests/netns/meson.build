@@ -7,7 +7,7 @@ netns_stories = {
   'hb-comm witness': {'file': 'witness_socket_test.cpp', 'cases': 'WitnessSocketTest.*'},
   'hb-resource addresses': {'file': 'address_service_test.cpp', 'cases': 'AddressServiceTest.*'},
   'hb-resource clients': {'file': 'client_reset_test.cpp', 'cases': 'Clients.*'},
-  'hb-resource groups': {'file': 'group_agents_test.cpp', 'cases': 'GroupAgentsTest.*', 'priority': -1},  # calls of 300 ms: alone
+  'hb-resource groups': {'file': 'group_agents_test.cpp', 'cases': 'GroupAgentsTest.*'},
   'hb-resource mounts': {'file': 'mount_watch_test.cpp', 'cases': 'MountWatchTest.*'},
   'hb-resource netlink': {'file': 'netlink_socket_test.cpp', 'cases': 'NetlinkSocketTest.*'},
   'hb-resource shell': {'file': 'resource_daemon_test.cpp', 'cases': 'ResourceDaemonTest.*'},
@@ -26,9 +26,8 @@ netns_test = executable('netns_test', 'groups_in_test.cpp', 'netns_main.cpp', 'n
     '-DHB_WITNESS="@0@"'.format(hb_witness.full_path())],
   dependencies: [daemon_dep, gtest_dep, gmock_dep])
 foreach name, story : netns_stories
-  priority = story.get('priority', 0)
   test(name, netns_test, args: '--gtest_filter=' + story['cases'],
-    suite: 'netns', protocol: 'gtest', timeout: 240, priority: priority, is_parallel: priority >= 0)
+    suite: 'netns', protocol: 'gtest', timeout: 240, priority: story.get('priority', 0))
 endforeach
 
 # Cases that no story names.

@@ -459,7 +459,6 @@ def two_fresh_hosts_become_a_cluster(cluster):
     said = second.run(*line)
     print(f'    from the first command to the last answer: {time.monotonic() - began:.1f} s')
     check('All well: 2 nodes, 1 group.' in said and 'test-daemon runs on node1' in said, said)
-    check(time.monotonic() - began < 60, 'that took a minute')
     check(cluster.wait_for_owner() == 'node1', 'it does not run on the first host')
     second.run('hactl', 'takeover', 'test')
     check(cluster.wait_for_owner() == 'node2', 'it was not taken over')

@@ -8,6 +8,7 @@
 #include "tests/lab/arp_watch.hpp"
 #include "tests/lab/cluster.hpp"
 #include "tests/lab/probe.hpp"
+#include "tests/lab/scenarios.hpp"
 #include "tools/ha-lab/bench_table.hpp"
 
 namespace hb::lab {
@@ -31,6 +32,10 @@ class Bench {
         public_cable("public cable pulled, carrier kept", Carrier::kKept, 1030);
         split_healed();
         many_scripts();
+        // The rows above have the outages of the other scenarios.
+        for (const char* name : {"all-cables", "cables-in-turn", "kill-master", "kill-watchdog",
+                                 "freeze", "rolling-restart", "rolling-change"})
+            scenario(name);
     }
 
   private:
@@ -161,9 +166,8 @@ class Bench {
         series({&row}, {}, [&](Cluster& cluster) {
             Lab& lab = cluster.lab();
             lab.split({1}, {2});
-            cluster.wait("both have the address", [&] {
-                return lab.addresses().holders(kVip) == std::set<unsigned>{1, 2};
-            });
+            cluster.wait("both have the address",
+                         [&] { return lab.addresses().holders(kVip) == std::set<unsigned>{1, 2}; });
             std::this_thread::sleep_for(1000ms * row.values.size() / table_.runs());
             // It asks nothing: the bridge would flood the answers, and show each node the other.
             ArpWatch arp(lab.client(), {});
@@ -228,6 +232,25 @@ class Bench {
                 throw LabError("a heartbeat was late");
         });
         table_.keep(std::move(row));
+    }
+
+    // Each outage of the scenario is a row.
+    void scenario(const std::string& name) {
+        Measurement failure{"scenario " + name};
+        if (!table_.wanted(failure.name)) return;
+        std::vector<Measurement> rows;
+        table_.repeat({&failure}, [&] {
+            const std::vector<Narrator::Outage> outages = measure_scenario(name);
+            rows.resize(outages.size());
+            for (std::size_t i = 0; i < outages.size(); ++i) {
+                rows[i].name = fmt::format("{}, outage {}", failure.name, i + 1);
+                rows[i].promise_ms = to_ms(outages[i].promised);
+                rows[i].values.push_back(to_ms(outages[i].measured));
+            }
+        });
+        for (Measurement& row : rows)
+            table_.keep(std::move(row));
+        if (!failure.error.empty()) table_.keep(std::move(failure));
     }
 
     // The first announcement of the address by the node since then.

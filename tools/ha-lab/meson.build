@@ -26,7 +26,7 @@ ha_lab = executable('ha-lab',
 alias_target('first-story', ha_lab, scenario_programs)
 alias_target('demo', ha_lab, scenario_programs, rare_programs)
 
-# Every story is judged: two owners, outages, the lines that tell why.
+# Every story is judged: two owners, and the lines that tell why.
 scenarios = [
   'orderly-stop', 'standby', 'power-off', 'witness', 'public-cable', 'ping-dead', 'both-blind', 'cables-in-turn', 'all-cables',
   'firewall', 'firewall-start', 'kill', 'kill-master', 'kill-all', 'kill-watchdog', 'freeze', 'rolling-restart', 'rolling-change', 'rolling-reload',
@@ -34,5 +34,5 @@ scenarios = [
 foreach name : get_option('tests') ? scenarios : []
   test('scenario ' + name, ha_lab, args: ['scenario', name],
     depends: [scenario_programs, rare_programs],
-    suite: ['lab', 'beside', 'beside-3'], is_parallel: false, priority: -1, timeout: 180)
+    suite: 'lab', timeout: 180)
 endforeach

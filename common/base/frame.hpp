@@ -27,8 +27,8 @@ enum class Topic : std::uint8_t {
     kChecks = 6
 };
 HB_VALUES(Topic, kView, kChecks)
-inline constexpr Topic kAllTopics[] = {Topic::kView, Topic::kReport, Topic::kTable, Topic::kIpfail,
-                                       Topic::kFiles, Topic::kChecks};
+inline constexpr Topic kAllTopics[] = {Topic::kView,   Topic::kReport, Topic::kTable,
+                                       Topic::kIpfail, Topic::kFiles,  Topic::kChecks};
 inline constexpr std::size_t kTopics = std::size(kAllTopics);
 // The first release refuses a frame that names a topic that it does not know, and skips a field
 // that it does not know: later topics stand in fields of their own (rules::Later).
@@ -40,7 +40,7 @@ inline constexpr std::size_t kTopics = std::size(kAllTopics);
     return is_later(t) ? static_cast<std::uint32_t>(t) - static_cast<std::uint32_t>(Topic::kIpfail)
                        : 0;
 }
-inline constexpr std::uint32_t kLaterTopics = place_among_later(Topic::kChecks);
+inline constexpr std::uint32_t kLaterTopics = place_among_later(kAllTopics[kTopics - 1]);
 
 // Given by hb-membership to every publication, also on behalf of hb-resource and hb-ipfail.
 // A default value means "nothing published yet".

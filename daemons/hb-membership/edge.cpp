@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include "common/base/cluster_state.hpp"
+#include "common/base/overloaded.hpp"
 #include "common/base/result.hpp"
 #include "proto/codec.hpp"
 
@@ -39,12 +40,14 @@ Result<TopicValue> decode_topic(const TopicUpdate& update) {
 }  // namespace
 
 Topic topic_of(const TopicValue& value) {
-    if (std::holds_alternative<ViewTopic>(value)) return Topic::kView;
-    if (std::holds_alternative<Report>(value)) return Topic::kReport;
-    if (std::holds_alternative<Table>(value)) return Topic::kTable;
-    if (std::holds_alternative<FilesTopic>(value)) return Topic::kFiles;
-    if (std::holds_alternative<ChecksTopic>(value)) return Topic::kChecks;
-    return Topic::kIpfail;
+    static_assert(std::variant_size_v<TopicValue> == kTopics);
+    return std::visit(Overloaded{[](const ViewTopic&) { return Topic::kView; },
+                                 [](const Report&) { return Topic::kReport; },
+                                 [](const Table&) { return Topic::kTable; },
+                                 [](const PingReport&) { return Topic::kIpfail; },
+                                 [](const FilesTopic&) { return Topic::kFiles; },
+                                 [](const ChecksTopic&) { return Topic::kChecks; }},
+                      value);
 }
 
 Edge::Edge(std::vector<std::string> node_names)

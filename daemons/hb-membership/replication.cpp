@@ -1,5 +1,7 @@
 #include "daemons/hb-membership/replication.hpp"
 
+#include "common/base/overloaded.hpp"
+
 namespace hb::membership {
 
 template <typename T>
@@ -100,19 +102,19 @@ TopicVersion version_of(const std::optional<Versioned<T>>& slot) {
 
 bool keep_topic(Peer& peer, TopicVersion version, const TopicValue& value, bool any) {
     if (version.incarnation > peer.incarnation && !any) return false;
-    if (const auto* view = std::get_if<ViewTopic>(&value)) {
-        if (version.incarnation != peer.incarnation && !any) return false;
-        return keep(peer.published.view, version, *view, any);
-    }
-    if (const auto* report = std::get_if<Report>(&value))
-        return keep(peer.published.report, version, *report, any);
-    if (const auto* table = std::get_if<Table>(&value))
-        return keep(peer.published.table, version, *table, any);
-    if (const auto* files = std::get_if<FilesTopic>(&value))
-        return keep(peer.published.files, version, *files, any);
-    if (const auto* checks = std::get_if<ChecksTopic>(&value))
-        return keep(peer.published.checks, version, *checks, any);
-    return keep(peer.published.ping, version, std::get<PingReport>(value), any);
+    auto& to = peer.published;
+    return std::visit(
+        Overloaded{
+            [&](const ViewTopic& view) {
+                return (any || version.incarnation == peer.incarnation) &&
+                       keep(to.view, version, view, any);
+            },
+            [&](const Report& report) { return keep(to.report, version, report, any); },
+            [&](const Table& table) { return keep(to.table, version, table, any); },
+            [&](const PingReport& ping) { return keep(to.ping, version, ping, any); },
+            [&](const FilesTopic& files) { return keep(to.files, version, files, any); },
+            [&](const ChecksTopic& checks) { return keep(to.checks, version, checks, any); }},
+        value);
 }
 
 bool has_all(const Peer& peer, const FrameHead& head) {

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <csignal>
+#include <filesystem>
 
 namespace hb::lab {
 namespace {
@@ -51,6 +52,7 @@ std::string Lab::cannot_run() {
 
 Lab::Lab(LabOptions options) : cgroups_(options.cgroups), vault_(LAB_BUILD_ROOT) {
     ::signal(SIGPIPE, SIG_IGN);
+    if (!options.programs.empty()) install(options.programs);
     connect_outside();
     addresses_ = std::make_unique<AddressWatch>(switch_, rtnl_, log_, wakeup_);
     pump_ = std::make_unique<Pump>();
@@ -58,10 +60,29 @@ Lab::Lab(LabOptions options) : cgroups_(options.cgroups), vault_(LAB_BUILD_ROOT)
         nodes_.push_back(std::make_unique<Node>(*this, n));
 }
 
+void Lab::check_programs(const std::string& programs) {
+    if (!programs.empty() && !std::filesystem::exists(programs + "/usr/lib/ha-suite/hb-master"))
+        throw std::invalid_argument(
+            programs +
+            " has no usr/lib/ha-suite/hb-master: unpack a package there with 'dpkg-deb -x'");
+}
+
 Lab::~Lab() {
     nodes_.clear();
     disks_.clear();
     pump_.reset();  // nobody reads into the log any more
+}
+
+// These are copies, because the nodes may not see the place where the package was unpacked.
+void Lab::install(const std::string& programs) {
+    namespace fs = std::filesystem;
+    const std::string libexec = vault_.path("libexec");
+    const std::string hactl = vault_.path("bin/hactl");
+    fs::remove_all(libexec);
+    fs::remove(hactl);
+    fs::copy(programs + "/usr/lib/ha-suite", libexec,
+             fs::copy_options::recursive | fs::copy_options::copy_symlinks);
+    fs::copy_file(programs + "/usr/bin/hactl", hactl);
 }
 
 void Lab::connect_outside() {

@@ -30,7 +30,8 @@ namespace hb::lab {
 
 struct LabOptions {
     unsigned nodes = 2;
-    bool cgroups = true;  // where the machine lets us: each node has a hierarchy of its own
+    bool cgroups = true;        // where the machine lets us: each node has a hierarchy of its own
+    std::string programs = {};  // an unpacked package whose programs run; empty: those of the build
 };
 
 class Lab {
@@ -48,6 +49,8 @@ class Lab {
 
     // Whether this process may make one; else why not, for a skipped test.
     [[nodiscard]] static std::string cannot_run();
+    // Throws std::invalid_argument unless the directory is fit for LabOptions::programs.
+    static void check_programs(const std::string& programs);
 
     [[nodiscard]] bool has_cgroups() const { return cgroups_; }
     [[nodiscard]] unsigned size() const { return static_cast<unsigned>(nodes_.size()); }
@@ -82,6 +85,7 @@ class Lab {
     std::weak_ptr<const void> read_lines(Fd from, const std::string& source);
 
   private:
+    void install(const std::string& programs);
     void connect_outside();
 
     const bool cgroups_;

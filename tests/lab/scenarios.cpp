@@ -413,11 +413,11 @@ const Scenario& find_scenario(const std::string& name) {
 
 // Returns the outages, or nothing if a promise was broken.
 std::optional<std::vector<Narrator::Outage>> play(const Scenario& scenario, ClusterConfig config,
-                                                  bool is_quiet) {
+                                                  bool is_quiet, const std::string& programs = {}) {
     config.more.insert(config.more.end(), scenario.more.begin(), scenario.more.end());
     if (!scenario.keepalive.empty()) config.keepalive = scenario.keepalive;
     const bool watchdogs = scenario.needs.contains(Need::kWatchdog);  // each node has one
-    Lab lab({.nodes = config.nodes});
+    Lab lab({.nodes = config.nodes, .programs = programs});
     Cluster cluster(lab, config);
     Narrator narrator(lab, cluster, is_quiet);
     for (unsigned node = 1; watchdogs && node <= config.nodes; ++node)
@@ -527,8 +527,9 @@ int tell_scenario(const std::string& name, const std::string& config_dir) {
     return play(scenario, config, /*is_quiet=*/false) ? 0 : 1;
 }
 
-std::vector<Narrator::Outage> measure_scenario(const std::string& name) {
-    auto outages = play(find_scenario(name), {}, /*is_quiet=*/true);
+std::vector<Narrator::Outage> measure_scenario(const std::string& name,
+                                               const std::string& programs) {
+    auto outages = play(find_scenario(name), {}, /*is_quiet=*/true, programs);
     if (!outages) throw LabError("it failed; see `ha-lab scenario " + name + "`");
     return std::move(*outages);
 }

@@ -35,7 +35,8 @@ void rolling_reload(Narrator& n);
 // when a promise was broken, or kLacking.
 int tell_scenario(const std::string& name, const std::string& config_dir);
 // Plays one quietly with the lab's own files, for `ha-lab bench`. Throws LabError if it fails.
-[[nodiscard]] std::vector<Narrator::Outage> measure_scenario(const std::string& name);
+[[nodiscard]] std::vector<Narrator::Outage> measure_scenario(const std::string& name,
+                                                             const std::string& programs);
 
 // Something that the story needs is not there: it was not begun.
 inline constexpr int kLacking = 2;

@@ -55,7 +55,7 @@ class Bench {
         if (std::ranges::none_of(rows,
                                  [&](const Measurement* row) { return table_.wanted(row->name); }))
             return;
-        Lab lab({.nodes = config.nodes});
+        Lab lab(table_.lab(config.nodes));
         Cluster cluster(lab, config);
         cluster.run();
         table_.repeat(rows, [&] { cycle(cluster); });
@@ -117,7 +117,7 @@ class Bench {
         ClusterConfig config;
         config.media = {"bcast eth0 eth1"};
         table_.repeat({&row}, [&] {
-            Lab lab;
+            Lab lab(table_.lab());
             Cluster cluster(lab, config);
             cluster.run();
             const std::size_t events = lab.addresses().mark();
@@ -146,7 +146,7 @@ class Bench {
         config.more = {std::string("ping ") + Lab::kRouterAddress,
                        "respawn hacluster /usr/lib/heartbeat/ipfail"};
         table_.repeat({&row}, [&] {
-            Lab lab;
+            Lab lab(table_.lab());
             Cluster cluster(lab, config);
             cluster.run();
             for (unsigned n = 1; n <= 2; ++n)
@@ -205,7 +205,7 @@ class Bench {
         config.deadtime = "100ms";
         for (unsigned i = 0; i < kGroups; ++i)
             config.groups.push_back({.preferred = 1, .resources = fmt::format("slow::{}", i)});
-        Lab lab;
+        Lab lab(table_.lab());
         Cluster cluster(lab, config);
         cluster.write_script("/etc/ha.d/resource.d/slow", kSlow);
         const auto wait_started = [&](unsigned n, std::size_t mark) {
@@ -240,7 +240,8 @@ class Bench {
         if (!table_.wanted(failure.name)) return;
         std::vector<Measurement> rows;
         table_.repeat({&failure}, [&] {
-            const std::vector<Narrator::Outage> outages = measure_scenario(name);
+            const std::vector<Narrator::Outage> outages =
+                measure_scenario(name, table_.lab().programs);
             rows.resize(outages.size());
             for (std::size_t i = 0; i < outages.size(); ++i) {
                 rows[i].name = fmt::format("{}, outage {}", failure.name, i + 1);
@@ -264,19 +265,26 @@ class Bench {
     BenchTable& table_;
 };
 
-}  // namespace
-
-int run_bench(const BenchOptions& options) {
-    BenchTable table(options);
+BenchTable measure_all(const BenchOptions& options, const std::string& programs) {
+    BenchTable table(options, programs);
     Bench(table).run();
     measure_many_addresses(table);
     measure_many_nodes(table);
     measure_witness(table);
     measure_health(table);
     measure_rest(table);
+    return table;
+}
+
+}  // namespace
+
+int run_bench(const BenchOptions& options) {
+    Lab::check_programs(options.beside);
+    const BenchTable table = measure_all(options, {});
     if (table.empty()) throw LabError("no measurement has such a name");
     table.print();
     table.write_json();
+    if (!options.beside.empty()) table.print_ratios(measure_all(options, options.beside));
     return table.all_kept() ? 0 : 1;
 }
 

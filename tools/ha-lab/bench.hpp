@@ -29,6 +29,7 @@ struct BenchOptions {
     std::string json_file;             // empty: none
     std::vector<std::string> only;     // measurements whose name contains one of these; none: all
     std::vector<std::string> without;  // and none of these
+    std::string beside;                // an unpacked release that is measured, too; empty: none
 };
 
 // Prints a table of medians, writes the JSON; returns an exit code.

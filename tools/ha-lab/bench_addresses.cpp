@@ -101,7 +101,7 @@ void power_off_and_move(BenchTable& table, const std::string& what, const Addres
     Measurement taken{what + ", power-off: after 'is dead'", 0, {}, 0, {}};
     Measurement moved{what + ", orderly move", promise.move_ms, {}, 0, {}};
     if (!table.wanted(lost.name) && !table.wanted(taken.name) && !table.wanted(moved.name)) return;
-    Lab lab;
+    Lab lab(table.lab());
     Cluster cluster(lab, configuration(all, per_group));
     cluster.start_all();
     cluster.wait_all_active();
@@ -142,7 +142,7 @@ void keepalived(BenchTable& table) {
     Addresses words;
     for (const std::string& address : all)
         words.push_back(address + "/16");
-    Lab lab;
+    Lab lab(table.lab());
     lab.boot_all();
     const auto start = [&](unsigned node) { start_keepalived(lab.node(node), "0.28", words); };
     const auto holder = [&](unsigned node) {

@@ -40,7 +40,7 @@ template <typename Run>
 void health_series(BenchTable& table, HealthRows rows, const Run& run) {
     if (!table.wanted(rows.outage.name) && !table.wanted(rows.move.name)) return;
     table.repeat({&rows.outage, &rows.move}, [&] {
-        Lab lab;
+        Lab lab(table.lab());
         lab.boot_all();
         for (const unsigned n : {1U, 2U})
             start_web_service(lab.node(n));

@@ -47,7 +47,7 @@ void wait_settled(Cluster& cluster) {
 void power_off(BenchTable& table, const std::string& name, unsigned groups) {
     Measurement row{name, 1100, {}, 0, {}};
     if (!table.wanted(name)) return;
-    Lab lab({.nodes = kNodes});
+    Lab lab(table.lab(kNodes));
     Cluster cluster(lab, configuration(groups));
     const auto power_off_and_back = [&] {
         Probe probe(lab.client(), Cluster::kVip);

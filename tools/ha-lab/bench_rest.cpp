@@ -81,7 +81,7 @@ void measure(BenchTable& table, const Interval& interval) {
     config.keepalive = interval.keepalive;
     config.deadtime = interval.deadtime;
     config.initdead = interval.deadtime;
-    Lab lab;
+    Lab lab(table.lab());
     Cluster cluster(lab, config);
     cluster.run();
     std::shared_ptr<Process> other;
@@ -117,7 +117,7 @@ void measure_checks(BenchTable& table) {
     config.more = {"status_page 127.0.0.1:9694"};  // something that listens
     for (int i = 0; i < 10; ++i)
         config.more.emplace_back("health all interval=50ms tcp 127.0.0.1:9694");
-    Lab lab;
+    Lab lab(table.lab());
     Cluster cluster(lab, config);
     cluster.run();
     std::this_thread::sleep_for(kSettle);

@@ -72,6 +72,26 @@ void BenchTable::print() const {
         "between two requests that were answered.\n");
 }
 
+// Both tables were measured with the same options, so their rows have the same names.
+void BenchTable::print_ratios(const BenchTable& release) const {
+    fmt::print("\n{:<56} {:>9} {:>9} {:>6}\n", "beside " + release.programs_, "build", "release",
+               "ratio");
+    const auto print_row = [](const std::string& name, double ours, double theirs) {
+        fmt::print("{:<56} {:>9.1f} {:>9.1f} {:>6}\n", name, ours, theirs,
+                   theirs > 0 ? fmt::format("{:.2f}", ours / theirs) : "-");
+    };
+    for (const RestFigure& ours : at_rest_)
+        for (const RestFigure& theirs : release.at_rest_)
+            if (ours.name == theirs.name) print_row(ours.name, ours.ours, theirs.ours);
+    for (const Measurement& ours : rows_)
+        for (const Measurement& theirs : release.rows_) {
+            if (ours.name != theirs.name) continue;
+            print_row(ours.name, ours.at(0.5), theirs.at(0.5));
+            if (!theirs.error.empty())
+                fmt::print("    the release ended early: {}\n", theirs.error);
+        }
+}
+
 void BenchTable::write_json() const {
     if (options_.json_file.empty()) return;
     nlohmann::json all = {{"version", 1},

@@ -41,7 +41,13 @@ struct RestFigure {
 
 class BenchTable {
   public:
-    explicit BenchTable(BenchOptions options) : options_(std::move(options)) {}
+    // `programs` is an unpacked package; if it is empty, the programs of the build are measured.
+    BenchTable(BenchOptions options, std::string programs)
+        : options_(std::move(options)), programs_(std::move(programs)) {}
+
+    [[nodiscard]] LabOptions lab(unsigned nodes = 2) const {
+        return {.nodes = nodes, .programs = programs_};
+    }
 
     [[nodiscard]] unsigned runs() const { return options_.runs; }
     [[nodiscard]] bool wanted(const std::string& name) const {
@@ -74,6 +80,7 @@ class BenchTable {
     [[nodiscard]] bool empty() const { return rows_.empty() && at_rest_.empty(); }
     [[nodiscard]] bool all_kept() const;
     void print() const;
+    void print_ratios(const BenchTable& release) const;
     void write_json() const;  // when it is asked for
 
   private:
@@ -82,6 +89,7 @@ class BenchTable {
     void print_rest() const;
 
     const BenchOptions options_;
+    const std::string programs_;
     std::vector<Measurement> rows_;
     std::vector<RestFigure> at_rest_;
 };

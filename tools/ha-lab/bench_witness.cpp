@@ -13,7 +13,8 @@ constexpr Duration kFrozen = 3s;
 
 class WitnessBench {
   public:
-    WitnessBench() : cluster_(lab_, configuration()), witness_(lab_) {
+    explicit WitnessBench(const BenchTable& table)
+        : lab_(table.lab()), cluster_(lab_, configuration()), witness_(lab_) {
         cluster_.write_script("/etc/ha.d/resource.d/clocked", kClockedScript);
         cluster_.run();
         witness_.serve(cluster_);
@@ -62,11 +63,11 @@ void measure_witness(BenchTable& table) {
     Measurement vote{"power-off, deadtime 1 s, witness", 1030, {}, 0, {}};
     Measurement both{"owner frozen for 3 s: a group runs twice", 0, {}, 0, {}};
     if (table.wanted(vote.name)) {
-        WitnessBench bench;
+        WitnessBench bench(table);
         table.repeat({&vote}, [&] { bench.power_off(vote); });
     }
     if (table.wanted(both.name)) {
-        WitnessBench bench;
+        WitnessBench bench(table);
         table.repeat({&both}, [&] { bench.freeze(both); });
     }
     table.keep(std::move(vote));

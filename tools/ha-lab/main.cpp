@@ -116,9 +116,7 @@ void add_lab_commands(CLI::App& app, Arguments& a, Action& chosen) {
     command(app, kLabGroup, "status", "nodes, addresses, and what the suite says", chosen,
             [&a] { return ask(a, {"status"}); });
     command(app, kLabGroup, "log", "what the nodes said", chosen,
-            [&a] {
-                return ask(a, {"log", std::to_string(a.lines)});
-            })
+            [&a] { return ask(a, {"log", std::to_string(a.lines)}); })
         ->add_option("-n", a.lines, "the last so many lines")
         ->type_name("LINES")
         ->capture_default_str();
@@ -147,9 +145,8 @@ CLI::App* node_command(CLI::App& app, Arguments& a, Action& chosen, const char* 
 void add_suite_commands(CLI::App& app, Arguments& a, Action& chosen) {
     for (const auto& [name, what] : std::vector<std::pair<std::string, std::string>>{
              {"start", "start the suite"}, {"stop", "stop it in order"}})
-        node_command(app, a, chosen, kSuiteGroup, name, what, [&a, name = name] {
-            return ask(a, {name, a.node});
-        });
+        node_command(app, a, chosen, kSuiteGroup, name, what,
+                     [&a, name = name] { return ask(a, {name, a.node}); });
     node_command(app, a, chosen, kSuiteGroup, "kill", "SIGKILL to one daemon, or to all processes",
                  [&a] {
                      std::vector<std::string> words = {"kill", a.node};
@@ -182,20 +179,16 @@ void add_breaking_commands(CLI::App& app, Arguments& a, Action& chosen) {
     with_cable(with_node("pull", "pull a cable", [&a] {
         return ask(a, {"pull", a.node, a.word, a.keep_carrier ? "--keep-carrier" : ""});
     }))->add_flag("--keep-carrier", a.keep_carrier, "the interface does not notice");
-    with_cable(with_node("plug", "plug it in again", [&a] {
-        return ask(a, {"plug", a.node, a.word});
-    }));
+    with_cable(
+        with_node("plug", "plug it in again", [&a] { return ask(a, {"plug", a.node, a.word}); }));
     with_node("firewall", "drop heartbeats, udp/694; or let everything through again",
-              [&a] {
-                  return ask(a, {"firewall", a.node, a.word});
-              })
+              [&a] { return ask(a, {"firewall", a.node, a.word}); })
         ->add_option("what", a.word, "in, out, both: drop these; open: drop none, lose none")
         ->required()
         ->type_name("");
-    with_cable(with_node("loss", "lose a share of what comes in on a cable",
-                         [&a] {
-                             return ask(a, {"loss", a.node, a.word, std::to_string(a.percent)});
-                         }))
+    with_cable(
+        with_node("loss", "lose a share of what comes in on a cable",
+                  [&a] { return ask(a, {"loss", a.node, a.word, std::to_string(a.percent)}); }))
         ->add_option("percent", a.percent, "0 to 100; firewall open ends it")
         ->required()
         ->check(CLI::Range(0, 100))
@@ -210,6 +203,10 @@ void add_measuring_commands(CLI::App& app, Arguments& a, Action& chosen) {
         ->check(CLI::Range(1, 10000))
         ->type_name("N")
         ->capture_default_str();
+    bench
+        ->add_option("--beside", a.bench.beside,
+                     "measure this unpacked package, too; print the ratios")
+        ->type_name("DIR");
     bench->add_option("--json", a.bench.json_file, "write all values there")->type_name("FILE");
     bench->add_option("--only", a.bench.only, "those whose name contains one of these")
         ->type_name("TEXT");

@@ -15,6 +15,7 @@
 #include <stdexcept>
 #include <thread>
 
+#include "tests/lab/lab.hpp"
 #include "tools/ha-lab/chaos/circumstances.hpp"
 #include "tools/ha-lab/chaos/clock.hpp"
 #include "tools/ha-lab/chaos/player.hpp"
@@ -41,12 +42,7 @@ class Agenda {
         if (profiles_.empty()) profiles_.assign(kProfiles.begin(), kProfiles.end());
         for (const std::string& name : options.without)
             named(kinds(), name, "kind of step");
-        if (!options.programs.empty() &&
-            !std::filesystem::exists(options.programs + "/usr/lib/ha-suite/hb-master"))
-            throw std::invalid_argument(
-                options.programs +
-                " has no usr/lib/ha-suite/hb-master: unpack a package there "
-                "with 'dpkg-deb -x'");
+        lab::Lab::check_programs(options.programs);
     }
 
     [[nodiscard]] bool is_done() const { return seed_ > last_; }

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <filesystem>
 
 #include "tools/ha-lab/chaos/service.hpp"
 
@@ -45,8 +44,9 @@ std::string diary_path(std::string_view group) {
 }
 
 Stage::Stage(const Plan& plan, const std::string& programs, const Clock& clock)
-    : clock_(clock), lab_({.nodes = plan.profile.nodes}), cluster_(lab_, configuration(plan)) {
-    if (!programs.empty()) install(programs);
+    : clock_(clock),
+      lab_({.nodes = plan.profile.nodes, .programs = programs}),
+      cluster_(lab_, configuration(plan)) {
     cluster_.write_script(kScriptPath, std::string(kServiceScript));
     for (unsigned n = 1; n <= lab_.size(); ++n) {
         hosts_[n] = {};
@@ -54,18 +54,6 @@ Stage::Stage(const Plan& plan, const std::string& programs, const Clock& clock)
             node(n).write_file(diary_path(group.name), "");
     }
     if (plan.profile.witness) witness_.emplace(lab_);
-}
-
-// These are copies, because the nodes may not see the place where the package was unpacked.
-void Stage::install(const std::string& programs) {
-    namespace fs = std::filesystem;
-    const std::string libexec = lab_.vault().path("libexec");
-    const std::string hactl = lab_.vault().path("bin/hactl");
-    fs::remove_all(libexec);
-    fs::remove(hactl);
-    fs::copy(programs + "/usr/lib/ha-suite", libexec,
-             fs::copy_options::recursive | fs::copy_options::copy_symlinks);
-    fs::copy_file(programs + "/usr/bin/hactl", hactl);
 }
 
 void Stage::open() {

@@ -69,7 +69,6 @@ class Stage final : public Hands {
         unsigned starts = 0;
     };
 
-    void install(const std::string& programs);
     void supervise(unsigned node, std::vector<Death>& deaths);
     void start(unsigned node);
 

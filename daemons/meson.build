@@ -39,6 +39,7 @@ core_sources += files(
   'hb-resource/ownership/contact.cpp', 'hb-resource/ownership/failed_starts.cpp',
   'hb-resource/ownership/fencing.cpp', 'hb-resource/ownership/gate.cpp',
   'hb-resource/ownership/group.cpp', 'hb-resource/ownership/group_reach.cpp',
+  'hb-resource/ownership/group_list.cpp', 'hb-resource/ownership/promise.cpp',
   'hb-resource/ownership/leaving.cpp', 'hb-resource/ownership/maintenance_rules.cpp',
   'hb-resource/ownership/outbox.cpp', 'hb-resource/ownership/owner_table.cpp',
   'hb-resource/ownership/ownership_core.cpp', 'hb-resource/ownership/ownership_inputs.cpp',

@@ -23,7 +23,7 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
                                      OwnershipSettings result) {
     const config::Settings& settings = setup.settings;
     result.self = setup.self;
-    result.node_names = settings.nodes;
+    result.config = settings;
     result.incarnation = setup.incarnation;
     if (auto memory = host.read_memory()) result.memory = std::move(*memory);
     for (const config::Group& group : settings.groups)
@@ -32,19 +32,9 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
     for (const config::Group& group : retired)
         result.retired.push_back({group.name, group.preferred, group.label});
     result.haresources = config::groups_fingerprint(settings);
-    result.keepalive = settings.keepalive;
-    result.deadtime = settings.deadtime;
-    result.warntime = settings.warntime;
-    result.auto_failback = settings.auto_failback != config::AutoFailback::kOff;
-    result.quorum = settings.has_quorum();
-    result.handover = settings.handover;
     if (settings.watchdog_evidence && !result.watchdog)
         result.watchdog = watchdog_surely_fired(settings.deadtime);
-    result.ping_nodes = !settings.pings.empty();
     result.pings_known = setup.pings_known;
-    result.deadping = settings.deadping;
-    result.ipfail = std::ranges::any_of(settings.respawn, &config::RespawnLine::is_ipfail);
-    result.isolation_stop = settings.isolation_stop;
     for (const config::HealthCheck& check : settings.health)
         if (!check.on_owner)
             for (GroupName& group : settings.groups_of(check))
@@ -54,7 +44,6 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
         for (std::size_t peer = 0; peer < settings.nodes.size(); peer++)
             if (settings.fencing.covers(node_id(by), node_id(peer))) covers.insert(node_id(peer));
     }
-    result.fence_delay = settings.fencing.delay;
     return result;
 }
 

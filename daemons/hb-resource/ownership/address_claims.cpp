@@ -18,13 +18,13 @@ void AddressClaims::comm_is_gone() {
 
 void AddressClaims::places_are(const GroupPlaces& m) {
     if (const auto old = known_.retired.find(m.group); old != known_.retired.end()) {
-        old->second.addresses.known = true;
-        old->second.addresses.places = m.places;
+        addresses_[old->second].known = true;
+        addresses_[old->second].places = m.places;
     }
     const auto it = known_.groups.find(m.group);
     if (it == known_.groups.end()) return;
-    Group& g = it->second;
-    GroupAddresses& a = g.addresses;
+    const Group& g = it->second;
+    GroupAddresses& a = addresses_[g];
     a.known = true;
     a.places = m.places;
     if (!m.macs.empty()) a.macs = m.macs;
@@ -39,14 +39,14 @@ void AddressClaims::places_are(const GroupPlaces& m) {
 }
 
 void AddressClaims::heard(const ipc::ProbeStatuses& m, MonoTime now) {
-    const Duration late = std::max<Duration>(probe_window(known_.s.deadtime) / 4, 2ms);
+    const Duration late = std::max<Duration>(probe_window(known_.s.config.deadtime) / 4, 2ms);
     const std::set<MacAddress> switches = fencing_.macs_of_the_off(now);
     for (const ipc::ProbeStatus& probe : m.probes) {
         if (probe.answered) connectivity_.port_answered(probe.where.interface, *probe.answered);
         questions_.note(probe, late, switches, now);
         // Crossing probes (G9): the lower rank goes first, and may hold it and vanish before this
         // node asks again.
-        if (known_.s.ping_nodes && probe.crossed && rank(known_.s.self) > 0)
+        if (known_.s.has_ping_nodes() && probe.crossed && rank(known_.s.self) > 0)
             questions_.count_as_answered(probe.where, now);
     }
 }
@@ -57,13 +57,13 @@ void AddressClaims::heard(const ipc::ProbeStatuses& m, MonoTime now) {
 void AddressClaims::heard(const ipc::AddressConflict& m, MonoTime now) {
     const std::string what = fmt::format("{} announces {} on {}", m.by.to_string(),
                                          m.where.address.to_string(), m.where.interface);
-    for (auto& [name, g] : known_.groups) {
-        GroupAddresses& a = g.addresses;
+    for (const auto& [name, g] : known_.groups) {
+        GroupAddresses& a = addresses_[g];
         if (!g.is_active() || std::ranges::find(a.places, m.where) == a.places.end()) continue;
         const std::string before = std::exchange(a.conflict, "address conflict: " + what);
         a.conflict_seen = now;
         if (before == a.conflict && a.conflict_logged &&
-            now - *a.conflict_logged < known_.s.deadtime)
+            now - *a.conflict_logged < known_.s.config.deadtime)
             continue;
         a.conflict_logged = now;
         outbox_.say_group(Level::kError, "address-conflict", g, what + ", which runs here",
@@ -74,8 +74,8 @@ void AddressClaims::heard(const ipc::AddressConflict& m, MonoTime now) {
 }
 
 void AddressClaims::forget_conflicts(MonoTime now) {
-    for (auto& [name, g] : known_.groups) {
-        GroupAddresses& a = g.addresses;
+    for (const auto& [name, g] : known_.groups) {
+        GroupAddresses& a = addresses_[g];
         if (!a.conflict_seen || (g.is_active() && now - *a.conflict_seen < conflict_shown()))
             continue;
         a.conflict_seen.reset();
@@ -85,7 +85,7 @@ void AddressClaims::forget_conflicts(MonoTime now) {
 
 // A node that has to let go says nothing: the others may be about to take its addresses.
 void AddressClaims::announce_while_a_node_is_missing() {
-    const bool on = known_.view && known_.view->members.size() < known_.s.node_names.size() &&
+    const bool on = known_.view && known_.view->members.size() < known_.s.config.nodes.size() &&
                     !contact_.is_lost();
     if (std::exchange(keeps_announcing_, on) != on) outbox_.after_publish(KeepAnnouncing{on});
 }
@@ -96,14 +96,14 @@ void AddressClaims::announce_while_a_node_is_missing() {
 bool AddressClaims::is_claimed(const Group& g) const {
     if (known_.s.dropped.claim_starting && g.state() == GroupState::kStarting) return false;
     if (g.state() != GroupState::kUnknown) return g.is_active();
-    return g.before != GroupState::kStopped;
+    return g.status().before != GroupState::kStopped;
 }
 
 bool AddressClaims::are_known(MonoTime now) const {
     if (now - known_.born >= kUnknownLimit) return true;
     const auto is_open = [this](const auto& entry) {
         const Group& g = entry.second;
-        return (g.state() == GroupState::kUnknown && g.before == GroupState::kUnknown) ||
+        return (g.state() == GroupState::kUnknown && g.status().before == GroupState::kUnknown) ||
                (is_claimed(g) && !g.addresses.known);
     };
     return std::ranges::none_of(known_.groups, is_open) &&
@@ -114,8 +114,9 @@ bool AddressClaims::are_known(MonoTime now) const {
 
 // hb-membership says when a peer is late; without its word, the newest acknowledgement does.
 Duration AddressClaims::late_after() const {
-    const Duration deadtime = known_.s.deadtime;
-    return deadtime - 2 * (known_.s.ping_nodes ? ping_patience(deadtime) : probe_window(deadtime));
+    const Duration deadtime = known_.s.config.deadtime;
+    return deadtime -
+           2 * (known_.s.has_ping_nodes() ? ping_patience(deadtime) : probe_window(deadtime));
 }
 
 bool AddressClaims::is_late(const PeerFacts& p, MonoTime now) const {
@@ -128,7 +129,7 @@ AddressClaims::Prospect AddressClaims::prospect(MonoTime now) const {
     Prospect p;
     if (!known_.view) return p;
     const View& view = *known_.view;
-    p.has_outsiders = view.members.size() < known_.s.node_names.size();
+    p.has_outsiders = view.members.size() < known_.s.config.nodes.size();
     p.hears_outsiders = std::ranges::any_of(known_.peers, [&](const auto& peer) {
         const PeerFacts& f = peer.second;
         const bool is_leaving = f.report && f.report->leaving;
@@ -158,11 +159,11 @@ bool AddressClaims::is_worth_asking(const Group& g, Prospect& p, MonoTime now) c
     // goes on.
     const bool is_asked = a.places.empty() || questions_.asked_since(a.places);
     if (p.hears_outsiders && !is_asked) return false;
-    const bool is_ours = g.row && g.row->owner == known_.s.self;
+    const bool is_ours = g.row() && g.row()->owner == known_.s.self;
     if (is_ours && (p.has_outsiders || known_.has_no_owner_yet(g))) return true;
     // Between a new view and its table there is no row: a complete window must not be lost then.
     if (!p.is_smaller) return false;
-    if (g.row && p.rest.contains(g.row->owner)) return is_ours;
+    if (g.row() && p.rest.contains(g.row()->owner)) return is_ours;
     // A member that has not reported in this view may be the one that gets the group: its question
     // must not be crossed. Nor is it known yet which node has the fewest groups.
     if (!p.all_reported) return is_asked;
@@ -175,12 +176,12 @@ bool AddressClaims::is_worth_asking(const Group& g, Prospect& p, MonoTime now) c
 // is late falls silent; at any moment, once only the address is missing.
 MonoTime AddressClaims::decided_from(const Group& g, MonoTime now) const {
     if (!g.gate.rule.empty()) return g.gate.rule == "G8" ? kNever : kForever;
-    if (known_.view->members.size() < known_.s.node_names.size() || known_.has_no_owner_yet(g))
+    if (known_.view->members.size() < known_.s.config.nodes.size() || known_.has_no_owner_yet(g))
         return kNever;
     MonoTime soonest = kForever;
     for (const auto& [id, p] : known_.peers) {
         if (!known_.in_view(id) || !is_late(p, now)) continue;
-        const Duration deadtime = std::min(known_.s.deadtime, p.status.deadtime);
+        const Duration deadtime = std::min(known_.s.config.deadtime, p.status.deadtime);
         const MonoTime heard = std::max(p.status.last_heard, contact_.straight().newest(id));
         soonest = std::min(soonest, heard == kNever ? kNever : heard + deadtime);
     }
@@ -193,8 +194,8 @@ void AddressClaims::ask_through_silent_ports(ipc::Watch& w, MonoTime now) const 
     if (!known_.view || known_.departure.is_asked() || known_.standby) return;
     std::set<std::string> asked;
     for (const auto& [name, g] : known_.groups) {
-        if (g.state() != GroupState::kStopped || !g.row || g.row->owner == known_.s.self ||
-            !known_.in_view(g.row->owner) || is_late(known_.peers.at(g.row->owner), now) ||
+        if (g.state() != GroupState::kStopped || !g.row() || g.row()->owner == known_.s.self ||
+            !known_.in_view(g.row()->owner) || is_late(known_.peers.at(g.row()->owner), now) ||
             !connectivity_.port_is_silent(g, now))
             continue;
         for (const PlacedAddress& place : g.addresses.places)

@@ -15,6 +15,7 @@
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/owner_table.hpp"
+#include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 #include "daemons/hb-resource/ownership/soonest.hpp"
 
@@ -22,7 +23,7 @@ namespace hb::resource {
 
 class AddressClaims {
   public:
-    AddressClaims(Situation& known, Outbox& outbox, const Contact& contact,
+    AddressClaims(const Situation& known, Outbox& outbox, const Contact& contact,
                   Connectivity& connectivity, const Fencing& fencing, const OwnerTable& table)
         : known_(known),
           outbox_(outbox),
@@ -36,6 +37,12 @@ class AddressClaims {
     void comm_is_gone();
     void forget_silence() { questions_.forget_silence(); }  // hb-comm heard nothing for a while
     void places_are(const GroupPlaces& m);
+    // L9: the group has gained resources, whose addresses are claimed before they start.
+    void await_places(const Group& g) { addresses_[g].known = false; }
+    // L9: the part that a group has lost may have any of its addresses.
+    void inherit_places(const Group& part, const Group& whole) {
+        addresses_[part] = {.known = true, .places = whole.addresses.places};
+    }
     void heard(const ipc::ProbeStatuses& m, MonoTime now);
     void heard(const ipc::AddressConflict& m, MonoTime now);
     void all_read() { questions_.all_read(); }
@@ -54,6 +61,8 @@ class AddressClaims {
     [[nodiscard]] const AddressQuestions& questions() const { return questions_; }
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;  // of what is asked for
     [[nodiscard]] MonoTime conflicts_deadline(MonoTime from) const;
+
+    const GroupAddresses& add_group(GroupSlot slot) { return addresses_.add(slot); }
 
   private:
     struct Prospect {  // what is left of the view without the members that are late
@@ -74,15 +83,16 @@ class AddressClaims {
     void ask_through_silent_ports(ipc::Watch& w, MonoTime now) const;
     [[nodiscard]] ipc::Watch make_watch(MonoTime now) const;
     [[nodiscard]] Duration conflict_shown() const {
-        return std::max<Duration>(60s, 3 * known_.s.deadtime);
+        return std::max<Duration>(60s, 3 * known_.s.config.deadtime);
     }
 
-    Situation& known_;  // writes the addresses of each group
+    const Situation& known_;
     Outbox& outbox_;
     const Contact& contact_;
     Connectivity& connectivity_;
     const Fencing& fencing_;
     const OwnerTable& table_;
+    PerGroup<GroupAddresses> addresses_;
     AddressQuestions questions_;
     std::optional<ipc::Watch> last_;
     bool keeps_announcing_ = false;

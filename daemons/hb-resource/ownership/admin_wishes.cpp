@@ -55,8 +55,8 @@ std::vector<NodeId> AdminWishes::destinations(const ipc::AdminRequest& r, const 
 bool AdminWishes::refuses_for_health(const ipc::AdminRequest& r) {
     if (r.force) return false;
     for (const auto& [name, g] : known_.groups) {
-        if (!known_.in_scope(g, r) || g.maintenance.on || !g.row ||
-            !illness_on(g.row->owner, g).empty())
+        if (!known_.in_scope(g, r) || g.maintenance.on || !g.row() ||
+            !illness_on(g.row()->owner, g).empty())
             continue;
         const std::vector<NodeId> nodes = destinations(r, g);
         const auto is_ill = [&](NodeId node) {
@@ -75,19 +75,10 @@ bool AdminWishes::refuses_for_health(const ipc::AdminRequest& r) {
 
 // ---- standby
 
-void AdminWishes::go_standby_for_good(const ipc::AdminRequest& r) {
-    if (known_.standby) return outbox_.answer(r, true, "this node is on standby already");
-    known_.standby = true;
-    outbox_.say(Level::kInfo, "standby",
-                fmt::format("{} wants to go standby [all]", known_.name_of(known_.s.self)));
-    outbox_.answer(r, true, "on standby until 'hactl active'");
-}
-
 void AdminWishes::standby(const ipc::AdminRequest& r) {
-    if (r.stay) return go_standby_for_good(r);
     Count n;
     std::size_t not_stopped = 0;
-    for (auto& [name, g] : known_.groups) {
+    for (const auto& [name, g] : known_.groups) {
         if (!known_.in_scope(g, r)) continue;
         if (!g.is_ours()) {
             if (g.is_active()) not_stopped++;
@@ -98,9 +89,9 @@ void AdminWishes::standby(const ipc::AdminRequest& r) {
         } else if (!known_.another_is_eligible(name)) {
             n.refused++;
         } else {
-            g.wishes.move_away = true;
-            g.wishes.wanted = false;
-            g.wishes.drop_move();
+            wishes_[g].move_away = true;
+            wishes_[g].wanted = false;
+            wishes_[g].drop_move();
             n.asked++;
         }
     }
@@ -118,11 +109,6 @@ void AdminWishes::standby(const ipc::AdminRequest& r) {
     outbox_.answer(r, true, std::move(text));
 }
 
-void AdminWishes::active(const ipc::AdminRequest& r) {
-    const bool was = std::exchange(known_.standby, false);
-    outbox_.answer(r, true, was ? "no longer on standby" : "this node is active already");
-}
-
 // ---- takeover and moves
 
 bool AdminWishes::is_in_view(const ipc::AdminRequest& r) {
@@ -137,17 +123,17 @@ void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
     if (contact_.is_isolated()) return outbox_.answer(r, false, "this node is isolated");
     if (!is_in_view(r)) return;
     Count n;
-    for (auto& [name, g] : known_.groups) {
+    for (const auto& [name, g] : known_.groups) {
         if (g.is_ours() || !known_.in_scope(g, r)) continue;
         if (g.maintenance.on) {
             n.maintained++;
         } else if (g.starts.failed || !g.addresses.problem.empty()) {
             n.refused++;
         } else {
-            g.wishes.wanted = true;
-            g.wishes.wanted_since = now;
-            g.wishes.move_away = false;
-            g.wishes.drop_move();
+            wishes_[g].wanted = true;
+            wishes_[g].wanted_since = now;
+            wishes_[g].move_away = false;
+            wishes_[g].drop_move();
             n.asked++;
         }
     }
@@ -174,7 +160,7 @@ std::string AdminWishes::refusal_of(const Group& g, const Report& there) const {
 
 // An explicit move pins the group where it goes (T4).
 void AdminWishes::move(const ipc::AdminRequest& r, MonoTime now) {
-    if (!r.target || rank(*r.target) >= known_.s.node_names.size())
+    if (!r.target || rank(*r.target) >= known_.s.config.nodes.size())
         return outbox_.answer(r, false, "no such node");
     const NodeId target = *r.target;
     if (target == known_.s.self) return takeover(r, now);
@@ -184,17 +170,17 @@ void AdminWishes::move(const ipc::AdminRequest& r, MonoTime now) {
     if (there == nullptr) return outbox_.answer(r, false, fmt::format("{} is not there", to));
     Count n;
     std::string why;
-    for (auto& [name, g] : known_.groups) {
-        if (!known_.in_scope(g, r) || (g.row && g.row->owner == target)) continue;
+    for (const auto& [name, g] : known_.groups) {
+        if (!known_.in_scope(g, r) || (g.row() && g.row()->owner == target)) continue;
         if (std::string refusal = refusal_of(g, *there); !refusal.empty()) {
             why = std::move(refusal);
             n.refused++;
             continue;
         }
-        g.wishes.move_to = target;
-        g.wishes.move_back = false;
-        g.wishes.move_since = now;
-        g.wishes.wanted = g.wishes.move_away = false;
+        wishes_[g].move_to = target;
+        wishes_[g].move_back = false;
+        wishes_[g].move_since = now;
+        wishes_[g].wanted = wishes_[g].move_away = false;
         n.asked++;
     }
     if (n.asked == 0 && n.refused > 0)
@@ -207,23 +193,23 @@ void AdminWishes::move(const ipc::AdminRequest& r, MonoTime now) {
 void AdminWishes::move_back(const ipc::AdminRequest& r, MonoTime now) {
     if (!is_in_view(r)) return;
     Count n;
-    for (auto& [name, g] : known_.groups) {
+    for (const auto& [name, g] : known_.groups) {
         if (!known_.in_scope(g, r)) continue;
         if (g.maintenance.on) {
             n.maintained++;
             continue;
         }
         const NodeId home = g.settings.preferred;
-        const bool is_home = g.row && g.row->owner == home;
-        if (is_home && !g.row->pinned) continue;
+        const bool is_home = g.row() && g.row()->owner == home;
+        if (is_home && !g.row()->pinned) continue;
         if (!is_home && !known_.in_view(home)) {
             n.refused++;
-            if (!g.row || !g.row->pinned || !known_.s.auto_failback) continue;
+            if (!g.row() || !g.row()->pinned || !known_.s.auto_failback()) continue;
         }
-        g.wishes.move_to = home;
-        g.wishes.move_back = true;
-        g.wishes.move_since = now;
-        g.wishes.wanted = g.wishes.move_away = false;
+        wishes_[g].move_to = home;
+        wishes_[g].move_back = true;
+        wishes_[g].move_since = now;
+        wishes_[g].wanted = wishes_[g].move_away = false;
         n.asked++;
     }
     if (n.asked == 0 && n.maintained > 0) return outbox_.answer(r, false, kInMaintenance);
@@ -235,21 +221,29 @@ void AdminWishes::move_back(const ipc::AdminRequest& r, MonoTime now) {
                                n.asked == 1 ? "its preferred node" : "their preferred nodes"));
 }
 
+void AdminWishes::adopt(const Group& g, const GroupReport& r) {
+    GroupWishes& w = wishes_[g];
+    w.move_away = r.move_away;
+    w.wanted = r.wanted;
+    w.move_to = r.move_to;
+    w.move_back = r.move_back;
+}
+
 // ---- when a wish is over
 
 void AdminWishes::drop_what_is_over(MonoTime now) {
     if (!known_.view || !known_.membership_there) return;
-    for (auto& [name, g] : known_.groups) {
+    for (const auto& [name, g] : known_.groups) {
         if (g.wishes.wanted) drop_takeover(g, now);
         if (g.wishes.move_to) drop_move(g, now);
         if (g.wishes.move_away) drop_standby(g, now);
     }
 }
 
-void AdminWishes::drop_takeover(Group& g, MonoTime now) {
-    GroupWishes& w = g.wishes;
+void AdminWishes::drop_takeover(const Group& g, MonoTime now) {
+    GroupWishes& w = wishes_[g];
     if (!w.wanted_since) w.wanted_since = now;  // from an earlier life of this process
-    const bool is_done = (g.row && g.row->owner == known_.s.self) ||
+    const bool is_done = (g.row() && g.row()->owner == known_.s.self) ||
                          g.state() == GroupState::kRunning || g.starts.failed;
     if (!is_done && now - *w.wanted_since < patience()) return;
     w.wanted = false;
@@ -267,13 +261,14 @@ bool AdminWishes::can_have(NodeId node, const Group& g) const {
     return report != nullptr && refusal_of(g, *report).empty();
 }
 
-void AdminWishes::drop_move(Group& g, MonoTime now) {
-    GroupWishes& w = g.wishes;
+void AdminWishes::drop_move(const Group& g, MonoTime now) {
+    GroupWishes& w = wishes_[g];
     if (!w.move_since) w.move_since = now;
-    const bool is_there = g.row && g.row->owner == *w.move_to && !(w.move_back && g.row->pinned);
+    const bool is_there =
+        g.row() && g.row()->owner == *w.move_to && !(w.move_back && g.row()->pinned);
     // If the preferred node cannot have the group yet, auto_failback moves it later. Otherwise the
     // wish has to stay, because a failback_window may be closed.
-    const bool is_free = w.move_back && g.row && !g.row->pinned && known_.s.auto_failback &&
+    const bool is_free = w.move_back && g.row() && !g.row()->pinned && known_.s.auto_failback() &&
                          !can_have(*w.move_to, g);
     if (!is_there && !is_free) {
         if (now - *w.move_since < patience()) return;
@@ -284,8 +279,8 @@ void AdminWishes::drop_move(Group& g, MonoTime now) {
     w.drop_move();
 }
 
-void AdminWishes::drop_standby(Group& g, MonoTime now) {
-    GroupWishes& w = g.wishes;
+void AdminWishes::drop_standby(const Group& g, MonoTime now) {
+    GroupWishes& w = wishes_[g];
     if (is_given_away(g)) {
         w.move_away = false;
         return;
@@ -310,13 +305,13 @@ bool AdminWishes::is_given_away(const Group& g) const {
         const GroupReport* const said =
             m.node == known_.s.self ? nullptr : known_.said_by(m.node, g.settings.name);
         return said != nullptr && said->state == GroupState::kRunning &&
-               (known_.s.dropped.move_away_by_row || (g.row && g.row->owner == m.node));
+               (known_.s.dropped.move_away_by_row || (g.row() && g.row()->owner == m.node));
     });
 }
 
 // A node that is heard outside the view may be about to join it, and to have the group already.
 bool AdminWishes::has_waited_for_another(const Group& g, MonoTime now) const {
-    if (now - *g.wishes.alone_since >= known_.s.deadtime)
+    if (now - *g.wishes.alone_since >= known_.s.config.deadtime)
         return g.state() == GroupState::kStopped || g.state() == GroupState::kRunning;
     return g.state() == GroupState::kStopped &&
            std::ranges::none_of(known_.peers, [&](const auto& p) {
@@ -331,7 +326,7 @@ MonoTime AdminWishes::next_deadline(MonoTime from) const {
         const GroupWishes& w = g.wishes;
         if (w.wanted && w.wanted_since) next.at(*w.wanted_since + patience());
         if (w.move_to && w.move_since) next.at(*w.move_since + patience());
-        if (w.move_away && w.alone_since) next.at(*w.alone_since + known_.s.deadtime);
+        if (w.move_away && w.alone_since) next.at(*w.alone_since + known_.s.config.deadtime);
     }
     return next.get();
 }

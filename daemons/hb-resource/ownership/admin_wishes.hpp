@@ -9,26 +9,32 @@
 #include "daemons/hb-resource/ownership/connectivity.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
+#include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 
 namespace hb::resource {
 
 class AdminWishes {
   public:
-    AdminWishes(Situation& known, Outbox& outbox, const Contact& contact,
+    AdminWishes(const Situation& known, Outbox& outbox, const Contact& contact,
                 const Connectivity& connectivity)
         : known_(known), outbox_(outbox), contact_(contact), connectivity_(connectivity) {}
 
     void standby(const ipc::AdminRequest& r);
-    void active(const ipc::AdminRequest& r);
     void takeover(const ipc::AdminRequest& r, MonoTime now);
     void move(const ipc::AdminRequest& r, MonoTime now);
     void move_back(const ipc::AdminRequest& r, MonoTime now);
 
     // True: the request would make a group's service worse, and has been answered.
     [[nodiscard]] bool refuses_for_health(const ipc::AdminRequest& r);
+    // Takes over the wishes that an earlier life of this process published.
+    void adopt(const Group& g, const GroupReport& r);
+    void enter_view(const Group& g) { wishes_[g].alone_since.reset(); }
+    void cancel(const Group& g) { wishes_[g] = {}; }
     void drop_what_is_over(MonoTime now);
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;
+
+    const GroupWishes& add_group(GroupSlot slot) { return wishes_.add(slot); }
 
   private:
     // Of the groups that a request means: how many are asked for, and how many cannot be.
@@ -38,24 +44,24 @@ class AdminWishes {
         std::size_t maintained = 0;
     };
 
-    void go_standby_for_good(const ipc::AdminRequest& r);
     [[nodiscard]] bool is_in_view(const ipc::AdminRequest& r);
     [[nodiscard]] std::string refusal_of(const Group& g, const Report& there) const;
     [[nodiscard]] bool can_have(NodeId node, const Group& g) const;
     [[nodiscard]] std::string illness_on(NodeId node, const Group& g) const;
     [[nodiscard]] std::vector<NodeId> destinations(const ipc::AdminRequest& r,
                                                    const Group& g) const;
-    void drop_takeover(Group& g, MonoTime now);
-    void drop_move(Group& g, MonoTime now);
-    void drop_standby(Group& g, MonoTime now);
+    void drop_takeover(const Group& g, MonoTime now);
+    void drop_move(const Group& g, MonoTime now);
+    void drop_standby(const Group& g, MonoTime now);
     [[nodiscard]] bool is_given_away(const Group& g) const;
     [[nodiscard]] bool has_waited_for_another(const Group& g, MonoTime now) const;
-    [[nodiscard]] Duration patience() const { return 10s + 3 * known_.s.deadtime; }
+    [[nodiscard]] Duration patience() const { return 10s + 3 * known_.s.config.deadtime; }
 
-    Situation& known_;  // writes `standby` and the wishes of each group
+    const Situation& known_;
     Outbox& outbox_;
     const Contact& contact_;
     const Connectivity& connectivity_;
+    PerGroup<GroupWishes> wishes_;
 };
 
 }  // namespace hb::resource

@@ -44,7 +44,7 @@ bool Connectivity::is_unchecked(const Group& g) const {
 
 // A node reports it only of groups that would come back to it by failback.
 bool Connectivity::port_is_silent(const Group& g, MonoTime now) const {
-    if (!known_.s.auto_failback || g.settings.preferred != known_.s.self || g.is_ours())
+    if (!known_.s.auto_failback() || g.settings.preferred != known_.s.self || g.is_ours())
         return false;
     if (!g.addresses.known)
         return now - known_.born < PortWatch::kPatience;  // the kernel was not asked yet
@@ -81,7 +81,7 @@ bool Connectivity::concerns(const std::string& ping, const Group& g) const {
 }
 
 bool Connectivity::has_ping_nodes(const Group& g) const {
-    if (!ping_places_ || ping_places_->interfaces.empty()) return known_.s.ping_nodes;
+    if (!ping_places_ || ping_places_->interfaces.empty()) return known_.s.has_ping_nodes();
     return std::ranges::any_of(ping_places_->interfaces,
                                [&](const auto& way) { return concerns(way.first, g); });
 }
@@ -91,7 +91,7 @@ Connection Connectivity::connection(NodeId n, const Group& g) const {
     const std::optional<PingReport>& ping =
         n == known_.s.self ? own_ping_ : known_.peers.at(n).ping;
     // The kernel has not said yet on which interfaces the group lives.
-    if (ping && g.addresses.known && (ping_places_ || !known_.s.ping_nodes)) {
+    if (ping && g.addresses.known && (ping_places_ || !known_.s.has_ping_nodes())) {
         c.opinion = true;
         const auto count = [&](const std::vector<std::string>& names) {
             return static_cast<std::size_t>(std::ranges::count_if(
@@ -131,18 +131,18 @@ std::optional<CauseKind> Connectivity::better(const Connection& a, const Connect
 }
 
 Duration Connectivity::carrier_settles() const {
-    return std::min<Duration>(10ms, known_.s.deadtime / 50);
+    return std::min<Duration>(10ms, known_.s.config.deadtime / 50);
 }
 
 // An hb-ipfail reports when it has judged every ping node once, which takes deadping from its
 // start, and is heard within a deadtime. A node that has not reported by then has no hb-ipfail.
 MonoTime Connectivity::opinions_due() const {
-    return known_.view_since + known_.s.deadping + known_.s.deadtime;
+    return known_.view_since + known_.s.config.deadping + known_.s.config.deadtime;
 }
 
 bool Connectivity::opinion_is_awaited(const Connection& a, const Connection& b,
                                       MonoTime now) const {
-    return known_.s.ipfail && !(a.opinion && b.opinion) && now < opinions_due();
+    return known_.s.has_ipfail() && !(a.opinion && b.opinion) && now < opinions_due();
 }
 
 void Connectivity::compare(PlacementInput& in, const Group& g, MonoTime now) const {
@@ -166,7 +166,7 @@ void Connectivity::compare(PlacementInput& in, const Group& g, MonoTime now) con
 
 void Connectivity::tell_of_silent_ports(MonoTime now) {
     for (const auto& [name, g] : known_.groups) {
-        if (!g.row || g.row->owner == known_.s.self || !port_is_silent(g, now)) continue;
+        if (!g.row() || g.row()->owner == known_.s.self || !port_is_silent(g, now)) continue;
         for (const PlacedAddress& place : g.addresses.places)
             if (port_is_silent(g, place, now) && ports_.is_news(place.interface, now))
                 outbox_.say_group(
@@ -174,7 +174,7 @@ void Connectivity::tell_of_silent_ports(MonoTime now) {
                     fmt::format("{} does not answer on {}, which has a carrier: does the "
                                 "switch pass packets yet? {} comes back here when it does, "
                                 "or after {}",
-                                known_.name_of(g.row->owner), place.interface, name,
+                                known_.name_of(g.row()->owner), place.interface, name,
                                 hb::to_string(PortWatch::kPatience)),
                     {{"HB_LINK", place.interface}});
     }
@@ -182,12 +182,12 @@ void Connectivity::tell_of_silent_ports(MonoTime now) {
 
 // What only the passing of time shows: noted at every judging.
 void Connectivity::note(const CandidatesOf& candidates, MonoTime now) {
-    for (auto& [name, g] : known_.groups) {
-        g.reach.forget_old_moves(now, shortest_hold());
-        if (!g.row) continue;
-        const NodeId owner = g.row->owner, preferred = g.settings.preferred;
+    for (const auto& [name, g] : known_.groups) {
+        reach_[g].forget_old_moves(now, shortest_hold());
+        if (!g.row()) continue;
+        const NodeId owner = g.row()->owner, preferred = g.settings.preferred;
         const Connection has = connection(owner, g);
-        g.reach.owner_is_cut(has.is_cut(), now);
+        reach_[g].owner_is_cut(has.is_cut(), now);
         note_wanted(g, has);
         note_no_pings(g, has);
         note_preferred(g, preferred != owner && worse(connection(preferred, g), has), now);
@@ -195,20 +195,20 @@ void Connectivity::note(const CandidatesOf& candidates, MonoTime now) {
     }
 }
 
-void Connectivity::note_wanted(Group& g, const Connection& owner_has) {
+void Connectivity::note_wanted(const Group& g, const Connection& owner_has) {
     std::optional<AsWanted> wish = g.reach.as_wanted();
     if (!wish) return;
     if (!as_it_was_wanted(g, owner_has))
         wish.reset();
     else if (owner_has.opinion && !wish->reached)
         wish->reached = owner_has.reached;
-    g.reach.wanted(*g.reach.wanted_at(), wish);
+    reach_[g].wanted(*g.reach.wanted_at(), wish);
 }
 
-void Connectivity::note_no_pings(Group& g, const Connection& owner_has) {
-    if (!owner_has.opinion || !known_.s.ping_nodes || has_ping_nodes(g)) return;
+void Connectivity::note_no_pings(const Group& g, const Connection& owner_has) {
+    if (!owner_has.opinion || !known_.s.has_ping_nodes() || has_ping_nodes(g)) return;
     if (g.reach.no_pings_is_told()) return;
-    g.reach.tell_no_pings();
+    reach_[g].tell_no_pings();
     outbox_.say_group(
         Level::kInfo, "no-ping-node-there", g,
         fmt::format("no ping node is behind {}, where {} lives: only its carrier is compared",
@@ -216,19 +216,19 @@ void Connectivity::note_no_pings(Group& g, const Connection& owner_has) {
         {{"HB_LINK", *g.addresses.interfaces.begin()}});
 }
 
-void Connectivity::note_preferred(Group& g, bool worse_now, MonoTime now) {
-    const bool is_news = g.reach.preferred_is(worse_now, now);
-    if (!is_news || !known_.s.auto_failback || g.row->owner == g.settings.preferred) return;
+void Connectivity::note_preferred(const Group& g, bool worse_now, MonoTime now) {
+    const bool is_news = reach_[g].preferred_is(worse_now, now);
+    if (!is_news || !known_.s.auto_failback() || g.row()->owner == g.settings.preferred) return;
     outbox_.say_group(
         Level::kInfo, "failback-waits", g,
         fmt::format("{} is no worse connected than {} any more: {} may go back when that was "
                     "so for {} ms",
-                    known_.name_of(g.settings.preferred), known_.name_of(g.row->owner),
+                    known_.name_of(g.settings.preferred), known_.name_of(g.row()->owner),
                     g.settings.shown(), to_ms(g.reach.hold(shortest_hold()))),
         {{"HB_NODE", known_.name_of(g.settings.preferred)}});
 }
 
-void Connectivity::note_held(Group& g, NodeId owner, const Connection& owner_has,
+void Connectivity::note_held(const Group& g, NodeId owner, const Connection& owner_has,
                              const CandidatesOf& candidates, MonoTime now) {
     const Duration waits = g.reach.next_move_waits(now, shortest_hold());
     if (g.reach.waiting_is_told() || waits == 0ns) return;
@@ -236,7 +236,7 @@ void Connectivity::note_held(Group& g, NodeId owner, const Connection& owner_has
         if (m.node == owner || !m.eligible() || m.state == GroupState::kUnknown ||
             !better(m.connection, owner_has, g, now))
             continue;
-        g.reach.tell_waiting();
+        reach_[g].tell_waiting();
         outbox_.say_group(
             Level::kInfo, "reach-held", g,
             fmt::format("{} stays on {} although {} is better connected: it has just moved "
@@ -250,9 +250,10 @@ void Connectivity::note_held(Group& g, NodeId owner, const Connection& owner_has
 
 // A wish says what is good enough; another row for the same owner is no wish. A pin that a node
 // brings along into a view counts as made with carrier.
-void Connectivity::note_placement(Group& g, const Placement& p, const Row* before, MonoTime now) {
+void Connectivity::note_placement(const Group& g, const Placement& p, const Row* before,
+                                  MonoTime now) {
     const bool stays = before != nullptr && before->owner == p.owner;
-    if (!stays) g.reach.another_owner();
+    if (!stays) reach_[g].another_owner();
     std::optional<AsWanted> wish = g.reach.as_wanted();
     if (p.by_wish) {
         const Connection has = connection(p.owner, g);
@@ -263,8 +264,8 @@ void Connectivity::note_placement(Group& g, const Placement& p, const Row* befor
     } else if (!stays || (before->pinned && !p.pinned)) {
         wish.reset();
     }
-    g.reach.wanted(p.owner, wish);
-    if (p.by_reach) g.reach.moved(now);
+    reach_[g].wanted(p.owner, wish);
+    if (p.by_reach) reach_[g].moved(now);
 }
 
 // The table of a view that this node was not in knows where a group was wanted only if its owner
@@ -279,16 +280,17 @@ void Connectivity::recall(const Table& from, bool own, MonoTime now) {
         return g != report->groups.end() && (g->second.state == GroupState::kRunning ||
                                              g->second.state == GroupState::kStarting);
     };
-    for (auto& [name, g] : known_.groups) {
+    for (const auto& [name, g] : known_.groups) {
         const auto it = from.rows.find(name);
         if (it == from.rows.end()) continue;
         const Row& row = it->second;
         const bool knows_wish =
             own || !known_.view || from.view == known_.view->id || has_it(row.owner, name);
         const bool is_news =
-            g.reach.recall(row, {from.view, row.version}, own, knows_wish, now, shortest_hold());
+            reach_[g].recall(row, {from.view, row.version}, own, knows_wish, now, shortest_hold());
         // For how long the preferred node was no worse off, only the life before this one knew.
-        if (is_news && own && row.owner != g.settings.preferred) g.reach.preferred_was_unknown(now);
+        if (is_news && own && row.owner != g.settings.preferred)
+            reach_[g].preferred_was_unknown(now);
     }
 }
 
@@ -336,7 +338,7 @@ MonoTime Connectivity::next_deadline(MonoTime from) const {
     for (const auto& [name, g] : known_.groups)
         next.at(g.reach.next_deadline(from, shortest_hold(), carrier_settles()));
     if (known_.i_coordinate()) next.at(opinions_due());
-    if (known_.s.auto_failback) next.at(ports_.next_deadline(from));
+    if (known_.s.auto_failback()) next.at(ports_.next_deadline(from));
     return next.get();
 }
 

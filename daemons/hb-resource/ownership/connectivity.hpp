@@ -28,6 +28,7 @@
 
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
+#include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/placement.hpp"
 #include "daemons/hb-resource/ownership/port_watch.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
@@ -36,7 +37,7 @@ namespace hb::resource {
 
 class Connectivity {
   public:
-    Connectivity(Situation& known, Outbox& outbox, const Contact& contact)
+    Connectivity(const Situation& known, Outbox& outbox, const Contact& contact)
         : known_(known),
           outbox_(outbox),
           contact_(contact),
@@ -71,7 +72,9 @@ class Connectivity {
     // Notes what only the passing of time shows.
     using CandidatesOf = std::function<std::vector<Candidate>(const Group&)>;
     void note(const CandidatesOf& candidates, MonoTime now);
-    void note_placement(Group& g, const Placement& p, const Row* before, MonoTime now);
+    void note_placement(const Group& g, const Placement& p, const Row* before, MonoTime now);
+    void note_written(const Group& g, const GroupReach::RowId& row) { reach_[g].written(row); }
+    void enter_view(const Group& g) { reach_[g].enter_view(); }
     // How long the next move for connectivity or health has to wait from now.
     [[nodiscard]] Duration hold_of(const Group& g, MonoTime now) const {
         return g.reach.next_move_waits(now, shortest_hold());
@@ -81,6 +84,8 @@ class Connectivity {
 
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;
 
+    const GroupReach& add_group(GroupSlot slot) { return reach_.add(slot); }
+
   private:
     [[nodiscard]] bool concerns(const std::string& ping, const Group& g) const;
     [[nodiscard]] bool has_ping_nodes(const Group& g) const;
@@ -89,21 +94,22 @@ class Connectivity {
                                                   const Group& g, MonoTime now) const;
     [[nodiscard]] bool port_is_silent(NodeId n, const Group& g, MonoTime now) const;
     [[nodiscard]] Duration shortest_hold() const {
-        return known_.s.dropped.t4_hold ? Duration{} : 2 * known_.s.deadtime;
+        return known_.s.dropped.t4_hold ? Duration{} : 2 * known_.s.config.deadtime;
     }
     [[nodiscard]] Duration carrier_settles() const;
     [[nodiscard]] bool opinion_is_awaited(const Connection& a, const Connection& b,
                                           MonoTime now) const;
     [[nodiscard]] MonoTime opinions_due() const;
-    static void note_wanted(Group& g, const Connection& owner_has);
-    void note_no_pings(Group& g, const Connection& owner_has);
-    void note_preferred(Group& g, bool worse_now, MonoTime now);
-    void note_held(Group& g, NodeId owner, const Connection& owner_has,
+    void note_wanted(const Group& g, const Connection& owner_has);
+    void note_no_pings(const Group& g, const Connection& owner_has);
+    void note_preferred(const Group& g, bool worse_now, MonoTime now);
+    void note_held(const Group& g, NodeId owner, const Connection& owner_has,
                    const CandidatesOf& candidates, MonoTime now);
 
-    Situation& known_;  // writes only what `reach` of each group remembers
+    const Situation& known_;
     Outbox& outbox_;
     const Contact& contact_;
+    PerGroup<GroupReach> reach_;
     std::optional<PingReport> own_ping_;  // by this node's hb-ipfail
     bool pings_answer_a_node_ = false;    // by what any hb-ipfail says
     std::set<std::string> no_carrier_;    // interfaces

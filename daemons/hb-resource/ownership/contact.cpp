@@ -12,8 +12,8 @@ namespace hb::resource {
 Contact::Contact(const Situation& known, Outbox& outbox)
     : known_(known),
       outbox_(outbox),
-      leases_(known.s.deadtime),
-      straight_(known.s.deadtime),
+      leases_(known.s.config.deadtime),
+      straight_(known.s.config.deadtime),
       pings_(known.s.pings_known),
       witness_(known) {}
 
@@ -66,8 +66,8 @@ void Contact::deadtime_changes(Duration to) {
 void Contact::ping_nodes_change(const OwnershipSettings& to, MonoTime now) {
     // A node in touch with a peer loses that after 3/4 of deadtime only (L3), which is time enough.
     // A node that is alone already delays no other while the new ones are asked.
-    const MonoTime from =
-        has_a_peer(now) ? pings_.judged_from() : now + std::max(to.deadping, to.deadtime);
+    const MonoTime from = has_a_peer(now) ? pings_.judged_from()
+                                          : now + std::max(to.config.deadping, to.config.deadtime);
     pings_.replaced(to.pings_known, from);
 }
 
@@ -80,7 +80,7 @@ bool Contact::has_majority(MonoTime now) const {
         return !has_left && straight_.good(peer.first, now);
     };
     const std::ptrdiff_t good = 1 + std::ranges::count_if(known_.peers, counts);
-    return 2 * good > std::ssize(known_.s.node_names);
+    return 2 * good > std::ssize(known_.s.config.nodes);
 }
 
 bool Contact::has_a_peer(MonoTime now) const {
@@ -96,7 +96,7 @@ bool Contact::is_unsupported(MonoTime now) const {
 }
 
 void Contact::tell_of_majority(bool lost, bool holds_anything) {
-    const bool by_witness = !known_.s.quorum;
+    const bool by_witness = !known_.s.config.has_quorum();
     if (lost && holds_anything)
         outbox_.say(Level::kWarn, "majority-lost",
                     by_witness ? "neither the other node nor the witness supports this node: "
@@ -110,11 +110,12 @@ void Contact::tell_of_majority(bool lost, bool holds_anything) {
 }
 
 MonoTime Contact::pings_expected() const {
-    return known_.born + std::max(known_.s.deadping, known_.s.deadtime);
+    return known_.born + std::max(known_.s.config.deadping, known_.s.config.deadtime);
 }
 
 void Contact::tell_of_mute_pings(MonoTime now) {
-    if (!known_.s.ping_nodes || pings_count() || now < pings_expected() || !pings_.tell_mute())
+    if (!known_.s.has_ping_nodes() || pings_count() || now < pings_expected() ||
+        !pings_.tell_mute())
         return;
     outbox_.say(
         Level::kWarn, "pings-mute",
@@ -128,12 +129,13 @@ void Contact::judge(bool holds_anything, MonoTime now) {
                            (comm_paused_at_ && now < *comm_paused_at_ + grace(now));
     if (now >= listening && !just_woke) {
         const bool lost =
-            !quorum_ignored_ && ((known_.s.quorum && !has_majority(now)) || is_unsupported(now));
+            !quorum_ignored_ &&
+            ((known_.s.config.has_quorum() && !has_majority(now)) || is_unsupported(now));
         if (lost != no_majority_) tell_of_majority(lost, holds_anything);
         no_majority_ = lost;
 
         const bool alone =
-            pings_count() && known_.s.isolation_stop && now >= pings_.judged_from() &&
+            pings_count() && known_.s.config.isolation_stop && now >= pings_.judged_from() &&
             !pings_.answers(now, ping_patience(known_.short_deadtime(now))) && !has_a_peer(now);
         if (alone && !isolated_ && holds_anything)
             outbox_.say(
@@ -150,11 +152,12 @@ MonoTime Contact::next_deadline(MonoTime from) const {
     Soonest next(from);
     next.at(pings_.judged_from());
     next.at(witness_.next_deadline());
-    if (!known_.s.quorum && !known_.s.ping_nodes && !witness_.counts()) return next.get();
+    if (!known_.s.config.has_quorum() && !known_.s.has_ping_nodes() && !witness_.counts())
+        return next.get();
     for (const auto& [id, p] : known_.peers)
         if (straight_.newest(id) != kNever) next.at(straight_.until(id));
     if (pings_.newest()) next.at(*pings_.newest() + ping_patience(known_.short_deadtime(from)));
-    if (pings_.newest()) next.at(*pings_.newest() + known_.s.deadtime);
+    if (pings_.newest()) next.at(*pings_.newest() + known_.s.config.deadtime);
     if (!pings_count() || !pings_.newest()) next.at(pings_expected());
     next.at(comm_since_.value_or(known_.born) + grace(from));
     if (paused_at_) next.at(*paused_at_ + grace(from));

@@ -27,7 +27,7 @@ class Contact {
     void acknowledged(const ipc::Lease& lease, MonoTime now);
     void acknowledged(const ipc::Acknowledged& lease, MonoTime now);
     void comm_is_there(const ipc::CommReady& m, MonoTime now);
-    void ping_answered(MonoTime when) { pings_.answered(when, known_.s.keepalive); }
+    void ping_answered(MonoTime when) { pings_.answered(when, known_.s.config.keepalive); }
     void forget_leases() { leases_.forget(); }  // those that allow starts
     [[nodiscard]] WitnessSupport& witness() { return witness_; }
     // True: this process and hb-comm both paused, so the whole host did.
@@ -35,7 +35,7 @@ class Contact {
     bool comm_paused(const ipc::CommStoodStill& m, MonoTime now);
     void ignore_quorum(bool on) { quorum_ignored_ = on; }
 
-    // ---- a reload, before the settings change
+    // ---- a reload
     void deadtime_changes(Duration to);
     void ping_nodes_change(const OwnershipSettings& to, MonoTime now);
 
@@ -49,11 +49,12 @@ class Contact {
     [[nodiscard]] bool is_lost() const { return no_majority_ || isolated_; }
     [[nodiscard]] bool quorum_ignored() const { return quorum_ignored_; }
     [[nodiscard]] bool pings_count() const {
-        return known_.s.ping_nodes && (pings_.counts() || known_.s.dropped.l3_mute);
+        return known_.s.has_ping_nodes() && (pings_.counts() || known_.s.dropped.l3_mute);
     }
     // G7 would keep this node from a takeover.
     [[nodiscard]] bool no_ping_answers(MonoTime now) const {
-        return pings_count() && now >= pings_expected() && !pings_.answers(now, known_.s.deadtime);
+        return pings_count() && now >= pings_expected() &&
+               !pings_.answers(now, known_.s.config.deadtime);
     }
     [[nodiscard]] const PingEvidence& pings() const { return pings_; }
     [[nodiscard]] const LeaseBook& behind_reports() const { return leases_; }

@@ -15,54 +15,47 @@ Duration FailedStarts::pause_after(unsigned failures) const {
     return std::min<Duration>(known_.s.start_retry * (1U << doublings), 60s);
 }
 
-void FailedStarts::started(Group& g, MonoTime now) {
-    g.starts.failed = false;
-    g.starts.last_failure.clear();
-    if (g.state() != GroupState::kRunning) g.starts.running_since = now;
+void FailedStarts::started(const Group& g) {
+    starts_[g].failed = false;
+    starts_[g].last_failure.clear();
 }
 
-void FailedStarts::failed(Group& g, const GroupDone& m, MonoTime now) {
-    GroupStarts& starts = g.starts;
+std::string FailedStarts::failed(const Group& g, const GroupDone& m, MonoTime now) {
+    GroupStarts& starts = starts_[g];
     const std::string& name = g.settings.shown();
-    if (starts.running_since && now - *starts.running_since >= kRanWell) starts.failures = 0;
+    const std::optional<MonoTime>& running_since = g.status().running_since;
+    if (running_since && now - *running_since >= kRanWell) starts.failures = 0;
     starts.failed = true;
     starts.failures++;
     if (m.worn_out) starts.failures = std::max(starts.failures, kQuickTries);
     const Duration pause = pause_after(starts.failures);
     starts.retry_at = now + pause;
-    g.reason = fmt::format("{}: {}", starts.running_since ? "failed while it ran" : "start failed",
-                           m.detail);
-    starts.last_failure = g.reason;
+    starts.last_failure =
+        fmt::format("{}: {}", running_since ? "failed while it ran" : "start failed", m.detail);
     outbox_.say_group(Level::kError, "start-failed", g,
                       fmt::format("Giving up resources due to failure of {}: {}", name, m.detail));
-    if (!is_given_up(g)) return;
+    if (!is_given_up(g)) return starts.last_failure;
     const std::string why = m.worn_out ? "was restarted in vain"
                                        : fmt::format("failed to start {} times", starts.failures);
     outbox_.say_group(
         Level::kCrit, "start-given-up", g,
         fmt::format("{} {} here: tried again in {}, and at once after 'hactl cleanup'", name, why,
                     hb::to_string(pause)));
+    return starts.last_failure;
 }
 
-void FailedStarts::adopt(Group& g, const GroupReport& r) const {
+void FailedStarts::adopt(const Group& g, const GroupReport& r) {
     if (known_.s.dropped.t10_count) return;
-    g.starts.failed = r.start_failed;
-    g.starts.failures = std::max(r.failures, r.given_up ? kQuickTries : r.start_failed ? 1U : 0U);
-    if (r.start_failed) g.reason = r.reason;
-    g.starts.last_failure = r.start_failed && r.failures > 0 ? r.reason : r.last_failure;
-}
-
-void FailedStarts::forget(Group& g) {
-    g.starts.failed = false;
-    g.starts.failures = 0;
-    g.starts.last_failure.clear();
-    g.starts.retry_at.reset();
+    GroupStarts& starts = starts_[g];
+    starts.failed = r.start_failed;
+    starts.failures = std::max(r.failures, r.given_up ? kQuickTries : r.start_failed ? 1U : 0U);
+    starts.last_failure = r.start_failed && r.failures > 0 ? r.reason : r.last_failure;
 }
 
 // As long as it runs elsewhere it stays there: to try again would interrupt what works.
 void FailedStarts::retry(MonoTime now) {
-    for (auto& [name, g] : known_.groups) {
-        GroupStarts& starts = g.starts;
+    for (const auto& [name, g] : known_.groups) {
+        GroupStarts& starts = starts_[g];
         if (!starts.failed || g.state() != GroupState::kStopped) continue;
         if (!starts.retry_at) starts.retry_at = now + pause_after(starts.failures);  // adopted
         if (now < *starts.retry_at) continue;

@@ -3,26 +3,32 @@
 // grows: what is missing may come, as storage that boots longer than the nodes does.
 #pragma once
 
+#include <string>
+
 #include "daemons/hb-resource/ownership/outbox.hpp"
+#include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 
 namespace hb::resource {
 
 class FailedStarts {
   public:
-    FailedStarts(Situation& known, Outbox& outbox) : known_(known), outbox_(outbox) {}
+    FailedStarts(const Situation& known, Outbox& outbox) : known_(known), outbox_(outbox) {}
 
-    void failed(Group& g, const GroupDone& m, MonoTime now);
-    void started(Group& g, MonoTime now);
+    // Returns the reason to report.
+    [[nodiscard]] std::string failed(const Group& g, const GroupDone& m, MonoTime now);
+    void started(const Group& g);
     // An earlier life of this process reported it.
-    void adopt(Group& g, const GroupReport& r) const;
+    void adopt(const Group& g, const GroupReport& r);
     // The cause may be gone.
-    static void forget(Group& g);
+    void forget(const Group& g) { starts_[g] = {}; }
     void retry(MonoTime now);
     [[nodiscard]] static bool is_given_up(const Group& g) {
         return g.starts.failed && g.starts.failures >= kQuickTries;
     }
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;
+
+    const GroupStarts& add_group(GroupSlot slot) { return starts_.add(slot); }
 
   private:
     static constexpr unsigned kQuickTries = 8;  // in a row; then ever more slowly
@@ -31,8 +37,9 @@ class FailedStarts {
 
     [[nodiscard]] Duration pause_after(unsigned failures) const;
 
-    Situation& known_;  // writes `starts` of each group
+    const Situation& known_;
     Outbox& outbox_;
+    PerGroup<GroupStarts> starts_;
 };
 
 }  // namespace hb::resource

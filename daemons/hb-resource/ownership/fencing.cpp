@@ -52,7 +52,7 @@ std::set<MacAddress> Fencing::macs_of_the_off(MonoTime now) const {
 // Without quorum, two nodes that lose each other may switch each other off. The one that is named
 // later waits, unless it knows that the other one has everything and so has no reason to do it.
 Duration Fencing::delay_of(NodeId peer) const {
-    const bool quorum = known_.s.quorum && !contact_.quorum_ignored();
+    const bool quorum = known_.s.config.has_quorum() && !contact_.quorum_ignored();
     if (quorum || rank(known_.s.self) < rank(peer)) return {};
     const std::optional<Report>& report = known_.peers.at(peer).report;
     const bool has_all =
@@ -60,7 +60,7 @@ Duration Fencing::delay_of(NodeId peer) const {
             const auto it = report->groups.find(g.first);
             return it != report->groups.end() && it->second.state == GroupState::kRunning;
         });
-    return has_all ? Duration::zero() : known_.s.fence_delay;
+    return has_all ? Duration::zero() : known_.s.config.fencing.delay;
 }
 
 // T13: a stop failed on a member that is heard. One node of the view has it switched off, so that
@@ -103,7 +103,7 @@ std::string Fencing::reason_for(NodeId peer) const {
 bool Fencing::lingers(NodeId peer, MonoTime now) const {
     const Peer& p = peers_.at(peer);
     return p.wanted && !contact_.is_lost() && !is_fenced(peer) && !known_.in_view(peer) &&
-           !known_.peers.at(peer).is_heard() && now - p.last_wanted < known_.s.deadtime;
+           !known_.peers.at(peer).is_heard() && now - p.last_wanted < known_.s.config.deadtime;
 }
 
 void Fencing::decide(MonoTime now) {
@@ -158,7 +158,7 @@ std::string Fencing::progress(NodeId peer) const {
 MonoTime Fencing::next_deadline(MonoTime from) const {
     Soonest next(from);
     for (const auto& [id, p] : peers_) {
-        if (p.wanted) next.at(p.last_wanted + known_.s.deadtime);
+        if (p.wanted) next.at(p.last_wanted + known_.s.config.deadtime);
         next.at(off_for_certain_until(id, from));
     }
     return next.get();
@@ -218,8 +218,8 @@ void Fencing::peer_changed(const PeerFacts& peer, const ipc::PeerStatus& before)
     if (!p.confirmed) return;
     const bool newer = *p.confirmed != peer.known_generation;
     const bool returned = before.hearing == ipc::Hearing::kSilent && peer.is_heard();
-    const bool heard_since =
-        status.last_heard != kNever && status.last_heard > p.confirmed_at + known_.s.deadtime / 4;
+    const bool heard_since = status.last_heard != kNever &&
+                             status.last_heard > p.confirmed_at + known_.s.config.deadtime / 4;
     if (!newer && !returned && !heard_since) return;
     p.confirmed.reset();
     if (newer) return;
@@ -234,7 +234,7 @@ void Fencing::peer_changed(const PeerFacts& peer, const ipc::PeerStatus& before)
 // ---- admins
 
 void Fencing::request(const ipc::AdminRequest& r, MonoTime now) {
-    if (!r.target || rank(*r.target) >= known_.s.node_names.size())
+    if (!r.target || rank(*r.target) >= known_.s.config.nodes.size())
         return outbox_.answer(r, false, "no such node");
     const NodeId target = *r.target;
     if (target == known_.s.self)

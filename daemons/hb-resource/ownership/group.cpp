@@ -1,34 +1,144 @@
 #include "daemons/hb-resource/ownership/group.hpp"
 
+#include "common/base/assert.hpp"
+
 namespace hb::resource {
 
-void Group::enter(GroupState state) {
-    const GroupState was = std::exchange(state_, state);
-    last_line.clear();
-    switch (state) {
+// A decision needs a certain state. An answer is a fact and may meet any state: the agents may
+// still be starting a group that is already blocked by its part, and an answer that was held back
+// is judged while the group counts as stopping.
+bool transition_exists(GroupState from, GroupState to, StateCause why) {
+    using enum GroupState;
+    const bool is_up = from == kStarting || from == kRunning;
+    switch (why) {
+        case StateCause::kRow:
+            return from == kStopped && to == kStarting;
+        case StateCause::kMustStop:
+        case StateCause::kGiveAway:
+        case StateCause::kLeave:
+            return is_up && to == kStopping;
+        case StateCause::kCleanup:
+            return from == kFailed && to == kUnknown;
+        case StateCause::kMaintenanceEnds:
+            return from == kRunning && to == kRunning;
+        case StateCause::kGainsResources:
+            return from == kStopped && to == kUnknown;
+        case StateCause::kSplitOff:
+            return from == kUnknown && to == kRunning;
+        case StateCause::kAnswer:  // a stop that is under way has an answer of its own
+            return to == kStopped || (to == kRunning && from != kStopping);
+        case StateCause::kStartFailed:
+            return is_up && to == kStopped;
+        case StateCause::kPartlyKept:
+        case StateCause::kPartlyRepaired:
+        case StateCause::kPartlyUnwanted:
+            return to == kRunning;
+        case StateCause::kWaitsForPart:
+            return to == kStopping;
+        case StateCause::kStopFailed:
+        case StateCause::kBlockedByPart:
+            return to == kFailed;
+    }
+    HB_UNREACHABLE();
+}
+
+void Group::note_cause(GroupState to, StateCause why, const std::string& detail) {
+    std::string& reason = status_.reason;
+    switch (why) {
+        case StateCause::kMustStop:
+        case StateCause::kGiveAway:
+        case StateCause::kLeave:
+            gives_away_ = why == StateCause::kGiveAway;
+            [[fallthrough]];
+        case StateCause::kRow:
+        case StateCause::kStartFailed:
+        case StateCause::kWaitsForPart:
+        case StateCause::kBlockedByPart:
+            reason = detail;
+            return;
+        case StateCause::kCleanup:
+            reason = "cleanup: asking what is here";
+            return;
+        case StateCause::kGainsResources:
+            reason = "not asked yet";
+            return;
+        case StateCause::kAnswer:
+            if (to == GroupState::kRunning) {
+                if (state_ == GroupState::kUnknown) reason = "found running";
+                if (status_.trouble_kind == TroubleKind::kRestarting)
+                    status_.trouble_kind = TroubleKind::kRestarted;
+            } else if (state_ == GroupState::kUnknown && !starts.failed) {
+                reason = "not started yet";
+            } else if (state_ == GroupState::kStopping && gives_away_) {
+                reason = "given away: standby was asked for";
+            }
+            return;
+        case StateCause::kStopFailed:
+            reason = "stop failed: " + detail;
+            return clear_trouble();
+        case StateCause::kPartlyKept:
+            reason = "found running in part, and left alone";
+            return note_trouble(TroubleKind::kFailed, detail);
+        case StateCause::kMaintenanceEnds:
+            clear_trouble();
+            [[fallthrough]];
+        case StateCause::kPartlyRepaired:
+            reason = "found running in part: repaired";
+            return;
+        case StateCause::kPartlyUnwanted:
+        case StateCause::kSplitOff:
+            return;  // the stop that follows gives the reason
+    }
+}
+
+void Group::enter(GroupState to, StateCause why, const std::string& detail) {
+    HB_ASSERT(transition_exists(state_, to, why));
+    note_cause(to, why, detail);
+    const GroupState was = std::exchange(state_, to);
+    status_.last_line.clear();
+    switch (to) {
         case GroupState::kUnknown:
-            // Of a stop that failed something may be here: it stays claimed until that is known.
-            before = was == GroupState::kFailed ? GroupState::kStopping : was;
+            // After a failed stop something may be here: it stays claimed until that is known.
+            status_.before = was == GroupState::kFailed ? GroupState::kStopping : was;
             return;
         case GroupState::kStarting:
             return;
         case GroupState::kRunning:
-            changes.stop_waits = false;
+            status_.stop_waits = false;
             return;
         case GroupState::kStopping:
-            changes.incomplete = gate.weak_evidence = start_ended = false;
+            if (why == StateCause::kWaitsForPart) status_.stop_waits = false;
+            status_.incomplete = status_.weak_evidence = start_ended_ = false;
             return;
         case GroupState::kStopped:
-            trouble.clear();
-            if (was == GroupState::kStopping) let_go = LetGo::kNone;
-            let_go_when_known = false;
+            clear_trouble();
+            if (was == GroupState::kStopping) gives_away_ = false;
+            status_.let_go_when_known = false;
             break;
         case GroupState::kFailed:
-            changes.stop_waits = false;
+            status_.stop_waits = false;
             break;
     }
-    changes.incomplete = hide_stopping = false;
-    starts.running_since.reset();
+    status_.incomplete = status_.hide_stopping = false;
+    status_.running_since.reset();
+}
+
+void Group::adopt(const GroupReport& published) {
+    if (state_ == GroupState::kUnknown) status_.before = published.state;
+    if (published.start_failed && starts.failed) status_.reason = published.reason;
+    // Every other trouble is found again if it lasts.
+    if (published.trouble_kind == TroubleKind::kRestarting ||
+        published.trouble_kind == TroubleKind::kRestarted)
+        note_trouble(TroubleKind::kRestarted, published.trouble);
+}
+
+void Group::note_trouble(TroubleKind kind, const std::string& text) {
+    if (kind == TroubleKind::kSlow) {
+        status_.last_line = text;
+        return;
+    }
+    status_.trouble = text;
+    status_.trouble_kind = kind;
 }
 
 }  // namespace hb::resource

@@ -1,134 +1,93 @@
-// Group: all that this node knows of one of its groups, with its state here. The decisions are
-// those of OwnershipCore; each struct below has one of its parts as its writer.
+// Group: the state of one group on this node, and a read-only view of the data that the parts of
+// OwnershipCore keep for it. The state changes only by enter(), which knows every transition.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
-#include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <utility>
-#include <vector>
 
-#include "common/base/cluster_state.hpp"
-#include "common/base/ip_address.hpp"
-#include "common/base/time.hpp"
-#include "daemons/hb-resource/ownership/group_reach.hpp"
-#include "daemons/hb-resource/ownership/ownership_core.hpp"
+#include "daemons/hb-resource/ownership/group_data.hpp"
 
 namespace hb::resource {
 
-// Why a node lets go of a group by itself, without a row.
-enum class LetGo : std::uint8_t { kNone, kLeaving, kNoMajority, kIsolated, kStoodStill, kWish };
+// The place of a group in every PerGroup. It stays the same until the group is gone.
+enum class GroupSlot : std::size_t {};
 
-// What an admin asked for here, and is not done yet. Written by AdminWishes.
-struct GroupWishes {
-    bool move_away = false;
-    std::optional<MonoTime> alone_since;  // move_away while no other node is eligible
-    bool wanted = false;                  // a takeover by this node
-    std::optional<MonoTime> wanted_since;
-    std::optional<NodeId> move_to;  // of any group, also of one that runs elsewhere
-    bool move_back = false;         // ... to the preferred node, which pins nothing
-    std::optional<MonoTime> move_since;
-
-    void drop_move() {
-        move_to.reset();
-        move_back = false;
-        move_since.reset();
-    }
+// Why a group changes its state. Some causes come with a detail, which goes into the reason.
+enum class StateCause : std::uint8_t {
+    // ---- this node decides
+    kRow,              // T9 and the gate allow the start
+    kMustStop,         // T7, L2, L3, L5, L9
+    kGiveAway,         // T11
+    kLeave,            // T12
+    kCleanup,          // T13
+    kMaintenanceEnds,  // the group was found in part, and is repaired now
+    kGainsResources,   // L9: the new ones may run already
+    kSplitOff,         // L9: this is the part that a running group has lost
+    // ---- the agents answer
+    kAnswer,          // the group runs, or it is stopped
+    kStartFailed,     // T10
+    kStopFailed,      // T13
+    kPartlyKept,      // found in part, and in maintenance
+    kPartlyRepaired,  // found in part after a respawn
+    kPartlyUnwanted,  // found in part, and to be stopped
+    kWaitsForPart,    // L9: the group is down, but the part that it lost is not
+    kBlockedByPart,   // L9: the stop of that part failed
 };
 
-// Failed starts (T10). Written by FailedStarts.
-struct GroupStarts {
-    bool failed = false;
-    unsigned failures = 0;     // in a row
-    std::string last_failure;  // until a start succeeds
-    std::optional<MonoTime> retry_at;
-    std::optional<MonoTime> running_since;
-};
+[[nodiscard]] bool transition_exists(GroupState from, GroupState to, StateCause why);
 
-// Its addresses, by the kernel's routes. Written by AddressClaims.
-struct GroupAddresses {
-    bool known = false;
-    std::vector<PlacedAddress> places;
-    std::string problem;                       // it cannot run here: no interface for an address
-    std::set<MacAddress> macs;                 // with which this node answers for them
-    std::set<std::string> without_neighbours;  // interfaces
-    std::set<std::string> interfaces;          // as last known: a link that is down has none
-    // Another host announces one of them (L7).
-    std::string conflict;
-    std::optional<MonoTime> conflict_seen;
-    std::optional<MonoTime> conflict_logged;
-};
-
-// What keeps it from starting here. Written by Starting.
-struct GroupGate {
-    std::string reason;
-    std::string rule;         // of the gate
-    bool is_fencing = false;  // `reason` tells how far that is
-    bool weak_evidence = false;
-    std::optional<NodeId> stranger;  // a member without this group, named in the log
-};
-
-// What the nodes know of its maintenance (M1 to M5). Written by MaintenanceRules.
-struct GroupKeeping {
-    std::map<NodeId, Keeper> keepers;
-    bool others_knew = false;  // enough of them, of this word and that this node keeps it
-    bool agents_told = false;  // to leave it alone
-    bool in_part = false;      // found so in maintenance: repaired when that ends
-};
-
-// A reload changed its resources (L9). Written by Regrouping.
-struct GroupChanges {
-    bool incomplete = false;             // its agents are still to start what was added
-    bool stop_waits = false;             // until what was taken out of it is gone
-    std::optional<GroupDone> held_back;  // what its agents answered meanwhile
-    bool has_failed = false;             // `held_back` is a failed start, and the reason says so
-};
-
-class Group {
-  public:
-    GroupSettings settings;
-
-    [[nodiscard]] GroupState state() const { return state_; }
-    // The only writer of the state: what belonged to the old one goes with it.
-    void enter(GroupState state);
-    void enter(GroupState state, std::string why) {
-        enter(state);
-        reason = std::move(why);
-    }
-
-    std::string reason;   // of its state
-    std::string trouble;  // beside its state
+// These values belong to the present state: Group::enter() resets each when it no longer applies.
+struct GroupStatus {
+    std::string reason = "not asked yet";
+    std::string trouble;
     TroubleKind trouble_kind{};
-    std::string last_line;  // of a script that is slow to start or stop it
-    // What an earlier life of this process published for it: decides claims and repairs after a
-    // respawn (T1, section 8).
+    std::string last_line;  // of a script that is slow to start or stop the group
+    // While the state is unknown, the one before it, or the one that an earlier life of this
+    // process published. It decides claims and repairs after a respawn (T1, section 8).
     GroupState before = GroupState::kUnknown;
-    std::optional<Row> row;   // newest accepted, of the present view
-    TransitionId transition;  // of the newest row; also in a view that has none yet
-    std::uint64_t bar = 0;
-    // This node may not have had the group earlier in this view. What it promised of the group then
-    // counts for every row up to the first that it sees (L9).
-    bool bar_unknown = false;
-    bool pinned = false;
-    std::uint64_t pinned_generation = 0;
-    LetGo let_go = LetGo::kNone;     // while stopping without a row
+    std::optional<MonoTime> running_since;
+    bool weak_evidence = false;      // the gate heard no other host before the start
+    bool incomplete = false;         // L9: the agents are still to start what was added
+    bool stop_waits = false;         // L9: until what was taken out of the group is gone
     bool let_go_when_known = false;  // L5: after a pause, as soon as it is known what is here
-    bool start_ended = false;        // L10: its agents were told so during this stop
     bool hide_stopping = false;      // test only (L5 dropped)
-    GroupWishes wishes;
-    GroupStarts starts;
-    GroupAddresses addresses;
-    GroupGate gate;
-    GroupReach reach;  // the coordinator's
-    Maintenance maintenance;
-    GroupKeeping keeping;
-    GroupChanges changes;
+};
 
+class Group : public GroupData {
+  public:
+    Group(GroupSlot slot, const GroupData& data, GroupState before)
+        : GroupData(data), slot_(slot), status_{.before = before} {}
+
+    // Asserts that the transition exists, and sets the reason as the cause requires.
+    void enter(GroupState to, StateCause why, const std::string& detail = {});
+    // Continues from the last report of an earlier life of this process.
+    void adopt(const GroupReport& published);
+
+    void note_trouble(TroubleKind kind, const std::string& text);
+    void clear_trouble() { status_.trouble.clear(); }
+    void note_running_since(MonoTime now) { status_.running_since = now; }
+    void note_weak_evidence(bool weak) { status_.weak_evidence = weak; }
+    void let_go_when_known(bool on) { status_.let_go_when_known = on; }
+    void hide_stopping(bool on) { status_.hide_stopping = on; }
+    // L10. Returns true once in each stop.
+    [[nodiscard]] bool end_start() { return !std::exchange(start_ended_, true); }
+    // ---- L9
+    void mark_incomplete(bool on) { status_.incomplete = on; }
+    void delay_stop() { status_.stop_waits = true; }
+    // Returns whether a stop was delayed.
+    [[nodiscard]] bool resume_stop() { return std::exchange(status_.stop_waits, false); }
+    void note_stopped_with_part() { status_.reason = "stopped with what was taken out of it"; }
+
+    [[nodiscard]] GroupSlot slot() const { return slot_; }
+    [[nodiscard]] GroupState state() const { return state_; }
+    [[nodiscard]] const GroupStatus& status() const { return status_; }
+    [[nodiscard]] const std::optional<Row>& row() const { return promise.row(); }
     // Does it run here, or will it? A successor that still asks goes by what was published.
     [[nodiscard]] bool is_ours() const {
-        const GroupState known = state_ == GroupState::kUnknown ? before : state_;
+        const GroupState known = state_ == GroupState::kUnknown ? status_.before : state_;
         return known == GroupState::kRunning || known == GroupState::kStarting;
     }
     // Something of it is here, or may be.
@@ -138,7 +97,13 @@ class Group {
     }
 
   private:
+    void note_cause(GroupState to, StateCause why, const std::string& detail);
+
+    GroupSlot slot_;
     GroupState state_ = GroupState::kUnknown;
+    GroupStatus status_;
+    bool gives_away_ = false;  // the newest stop was for kGiveAway
+    bool start_ended_ = false;
 };
 
 }  // namespace hb::resource

@@ -8,8 +8,8 @@
 namespace hb::resource {
 
 void Leaving::ask(MonoTime now) {
-    if (known_.departure.is_asked()) return;
-    known_.departure.ask(now);
+    if (departure_.is_asked()) return;
+    departure_.ask(now);
     outbox_.say(Level::kInfo, "leaving",
                 fmt::format("Giving up all HA resources: {} is leaving the cluster.",
                             known_.name_of(known_.s.self)));
@@ -17,7 +17,7 @@ void Leaving::ask(MonoTime now) {
 
 void Leaving::master_is_gone(MonoTime now) {
     if (std::exchange(master_gone_, true)) return;
-    known_.departure.hurry();
+    departure_.hurry();
     outbox_.say(Level::kCrit, "master-gone",
                 "Emergency Shutdown: Master Control process died. Releasing all resources.");
     ask(now);
@@ -47,9 +47,8 @@ bool Leaving::is_all_down() const {
                    const Group& g = entry.second;
                    if (g.state() == GroupState::kStopped || g.state() == GroupState::kFailed)
                        return true;
-                   return (g.state() == GroupState::kRunning || g.changes.held_back) &&
-                          g.maintenance.on &&
-                          (known_.departure.is_said() || !maintenance_.unaware_peer(g));
+                   return (g.state() == GroupState::kRunning || g.held_back) && g.maintenance.on &&
+                          (departure_.is_said() || !maintenance_.unaware_peer(g));
                }) &&
            std::ranges::all_of(known_.retired, [](const auto& g) {
                return g.second.state() == GroupState::kFailed ||
@@ -63,20 +62,20 @@ bool Leaving::is_known_to_peers() const {
     return known_.membership_there && std::ranges::all_of(known_.peers, [&](const auto& entry) {
                const auto& [id, p] = entry;
                return !p.is_heard() || (p.report && p.report->leaving) ||
-                      contact_.straight().newest(id) >= *known_.departure.said() + 2ms;
+                      contact_.straight().newest(id) >= *departure_.said() + 2ms;
            });
 }
 
 void Leaving::go_on(MonoTime now) {
-    Departure& departure = known_.departure;
-    if (!departure.is_asked() || departure.is_over() || !is_all_down()) return;
-    if (!departure.is_said()) {
-        departure.say_goodbye(now);
+    if (!departure_.is_asked() || departure_.is_over() || !is_all_down()) return;
+    if (!departure_.is_said()) {
+        departure_.say_goodbye(now);
         say_left();
         return;
     }
-    if (!is_known_to_peers() && !departure.is_out_of_patience(now, known_.s.deadtime)) return;
-    departure.finish();
+    if (!is_known_to_peers() && !departure_.is_out_of_patience(now, known_.s.config.deadtime))
+        return;
+    departure_.finish();
     const auto is_failed = [](const auto& g) { return g.second.state() == GroupState::kFailed; };
     outbox_.after_publish(
         LeaveDone{.all_stopped = std::ranges::none_of(known_.groups, is_failed) &&

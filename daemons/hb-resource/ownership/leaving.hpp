@@ -11,11 +11,17 @@ namespace hb::resource {
 
 class Leaving {
   public:
-    Leaving(Situation& known, Outbox& outbox, const Contact& contact,
+    Leaving(const Situation& known, Departure& departure, Outbox& outbox, const Contact& contact,
             const MaintenanceRules& maintenance)
-        : known_(known), outbox_(outbox), contact_(contact), maintenance_(maintenance) {}
+        : known_(known),
+          departure_(departure),
+          outbox_(outbox),
+          contact_(contact),
+          maintenance_(maintenance) {}
 
     void ask(MonoTime now);
+    // An earlier life of this process was leaving, and has logged that.
+    void resume(MonoTime now) { departure_.ask(now); }
     void master_is_gone(MonoTime now);
     void go_on(MonoTime now);
 
@@ -24,7 +30,8 @@ class Leaving {
     [[nodiscard]] bool is_known_to_peers() const;
     void say_left();
 
-    Situation& known_;  // writes its `departure`
+    const Situation& known_;
+    Departure& departure_;
     Outbox& outbox_;
     const Contact& contact_;
     const MaintenanceRules& maintenance_;

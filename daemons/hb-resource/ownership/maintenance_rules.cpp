@@ -3,27 +3,29 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace hb::resource {
 
-MaintenanceRules::MaintenanceRules(Situation& known, Outbox& outbox)
-    : known_(known), outbox_(outbox) {
-    if (known.s.dropped.m5_remember) return;
-    removed_ = known.s.memory;
-    for (auto& [name, g] : known.groups)
-        recall(g);
-    last_ = known.s.memory;
+MaintenanceRules::MaintenanceRules(const Situation& known, Outbox& outbox, AdminWishes& wishes)
+    : known_(known), outbox_(outbox), wishes_(wishes) {
+    if (!known.s.dropped.m5_remember) removed_ = last_ = known.s.memory;
 }
 
-void MaintenanceRules::recall(Group& g) {
-    const auto it = removed_.find(g.settings.name);
-    if (it == removed_.end()) return;
-    g.maintenance = it->second.maintenance;
-    g.keeping.keepers = it->second.keepers;
-    g.pinned = it->second.pinned;
-    g.pinned_generation = it->second.pinned_generation;
-    g.keeping.others_knew = it->second.others_knew;
-    removed_.erase(it);
+Remembered MaintenanceRules::recall(const Group& g) {
+    const auto entry = removed_.extract(g.settings.name);
+    if (entry.empty()) return {};
+    const Remembered& old = entry.mapped();
+    keeping_[g] = {
+        .maintenance = old.maintenance, .keepers = old.keepers, .others_knew = old.others_knew};
+    return old;
+}
+
+void MaintenanceRules::adopt(const Group& g, const GroupReport& r) {
+    GroupKeeping& keeping = keeping_[g];
+    keeping.maintenance = std::max(keeping.maintenance, r.maintenance);
+    for (const auto& [node, keeper] : r.keepers)
+        keeping.keepers[node] = std::max(keeping.keepers[node], keeper);
 }
 
 void MaintenanceRules::remember(const Group& g) {
@@ -43,37 +45,33 @@ Memory MaintenanceRules::memory() const {
     Memory all = removed_;
     for (const auto& [name, g] : known_.groups) {
         if (g.maintenance.counter == 0 && g.keeping.keepers.empty()) continue;
-        const bool pinned = g.pinned && g.is_active() && g.maintenance.on;
+        const bool pinned = g.promise.pin() && g.is_active() && g.maintenance.on;
         all[name] = {.maintenance = g.maintenance,
                      .keepers = g.keeping.keepers,
                      .pinned = pinned,
-                     .pinned_generation = pinned ? g.pinned_generation : 0,
+                     .pinned_generation = pinned ? *g.promise.pin() : 0,
                      .others_knew = g.keeping.others_knew};
     }
     return all;
 }
 
-void MaintenanceRules::set(Group& g, const Maintenance& to, const std::string& why) {
+void MaintenanceRules::set(const Group& g, const Maintenance& to, const std::string& why) {
     const bool changed = g.maintenance.on != to.on;
-    g.maintenance = to;
-    g.keeping.others_knew = false;
+    keeping_[g].maintenance = to;
+    keeping_[g].others_knew = false;
     if (!changed) return;
     outbox_.say_group(Level::kNotice, to.on ? "maintenance-on" : "maintenance-off", g,
                       fmt::format("{} is {} maintenance ({}){}", g.settings.shown(),
                                   to.on ? "in" : "no longer in", why,
                                   to.on ? ": left alone until 'hactl maintenance off'" : ""));
-    if (!to.on) return;
     // What was asked for and not done yet is off; what is under way goes to its end.
-    g.wishes.wanted = g.wishes.move_away = false;
-    g.wishes.drop_move();
-    g.wishes.wanted_since.reset();
-    g.wishes.alone_since.reset();
+    if (to.on) wishes_.cancel(g);
 }
 
 void MaintenanceRules::request(const ipc::AdminRequest& r, bool on) {
     std::size_t changed = 0;
     std::string kept;
-    for (auto& [name, g] : known_.groups) {
+    for (const auto& [name, g] : known_.groups) {
         if (!known_.in_scope(g, r) || g.maintenance.on == on) continue;
         // Newer than what a node knows that boots meanwhile, and than what others said.
         const std::uint64_t counter =
@@ -95,20 +93,20 @@ void MaintenanceRules::request(const ipc::AdminRequest& r, bool on) {
 // M1, M4: of two words the newer one counts, whichever node says it. What the goodbye of this node
 // said of groups that it leaves running stays as it was said.
 void MaintenanceRules::learn(NodeId from, const Report& report) {
-    for (auto& [name, g] : known_.groups) {
+    for (const auto& [name, g] : known_.groups) {
         const auto it = report.groups.find(name);
         if (it == report.groups.end()) continue;
         const GroupReport& r = it->second;
+        std::map<NodeId, Keeper>& keepers = keeping_[g].keepers;
         const bool left_running = known_.departure.is_said() && g.maintenance.on && g.is_active();
         if (r.maintenance > g.maintenance && !left_running)
             set(g, r.maintenance, "says " + known_.name_of(from));
         for (const auto& [node, keeper] : r.keepers)
-            if (rank(node) < known_.s.node_names.size())
-                g.keeping.keepers[node] = std::max(g.keeping.keepers[node], keeper);
+            if (rank(node) < known_.s.config.nodes.size())
+                keepers[node] = std::max(keepers[node], keeper);
         // A new life of it that has nothing here.
-        const auto kept = g.keeping.keepers.find(from);
-        if (kept != g.keeping.keepers.end() && !kept->second.released &&
-            r.state == GroupState::kStopped &&
+        const auto kept = keepers.find(from);
+        if (kept != keepers.end() && !kept->second.released && r.state == GroupState::kStopped &&
             report.incarnation.generation > kept->second.generation)
             kept->second = {
                 .generation = report.incarnation.generation, .step = 0, .released = true};
@@ -122,14 +120,14 @@ bool MaintenanceRules::keeps(const Group& g, NodeId node) {
 
 // M4: what this node says of itself. A group that is here again is news to the peers, also if they
 // knew of it before.
-void MaintenanceRules::note_keeping(Group& g) {
+void MaintenanceRules::note_keeping(const Group& g) {
     const bool kept = keeps(g, known_.s.self);
-    if (g.maintenance.on && !g.keeping.others_knew) g.keeping.others_knew = kept && agreed(g);
+    if (g.maintenance.on && !g.keeping.others_knew) keeping_[g].others_knew = kept && agreed(g);
     if (g.state() == GroupState::kUnknown) return;
     const bool is_here = g.maintenance.on && g.is_active();
-    if (!kept || !is_here) g.keeping.others_knew = false;
+    if (!kept || !is_here) keeping_[g].others_knew = false;
     if (!is_here && !g.keeping.keepers.contains(known_.s.self)) return;
-    Keeper& own = g.keeping.keepers[known_.s.self];
+    Keeper& own = keeping_[g].keepers[known_.s.self];
     const bool of_this_life = own.generation == known_.s.incarnation.generation;
     if (of_this_life && own.step > 0 && own.released != is_here) return;
     if (!of_this_life)
@@ -139,7 +137,7 @@ void MaintenanceRules::note_keeping(Group& g) {
 }
 
 void MaintenanceRules::note_keeping() {
-    for (auto& [name, g] : known_.groups)
+    for (const auto& [name, g] : known_.groups)
         note_keeping(g);
 }
 
@@ -151,9 +149,8 @@ std::optional<Memory> MaintenanceRules::news() {
 }
 
 void MaintenanceRules::release_keeper(NodeId node) {
-    for (auto& [name, g] : known_.groups)
-        if (const auto it = g.keeping.keepers.find(node); it != g.keeping.keepers.end())
-            it->second.released = true;
+    for (const auto& [name, g] : known_.groups)
+        if (keeps(g, node)) keeping_[g].keepers[node].released = true;
 }
 
 bool MaintenanceRules::keeps_anything(NodeId node) const {
@@ -175,8 +172,8 @@ bool MaintenanceRules::agreed(const Group& g) const {
     std::size_t know = 1;
     for (const auto& [id, p] : known_.peers)
         if (p.report && knows(*p.report, g)) know++;
-    return known_.s.quorum ? 2 * know > known_.s.node_names.size()
-                           : know == known_.s.node_names.size();
+    return known_.s.config.has_quorum() ? 2 * know > known_.s.config.nodes.size()
+                                        : know == known_.s.config.nodes.size();
 }
 
 // A peer forgets neither the word nor the keeper when a suite is stopped. So the first node that is
@@ -201,31 +198,23 @@ std::optional<NodeId> MaintenanceRules::unaware_peer(const Group& g) const {
 bool MaintenanceRules::stays_on_leaving(const Group& g, MonoTime now) const {
     if (!g.maintenance.on || known_.s.dropped.m2_left_alone) return false;
     return known_.departure.is_said() || !unaware_peer(g) ||
-           !known_.departure.is_out_of_patience(now, known_.s.deadtime);
+           !known_.departure.is_out_of_patience(now, known_.s.config.deadtime);
 }
 
 bool MaintenanceRules::another_has_it(const Group& g) const {
-    if (!known_.view || !g.row || g.row->owner == known_.s.self) return false;
-    const PeerFacts& p = known_.peers.at(g.row->owner);
+    if (!known_.view || !g.row() || g.row()->owner == known_.s.self) return false;
+    const PeerFacts& p = known_.peers.at(g.row()->owner);
     if (!p.report || p.report->view != known_.view->id) return false;
     const auto it = p.report->groups.find(g.settings.name);
     return it != p.report->groups.end() &&
            (it->second.state == GroupState::kRunning || it->second.state == GroupState::kStarting);
 }
 
-void MaintenanceRules::tell_agents() {
-    for (auto& [name, g] : known_.groups) {
-        if (g.keeping.agents_told != g.maintenance.on) {
-            g.keeping.agents_told = g.maintenance.on;
-            outbox_.after_publish(LeaveAlone{name, g.maintenance.on});
-        }
-        if (!g.keeping.in_part || g.maintenance.on) continue;
-        g.keeping.in_part = false;
-        if (g.state() != GroupState::kRunning) continue;
-        g.trouble.clear();
-        g.reason = "found running in part: repaired";
-        outbox_.after_publish(StartGroup{name});
-    }
+bool MaintenanceRules::tell_agents(const Group& g) {
+    GroupKeeping& keeping = keeping_[g];
+    if (std::exchange(keeping.agents_told, g.maintenance.on) != g.maintenance.on)
+        outbox_.after_publish(LeaveAlone{g.settings.name, g.maintenance.on});
+    return !g.maintenance.on && std::exchange(keeping.in_part, false);
 }
 
 }  // namespace hb::resource

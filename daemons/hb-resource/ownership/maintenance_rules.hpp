@@ -5,7 +5,9 @@
 #include <optional>
 #include <string>
 
+#include "daemons/hb-resource/ownership/admin_wishes.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
+#include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 
 namespace hb::resource {
@@ -13,23 +15,27 @@ namespace hb::resource {
 class MaintenanceRules {
   public:
     // Begins with what an earlier life of the suite, on this boot of the host, remembered (M5).
-    MaintenanceRules(Situation& known, Outbox& outbox);
+    MaintenanceRules(const Situation& known, Outbox& outbox, AdminWishes& wishes);
 
     // ---- what is heard
     void learn(NodeId from, const Report& report);
+    void adopt(const Group& g, const GroupReport& r);  // from an earlier life of this process
     void request(const ipc::AdminRequest& r, bool on);
     // A device, or a human, says that this node is off: it keeps nothing.
     void release_keeper(NodeId node);
 
     // ---- groups come and go by a reload
-    void recall(Group& g);
+    // Returns the record that was remembered, for the pin in it.
+    [[nodiscard]] Remembered recall(const Group& g);
     void remember(const Group& g);
     // Does a group run here in maintenance that no line of haresources has any more? (M2)
     [[nodiscard]] bool keeps_removed_groups() const;
 
     // ---- conclusions
     void note_keeping();
-    void tell_agents();
+    // Returns true once when a group that was found in part is no longer in maintenance.
+    [[nodiscard]] bool tell_agents(const Group& g);
+    void found_in_part(const Group& g) { keeping_[g].in_part = true; }
     // What is to be remembered now, if that is not what was remembered last.
     [[nodiscard]] std::optional<Memory> news();
 
@@ -44,15 +50,19 @@ class MaintenanceRules {
     // I5 stands in maintenance, too: of two that brought it into one view the row's owner keeps it.
     [[nodiscard]] bool another_has_it(const Group& g) const;
 
+    const GroupKeeping& add_group(GroupSlot slot) { return keeping_.add(slot); }
+
   private:
-    void set(Group& g, const Maintenance& to, const std::string& why);
-    void note_keeping(Group& g);
+    void set(const Group& g, const Maintenance& to, const std::string& why);
+    void note_keeping(const Group& g);
     [[nodiscard]] bool knows(const Report& report, const Group& g) const;
     [[nodiscard]] bool agreed(const Group& g) const;
     [[nodiscard]] Memory memory() const;
 
-    Situation& known_;  // writes only what each group knows of maintenance
+    const Situation& known_;
     Outbox& outbox_;
+    AdminWishes& wishes_;
+    PerGroup<GroupKeeping> keeping_;
     Memory removed_;  // of groups that haresources does not have now
     Memory last_;
 };

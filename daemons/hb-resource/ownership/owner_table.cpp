@@ -46,26 +46,30 @@ const Table* OwnerTable::ruling() const {
     return t && t->view == view ? &*t : nullptr;
 }
 
+void OwnerTable::adopt(const Group& g, const GroupReport& r) {
+    GroupRows& rows = rows_[g];
+    if (!known_.s.dropped.bar_respawn) rows.promise.adopt_bar(r.bar);
+    rows.promise.adopt_pin(r.pinned, r.pinned_generation);
+    rows.transition = r.transition;
+}
+
+void OwnerTable::anticipate_row(const Group& g) {
+    if (known_.view && g.row())
+        rows_[g].transition = transition_id(known_.view->id, g.settings.name, g.row()->version + 1);
+}
+
 void OwnerTable::accept_rows() {
     if (!known_.membership_there) return;
     const Table* const rules = ruling();
     if (rules == nullptr) return;
-    for (auto& [name, g] : known_.groups) {
+    for (const auto& [name, g] : known_.groups) {
         const auto it = rules->rows.find(name);
         if (it == rules->rows.end()) continue;
         const Row& row = it->second;
-        if (g.row && row.version <= g.row->version) continue;
-        const bool first_of_view = !g.row;
-        g.row = row;
-        if (std::exchange(g.bar_unknown, false)) g.bar = std::max(g.bar, row.version);
-        g.transition = row.transition;
-        if (row.owner != known_.s.self) {
-            g.bar = std::max(g.bar, row.version);
-            g.pinned = false;
-            continue;
-        }
-        g.pinned = row.pinned;
-        g.pinned_generation = row.pinned_generation;
+        const bool first_of_view = !g.row();
+        if (!rows_[g].promise.accept(row, known_.s.self)) continue;
+        rows_[g].transition = row.transition;
+        if (row.owner != known_.s.self) continue;
         // Another owner, before the views merged, may have taught the network its MAC address.
         if (first_of_view && known_.view_merges && g.state() == GroupState::kRunning &&
             known_.view->members.size() > 1)
@@ -78,8 +82,8 @@ PlacementInput OwnerTable::placement_input(const Group& g, const View& members,
     const OwnershipSettings& s = known_.s;
     PlacementInput in;
     in.preferred = g.settings.preferred;
-    in.auto_failback = s.auto_failback && failback_allowed_;
-    in.row = g.row;
+    in.auto_failback = s.auto_failback() && failback_allowed_;
+    in.row = g.row();
     in.maintenance = g.maintenance.on && !s.dropped.m1_no_start;
     in.holds_still = contact_.witness().holds_groups_still();
     in.may_reissue = !contact_.is_lost();
@@ -151,14 +155,14 @@ void OwnerTable::write(MonoTime now) {
     bool changed = ruling() == nullptr;
     if (changed) own_ = Table{.view = known_.view->id};
     Loads counts = loads(&*own_);
-    for (auto& [name, g] : known_.groups)
+    for (const auto& [name, g] : known_.groups)
         changed = write_row(g, counts, now) || changed;
     if (!changed) return;
     times_written_++;
     has_news_ = true;
 }
 
-bool OwnerTable::write_row(Group& g, Loads& counts, MonoTime now) {
+bool OwnerTable::write_row(const Group& g, Loads& counts, MonoTime now) {
     const GroupName& name = g.settings.name;
     const ViewId& view = known_.view->id;
     const auto it = own_->rows.find(name);
@@ -184,8 +188,8 @@ bool OwnerTable::write_row(Group& g, Loads& counts, MonoTime now) {
     g.reach.put_into(row);
     HB_ASSERT(known_.view->contains(row.owner));
     row.transition = transition_of(g, row, old);
-    g.transition = row.transition;
-    g.reach.written({view, row.version});
+    rows_[g].transition = row.transition;
+    connectivity_.note_written(g, {view, row.version});
     const bool begins = row.transition == transition_id(view, name, row.version);
     const bool another = old == nullptr || old->owner != row.owner;
     const std::string& owner = known_.name_of(row.owner);

@@ -34,8 +34,8 @@ bool OwnershipCore::may_feed_watchdog(MonoTime now) const {
     return impl_->watchdog.may_feed(now);
 }
 TransitionId OwnershipCore::transition(const GroupName& group) const {
-    const auto it = impl_->groups.find(group);
-    return it == impl_->groups.end() ? TransitionId{} : it->second.transition;
+    const auto it = impl_->known.groups.find(group);
+    return it == impl_->known.groups.end() ? TransitionId{} : it->second.transition;
 }
 std::string OwnershipCore::may_change(const GroupName& group) const {
     return impl_->regrouping.may_change(group);
@@ -48,6 +48,28 @@ const Report& OwnershipCore::report() const {
 }
 const std::optional<Table>& OwnershipCore::table() const {
     return impl_->table.own();
+}
+
+Impl::Impl(OwnershipSettings to, MonoTime now)
+    : known(std::move(to), groups, now), settled_at(now) {
+    regrouping.take_first_groups();
+}
+
+GroupData Impl::make_data(GroupSlot slot) {
+    const GroupLine& line = regrouping.add_group(slot);
+    const GroupRows& rows = table.add_group(slot);
+    const GroupKeeping& keeping = maintenance.add_group(slot);
+    return {.settings = line.settings,
+            .held_back = line.held_back,
+            .promise = rows.promise,
+            .transition = rows.transition,
+            .maintenance = keeping.maintenance,
+            .keeping = keeping,
+            .wishes = wishes.add_group(slot),
+            .starts = failed_starts.add_group(slot),
+            .addresses = claims.add_group(slot),
+            .gate = starting.add_group(slot),
+            .reach = connectivity.add_group(slot)};
 }
 
 // Acknowledgements come with every frame of every peer. When nothing waits for them they are only
@@ -76,10 +98,19 @@ bool Impl::is_gathered(const OwnershipInput& input) {
 
 void Impl::greet() {
     if (std::exchange(greeted, true)) return;
-    maintenance.tell_agents();  // before they are asked
-    for (const auto* all : {&groups, &retired})
+    tell_agents();  // before they are asked
+    for (const auto* all : {&known.groups, &known.retired})
         for (const auto& [name, g] : *all)
             outbox.after_publish(AskGroup{name});
+}
+
+void Impl::tell_agents() {
+    for (const auto& [name, g] : known.groups) {
+        const bool needs_repair = maintenance.tell_agents(g);
+        if (!needs_repair || g.state() != GroupState::kRunning) continue;
+        groups.edit(g).enter(GroupState::kRunning, StateCause::kMaintenanceEnds);
+        outbox.after_publish(StartGroup{name});
+    }
 }
 
 // Each round can only move groups forward through a bounded number of states. Returns what this
@@ -112,13 +143,13 @@ Report Impl::conclude(MonoTime now) {
 void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     judge_at.reset();
     greet();
-    contact.judge(holds_anything(), now);
+    contact.judge(known.holds_anything(), now);
     claims.forget_conflicts(now);
     regrouping.block_what_waits();
     watchdog.note_losses(now);
     connectivity.tell_of_silent_ports(now);
     failed_starts.retry(now);
-    maintenance.tell_agents();
+    tell_agents();
     Report report = conclude(now);
     // Nothing from here on changes what is reported.
     watchdog.note_letting_go(now);
@@ -133,7 +164,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     claims.tell_comm(now, out);
     outbox.release_after(out);
 
-    waiting = departure.is_said() || contact.is_lost() || starting.is_waiting();
+    waiting = known.departure.is_said() || contact.is_lost() || starting.is_waiting();
     settled_at = now;
     groups_due = std::min({connectivity.next_deadline(now), claims.conflicts_deadline(now),
                            failed_starts.next_deadline(now), wishes.next_deadline(now),
@@ -143,12 +174,12 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
 }
 
 MonoTime Impl::next_deadline() const {
-    if (!greeted) return born;
+    if (!greeted) return known.born;
     if (judge_at) return *judge_at;
     // Instants that the newest settle() saw pass are done with.
     Soonest next(settled_at);
-    next.at(old_deadtimes.next_deadline());
-    next.at(departure.next_deadline(s.deadtime));
+    next.at(known.old_deadtimes.next_deadline());
+    next.at(known.departure.next_deadline(known.s.config.deadtime));
     next.at(table.next_deadline());
     next.at(publication.next_deadline());
     next.at(contact.next_deadline(settled_at));

@@ -6,6 +6,7 @@
 // order, and a Publish stands before the action that rests on it.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -27,6 +28,7 @@
 #include "common/base/ipc/membership_resource.hpp"
 #include "common/base/node_set.hpp"
 #include "common/base/time.hpp"
+#include "common/config/settings.hpp"
 #include "daemons/hb-resource/groups/group_result.hpp"
 #include "daemons/hb-resource/ownership/rules.hpp"
 
@@ -51,34 +53,37 @@ struct Remembered {
 };
 using Memory = std::map<GroupName, Remembered>;
 
+// A reload replaces the whole value.
 struct OwnershipSettings {
     NodeId self{};
-    std::vector<std::string> node_names;  // by rank
-    Incarnation incarnation;              // of this hb-resource process
+    Incarnation incarnation;  // of this hb-resource process
+    config::Settings config;  // ha.cf and haresources
+
+    // ---- derived from `config` once, because the rules ask often
     std::vector<GroupSettings> groups;
-    // Taken out of haresources by a reload, and perhaps still here: to be stopped.
-    std::vector<GroupSettings> retired;
     std::uint64_t haresources = 0;  // fingerprint of the groups and their resources
-    Duration keepalive{};
-    Duration deadtime{};
-    Duration warntime{};
-    bool auto_failback = true;
-    bool quorum = false;  // three or more nodes
-    bool ping_nodes = false;
-    bool pings_known = false;      // one of them answered this host in an earlier life
-    bool ipfail = false;           // an hb-ipfail runs on each node
-    Duration deadping{};           // by then every hb-ipfail has an opinion
-    bool isolation_stop = true;    // L3, with ping nodes
-    std::set<GroupName> checked;   // groups with a health check
-    std::vector<NodeSet> fencing;  // by rank: the nodes that each node has a fence device for
-    Duration fence_delay{};        // of the second of two that may fence each other
+    std::set<GroupName> checked;    // groups with a health check
+    std::vector<NodeSet> fencing;   // by rank: the nodes that each node has a fence device for
     // Every node's watchdog, declared as evidence that a lost node is off (G5): so long after it
     // had to be done with letting go, a node with our deadtime has surely been reset.
     std::optional<Duration> watchdog;
-    Duration handover{};       // T of L4: takers wait this much longer
+
+    // ---- left by an earlier life on this host
+    // Taken out of haresources by a reload, and perhaps still here: to be stopped.
+    std::vector<GroupSettings> retired;
+    bool pings_known = false;  // a ping node has answered
+    Memory memory;             // since the host booted
+
     Duration start_retry{2s};  // T10: first back-off after a failed start, doubles to 60 s
-    Memory memory;             // what an earlier life on this boot of the host remembered
     TestOnlyRulesDropped dropped;
+
+    [[nodiscard]] bool auto_failback() const {
+        return config.auto_failback != config::AutoFailback::kOff;
+    }
+    [[nodiscard]] bool has_ping_nodes() const { return !config.pings.empty(); }
+    [[nodiscard]] bool has_ipfail() const {
+        return std::ranges::any_of(config.respawn, &config::RespawnLine::is_ipfail);
+    }
 };
 
 // ---- inputs
@@ -123,8 +128,8 @@ struct StoodStill {
 struct FailbackAllowed {
     bool now = true;
 };
-// The configuration was read again. What cannot change while it runs (nodes, quorum, handover,
-// watchdog) is not looked at.
+// The configuration was read again. hb-master refuses a reload that changes the nodes, quorum,
+// handover, the watchdog or hb-ipfail.
 struct NewSettings {
     OwnershipSettings to;
     bool other_ping_nodes = false;

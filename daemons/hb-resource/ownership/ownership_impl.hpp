@@ -3,6 +3,10 @@
 // Every input changes what is known; settle() draws the conclusions, round by round, until nothing
 // changes: rows, what must be stopped, what may start. What rests on a publication is done behind
 // it.
+//
+// The list of parts at the end says who may change what. Every part reads the Situation as const
+// and keeps its own data private; it changes another's only by a named operation, and only if it
+// was given that part without const.
 #pragma once
 
 #include <vector>
@@ -27,15 +31,15 @@
 
 namespace hb::resource {
 
-struct OwnershipCore::Impl : Situation {
-    Impl(OwnershipSettings to, MonoTime now) : Situation(std::move(to), now), settled_at(now) {}
+struct OwnershipCore::Impl {
+    Impl(OwnershipSettings to, MonoTime now);
 
     Impl(const Impl&) = delete;  // its parts refer to it
     Impl& operator=(const Impl&) = delete;
 
     // ---- hb-membership
     void on(const MembershipHere&, MonoTime) { outbox.before_publish(publication.hello()); }
-    void on(const MembershipGone&, MonoTime) { membership_there = false; }
+    void on(const MembershipGone&, MonoTime) { known.membership_there = false; }
     void on(const ipc::MembershipReady& m, MonoTime now);
     void on(const ipc::ViewChanged& m, MonoTime now);
     void on(const ipc::PeerStatus& m, MonoTime now);
@@ -78,6 +82,8 @@ struct OwnershipCore::Impl : Situation {
     void answered(Group& g, const GroupDone& m, MonoTime now);
     void found_in_part(Group& g, const GroupDone& m);
     void adopt(const Report& old, MonoTime now);
+    void stand_by(const ipc::AdminRequest& r);
+    void end_standby(const ipc::AdminRequest& r);
     void clean_up(const ipc::AdminRequest& r);
     void ignore_quorum(const ipc::AdminRequest& r);
 
@@ -86,23 +92,28 @@ struct OwnershipCore::Impl : Situation {
     void settle(MonoTime now, std::vector<OwnershipAction>& out);
     [[nodiscard]] Report conclude(MonoTime now);
     void greet();
+    void tell_agents();
+    [[nodiscard]] GroupData make_data(GroupSlot slot);
     [[nodiscard]] MonoTime next_deadline() const;
 
-    Outbox outbox{*this};
-    Contact contact{*this, outbox};
-    Connectivity connectivity{*this, outbox, contact};
-    MaintenanceRules maintenance{*this, outbox};
-    Fencing fencing{*this, outbox, contact, maintenance};
-    OwnerTable table{*this, outbox, contact, connectivity};
-    AddressClaims claims{*this, outbox, contact, connectivity, fencing, table};
-    WatchdogRules watchdog{*this, contact, maintenance};
-    FailedStarts failed_starts{*this, outbox};
-    AdminWishes wishes{*this, outbox, contact, connectivity};
-    Stopping stopping{*this, outbox, contact, maintenance, table};
-    Starting starting{*this, outbox, contact, fencing, claims};
-    Regrouping regrouping{*this, outbox, maintenance, fencing, stopping, failed_starts, claims};
-    Leaving leaving{*this, outbox, contact, maintenance};
-    Publication publication{*this, contact, connectivity, maintenance, fencing, table};
+    GroupList groups{[this](GroupSlot slot) { return make_data(slot); }};
+    Situation known;
+    Outbox outbox{known};
+    Contact contact{known, outbox};
+    Connectivity connectivity{known, outbox, contact};
+    AdminWishes wishes{known, outbox, contact, connectivity};
+    MaintenanceRules maintenance{known, outbox, wishes};
+    Fencing fencing{known, outbox, contact, maintenance};
+    OwnerTable table{known, outbox, contact, connectivity};
+    AddressClaims claims{known, outbox, contact, connectivity, fencing, table};
+    WatchdogRules watchdog{known, contact, maintenance};
+    FailedStarts failed_starts{known, outbox};
+    Stopping stopping{known, groups, outbox, contact, maintenance, table};
+    Starting starting{known, groups, outbox, contact, fencing, claims, watchdog};
+    Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
+                          table, stopping, failed_starts, claims};
+    Leaving leaving{known, known.departure, outbox, contact, maintenance};
+    Publication publication{known, contact, connectivity, maintenance, fencing, table};
     bool greeted = false;  // the first actions of this process were emitted
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;

@@ -14,11 +14,11 @@ using Impl = OwnershipCore::Impl;
 // ---- hb-membership
 
 void Impl::on(const ipc::MembershipReady& m, MonoTime now) {
-    membership_there = true;
+    known.membership_there = true;
     publication.repeat();
-    view_told = view_installed = false;
+    known.view_told = known.view_installed = false;
     // Peers are told anew, completely; what the old hb-membership said of them is void.
-    for (auto& [id, p] : peers) {
+    for (auto& [id, p] : known.peers) {
         PeerFacts fresh;
         fresh.status.peer = id;
         fresh.status.last_heard = kNever;
@@ -31,41 +31,27 @@ void Impl::on(const ipc::MembershipReady& m, MonoTime now) {
     adopt(*m.own_report, now);
     if (!m.own_table) return;
     connectivity.recall(*m.own_table, /*own=*/true, now);
-    if (!s.dropped.t6_continues) table.continue_with(*m.own_table);
+    if (!known.s.dropped.t6_continues) table.continue_with(*m.own_table);
 }
 
 // The memory of this process across its own respawn (section 8): bars and flags of the one before.
 void Impl::adopt(const Report& old, MonoTime now) {
-    standby = old.standby && !old.leaving;
+    known.standby = old.standby && !old.leaving;
     contact.ignore_quorum(old.quorum_ignored);
-    if (old.leaving) departure.ask(now);
-    if (old.view) remembered_view = old.view;  // the same view told again keeps the bars (T1)
-    for (auto& [name, g] : groups) {
+    if (old.leaving) leaving.resume(now);
+    if (old.view) known.remembered_view = old.view;  // the same view told again keeps the bars (T1)
+    for (const auto& [name, g] : known.groups) {
         const auto it = old.groups.find(name);
         if (it == old.groups.end()) {
-            g.bar_unknown = old.view.has_value();
+            if (old.view) table.assume_lost_bar(g);
             continue;
         }
         const GroupReport& r = it->second;
-        if (!s.dropped.bar_respawn) g.bar = r.bar;
-        if (g.state() == GroupState::kUnknown) g.before = r.state;
-        g.transition = r.transition;
-        g.pinned = r.pinned;
-        g.pinned_generation = r.pinned_generation;
-        g.wishes.move_away = r.move_away;
-        g.wishes.wanted = r.wanted;
-        g.wishes.move_to = r.move_to;
-        g.wishes.move_back = r.move_back;
+        table.adopt(g, r);
+        wishes.adopt(g, r);
         failed_starts.adopt(g, r);
-        // Every other trouble is found again if it lasts.
-        if (r.trouble_kind == TroubleKind::kRestarting ||
-            r.trouble_kind == TroubleKind::kRestarted) {
-            g.trouble = r.trouble;
-            g.trouble_kind = TroubleKind::kRestarted;
-        }
-        g.maintenance = std::max(g.maintenance, r.maintenance);
-        for (const auto& [node, keeper] : r.keepers)
-            g.keeping.keepers[node] = std::max(g.keeping.keepers[node], keeper);
+        maintenance.adopt(g, r);
+        groups.edit(g).adopt(r);
     }
 }
 
@@ -88,31 +74,30 @@ bool may_merge(const View& before, const View& after) {
 
 // T1. Nothing that this node does from now on rests on an older view.
 void Impl::on(const ipc::ViewChanged& m, MonoTime now) {
-    HB_ASSERT(m.view.contains(s.self));
-    const bool another = view ? view->id != m.view.id : remembered_view != m.view.id;
+    HB_ASSERT(m.view.contains(known.s.self));
+    const bool another =
+        known.view ? known.view->id != m.view.id : known.remembered_view != m.view.id;
     if (another) {
-        for (auto& [name, g] : groups) {
-            g.bar = 0;
-            g.bar_unknown = false;
-            g.row.reset();
-            g.wishes.alone_since.reset();
-            g.reach.enter_view();
+        for (const auto& [name, g] : known.groups) {
+            table.enter_view(g);
+            wishes.enter_view(g);
+            connectivity.enter_view(g);
         }
         contact.ignore_quorum(false);
     }
-    if (another || !view) {
-        view_since = now;
-        view_merges = !view || may_merge(*view, m.view);
+    if (another || !known.view) {
+        known.view_since = now;
+        known.view_merges = !known.view || may_merge(*known.view, m.view);
     }
-    view = m.view;
-    view_told = true;
-    remembered_view.reset();
-    view_installed = m.installed;
+    known.view = m.view;
+    known.view_told = true;
+    known.remembered_view.reset();
+    known.view_installed = m.installed;
 }
 
 void Impl::on(const ipc::PeerStatus& m, MonoTime) {
-    const auto it = peers.find(m.peer);
-    if (it == peers.end()) return;
+    const auto it = known.peers.find(m.peer);
+    if (it == known.peers.end()) return;
     PeerFacts& p = it->second;
     const ipc::PeerStatus before = std::exchange(p.status, m);
     if (m.generation != before.generation) p.ping.reset();  // another life: it says it again
@@ -121,29 +106,29 @@ void Impl::on(const ipc::PeerStatus& m, MonoTime) {
 }
 
 void Impl::on(const ipc::PeerReport& m, MonoTime) {
-    const auto it = peers.find(m.peer);
-    if (it == peers.end()) return;
+    const auto it = known.peers.find(m.peer);
+    if (it == known.peers.end()) return;
     it->second.report = m.report;
     maintenance.learn(m.peer, m.report);
 }
 
 void Impl::on(const ipc::PeerTable& m, MonoTime now) {
-    const auto it = peers.find(m.peer);
-    if (it == peers.end()) return;
+    const auto it = known.peers.find(m.peer);
+    if (it == known.peers.end()) return;
     it->second.table = m.table;
     connectivity.recall(m.table, /*own=*/false, now);
 }
 
 void Impl::on(const ipc::PeerPing& m, MonoTime) {
     connectivity.ipfail_says(m);
-    if (const auto it = peers.find(m.peer); it != peers.end()) it->second.ping = m.ping;
+    if (const auto it = known.peers.find(m.peer); it != known.peers.end()) it->second.ping = m.ping;
 }
 
 // ---- hb-comm
 
 void Impl::on(const ipc::CommReady& m, MonoTime now) {
     contact.comm_is_there(m, now);
-    for (auto& [id, peer] : peers) {
+    for (auto& [id, peer] : known.peers) {
         OldHeartbeatFacts& old = peer.old_heartbeat;
         if (!std::exchange(old.before, false)) continue;
         old.runs = false;
@@ -153,14 +138,14 @@ void Impl::on(const ipc::CommReady& m, MonoTime now) {
 }
 
 void Impl::on(const CommGone&, MonoTime) {
-    for (auto& [id, peer] : peers)
+    for (auto& [id, peer] : known.peers)
         peer.old_heartbeat.before = peer.old_heartbeat.runs;
     claims.comm_is_gone();
 }
 
 void Impl::on(const ipc::OldHeartbeatHeard& m, MonoTime) {
-    const auto it = peers.find(m.peer);
-    if (it == peers.end()) return;
+    const auto it = known.peers.find(m.peer);
+    if (it == known.peers.end()) return;
     it->second.old_heartbeat = {.runs = !m.gone, .hold = m.hold};
 }
 
@@ -180,8 +165,8 @@ void Impl::on(const ipc::CommStoodStill& m, MonoTime now) {
 // ---- what the agents of a group answer
 
 void Impl::on(const GroupDone& m, MonoTime now) {
-    if (const auto it = groups.find(m.group); it != groups.end()) {
-        if (!regrouping.hold_back(it->second, m, now)) answered(it->second, m, now);
+    if (const auto it = known.groups.find(m.group); it != known.groups.end()) {
+        if (!regrouping.hold_back(it->second, m, now)) answered(groups.edit(it->second), m, now);
     } else if (const auto held_back = regrouping.retired_done(m)) {
         on(*held_back, now);
     }
@@ -198,28 +183,23 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
         case GroupAnswer::kRunning:
             // A stop that was asked for meanwhile is still under way; its own answer follows.
             if (was == GroupState::kStopping) return;
-            failed_starts.started(g, now);
-            if (g.trouble_kind == TroubleKind::kRestarting)
-                g.trouble_kind = TroubleKind::kRestarted;
-            g.enter(GroupState::kRunning);
-            if (was == GroupState::kUnknown) g.reason = "found running";
+            failed_starts.started(g);
+            if (was != GroupState::kRunning) g.note_running_since(now);
+            g.enter(GroupState::kRunning, StateCause::kAnswer);
             break;
         case GroupAnswer::kStopped:
-            if (was == GroupState::kUnknown && !g.starts.failed) g.reason = "not started yet";
-            if (g.row && was != GroupState::kUnknown && was != GroupState::kStopped)
-                g.bar = std::max(g.bar, g.row->version);  // T8, T10
+            if (was != GroupState::kUnknown && was != GroupState::kStopped) table.release(g);
             if (m.after_start && (was == GroupState::kStarting || was == GroupState::kRunning))
-                failed_starts.failed(g, m, now);
-            if (was == GroupState::kStopping && g.let_go == LetGo::kWish)
-                g.reason = "given away: standby was asked for";
-            g.enter(GroupState::kStopped);
+                g.enter(GroupState::kStopped, StateCause::kStartFailed,
+                        failed_starts.failed(g, m, now));
+            else
+                g.enter(GroupState::kStopped, StateCause::kAnswer);
             break;
         case GroupAnswer::kPartial:
             found_in_part(g, m);
             break;
         case GroupAnswer::kFailed:
-            g.enter(GroupState::kFailed, fmt::format("stop failed: {}", m.detail));
-            g.trouble.clear();
+            g.enter(GroupState::kFailed, StateCause::kStopFailed, m.detail);
             outbox.say_group(
                 Level::kCrit, "stop-failed", g,
                 fmt::format("Resource STOP failure in {}: {}. It stays blocked here until "
@@ -230,79 +210,61 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
 }
 
 void Impl::found_in_part(Group& g, const GroupDone& m) {
-    if (g.maintenance.on && (!g.let_go_when_known || maintenance.may_keep(g))) {
-        g.enter(GroupState::kRunning, "found running in part, and left alone");
-        g.keeping.in_part = true;
-        g.trouble = m.detail;
-        g.trouble_kind = TroubleKind::kFailed;
-    } else if (g.before == GroupState::kRunning && !g.let_go_when_known && stopping.may_go_on(g)) {
+    if (g.maintenance.on && (!g.status().let_go_when_known || maintenance.may_keep(g))) {
+        g.enter(GroupState::kRunning, StateCause::kPartlyKept, m.detail);
+        maintenance.found_in_part(g);
+    } else if (g.status().before == GroupState::kRunning && !g.status().let_go_when_known &&
+               stopping.may_go_on(g)) {
         // It ran when the process before this one died: what is missing of it is put back.
-        g.enter(GroupState::kRunning, "found running in part: repaired");
+        g.enter(GroupState::kRunning, StateCause::kPartlyRepaired);
         outbox.after_publish(StartGroup{m.group});
     } else {
-        g.enter(GroupState::kRunning);  // something is here: let go of it in order
-        stopping.stop(g, LetGo::kStoodStill, "found half started after a respawn");
+        // Something is here: let go of it in order.
+        g.enter(GroupState::kRunning, StateCause::kPartlyUnwanted);
+        stopping.stop(g, StateCause::kMustStop, "found half started after a respawn");
     }
 }
 
 void Impl::on(const GroupTrouble& m, MonoTime) {
-    const auto it = groups.find(m.group);
-    if (it == groups.end()) return;
-    Group& g = it->second;
-    if (m.kind == TroubleKind::kSlow) {
-        g.last_line = m.text;
-        return;
-    }
-    g.trouble = m.text;
-    g.trouble_kind = m.kind;
+    const auto it = known.groups.find(m.group);
+    if (it != known.groups.end()) groups.edit(it->second).note_trouble(m.kind, m.text);
 }
 
 // ---- the configuration was read again
 
 void Impl::on(const NewSettings& m, MonoTime now) {
-    const OwnershipSettings& to = m.to;
-    if (to.deadtime != s.deadtime) {
-        old_deadtimes.replaced(s.deadtime, now);  // L8
-        contact.deadtime_changes(to.deadtime);
+    const OwnershipSettings old = std::exchange(known.s, m.to);
+    if (m.to.config.deadtime != old.config.deadtime) {
+        known.old_deadtimes.replaced(old.config.deadtime, now);  // L8
+        contact.deadtime_changes(m.to.config.deadtime);
     }
-    s.keepalive = to.keepalive;
-    s.deadtime = to.deadtime;
-    s.warntime = to.warntime;
-    s.deadping = to.deadping;
-    s.auto_failback = to.auto_failback;
-    s.isolation_stop = to.isolation_stop;
-    regrouping.take_groups(m);
+    regrouping.take_groups(m.changed);
     // Of a group that comes back: what others said of it meanwhile, and in the same view its row.
-    for (const auto& [id, p] : peers)
+    for (const auto& [id, p] : known.peers)
         if (p.report) maintenance.learn(id, *p.report);
-    if (const Table* rules = table.ruling()) connectivity.recall(*rules, i_coordinate(), now);
-    s.haresources = to.haresources;
-    s.fencing = to.fencing;
-    s.fence_delay = to.fence_delay;
-    connectivity.checks_change(s.checked, to.checked);
-    s.checked = to.checked;
+    if (const Table* rules = table.ruling()) connectivity.recall(*rules, known.i_coordinate(), now);
+    connectivity.checks_change(old.checked, m.to.checked);
     if (m.other_ping_nodes) {
-        s.ping_nodes = to.ping_nodes;
-        s.pings_known = to.pings_known;
-        contact.ping_nodes_change(to, now);
-        connectivity.ping_nodes_change(to.ping_nodes);
+        contact.ping_nodes_change(m.to, now);
+        connectivity.ping_nodes_change(m.to.has_ping_nodes());
     }
 }
 
 // ---- what admins ask for
 
 void Impl::on(const ipc::AdminRequest& r, MonoTime now) {
-    if (departure.is_asked()) return outbox.answer(r, false, "this node is leaving the cluster");
+    if (known.departure.is_asked())
+        return outbox.answer(r, false, "this node is leaving the cluster");
     // What was taken out of haresources and does not stop can be cleaned up, too.
-    const bool is_retired = r.kind == ipc::RequestKind::kCleanup && retired.contains(r.group);
-    if (r.scope == ipc::Scope::kGroup && !groups.contains(r.group) && !is_retired)
+    const bool is_retired = r.kind == ipc::RequestKind::kCleanup && known.retired.contains(r.group);
+    if (r.scope == ipc::Scope::kGroup && !known.groups.contains(r.group) && !is_retired)
         return outbox.answer(r, false, fmt::format("no group is named {}", r.group));
     if (wishes.refuses_for_health(r)) return;
     switch (r.kind) {
         case ipc::RequestKind::kStandby:
-            return wishes.standby(r);
+            return r.stay ? stand_by(r) : wishes.standby(r);
         case ipc::RequestKind::kActive:
-            return wishes.active(r);
+            return end_standby(r);
         case ipc::RequestKind::kTakeover:
             return wishes.takeover(r, now);
         case ipc::RequestKind::kMove:
@@ -326,31 +288,45 @@ void Impl::on(const ipc::AdminRequest& r, MonoTime now) {
     }
 }
 
+void Impl::stand_by(const ipc::AdminRequest& r) {
+    if (std::exchange(known.standby, true))
+        return outbox.answer(r, true, "this node is on standby already");
+    outbox.say(Level::kInfo, "standby",
+               fmt::format("{} wants to go standby [all]", known.name_of(known.s.self)));
+    outbox.answer(r, true, "on standby until 'hactl active'");
+}
+
+void Impl::end_standby(const ipc::AdminRequest& r) {
+    const bool was = std::exchange(known.standby, false);
+    outbox.answer(r, true, was ? "no longer on standby" : "this node is active already");
+}
+
 // T13: an admin says that the cause is gone. The agents are asked what is here.
 void Impl::clean_up(const ipc::AdminRequest& r) {
     std::size_t cleared = 0;
-    for (auto& [name, g] : groups) {
-        if (!in_scope(g, r)) continue;
-        if (!g.trouble.empty()) {
-            if (!outlasts_cleanup(g.trouble_kind)) g.trouble.clear();
+    for (const auto& [name, g] : known.groups) {
+        if (!known.in_scope(g, r)) continue;
+        if (!g.status().trouble.empty()) {
+            if (!outlasts_cleanup(g.status().trouble_kind)) groups.edit(g).clear_trouble();
             outbox.after_publish(ForgetRestarts{name});
             cleared++;
         }
         if (g.starts.failed || !g.starts.last_failure.empty()) {
-            FailedStarts::forget(g);
+            failed_starts.forget(g);
             cleared++;
         }
         if (g.state() == GroupState::kFailed) {
-            g.enter(GroupState::kUnknown, "cleanup: asking what is here");
+            groups.edit(g).enter(GroupState::kUnknown, StateCause::kCleanup);
             outbox.after_publish(AskGroup{name});
             cleared++;
         }
     }
-    for (auto& [name, old] : retired) {
-        const Group* const whole = whole_of(name);
-        const bool is_meant = in_scope(old, r) || (whole != nullptr && in_scope(*whole, r));
+    for (const auto& [name, old] : known.retired) {
+        const Group* const whole = known.whole_of(name);
+        const bool is_meant =
+            known.in_scope(old, r) || (whole != nullptr && known.in_scope(*whole, r));
         if (old.state() != GroupState::kFailed || !is_meant) continue;
-        old.enter(GroupState::kUnknown);
+        groups.edit(old).enter(GroupState::kUnknown, StateCause::kCleanup);
         outbox.after_publish(AskGroup{name});
         cleared++;
     }
@@ -361,7 +337,7 @@ void Impl::clean_up(const ipc::AdminRequest& r) {
 }
 
 void Impl::ignore_quorum(const ipc::AdminRequest& r) {
-    if (!s.quorum && !contact.witness().counts())
+    if (!known.s.config.has_quorum() && !contact.witness().counts())
         return outbox.answer(r, false, "no quorum applies to this cluster");
     contact.ignore_quorum(true);
     outbox.say(Level::kWarn, "quorum-ignored",

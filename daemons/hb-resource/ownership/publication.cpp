@@ -29,10 +29,10 @@ void put_trouble(const Group& g, GroupReport& r) {
         g.state() == GroupState::kStarting || g.state() == GroupState::kStopping;
     if (!g.addresses.conflict.empty())
         put(TroubleKind::kConflict, g.addresses.conflict);
-    else if (is_changing && !g.last_line.empty())
-        put(TroubleKind::kSlow, g.last_line);
-    else if (!g.trouble.empty())
-        put(g.trouble_kind, g.trouble);
+    else if (is_changing && !g.status().last_line.empty())
+        put(TroubleKind::kSlow, g.status().last_line);
+    else if (!g.status().trouble.empty())
+        put(g.status().trouble_kind, g.status().trouble);
 }
 }  // namespace
 
@@ -70,7 +70,7 @@ bool Publication::names_resources() const {
 std::string Publication::leftover() const {
     for (const auto& [name, g] : known_.retired)
         if (g.state() == GroupState::kFailed)
-            return fmt::format("{}: {}", g.settings.shown(), g.reason);
+            return fmt::format("{}: {}", g.settings.shown(), g.status().reason);
     return maintenance_.keeps_removed_groups() ? "a group was in maintenance, and was left running"
                                                : "";
 }
@@ -107,12 +107,13 @@ Report Publication::make(MonoTime now) const {
 
 GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     GroupReport r = known_.own_report(g);
-    if (g.hide_stopping && g.state() == GroupState::kStopping) r.state = GroupState::kRunning;
+    if (g.status().hide_stopping && g.state() == GroupState::kStopping)
+        r.state = GroupState::kRunning;
     const GroupAddresses& addresses = g.addresses;
-    r.reason = cut(addresses.problem.empty() ? g.reason : addresses.problem);
+    r.reason = cut(addresses.problem.empty() ? g.status().reason : addresses.problem);
     r.gate_reason = cut(g.gate.reason);
     if (!r.gate_reason.empty()) r.gate_rule = g.gate.rule;
-    r.weak_evidence = g.gate.weak_evidence;
+    r.weak_evidence = g.status().weak_evidence;
     r.given_up = FailedStarts::is_given_up(g);
     r.failures = g.starts.failures;
     put_trouble(g, r);
@@ -141,7 +142,7 @@ bool Publication::has_only_promises(const Report& report, Report before) const {
         const auto now = report.groups.find(name);
         const auto known = known_.groups.find(name);
         if (now == report.groups.end() || known == known_.groups.end()) return false;
-        const std::optional<Row>& row = known->second.row;
+        const std::optional<Row>& row = known->second.row();
         if (now->second.bar > g.bar && (!row || row->pred != 0)) return false;
         g.bar = now->second.bar;
         g.transition = now->second.transition;
@@ -159,7 +160,7 @@ bool Publication::has_only_starts(const Report& report) const {
     for (auto& [name, g] : before.groups.edit()) {
         const auto now = report.groups.find(name);
         if (now == report.groups.end() || now->second.state != GroupState::kStarting) continue;
-        const std::optional<Row>& row = known_.groups.at(name).row;
+        const std::optional<Row>& row = known_.groups.at(name).row();
         if (g.state == GroupState::kStopped && row && row->pred == 0) g = now->second;
     }
     return has_only_promises(report, std::move(before));

@@ -34,7 +34,7 @@ std::string Regrouping::may_change(const GroupName& name) const {
     }
     if (known_.removed_part_of(g) != nullptr)
         return fmt::format("what was taken out of {} before is not gone yet", name);
-    if (g.changes.incomplete)
+    if (g.status().incomplete)
         return fmt::format("what was added to {} before is not started yet", name);
     if (g.state() == GroupState::kRunning || g.state() == GroupState::kStopped) return {};
     return fmt::format("{} is {} here", name, to_string(g.state()));
@@ -72,101 +72,104 @@ std::string Regrouping::may_add(const OwnershipCore::Conflict& conflict) const {
 
 // ---- the new haresources is in force
 
-void Regrouping::take_groups(const NewSettings& m) {
+const Group& Regrouping::create(const GroupSettings& settings, GroupState before) {
+    const Group& g = groups_.add(settings.name, before);
+    lines_[g].settings = settings;
+    return g;
+}
+
+void Regrouping::take_first_groups() {
+    for (const GroupSettings& settings : known_.s.retired)
+        groups_.retire(create(settings).settings.name);
+    for (const GroupSettings& settings : known_.s.groups) {
+        const Group& g = create(settings);
+        table_.recall_pin(g, maintenance_.recall(g));
+    }
+}
+
+void Regrouping::take_groups(const std::map<GroupName, GroupChange>& changed) {
     std::set<GroupName> wanted;
-    for (const GroupSettings& g : m.to.groups)
+    for (const GroupSettings& g : known_.s.groups)
         wanted.insert(g.name);
     for (auto it = known_.groups.begin(); it != known_.groups.end();) {
-        if (wanted.contains(it->first)) {
-            ++it;
-            continue;
-        }
-        Group g = std::move(it->second);
-        it = known_.groups.erase(it);
-        retire(std::move(g));
+        const Group& g = (it++)->second;  // retire() takes it out of the map
+        if (!wanted.contains(g.settings.name)) retire(g);
     }
-    for (const GroupSettings& settings : m.to.groups) {
+    for (const GroupSettings& settings : known_.s.groups) {
         const auto known = known_.groups.find(settings.name);
         if (known == known_.groups.end()) {
-            add_group(settings);
+            add_by_reload(settings);
             continue;
         }
-        known->second.settings = settings;
-        if (const auto change = m.changed.find(settings.name); change != m.changed.end())
+        lines_[known->second].settings = settings;
+        if (const auto change = changed.find(settings.name); change != changed.end())
             change_group(known->second, change->second);
     }
 }
 
-void Regrouping::retire(Group g) {
+void Regrouping::retire(const Group& g) {
     outbox_.say_group(Level::kNotice, "group-removed", g,
                       fmt::format("{} is no longer in haresources", g.settings.shown()));
-    g.changes.held_back.reset();
+    lines_[g].held_back.reset();
     maintenance_.remember(g);
     if (g.state() == GroupState::kRunning || g.state() == GroupState::kStarting)
-        stopping_.stop(g, LetGo::kNone, kGone);
-    if (g.state() == GroupState::kStopped)
-        outbox_.after_publish(GroupReleased{g.settings.name});
-    else
-        known_.retired.insert_or_assign(g.settings.name, std::move(g));
+        stopping_.stop(g, StateCause::kMustStop, kGone);
+    if (g.state() != GroupState::kStopped) return groups_.retire(g.settings.name);
+    outbox_.after_publish(GroupReleased{g.settings.name});
+    groups_.erase_configured(g.settings.name);
 }
 
-void Regrouping::change_group(Group& g, const GroupChange& change) {
+void Regrouping::change_group(const Group& g, const GroupChange& change) {
     HB_ASSERT(g.state() == GroupState::kRunning || g.state() == GroupState::kStopped);
     const GroupName& name = g.settings.name;
     outbox_.say_group(Level::kNotice, "group-changed", g,
                       fmt::format("{} has other resources in haresources now", g.settings.shown()));
-    FailedStarts::forget(g);  // what failed before may be what was mended
+    failed_starts_.forget(g);  // what failed before may be what was mended
     outbox_.after_publish(ForgetRestarts{name});
-    if (change.gains) g.addresses.known = false;  // of the new addresses: they are claimed first
+    if (change.gains) claims_.await_places(g);
     if (g.state() == GroupState::kRunning) {
-        g.changes.incomplete = true;
+        groups_.edit(g).mark_incomplete(true);
         if (!change.loses) return;
-        Group part;
-        part.settings = {.name = removed_part(name), .preferred = g.settings.preferred};
-        part.enter(GroupState::kRunning);
-        part.addresses.places = g.addresses.places;
-        part.addresses.known = true;
-        retire(std::move(part));
+        const Group& part = create({.name = removed_part(name), .preferred = g.settings.preferred});
+        groups_.edit(part).enter(GroupState::kRunning, StateCause::kSplitOff);
+        claims_.inherit_places(part, g);
+        retire(part);
         return;
     }
     if (change.loses) outbox_.after_publish(GroupReleased{removed_part(name)});
     if (!change.gains) return;
-    g.enter(GroupState::kUnknown, "not asked yet");
+    groups_.edit(g).enter(GroupState::kUnknown, StateCause::kGainsResources);
     outbox_.after_publish(AskGroup{name});
 }
 
-void Regrouping::add_group(const GroupSettings& settings) {
-    Group g;
-    g.settings = settings;
-    g.bar_unknown = true;
-    g.reason = "not asked yet";
-    g.before = GroupState::kStopped;  // no life of this node ran it
-    maintenance_.recall(g);
+void Regrouping::add_by_reload(const GroupSettings& settings) {
+    const Group& g = create(settings, GroupState::kStopped);  // no life of this node ran it
+    table_.assume_lost_bar(g);
+    table_.recall_pin(g, maintenance_.recall(g));
     outbox_.after_publish(AskGroup{settings.name});
     outbox_.say_group(Level::kNotice, "group-added", g,
                       fmt::format("{} is in haresources now", settings.shown()));
-    known_.groups.emplace(settings.name, std::move(g));
 }
 
 // Found after a respawn. Of a group in maintenance nothing is touched (M2).
 void Regrouping::stop_what_is_retired() {
-    for (auto& [name, g] : known_.retired) {
+    for (const auto& [name, g] : known_.retired) {
         const Group* const whole = known_.whole_of(name);
         const bool left_alone =
-            whole != nullptr && whole->maintenance.on && !whole->changes.stop_waits;
+            whole != nullptr && whole->maintenance.on && !whole->status().stop_waits;
         if (g.state() != GroupState::kRunning || left_alone) continue;
-        stopping_.stop(g, LetGo::kNone, kGone);
+        stopping_.stop(g, StateCause::kMustStop, kGone);
     }
 }
 
 // Once what it lost is gone: what is new may need its place.
 void Regrouping::complete_what_may(MonoTime now) {
-    for (auto& [name, g] : known_.groups) {
+    for (const auto& [name, g] : known_.groups) {
         if (g.maintenance.on) continue;
-        if (!g.changes.incomplete || g.state() != GroupState::kRunning || !g.addresses.known)
+        if (!g.status().incomplete || g.state() != GroupState::kRunning || !g.addresses.known)
             continue;
         if (known_.removed_part_of(g) != nullptr || !claims_.are_known(now)) continue;
-        g.changes.incomplete = false;
+        groups_.edit(g).mark_incomplete(false);
         outbox_.after_publish(CompleteGroup{name});
     }
 }
@@ -175,54 +178,51 @@ void Regrouping::complete_what_may(MonoTime now) {
 
 // No node is told "stopped" while a part of the group is here (T8), and nothing is repaired around
 // that part: of a group found after a respawn, or one that failed meanwhile.
-bool Regrouping::hold_back(Group& g, const GroupDone& m, MonoTime now) {
+bool Regrouping::hold_back(const Group& g, const GroupDone& m, MonoTime now) {
     const Group* const part = known_.removed_part_of(g);
     if (part == nullptr) return false;
     // In maintenance what is found in part is left as it is, the part with it.
     if (m.answer != GroupAnswer::kStopped &&
         (m.answer != GroupAnswer::kPartial || g.maintenance.on))
         return false;
-    g.changes.has_failed =
+    GroupLine& line = lines_[g];
+    line.has_failed =
         m.after_start && (g.state() == GroupState::kRunning || g.state() == GroupState::kStarting);
-    if (g.changes.has_failed)
-        failed_starts_.failed(g, m, now);
-    else
-        g.reason = kWaiting;
-    g.changes.stop_waits = false;
+    const std::string reason = line.has_failed ? failed_starts_.failed(g, m, now) : kWaiting;
     if (part->state() == GroupState::kFailed) {
         blocked_by_part(g, *part);
         return true;
     }
-    g.enter(GroupState::kStopping);
-    g.changes.held_back = m;
+    groups_.edit(g).enter(GroupState::kStopping, StateCause::kWaitsForPart, reason);
+    line.held_back = m;
     return true;
 }
 
 std::optional<GroupDone> Regrouping::part_released(const GroupName& part) {
-    Group* const g = known_.whole_of(part);
-    if (g == nullptr) return std::nullopt;
-    if (std::exchange(g->changes.stop_waits, false))
-        outbox_.after_publish(StopGroup{g->settings.name});
-    if (g->changes.held_back && !g->changes.has_failed)
-        g->reason = "stopped with what was taken out of it";
-    return std::exchange(g->changes.held_back, std::nullopt);
+    const Group* const whole = known_.whole_of(part);
+    if (whole == nullptr) return std::nullopt;
+    Group& g = groups_.edit(*whole);
+    GroupLine& line = lines_[g];
+    if (g.resume_stop()) outbox_.after_publish(StopGroup{g.settings.name});
+    if (line.held_back && !line.has_failed) g.note_stopped_with_part();
+    return std::exchange(line.held_back, std::nullopt);
 }
 
 // Resources stop from right to left, what was taken out first. If that fails, the rest stays. Other
 // nodes hear that the group is to be stopped before they hear that it cannot be: a row may rest on
 // either.
 void Regrouping::block_what_waits() {
-    for (auto* all : {&known_.groups, &known_.retired}) {
-        for (auto& [name, g] : *all) {
-            const Group* const part = g.changes.stop_waits ? known_.removed_part_of(g) : nullptr;
+    for (const auto* all : {&known_.groups, &known_.retired}) {
+        for (const auto& [name, g] : *all) {
+            const Group* const part = g.status().stop_waits ? known_.removed_part_of(g) : nullptr;
             if (part == nullptr || part->state() != GroupState::kFailed) continue;
             blocked_by_part(g, *part);
         }
     }
 }
 
-void Regrouping::blocked_by_part(Group& g, const Group& part) {
-    g.enter(GroupState::kFailed, part.reason);
+void Regrouping::blocked_by_part(const Group& g, const Group& part) {
+    groups_.edit(g).enter(GroupState::kFailed, StateCause::kBlockedByPart, part.status().reason);
     outbox_.say_group(
         Level::kCrit, "stop-failed", g,
         fmt::format("Resource STOP failure in {}: what was taken out of it does not stop. It "
@@ -231,35 +231,36 @@ void Regrouping::blocked_by_part(Group& g, const Group& part) {
 }
 
 void Regrouping::part_failed(const Group& part, const std::string& why) {
-    Group* const g = known_.whole_of(part.settings.name);
+    const Group* const g = known_.whole_of(part.settings.name);
     if (g == nullptr) return;
-    g->trouble_kind = TroubleKind::kPartStays;
-    g->trouble = fmt::format(
-        "what was taken out of it does not stop ({}): the rest is not watched until 'hactl "
-        "cleanup'",
-        why);
-    const bool is_down = std::exchange(g->changes.held_back, std::nullopt).has_value();
-    if (g->changes.stop_waits || is_down) blocked_by_part(*g, part);
+    groups_.edit(*g).note_trouble(
+        TroubleKind::kPartStays,
+        fmt::format(
+            "what was taken out of it does not stop ({}): the rest is not watched until 'hactl "
+            "cleanup'",
+            why));
+    const bool is_down = std::exchange(lines_[*g].held_back, std::nullopt).has_value();
+    if (g->status().stop_waits || is_down) blocked_by_part(*g, part);
 }
 
 std::optional<GroupDone> Regrouping::retired_done(const GroupDone& m) {
     const auto it = known_.retired.find(m.group);
     if (it == known_.retired.end()) return std::nullopt;
-    Group& g = it->second;
+    Group& g = groups_.edit(it->second);
     switch (m.answer) {
         case GroupAnswer::kStopped:
             outbox_.say_group(Level::kInfo, "group-released", g,
                               fmt::format("nothing of {} is here any more", g.settings.shown()));
             outbox_.after_publish(GroupReleased{m.group});
-            known_.retired.erase(it);
+            groups_.erase_retired(m.group);
             return part_released(m.group);
         case GroupAnswer::kRunning:
         case GroupAnswer::kPartial:
-            if (g.state() == GroupState::kStopping) break;  // its own answer follows
-            g.enter(GroupState::kRunning);                  // stop_what_is_retired()
+            if (g.state() == GroupState::kStopping) break;       // its own answer follows
+            g.enter(GroupState::kRunning, StateCause::kAnswer);  // stop_what_is_retired()
             break;
         case GroupAnswer::kFailed:
-            g.enter(GroupState::kFailed, fmt::format("stop failed: {}", m.detail));
+            g.enter(GroupState::kFailed, StateCause::kStopFailed, m.detail);
             outbox_.say_group(
                 Level::kCrit, "stop-failed", g,
                 fmt::format("Resource STOP failure in {}: {}. It is no longer in haresources; "

@@ -6,6 +6,7 @@
 // gone (T8), for other nodes may still have it in theirs.
 #pragma once
 
+#include <map>
 #include <optional>
 #include <string>
 
@@ -14,6 +15,7 @@
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
+#include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 #include "daemons/hb-resource/ownership/stopping.hpp"
 
@@ -21,13 +23,15 @@ namespace hb::resource {
 
 class Regrouping {
   public:
-    Regrouping(Situation& known, Outbox& outbox, MaintenanceRules& maintenance,
-               const Fencing& fencing, Stopping& stopping, FailedStarts& failed_starts,
-               const AddressClaims& claims)
+    Regrouping(const Situation& known, GroupList& groups, Outbox& outbox,
+               MaintenanceRules& maintenance, const Fencing& fencing, OwnerTable& table,
+               Stopping& stopping, FailedStarts& failed_starts, AddressClaims& claims)
         : known_(known),
+          groups_(groups),
           outbox_(outbox),
           maintenance_(maintenance),
           fencing_(fencing),
+          table_(table),
           stopping_(stopping),
           failed_starts_(failed_starts),
           claims_(claims) {}
@@ -35,10 +39,12 @@ class Regrouping {
     // Why not; empty: it may. As OwnershipCore has them.
     [[nodiscard]] std::string may_change(const GroupName& name) const;
     [[nodiscard]] std::string may_add(const OwnershipCore::Conflict& conflict) const;
-    void take_groups(const NewSettings& m);
+    void take_first_groups();
+    // Follows the settings after a reload has replaced them.
+    void take_groups(const std::map<GroupName, GroupChange>& changed);
 
     // The agents of a group answered while a part of it is not gone: not to be judged yet.
-    [[nodiscard]] bool hold_back(Group& g, const GroupDone& m, MonoTime now);
+    [[nodiscard]] bool hold_back(const Group& g, const GroupDone& m, MonoTime now);
     // The same for a retired one. Returns the answer that was held back for it.
     [[nodiscard]] std::optional<GroupDone> retired_done(const GroupDone& m);
 
@@ -46,21 +52,27 @@ class Regrouping {
     void stop_what_is_retired();
     void complete_what_may(MonoTime now);
 
+    const GroupLine& add_group(GroupSlot slot) { return lines_.add(slot); }
+
   private:
-    void retire(Group g);
-    void change_group(Group& g, const GroupChange& change);
-    void add_group(const GroupSettings& settings);
-    void blocked_by_part(Group& g, const Group& part);
+    const Group& create(const GroupSettings& settings, GroupState before = GroupState::kUnknown);
+    void retire(const Group& g);
+    void change_group(const Group& g, const GroupChange& change);
+    void add_by_reload(const GroupSettings& settings);
+    void blocked_by_part(const Group& g, const Group& part);
     void part_failed(const Group& part, const std::string& why);
     [[nodiscard]] std::optional<GroupDone> part_released(const GroupName& part);
 
-    Situation& known_;
+    const Situation& known_;
+    GroupList& groups_;
     Outbox& outbox_;
     MaintenanceRules& maintenance_;
     const Fencing& fencing_;
+    OwnerTable& table_;
     Stopping& stopping_;
     FailedStarts& failed_starts_;
-    const AddressClaims& claims_;
+    AddressClaims& claims_;
+    PerGroup<GroupLine> lines_;
 };
 
 }  // namespace hb::resource

@@ -7,21 +7,11 @@
 
 namespace hb::resource {
 
-Situation::Situation(OwnershipSettings settings, MonoTime now) : s(std::move(settings)), born(now) {
-    HB_ASSERT(rank(s.self) < s.node_names.size());
-    HB_ASSERT(s.fencing.empty() || s.fencing.size() == s.node_names.size());
-    for (const GroupSettings& g : s.groups) {
-        Group group;
-        group.settings = g;
-        group.reason = "not asked yet";
-        groups.emplace(g.name, std::move(group));
-    }
-    for (const GroupSettings& g : s.retired) {
-        Group group;
-        group.settings = g;
-        retired.emplace(g.name, std::move(group));
-    }
-    for (std::size_t r = 0; r < s.node_names.size(); r++) {
+Situation::Situation(OwnershipSettings settings, const GroupList& list, MonoTime now)
+    : s(std::move(settings)), born(now), groups(list.configured()), retired(list.retired()) {
+    HB_ASSERT(rank(s.self) < s.config.nodes.size());
+    HB_ASSERT(s.fencing.empty() || s.fencing.size() == s.config.nodes.size());
+    for (std::size_t r = 0; r < s.config.nodes.size(); r++) {
         if (node_id(r) == s.self) continue;
         PeerFacts p;
         p.status.peer = node_id(r);
@@ -83,12 +73,13 @@ bool Situation::holds_anything() const {
 }
 
 bool Situation::has_no_owner_yet(const Group& g) const {
-    return g.row && g.row->owner == s.self && g.row->pred == 0 && g.state() == GroupState::kStopped;
+    return g.row() && g.row()->owner == s.self && g.row()->pred == 0 &&
+           g.state() == GroupState::kStopped;
 }
 
 GroupReport Situation::own_report(const Group& g) const {
     GroupReport r;
-    r.bar = g.bar;
+    r.bar = g.promise.bar();
     r.state = g.state();
     r.start_failed = g.starts.failed || !g.addresses.problem.empty();
     r.move_away = g.wishes.move_away;
@@ -96,8 +87,8 @@ GroupReport Situation::own_report(const Group& g) const {
     r.move_to = g.wishes.move_to;
     r.move_back = g.wishes.move_back;
     // Before the first row of a view: what this node brought into it.
-    r.pinned = g.pinned && (!view || !g.row || g.row->owner == s.self);
-    r.pinned_generation = r.pinned ? g.pinned_generation : 0;
+    r.pinned = g.promise.pin() && (!view || !g.row() || g.row()->owner == s.self);
+    r.pinned_generation = r.pinned ? *g.promise.pin() : 0;
     return r;
 }
 
@@ -106,9 +97,9 @@ const Group* Situation::removed_part_of(const Group& g) const {
     return it == retired.end() ? nullptr : &it->second;
 }
 
-Group* Situation::whole_of(const GroupName& part) {
-    for (auto* all : {&groups, &retired})
-        for (auto& [name, g] : *all)
+const Group* Situation::whole_of(const GroupName& part) const {
+    for (const auto* all : {&groups, &retired})
+        for (const auto& [name, g] : *all)
             if (removed_part(name) == part) return &g;
     return nullptr;
 }

@@ -1,9 +1,7 @@
-// Situation: what this node knows of the cluster, as the other processes told it, and its own
-// groups. The inputs of OwnershipCore write it; the parts that decide read it. Each part of a
-// Group, and of a peer, has one of them as its writer.
+// Situation: what this node knows of the cluster, as the other processes told it, and a read-only
+// view of its groups. The inputs of OwnershipCore write it; the parts that decide get it as const.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
 
@@ -13,7 +11,7 @@
 #include "common/base/node_map.hpp"
 #include "common/base/time.hpp"
 #include "daemons/hb-resource/ownership/departure.hpp"
-#include "daemons/hb-resource/ownership/group.hpp"
+#include "daemons/hb-resource/ownership/group_list.hpp"
 #include "daemons/hb-resource/ownership/old_deadtimes.hpp"
 #include "daemons/hb-resource/ownership/ownership_core.hpp"
 
@@ -33,15 +31,13 @@ struct PeerFacts {
     std::optional<Table> table;
     std::optional<PingReport> ping;
     std::uint64_t known_generation = 0;  // newest ever heard, whichever hb-membership heard it
-    // Since when neither this node hears it nor any node that this one hears (G5's watchdog).
-    std::optional<MonoTime> lost_since;
     OldHeartbeatFacts old_heartbeat;
 
     [[nodiscard]] bool is_heard() const { return status.hearing == ipc::Hearing::kHeard; }
 };
 
 struct Situation {
-    Situation(OwnershipSettings settings, MonoTime now);
+    Situation(OwnershipSettings settings, const GroupList& list, MonoTime now);
 
     OwnershipSettings s;
     MonoTime born;
@@ -56,10 +52,10 @@ struct Situation {
     MonoTime view_since{};
     bool view_merges = true;   // nodes that were apart, maybe
     NodeMap<PeerFacts> peers;  // every other configured node
-    std::map<GroupName, Group> groups;
-    std::map<GroupName, Group> retired;  // no longer ours, in no report, being stopped (L9)
+    const GroupsByName& groups;
+    const GroupsByName& retired;  // no longer ours, in no report, being stopped (L9)
 
-    [[nodiscard]] const std::string& name_of(NodeId n) const { return s.node_names.at(rank(n)); }
+    [[nodiscard]] const std::string& name_of(NodeId n) const { return s.config.nodes.at(rank(n)); }
     [[nodiscard]] bool in_view(NodeId n) const { return view && view->contains(n); }
     // From the wish to leave on, eligible for nothing (T12).
     [[nodiscard]] bool is_on_standby() const {
@@ -86,17 +82,17 @@ struct Situation {
     [[nodiscard]] GroupReport own_report(const Group& g) const;
     // L9: what was taken out of the group and is not gone yet; the group that it was taken from.
     [[nodiscard]] const Group* removed_part_of(const Group& g) const;
-    [[nodiscard]] Group* whole_of(const GroupName& part);
+    [[nodiscard]] const Group* whole_of(const GroupName& part) const;
 
     // Does an admin mean this group?
     [[nodiscard]] bool in_scope(const Group& g, const ipc::AdminRequest& r) const;
 
     // The shortest, and the longest, that a peer may go by (L8).
     [[nodiscard]] Duration short_deadtime(MonoTime now) const {
-        return old_deadtimes.shortest(s.deadtime, now);
+        return old_deadtimes.shortest(s.config.deadtime, now);
     }
     [[nodiscard]] Duration long_deadtime(MonoTime now) const {
-        return old_deadtimes.longest(s.deadtime, now);
+        return old_deadtimes.longest(s.config.deadtime, now);
     }
 };
 

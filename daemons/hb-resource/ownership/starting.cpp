@@ -13,11 +13,10 @@
 namespace hb::resource {
 
 bool Starting::wants_to_start(const Group& g) const {
-    return known_.membership_there && known_.view_told && known_.view && g.row &&
-           g.row->owner == known_.s.self && g.state() == GroupState::kStopped &&
-           g.bar < g.row->version && !g.starts.failed && g.addresses.problem.empty() &&
-           g.addresses.known && !known_.departure.is_asked() &&
-           (!g.maintenance.on || known_.s.dropped.m1_no_start);
+    return known_.membership_there && known_.view_told && known_.view &&
+           g.promise.allows_start(known_.s.self) && g.state() == GroupState::kStopped &&
+           !g.starts.failed && g.addresses.problem.empty() && g.addresses.known &&
+           !known_.departure.is_asked() && (!g.maintenance.on || known_.s.dropped.m1_no_start);
 }
 
 bool Starting::is_waiting() const {
@@ -29,16 +28,16 @@ void Starting::start_what_may(MonoTime now) {
     fencing_.gates_want_none();
     const bool claims_known = claims_.are_known(now);  // to start a group changes nothing of that
     const SignsOfLife signs = signs_of_life(now);
-    for (auto& [name, g] : known_.groups) {
-        g.gate.rule.clear();
+    for (const auto& [name, g] : known_.groups) {
+        gates_[g].rule.clear();
         if (!wants_to_start(g)) {
-            g.gate.reason.clear();
+            gates_[g].reason.clear();
             continue;
         }
         std::string why = claims_known ? start_forbidden(g, now) : "asking the kernel what is here";
         if (!why.empty()) {
-            g.gate.reason = std::move(why);
-            g.gate.is_fencing = false;
+            gates_[g].reason = std::move(why);
+            gates_[g].is_fencing = false;
             continue;
         }
         const GateVerdict v = ask_gate(g, signs, now);
@@ -51,8 +50,8 @@ void Starting::start_what_may(MonoTime now) {
 std::string Starting::start_forbidden(const Group& g, MonoTime now) const {
     const OwnershipSettings& s = known_.s;
     if (!s.dropped.l2_l3 && contact_.has_no_majority())
-        return s.quorum ? "the majority is out of reach"
-                        : "neither the other node nor the witness supports this node";
+        return s.config.has_quorum() ? "the majority is out of reach"
+                                     : "neither the other node nor the witness supports this node";
     if (!known_.s.dropped.l2_l3 && contact_.is_isolated()) return "this node is isolated";
     if (!claims_.can_claim(g)) return "waiting for hb-comm, which answers for its addresses";
     for (const Member& m : known_.view->members) {
@@ -74,7 +73,7 @@ std::string Starting::forbidden_by(NodeId member, const Group& g, MonoTime now) 
                             (drop.t92_failed && said->state == GroupState::kFailed);
     if (!is_stopped) return fmt::format("{} says {}", name, to_string(said->state));
     const bool has_promised =
-        said->bar >= g.row->pred || drop.t92_bar || (report->leaving && !drop.t92_leaving);
+        said->bar >= g.row()->pred || drop.t92_bar || (report->leaving && !drop.t92_leaving);
     if (!has_promised) return fmt::format("waiting for the promise of {}", name);
     if (!contact_.behind_reports().good(member, now) && !drop.t93_lease)
         return fmt::format("{} has not acknowledged this node lately", name);
@@ -90,7 +89,7 @@ GatePeer Starting::gate_peer(NodeId id, const PeerFacts& p, const Group& g, Mono
                   .fence_covered = fencing_.covers(id),
                   .fence_text = fencing_.progress(id),
                   .fenced_generation = fencing_.confirmed(id),
-                  .lost_since = p.lost_since,
+                  .lost_since = watchdog_.lost_since(id),
                   .old_heartbeat = p.old_heartbeat.runs || now < p.old_heartbeat.unsure_until,
                   .keeps = MaintenanceRules::keeps(g, id)};
     peer.status.generation = std::max(p.status.generation, p.known_generation);
@@ -114,7 +113,7 @@ std::optional<NodeId> Starting::node_with(const MacAddress& mac) const {
 // G12
 SignsOfLife Starting::signs_of_life(MonoTime now) const {
     SignsOfLife signs;
-    if (!known_.view || known_.view->members.size() == known_.s.node_names.size()) return signs;
+    if (!known_.view || known_.view->members.size() == known_.s.config.nodes.size()) return signs;
     const Duration deadtime = known_.long_deadtime(now);
     const auto note_answer = [&](const ipc::ProbeStatus& probe) {
         const std::optional<NodeId> known = probe.by ? node_with(*probe.by) : std::nullopt;
@@ -146,19 +145,19 @@ GateVerdict Starting::ask_gate(const Group& g, const SignsOfLife& signs, MonoTim
     in.group = g.settings.name;
     in.self = s.self;
     in.view = *known_.view;
-    in.nodes = s.node_names.size();
-    in.quorum_applies = s.quorum;
+    in.nodes = s.config.nodes.size();
+    in.quorum_applies = s.config.has_quorum();
     in.quorum_ignored = contact_.quorum_ignored();
     in.witness_allows = contact_.witness().allows_takeover();
     in.witness_vote = contact_.witness().voted();
     in.watchdog = s.watchdog;
-    in.handover = s.handover;
+    in.handover = s.config.handover;
     in.listens_since = contact_.listens_since(now);
-    in.ping_nodes = s.ping_nodes;
+    in.ping_nodes = s.has_ping_nodes();
     in.pings_count = contact_.pings_count();
     in.ping_answered = contact_.pings().newest();
     in.pings_whole_since = contact_.pings().whole_since();
-    in.deadtime = s.deadtime;
+    in.deadtime = s.config.deadtime;
     in.longest_deadtime = known_.long_deadtime(now);
     in.first_owner = known_.has_no_owner_yet(g);
     in.now = now;
@@ -171,30 +170,27 @@ GateVerdict Starting::ask_gate(const Group& g, const SignsOfLife& signs, MonoTim
     return resource::ask_gate(in, s.dropped);
 }
 
-void Starting::stay_closed(Group& g, const GateVerdict& v) {
+void Starting::stay_closed(const Group& g, const GateVerdict& v) {
     for (const NodeId x : v.fence)
         fencing_.gate_wants(x, fmt::format("to take over {}", g.settings.shown()));
     // The progress of a fencing changes often, and hb-fence logs it.
     const bool was_fencing = !g.gate.reason.empty() && g.gate.is_fencing;
-    g.gate.is_fencing = !v.fence.empty();
+    gates_[g].is_fencing = !v.fence.empty();
     const bool is_news = g.gate.reason != v.reason && !(was_fencing && g.gate.is_fencing);
-    g.gate.reason = v.reason;
-    g.gate.rule = v.rule;
+    gates_[g].reason = v.reason;
+    gates_[g].rule = v.rule;
     if (is_news && !v.a_moment)
         outbox_.say_group(Level::kWarn, "gate-closed", g,
                           fmt::format("not taking over {}: {}", g.settings.shown(), v.reason),
                           {{"HB_RULE", v.rule}, {"HB_REASON", v.reason}});
 }
 
-void Starting::start(Group& g, const GateVerdict& v) {
-    HB_ASSERT(g.state() == GroupState::kStopped);
-    HB_ASSERT(g.bar < g.row->version);
+void Starting::start(const Group& g, const GateVerdict& v) {
+    HB_ASSERT(g.promise.allows_start(known_.s.self));
     const GroupName& name = g.settings.name;
-    g.gate.reason.clear();
-    g.gate.weak_evidence = v.weak;
-    g.enter(GroupState::kStarting, g.row->reason);
-    g.pinned = g.row->pinned;
-    g.pinned_generation = g.row->pinned_generation;
+    gates_[g].reason.clear();
+    groups_.edit(g).enter(GroupState::kStarting, StateCause::kRow, g.row()->reason);
+    groups_.edit(g).note_weak_evidence(v.weak);
     for (const auto& [id, p] : known_.peers)
         if (!known_.in_view(id))
             outbox_.say_group(Level::kInfo, "acquiring-from", g,
@@ -206,10 +202,10 @@ void Starting::start(Group& g, const GateVerdict& v) {
             fmt::format("starting {} although no other host was heard on its network while "
                         "its addresses were asked for",
                         g.settings.shown()));
-    outbox_.say_group(
-        Level::kInfo, "group-starting", g,
-        fmt::format("acquiring {}: {}{}", g.settings.shown(), g.reason, in_brackets(g.transition)),
-        {{"HB_REASON", g.reason}});
+    outbox_.say_group(Level::kInfo, "group-starting", g,
+                      fmt::format("acquiring {}: {}{}", g.settings.shown(), g.status().reason,
+                                  in_brackets(g.transition)),
+                      {{"HB_REASON", g.status().reason}});
     outbox_.after_publish(StartGroup{name});
 }
 
@@ -237,7 +233,7 @@ void Starting::name_strangers() {
     }
     const bool all_reported = known_.all_reported();
     auto found = strangers.begin();
-    for (auto& [name, g] : known_.groups) {
+    for (const auto& [name, g] : known_.groups) {
         const std::optional<NodeId> stranger = *found++;
         if (stranger && g.gate.stranger != stranger)
             outbox_.say_group(
@@ -247,7 +243,7 @@ void Starting::name_strangers() {
                     "will start this group before they agree",
                     known_.name_of(*stranger), name),
                 {{"HB_NODE", known_.name_of(*stranger)}});
-        if (stranger || all_reported) g.gate.stranger = stranger;
+        if (stranger || all_reported) gates_[g].stranger = stranger;
     }
 }
 
@@ -259,12 +255,13 @@ MonoTime Starting::gate_may_open(const Group& g, MonoTime from) const {
     for (const auto& [id, p] : known_.peers)
         if (!known_.in_view(id)) d = std::max(d, p.status.deadtime);
     const auto pings_whole = contact_.pings().whole_since();
-    MonoTime open = known_.s.ping_nodes && pings_whole ? *pings_whole + d : kNever;
+    MonoTime open = known_.s.has_ping_nodes() && pings_whole ? *pings_whole + d : kNever;
     for (const PlacedAddress& place : g.addresses.places) {
         const AddressQuestions& questions = claims_.questions();
         if (const auto answered = questions.answered(place)) open = std::max(open, *answered + d);
         const auto asked = questions.asked_since(place);
-        if (known_.s.ping_nodes && asked) open = std::max(open, *asked + 2 * ping_patience(d));
+        if (known_.s.has_ping_nodes() && asked)
+            open = std::max(open, *asked + 2 * ping_patience(d));
     }
     open = std::max(open, contact_.listened_for(d));
     for (const auto& [id, p] : known_.peers)
@@ -276,10 +273,10 @@ MonoTime Starting::next_deadline(MonoTime from) const {
     Soonest next(from);
     for (const auto& [name, g] : known_.groups) {
         if (!wants_to_start(g)) continue;
-        next.at(from + probe_window(known_.s.deadtime));
+        next.at(from + probe_window(known_.s.config.deadtime));
         const MonoTime open = gate_may_open(g, from);
         next.at(open);
-        next.at(open + known_.s.handover);
+        next.at(open + known_.s.config.handover);
     }
     return next.get();
 }

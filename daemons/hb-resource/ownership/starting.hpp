@@ -11,16 +11,24 @@
 #include "daemons/hb-resource/ownership/gate.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
+#include "daemons/hb-resource/ownership/per_group.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 #include "daemons/hb-resource/ownership/soonest.hpp"
+#include "daemons/hb-resource/ownership/watchdog_rules.hpp"
 
 namespace hb::resource {
 
 class Starting {
   public:
-    Starting(Situation& known, Outbox& outbox, const Contact& contact, Fencing& fencing,
-             const AddressClaims& claims)
-        : known_(known), outbox_(outbox), contact_(contact), fencing_(fencing), claims_(claims) {}
+    Starting(const Situation& known, GroupList& groups, Outbox& outbox, const Contact& contact,
+             Fencing& fencing, const AddressClaims& claims, const WatchdogRules& watchdog)
+        : known_(known),
+          groups_(groups),
+          outbox_(outbox),
+          contact_(contact),
+          fencing_(fencing),
+          claims_(claims),
+          watchdog_(watchdog) {}
 
     void start_what_may(MonoTime now);
     // T9.2 holds for every member: where one does not know the group, no node starts it.
@@ -28,6 +36,8 @@ class Starting {
     // Does a group wait for its start?
     [[nodiscard]] bool is_waiting() const;
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;
+
+    const GroupGate& add_group(GroupSlot slot) { return gates_.add(slot); }
 
   private:
     [[nodiscard]] bool wants_to_start(const Group& g) const;
@@ -40,14 +50,17 @@ class Starting {
     [[nodiscard]] GateVerdict ask_gate(const Group& g, const SignsOfLife& signs,
                                        MonoTime now) const;
     [[nodiscard]] MonoTime gate_may_open(const Group& g, MonoTime from) const;
-    void stay_closed(Group& g, const GateVerdict& v);
-    void start(Group& g, const GateVerdict& v);
+    void stay_closed(const Group& g, const GateVerdict& v);
+    void start(const Group& g, const GateVerdict& v);
 
-    Situation& known_;  // writes `gate` of each group
+    const Situation& known_;
+    GroupList& groups_;
     Outbox& outbox_;
     const Contact& contact_;
     Fencing& fencing_;
     const AddressClaims& claims_;
+    const WatchdogRules& watchdog_;
+    PerGroup<GroupGate> gates_;
 };
 
 }  // namespace hb::resource

@@ -2,26 +2,24 @@
 
 #include <fmt/format.h>
 
-#include "common/base/assert.hpp"
-
 namespace hb::resource {
 
 void Stopping::after_pause(Duration gap, bool all_held) {
     if (known_.s.dropped.l5_let_go) return;
     bool any = false;
-    for (auto& [name, g] : known_.groups) {
+    for (const auto& [name, g] : known_.groups) {
         const bool between =
             g.state() == GroupState::kStarting || g.state() == GroupState::kStopping;
-        if (g.state() == GroupState::kUnknown && all_held) g.let_go_when_known = true;
+        if (g.state() == GroupState::kUnknown && all_held) groups_.edit(g).let_go_when_known(true);
         if (!g.is_active() || (!all_held && !between) || maintenance_.may_keep(g)) continue;
         any = true;
-        if (g.changes.held_back) g.let_go_when_known = true;
+        if (g.held_back) groups_.edit(g).let_go_when_known(true);
         end_start(g);
         if (g.state() == GroupState::kStopping || g.state() == GroupState::kFailed) continue;
-        stop(g, LetGo::kStoodStill,
+        stop(g, StateCause::kMustStop,
              fmt::format("this host paused for {} ms: another node may have taken it", to_ms(gap)));
         end_start(g);
-        g.hide_stopping = known_.s.dropped.l5_before_frame;
+        groups_.edit(g).hide_stopping(known_.s.dropped.l5_before_frame);
     }
     if (any)
         outbox_.say(Level::kWarn, "thawed",
@@ -31,59 +29,57 @@ void Stopping::after_pause(Duration gap, bool all_held) {
                                 to_ms(gap)));
 }
 
-void Stopping::stop(Group& g, LetGo why, std::string reason) {
-    HB_ASSERT(g.state() == GroupState::kStarting || g.state() == GroupState::kRunning);
-    g.enter(GroupState::kStopping, std::move(reason));
-    g.let_go = why;
-    // T11, T12: the row that comes of it is the next one of this view.
-    if ((why == LetGo::kWish || why == LetGo::kLeaving) && known_.view && g.row)
-        g.transition = transition_id(known_.view->id, g.settings.name, g.row->version + 1);
+void Stopping::stop(const Group& g, StateCause why, const std::string& reason) {
+    groups_.edit(g).enter(GroupState::kStopping, why, reason);
+    if (why != StateCause::kMustStop) table_.anticipate_row(g);
     outbox_.say_group(
         Level::kInfo, "group-stopping", g,
-        fmt::format("giving up {}: {}{}", g.settings.shown(), g.reason, in_brackets(g.transition)),
-        {{"HB_REASON", g.reason}});
+        fmt::format("giving up {}: {}{}", g.settings.shown(), reason, in_brackets(g.transition)),
+        {{"HB_REASON", reason}});
     // What was taken out of a group stops before the rest of it (L9).
     if (known_.removed_part_of(g) == nullptr || known_.s.dropped.l9_part)
-        outbox_.after_publish(StopGroup{g.settings.name});
-    else
-        g.changes.stop_waits = waits_ = true;
+        return outbox_.after_publish(StopGroup{g.settings.name});
+    groups_.edit(g).delay_stop();
+    waits_ = true;
 }
 
 // L10. Peers do not wait for the report of this node, only for a time. The stop may have been asked
 // for earlier, for a move; and a group that runs may be restarting a resource.
-void Stopping::end_start(Group& g) {
-    if (g.state() != GroupState::kStopping || g.changes.stop_waits) return;
-    if (known_.s.dropped.l10_end_start || std::exchange(g.start_ended, true)) return;
+void Stopping::end_start(const Group& g) {
+    if (g.state() != GroupState::kStopping || g.status().stop_waits) return;
+    if (known_.s.dropped.l10_end_start || !groups_.edit(g).end_start()) return;
     outbox_.after_publish(EndStart{g.settings.name});
 }
 
 bool Stopping::may_go_on(const Group& g) const {
     return !contact_.is_lost() && !known_.departure.is_asked() &&
-           (!g.row || g.row->owner == known_.s.self);
+           (!g.row() || g.row()->owner == known_.s.self);
 }
 
 void Stopping::stop_what_must(MonoTime now) {
     std::optional<OwnerTable::Loads> counts;
-    for (auto& [name, g] : known_.groups)
+    for (const auto& [name, g] : known_.groups)
         if (g.state() == GroupState::kRunning || g.state() == GroupState::kStarting)
             stop_if_it_must(g, counts, now);
     if (!contact_.is_lost()) return;
-    for (auto* all : {&known_.groups, &known_.retired})
-        for (auto& [name, g] : *all)
+    for (const auto* all : {&known_.groups, &known_.retired})
+        for (const auto& [name, g] : *all)
             if (!maintenance_.may_keep(g)) end_start(g);
 }
 
-void Stopping::stop_if_it_must(Group& g, std::optional<OwnerTable::Loads>& counts, MonoTime now) {
+void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>& counts,
+                               MonoTime now) {
     const bool is_leaving = known_.departure.is_asked();
     const bool relies_on_contact = !known_.s.dropped.l2_l3;
-    if (g.let_go_when_known && g.state() == GroupState::kRunning) {
+    if (g.status().let_go_when_known && g.state() == GroupState::kRunning) {
         if (!maintenance_.may_keep(g))
-            return stop(g, LetGo::kStoodStill, "this host paused: another node may have taken it");
-        g.let_go_when_known = false;
+            return stop(g, StateCause::kMustStop,
+                        "this host paused: another node may have taken it");
+        groups_.edit(g).let_go_when_known(false);
     }
     if (is_leaving && !maintenance_.stays_on_leaving(g, now)) {
         const auto unaware = g.maintenance.on ? maintenance_.unaware_peer(g) : std::nullopt;
-        return stop(g, LetGo::kLeaving,
+        return stop(g, StateCause::kLeave,
                     unaware
                         ? fmt::format("this node is leaving, and {} does not know that the group "
                                       "is in maintenance",
@@ -92,14 +88,14 @@ void Stopping::stop_if_it_must(Group& g, std::optional<OwnerTable::Loads>& count
     }
     // Also while this node leaves and waits until the others know: they rely on it no less.
     if (relies_on_contact && contact_.has_no_majority() && !maintenance_.may_keep(g))
-        return stop(g, LetGo::kNoMajority, "the majority is out of reach");
+        return stop(g, StateCause::kMustStop, "the majority is out of reach");
     if (relies_on_contact && contact_.is_isolated() && !maintenance_.may_keep(g))
-        return stop(g, LetGo::kIsolated, "this node is isolated");
+        return stop(g, StateCause::kMustStop, "this node is isolated");
     // M2, M3
     if (is_leaving || (g.maintenance.on && !maintenance_.another_has_it(g))) return;
-    if (g.row && g.row->owner != known_.s.self)
-        return stop(g, LetGo::kNone,
-                    fmt::format("{} owns it: {}", known_.name_of(g.row->owner), g.row->reason));
+    if (g.row() && g.row()->owner != known_.s.self)
+        return stop(g, StateCause::kMustStop,
+                    fmt::format("{} owns it: {}", known_.name_of(g.row()->owner), g.row()->reason));
     const bool is_unwanted = known_.standby || g.wishes.move_away ||
                              (g.wishes.move_to && *g.wishes.move_to != known_.s.self);
     if (!is_unwanted || !known_.membership_there || !known_.view || known_.i_coordinate()) return;
@@ -108,12 +104,12 @@ void Stopping::stop_if_it_must(Group& g, std::optional<OwnerTable::Loads>& count
 }
 
 // T11: when the next owner is the coordinator, the report of this node is all that it needs.
-void Stopping::give_away(Group& g, const OwnerTable::Loads& counts, MonoTime now) {
+void Stopping::give_away(const Group& g, const OwnerTable::Loads& counts, MonoTime now) {
     const auto next = table_.successor(g, counts, now);
     // A move is to the node that was asked for, or not yet: else no node would take the group.
     const bool as_asked = known_.standby || g.wishes.move_away || next == g.wishes.move_to;
     if (next && as_asked && *next == known_.view->id.coordinator)
-        stop(g, LetGo::kWish,
+        stop(g, StateCause::kGiveAway,
              fmt::format("{} was asked for; {} takes it", g.wishes.move_to ? "a move" : "standby",
                          known_.name_of(*next)));
 }

@@ -14,9 +14,10 @@ namespace hb::resource {
 
 class Stopping {
   public:
-    Stopping(Situation& known, Outbox& outbox, const Contact& contact,
-             const MaintenanceRules& maintenance, const OwnerTable& table)
+    Stopping(const Situation& known, GroupList& groups, Outbox& outbox, const Contact& contact,
+             const MaintenanceRules& maintenance, OwnerTable& table)
         : known_(known),
+          groups_(groups),
           outbox_(outbox),
           contact_(contact),
           maintenance_(maintenance),
@@ -27,22 +28,23 @@ class Stopping {
     // defended a group that was starting or stopping.
     void after_pause(Duration gap, bool all_held);
     void stop_what_must(MonoTime now);
-    void stop(Group& g, LetGo why, std::string reason);
+    void stop(const Group& g, StateCause why, const std::string& reason);
     // May a group that was found running after a respawn go on?
     [[nodiscard]] bool may_go_on(const Group& g) const;
     // A stop waits for a part of its group: to be judged again once that was published.
     [[nodiscard]] bool take_waits() { return std::exchange(waits_, false); }
 
   private:
-    void stop_if_it_must(Group& g, std::optional<OwnerTable::Loads>& counts, MonoTime now);
-    void end_start(Group& g);
-    void give_away(Group& g, const OwnerTable::Loads& counts, MonoTime now);
+    void stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>& counts, MonoTime now);
+    void end_start(const Group& g);
+    void give_away(const Group& g, const OwnerTable::Loads& counts, MonoTime now);
 
-    Situation& known_;
+    const Situation& known_;
+    GroupList& groups_;
     Outbox& outbox_;
     const Contact& contact_;
     const MaintenanceRules& maintenance_;
-    const OwnerTable& table_;
+    OwnerTable& table_;
     bool waits_ = false;
 };
 

@@ -10,21 +10,21 @@ namespace hb::resource {
 
 // A peer that reports hearing no node is no witness; one that was never judged may be there.
 void WatchdogRules::note_losses(MonoTime now) {
-    for (auto& [id, x] : known_.peers) {
+    for (const auto& [id, x] : known_.peers) {
+        std::optional<MonoTime>& since = lost_since_[id];
         const bool may_be_there = !known_.membership_there || !x.status.judged || x.is_heard();
         const bool is_heard =
             may_be_there || std::ranges::any_of(known_.peers, [&](const auto& y) {
                 return y.first != id && y.second.is_heard() && y.second.status.hears.contains(id);
             });
         if (is_heard)
-            x.lost_since.reset();
-        else if (!x.lost_since)
-            x.lost_since = now;
+            since.reset();
+        else if (!since)
+            since = now;
         // A peer that has just returned may have been in contact with it until now, and have been
         // its majority.
         for (const auto& [other, y] : known_.peers)
-            if (x.lost_since && other != id && y.is_heard())
-                x.lost_since = std::max(*x.lost_since, y.status.since);
+            if (since && other != id && y.is_heard()) since = std::max(*since, y.status.since);
     }
 }
 
@@ -36,7 +36,7 @@ MonoTime WatchdogRules::majority_lost(MonoTime now) const {
     for (const auto& [id, p] : known_.peers)
         ends.push_back(leases.newest(id) == kNever ? kNever : leases.until(id));
     std::ranges::sort(ends, std::greater<>{});
-    const std::size_t others = known_.s.node_names.size() / 2;  // with this node: more than half
+    const std::size_t others = known_.s.config.nodes.size() / 2;  // with this node: more than half
     if (others == 0 || ends.size() < others || ends[others - 1] == kNever) return now;
     return std::min(now, ends[others - 1]);
 }
@@ -51,16 +51,17 @@ void WatchdogRules::note_letting_go(MonoTime now) {
     if (!contact_.has_no_majority() || !has_something)
         must_be_gone_at_.reset();
     else if (!must_be_gone_at_)
-        must_be_gone_at_ = majority_lost(now) + known_.s.deadtime + known_.s.handover;
+        must_be_gone_at_ = majority_lost(now) + known_.s.config.deadtime + known_.s.config.handover;
 }
 
 MonoTime WatchdogRules::next_deadline(MonoTime from) const {
     const OwnershipSettings& s = known_.s;
     Soonest next(from);
     for (const auto& [id, p] : known_.peers) {
-        if (!p.lost_since) continue;
-        if (s.handover > Duration::zero()) next.at(*p.lost_since + s.handover);
-        if (s.watchdog) next.at(*p.lost_since + p.status.deadtime + s.handover + *s.watchdog);
+        const std::optional<MonoTime> since = lost_since(id);
+        if (!since) continue;
+        if (s.config.handover > Duration::zero()) next.at(*since + s.config.handover);
+        if (s.watchdog) next.at(*since + p.status.deadtime + s.config.handover + *s.watchdog);
     }
     return next.get();
 }

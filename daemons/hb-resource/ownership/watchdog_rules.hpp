@@ -12,11 +12,15 @@ namespace hb::resource {
 
 class WatchdogRules {
   public:
-    WatchdogRules(Situation& known, const Contact& contact, const MaintenanceRules& maintenance)
+    WatchdogRules(const Situation& known, const Contact& contact,
+                  const MaintenanceRules& maintenance)
         : known_(known), contact_(contact), maintenance_(maintenance) {}
 
     // Since when neither this node hears a peer nor any node that this one hears.
     void note_losses(MonoTime now);
+    [[nodiscard]] std::optional<MonoTime> lost_since(NodeId peer) const {
+        return lost_since_.contains(peer) ? lost_since_.at(peer) : std::nullopt;
+    }
     // A deadtime and the handover after this node had to let go, unless all is stopped: then others
     // may count on its being reset.
     void note_letting_go(MonoTime now);
@@ -28,9 +32,10 @@ class WatchdogRules {
   private:
     [[nodiscard]] MonoTime majority_lost(MonoTime now) const;
 
-    Situation& known_;  // writes only `lost_since` of each peer
+    const Situation& known_;
     const Contact& contact_;
     const MaintenanceRules& maintenance_;
+    NodeMap<std::optional<MonoTime>> lost_since_;
     std::optional<MonoTime> must_be_gone_at_;
 };
 

@@ -13,7 +13,8 @@ namespace hb::resource {
 
 class WitnessSupport {
   public:
-    explicit WitnessSupport(const Situation& known) : known_(known), lease_(known.s.deadtime) {}
+    explicit WitnessSupport(const Situation& known)
+        : known_(known), lease_(known.s.config.deadtime) {}
 
     void stands(const ipc::WitnessStanding& standing) { standing_ = standing; }
     void acknowledged(const ipc::WitnessLease& lease, MonoTime now) {

@@ -14,14 +14,18 @@ std::optional<ipc::Watch> told(Parts& a, MonoTime now) {
 
 // Node b owns the group, and a could take it over.
 struct Successor : Parts {
-    Successor() : Parts(settings(kA)) {
+    static OwnershipSettings prefers_b() {
+        OwnershipSettings s = settings(kA);
+        s.groups.front().preferred = kB;
+        return s;
+    }
+    Successor() : Parts(prefers_b()) {
         enter({kB, kA});
-        g().settings.preferred = kB;
         hears(kB);
         reports(kB, GroupState::kRunning);
         claims.places_are({.group = "g", .places = {kVip}});
-        g().enter(GroupState::kStopped);
-        g().row = Row{.version = 1, .owner = kB};
+        becomes(GroupState::kStopped);
+        accepts({.version = 1, .owner = kB});
         acknowledges(kB, kStart);
     }
 };
@@ -38,7 +42,7 @@ TEST(AddressClaims, WhatIsActiveHereIsClaimed) {
     Successor a;
     for (const GroupState state : {GroupState::kStarting, GroupState::kRunning,
                                    GroupState::kStopping, GroupState::kFailed}) {
-        a.g().enter(state);
+        a.becomes(state);
         a.claims.comm_is_there();
         const auto watch = told(a, kStart);
         ASSERT_TRUE(watch);
@@ -49,13 +53,13 @@ TEST(AddressClaims, WhatIsActiveHereIsClaimed) {
 
 TEST(AddressClaims, OnlyWhatHasNoAddressStartsWithoutHbComm) {
     Successor a;
-    Group without_address;
     EXPECT_FALSE(a.claims.can_claim(a.g())) << "there was none yet";
     a.claims.comm_is_there();
     EXPECT_TRUE(a.claims.can_claim(a.g()));
     a.claims.comm_is_gone();
     EXPECT_FALSE(a.claims.can_claim(a.g()));
-    EXPECT_TRUE(a.claims.can_claim(without_address));
+    a.claims.places_are({.group = "g", .places = {}});
+    EXPECT_TRUE(a.claims.can_claim(a.g()));
 }
 
 TEST(AddressClaims, TheAddressIsAskedForAsSoonAsItsOwnerIsLate) {
@@ -65,7 +69,7 @@ TEST(AddressClaims, TheAddressIsAskedForAsSoonAsItsOwnerIsLate) {
     EXPECT_TRUE(watch->probes.empty() && watch->claims.empty());
     EXPECT_EQ(told(a, kStart), std::nullopt) << "it is told once";
     const MonoTime late = a.claims.next_deadline(kStart);
-    EXPECT_LT(late, kStart + a.s.deadtime);
+    EXPECT_LT(late, kStart + a.known.s.config.deadtime);
     watch = told(a, late);
     ASSERT_TRUE(watch);
     EXPECT_EQ(watch->probes, std::vector{kVip});
@@ -74,7 +78,7 @@ TEST(AddressClaims, TheAddressIsAskedForAsSoonAsItsOwnerIsLate) {
 
 TEST(AddressClaims, AConflictIsNamedWhileTheGroupIsHere) {
     Successor a;
-    a.g().enter(GroupState::kRunning);
+    a.becomes(GroupState::kRunning);
     const ipc::AddressConflict conflict{.where = kVip,
                                         .by = *MacAddress::parse("52:54:00:00:00:02")};
     a.claims.heard(conflict, kStart);

@@ -19,8 +19,8 @@ struct Follower : Parts {
     Follower() {
         enter({kB, kA});
         reports(kB, GroupState::kRunning);
-        g().enter(GroupState::kStopped);
-        g().row = Row{.version = 1, .owner = kB};
+        becomes(GroupState::kStopped);
+        accepts({.version = 1, .owner = kB});
     }
 };
 
@@ -49,7 +49,7 @@ TEST(AdminWishes, ATakeoverIsDroppedWhenTheRowNamesThisNode) {
     EXPECT_TRUE(a.g().wishes.wanted);
     a.wishes.drop_what_is_over(kStart + 1s);
     EXPECT_TRUE(a.g().wishes.wanted);
-    a.g().row->owner = kA;
+    a.accepts({.version = 2, .owner = kA, .pred = 1});
     a.took();
     a.wishes.drop_what_is_over(kStart + 1s);
     EXPECT_FALSE(a.g().wishes.wanted);
@@ -69,25 +69,25 @@ TEST(AdminWishes, ATakeoverThatIsNotGrantedIsCancelledAloud) {
 
 TEST(AdminWishes, AMoveEndsWhereItWasAskedFor) {
     Follower a;
-    a.g().row->owner = kA;
+    a.accepts({.version = 2, .owner = kA, .pred = 1});
     a.wishes.move(request(kB), kStart);
     EXPECT_EQ(a.g().wishes.move_to, kB);
-    a.g().row->owner = kB;
+    a.accepts({.version = 3, .owner = kB, .pred = 2});
     a.wishes.drop_what_is_over(kStart);
     EXPECT_EQ(a.g().wishes.move_to, std::nullopt);
 }
 
 TEST(AdminWishes, StandbyWaitsADeadtimeForANodeThatMayCome) {
     Follower a;
-    a.g().enter(GroupState::kRunning);
+    a.becomes(GroupState::kRunning);
     a.reports(kB, GroupState::kStopped);
     a.wishes.standby(request());
     EXPECT_TRUE(a.g().wishes.move_away);
-    a.peers.at(kB).report->groups["g"].start_failed = true;  // now no other node can have it
+    a.known.peers.at(kB).report->groups["g"].start_failed = true;  // now no other node can have it
     a.wishes.drop_what_is_over(kStart);
     EXPECT_TRUE(a.g().wishes.move_away);
-    EXPECT_EQ(a.wishes.next_deadline(kStart), kStart + a.s.deadtime);
-    a.wishes.drop_what_is_over(kStart + a.s.deadtime);
+    EXPECT_EQ(a.wishes.next_deadline(kStart), kStart + a.known.s.config.deadtime);
+    a.wishes.drop_what_is_over(kStart + a.known.s.config.deadtime);
     EXPECT_FALSE(a.g().wishes.move_away);
 }
 

@@ -27,7 +27,7 @@ TEST(Contact, APeerThatLeftInOrderIsNoPartOfAMajority) {
     a.contact.comm_is_there({}, kStart);
     a.enter({kA, kB, kC});
     a.reports(kB, GroupState::kStopped);
-    a.peers.at(kB).report->leaving = true;
+    a.known.peers.at(kB).report->leaving = true;
     a.acknowledges(kB, kStart + 1s);
     a.contact.judge(true, kStart + 1s);
     EXPECT_TRUE(a.contact.has_no_majority());
@@ -35,7 +35,7 @@ TEST(Contact, APeerThatLeftInOrderIsNoPartOfAMajority) {
 
 TEST(Contact, IsolatedIsANodeThatNoPeerAndNoPingNodeAnswers) {
     OwnershipSettings s = settings(kA);
-    s.ping_nodes = true;
+    s.config.pings = {{.name = "router"}};
     Parts a(std::move(s));
     a.contact.comm_is_there({}, kStart);
     a.contact.ping_answered(kStart + 1s);

@@ -10,7 +10,7 @@ namespace {
 struct Coordinator : Parts {
     Coordinator() {
         enter({kA, kB});
-        g().enter(GroupState::kStopped);
+        becomes(GroupState::kStopped);
     }
 };
 
@@ -44,7 +44,7 @@ TEST(OwnerTable, AMemberThatDoesNotCoordinateWritesNothing) {
     Parts a;
     a.enter({kB, kA});
     a.reports(kB, GroupState::kStopped);
-    a.g().enter(GroupState::kStopped);
+    a.becomes(GroupState::kStopped);
     a.table.write(kStart);
     EXPECT_EQ(a.table.own(), std::nullopt);
 }
@@ -52,14 +52,14 @@ TEST(OwnerTable, AMemberThatDoesNotCoordinateWritesNothing) {
 TEST(OwnerTable, ARowForAnotherNodeRaisesTheBar) {
     Parts a;
     a.enter({kB, kA});
-    a.peers.at(kB).table =
-        Table{.view = a.view->id, .rows = {{"g", Row{.version = 3, .owner = kB}}}};
+    a.known.peers.at(kB).table =
+        Table{.view = a.known.view->id, .rows = {{"g", Row{.version = 3, .owner = kB}}}};
     a.table.accept_rows();
-    EXPECT_EQ(a.g().bar, 3U);
-    a.peers.at(kB).table->rows["g"] = Row{.version = 4, .owner = kA, .pred = 3};
+    EXPECT_EQ(a.g().promise.bar(), 3U);
+    a.known.peers.at(kB).table->rows["g"] = Row{.version = 4, .owner = kA, .pred = 3};
     a.table.accept_rows();
-    EXPECT_EQ(a.g().row->owner, kA);
-    EXPECT_EQ(a.g().bar, 3U);
+    EXPECT_EQ(a.g().row()->owner, kA);
+    EXPECT_EQ(a.g().promise.bar(), 3U);
 }
 
 TEST(OwnerTable, KnowsWhichNodeComesNext) {
@@ -68,9 +68,9 @@ TEST(OwnerTable, KnowsWhichNodeComesNext) {
     a.table.write(kStart);
     a.table.accept_rows();
     EXPECT_EQ(a.table.successor(a.g(), a.table.loads(), kStart), kB);
-    a.peers.at(kB).report->standby = true;
+    a.known.peers.at(kB).report->standby = true;
     EXPECT_EQ(a.table.successor(a.g(), a.table.loads(), kStart), std::nullopt);
-    View alone = *a.view;
+    View alone = *a.known.view;
     alone.members.pop_back();
     EXPECT_EQ(a.table.forecast(alone, kStart).at("g"), kA);
 }

@@ -12,7 +12,7 @@ using ipc::FencePhase;
 OwnershipSettings fenced(NodeId self) {
     OwnershipSettings s = settings(self);
     s.fencing = {NodeSet{kB}, NodeSet{kA}};
-    s.fence_delay = 5s;
+    s.config.fencing.delay = 5s;
     return s;
 }
 

@@ -39,7 +39,8 @@ void peer_knows(Scene& a, GroupState state = GroupState::kStopped, bool leaving 
 
 OwnershipSettings with_pings() {
     OwnershipSettings s = settings(kA);
-    s.ping_nodes = s.pings_known = true;
+    s.config.pings = {{.name = "router"}};
+    s.pings_known = true;
     return s;
 }
 
@@ -349,7 +350,7 @@ TEST(Maintenance, TheFirstThatIsStartedAgainKeepsItWithoutAMajority) {
     for (const bool others_knew : {false, true}) {
         SCOPED_TRACE(others_knew);
         OwnershipSettings s = settings(kA);
-        s.quorum = true;
+        s.config.quorum = true;
         s.memory["g"] = {.maintenance = kOn,
                          .keepers = {{kA, {.generation = 1, .step = 1, .released = false}}},
                          .others_knew = others_knew};
@@ -366,7 +367,7 @@ TEST(Maintenance, WhatIsHereAgainThePeersMustKnowAnew) {
     for (const bool again : {false, true}) {
         SCOPED_TRACE(again);
         OwnershipSettings s = settings(kA);
-        s.quorum = true;
+        s.config.quorum = true;
         Scene a = running(std::move(s));
         a.tell(on());
         peer_knows(a);

@@ -12,17 +12,33 @@ inline constexpr MonoTime kStart = MonoTime{} + 1000s;
 
 inline OwnershipSettings three_nodes() {
     OwnershipSettings s = settings(kA);
-    s.node_names = {"a", "b", "c"};
-    s.quorum = true;
+    s.config.nodes = {"a", "b", "c"};
+    s.config.quorum = true;
     return s;
 }
 
 struct Parts : OwnershipCore::Impl {
     explicit Parts(OwnershipSettings to = three_nodes()) : Impl(std::move(to), kStart) {
-        membership_there = view_told = view_installed = true;
+        known.membership_there = known.view_told = known.view_installed = true;
     }
 
-    Group& g() { return groups.at("g"); }
+    const Group& g() const { return known.groups.at("g"); }
+    // Takes the group to that state by transitions that exist.
+    void becomes(GroupState state, const GroupName& name = "g") {
+        using enum GroupState;
+        Group& group = groups.edit(known.groups.at(name));
+        if (state == kFailed) return group.enter(kFailed, StateCause::kStopFailed);
+        group.enter(kStopped, StateCause::kAnswer);
+        if (state != kStopped) group.enter(kStarting, StateCause::kRow);
+        if (state == kRunning) group.enter(kRunning, StateCause::kAnswer);
+        if (state == kStopping) group.enter(kStopping, StateCause::kMustStop);
+    }
+    // The coordinator, which is another node, has written this row.
+    void accepts(const Row& row) {
+        const ViewId& view = known.view->id;
+        known.peers.at(view.coordinator).table = Table{.view = view, .rows = {{"g", row}}};
+        table.accept_rows();
+    }
     // All that came of it so far, and is not told again.
     std::vector<OwnershipAction> took() {
         std::vector<OwnershipAction> all;
@@ -37,23 +53,23 @@ struct Parts : OwnershipCore::Impl {
     }
 
     void enter(std::vector<NodeId> nodes) {
-        view = View{
+        known.view = View{
             .id = {.number = 2, .coordinator = nodes.front(), .coordinator_incarnation = {7, 1}}};
         for (const NodeId n : nodes)
-            view->members.push_back({n, {7, 1}});
-        view_since = kStart;
+            known.view->members.push_back({n, {7, 1}});
+        known.view_since = kStart;
     }
     void hears(NodeId n, MonoTime since = kStart) {
-        ipc::PeerStatus& status = peers.at(n).status;
+        ipc::PeerStatus& status = known.peers.at(n).status;
         status.hearing = ipc::Hearing::kHeard;
         status.judged = true;
         status.since = since;
     }
     void reports(NodeId n, GroupState state) {
         Report r;
-        r.view = view->id;
+        r.view = known.view->id;
         r.groups["g"].state = state;
-        peers.at(n).report = r;
+        known.peers.at(n).report = r;
     }
     void acknowledges(NodeId n, MonoTime sent) {
         contact.acknowledged(ipc::Acknowledged{.peer = n, .sent = sent}, sent);

@@ -22,9 +22,10 @@ const PingReport kBoth{{"router", "dns"}, {}}, kOne{{"dns"}, {}}, kNone{},
 // a coordinates and runs g; both reach everything.
 Scene running(bool failback = true) {
     OwnershipSettings s = settings(kA);
-    s.auto_failback = failback;
-    s.ping_nodes = s.ipfail = true;
-    s.deadping = 2s;
+    if (!failback) s.config.auto_failback = config::AutoFailback::kOff;
+    s.config.pings = {{.name = "router"}};
+    s.config.respawn = {{.is_ipfail = true}};
+    s.config.deadping = 2s;
     Scene a(kA, s);
     a.tell(PingPlaces{});
     a.runs();
@@ -363,8 +364,9 @@ struct Newborn {
     Scene a{kA, [] {
                 OwnershipSettings s = settings(kA);
                 s.incarnation = {7, 2};
-                s.ping_nodes = s.ipfail = true;
-                s.deadping = 2s;
+                s.config.pings = {{.name = "router"}};
+                s.config.respawn = {{.is_ipfail = true}};
+                s.config.deadping = 2s;
                 return s;
             }()};
 };
@@ -476,8 +478,9 @@ TEST(OwnershipReach, ATableOlderThanTheViewBeforeTellsNothing) {
 
 TEST(OwnershipReach, WhoHasNoOpinionYetIsWaitedForAndNotForEver) {
     OwnershipSettings s = settings(kB);
-    s.ping_nodes = s.ipfail = true;
-    s.deadping = 2s;
+    s.config.pings = {{.name = "router"}};
+    s.config.respawn = {{.is_ipfail = true}};
+    s.config.deadping = 2s;
     Scene b(kB, s);
     b.tell(PingPlaces{});
     b.kernel_says(GroupAnswer::kRunning);

@@ -38,7 +38,7 @@ class OwnershipReload : public ::testing::Test {
     }
     void reload(Duration deadtime) {
         OwnershipSettings to = settings(kA);
-        to.deadtime = deadtime;
+        to.config.deadtime = deadtime;
         scene.tell(NewSettings{to});
     }
     void acknowledged(Duration ago, Duration announced) {
@@ -71,8 +71,9 @@ TEST_F(OwnershipReload, AloneItWaitsForNewPingNodesBeforeItCallsItselfIsolated) 
     scene.kernel_says(GroupAnswer::kRunning, true);
     scene.run(2s);  // the peer falls silent
     OwnershipSettings to = settings(kA);
-    to.ping_nodes = to.pings_known = true;
-    to.deadping = 3s;
+    to.config.pings = {{.name = "router"}};
+    to.pings_known = true;
+    to.config.deadping = 3s;
     scene.tell(NewSettings{.to = to, .other_ping_nodes = true});
     scene.run(2900ms);
     EXPECT_FALSE(scene.did<StopGroup>());
@@ -84,7 +85,7 @@ TEST_F(OwnershipReload, NewPingNodesThatNeverAnsweredAreNoReasonToLetGo) {
     acknowledged(0s, 1s);
     scene.kernel_says(GroupAnswer::kRunning, true);
     OwnershipSettings to = settings(kA);
-    to.ping_nodes = true;
+    to.config.pings = {{.name = "router"}};
     scene.tell(NewSettings{.to = to, .other_ping_nodes = true});
     scene.run(10s);
     EXPECT_FALSE(scene.did<StopGroup>());
@@ -110,8 +111,9 @@ TEST_F(OwnershipReload, InTouchItLetsGoAsEverWhenItLosesThat) {
     acknowledged(0s, 1s);
     scene.kernel_says(GroupAnswer::kRunning, true);
     OwnershipSettings to = settings(kA);
-    to.ping_nodes = to.pings_known = true;
-    to.deadping = 3s;
+    to.config.pings = {{.name = "router"}};
+    to.pings_known = true;
+    to.config.deadping = 3s;
     scene.tell(NewSettings{.to = to, .other_ping_nodes = true});
     scene.run(700ms);
     EXPECT_FALSE(scene.did<StopGroup>());

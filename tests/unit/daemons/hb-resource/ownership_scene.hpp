@@ -16,13 +16,15 @@ inline const PlacedAddress kVip{*IpAddress::parse("10.77.0.100"), "eth0"};
 inline OwnershipSettings settings(NodeId self) {
     OwnershipSettings s;
     s.self = self;
-    s.node_names = {"a", "b"};
+    s.config.nodes = {"a", "b"};
     s.incarnation = {7, 1};
     s.groups = {{.name = "g", .preferred = kA}};
-    s.keepalive = 250ms;
-    s.warntime = 500ms;
-    s.deadtime = 1s;
-    s.auto_failback = true;
+    s.config.keepalive = 250ms;
+    s.config.warntime = 500ms;
+    s.config.deadtime = 1s;
+    s.config.deadping = 0s;
+    s.config.quorum = false;
+    s.config.auto_failback = config::AutoFailback::kOn;
     s.dropped.g8_strangers = true;  // most scenes begin with a first start: it shall be at once
     return s;
 }

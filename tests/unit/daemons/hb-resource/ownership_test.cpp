@@ -100,7 +100,7 @@ TEST(Ownership, FailedElsewhereBlocks) {
 // runs it. To let go for a, which would have it then, was to let go for nobody: a's table keeps b.
 TEST(Ownership, AMoveToWhoCannotHaveItYetLetsGoForNobodyElse) {
     OwnershipSettings three = settings(kB);
-    three.node_names = {"a", "b", "c"};
+    three.config.nodes = {"a", "b", "c"};
     const NodeId c = node_id(2);
     Scene b(kB, three);
     b.kernel_says(GroupAnswer::kStopped);
@@ -419,8 +419,8 @@ TEST(Ownership, LetsGoAfterTheHostStoodStill) {
 // L2: a cut-off owner lets go when the last lease that makes a majority runs out.
 TEST(Ownership, MinorityLetsGoAtThreeQuartersOfDeadtime) {
     OwnershipSettings s = settings(kA);
-    s.node_names = {"a", "b", "c"};
-    s.quorum = true;
+    s.config.nodes = {"a", "b", "c"};
+    s.config.quorum = true;
     Scene a(kA, s);
     a.kernel_says(GroupAnswer::kRunning);
     a.ready();
@@ -435,8 +435,8 @@ TEST(Ownership, MinorityLetsGoAtThreeQuartersOfDeadtime) {
 // What an admin said until the next view holds for the newborn hb-resource too.
 TEST(Ownership, RespawnRemembersThatQuorumIsIgnored) {
     OwnershipSettings s = settings(kA);
-    s.node_names = {"a", "b", "c"};
-    s.quorum = true;
+    s.config.nodes = {"a", "b", "c"};
+    s.config.quorum = true;
     Scene a(kA, s);
     a.kernel_says(GroupAnswer::kRunning);
     a.ready();

@@ -64,7 +64,7 @@ TEST(Transition, ANewViewIsNone) {
 TEST(Transition, TheCoordinatorCarriesOnWhatTheOwnerReports) {
     const TransitionId theirs{.view = 1, .row = 4, .mark = 77};
     OwnershipSettings s = settings(kA);
-    s.auto_failback = false;
+    s.config.auto_failback = config::AutoFailback::kOff;
     Scene a(kA, s);
     a.both_up();
     a.tell(ipc::PeerReport{

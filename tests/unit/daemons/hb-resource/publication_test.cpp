@@ -17,7 +17,7 @@ TEST(Publication, AReportGoesOutWhenItChanged) {
     a.enter({kB, kA});
     ASSERT_TRUE(published(a));
     EXPECT_EQ(published(a), std::nullopt);
-    a.g().enter(GroupState::kStopped);
+    a.becomes(GroupState::kStopped);
     const auto news = published(a);
     ASSERT_TRUE(news);
     EXPECT_EQ(news->report->groups.at("g").state, GroupState::kStopped);
@@ -28,11 +28,9 @@ TEST(Publication, APromiseForAFirstRowMayWait) {
     Parts a;
     a.enter({kB, kA});
     published(a);
-    a.g().row = Row{.version = 1, .owner = kB, .pred = 0};
-    a.g().bar = 1;
+    a.accepts({.version = 1, .owner = kB, .pred = 0});
     EXPECT_TRUE(published(a)->may_wait);
-    a.g().row = Row{.version = 2, .owner = kC, .pred = 1};
-    a.g().bar = 2;
+    a.accepts({.version = 2, .owner = kC, .pred = 1});
     EXPECT_FALSE(published(a)->may_wait) << "a start may rest on it";
 }
 
@@ -43,11 +41,11 @@ TEST(Publication, OnlyAStartByAFirstRowAmongManyGroupsLeavesAfterAPause) {
             settings.groups.push_back({std::to_string(n), kB});
         Parts a(settings);
         a.enter({kB, kA});
-        a.g().enter(GroupState::kStopped);
+        a.becomes(GroupState::kStopped);
         published(a);
-        a.g().row = Row{.version = pred + 1, .owner = kA, .pred = pred};
-        a.g().enter(GroupState::kStarting);
-        if (has_other_news) a.groups.at("1").enter(GroupState::kStopped);
+        a.accepts({.version = pred + 1, .owner = kA, .pred = pred});
+        a.becomes(GroupState::kStarting);
+        if (has_other_news) a.becomes(GroupState::kStopped, "1");
         const ipc::Publish news = published(a).value_or(ipc::Publish{});
         EXPECT_TRUE(news.report && !news.may_wait);
         return news.only_starts;
@@ -60,10 +58,10 @@ TEST(Publication, OnlyAStartByAFirstRowAmongManyGroupsLeavesAfterAPause) {
 
 TEST(Publication, NothingIsSaidBeforeTheLastLifeIsKnown) {
     Parts a;
-    a.membership_there = false;
+    a.known.membership_there = false;
     EXPECT_EQ(published(a), std::nullopt);
     EXPECT_EQ(a.publication.hello().report, std::nullopt);
-    a.membership_there = true;
+    a.known.membership_there = true;
     EXPECT_TRUE(a.publication.adopt({}));
     EXPECT_FALSE(a.publication.adopt({})) << "only once";
     ASSERT_TRUE(published(a));

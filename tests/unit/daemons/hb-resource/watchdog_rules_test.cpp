@@ -10,30 +10,30 @@ TEST(WatchdogRules, APeerIsLostWhenNoNodeThatIsHeardHearsIt) {
     Parts a;
     a.hears(kB);
     a.hears(kC);
-    a.peers.at(kB).status.hears = {kC};
-    a.peers.at(kC).status.hearing = ipc::Hearing::kSilent;
+    a.known.peers.at(kB).status.hears = {kC};
+    a.known.peers.at(kC).status.hearing = ipc::Hearing::kSilent;
     a.watchdog.note_losses(kStart + 1s);
-    EXPECT_EQ(a.peers.at(kC).lost_since, std::nullopt) << "b hears it";
-    a.peers.at(kB).status.hears = {};
+    EXPECT_EQ(a.watchdog.lost_since(kC), std::nullopt) << "b hears it";
+    a.known.peers.at(kB).status.hears = {};
     a.watchdog.note_losses(kStart + 2s);
-    EXPECT_EQ(a.peers.at(kC).lost_since, kStart + 2s);
+    EXPECT_EQ(a.watchdog.lost_since(kC), kStart + 2s);
     // Node b returns after a while: until then it may have been the majority of c.
     a.hears(kB, kStart + 5s);
     a.watchdog.note_losses(kStart + 5s);
-    EXPECT_EQ(a.peers.at(kC).lost_since, kStart + 5s);
+    EXPECT_EQ(a.watchdog.lost_since(kC), kStart + 5s);
 }
 
 TEST(WatchdogRules, ItIsFedUntilADeadtimeAfterTheMajorityWasLost) {
     Parts a;
-    a.g().enter(GroupState::kRunning);
+    a.becomes(GroupState::kRunning);
     a.contact.comm_is_there({}, kStart);
     a.acknowledges(kB, kStart + 1s);
-    const MonoTime lost = kStart + 1s + lease_length(a.s.deadtime);
+    const MonoTime lost = kStart + 1s + lease_length(a.known.s.config.deadtime);
     a.contact.judge(true, lost);
     a.watchdog.note_letting_go(lost);
-    EXPECT_TRUE(a.watchdog.may_feed(lost + a.s.deadtime - 1ms));
-    EXPECT_FALSE(a.watchdog.may_feed(lost + a.s.deadtime));
-    a.g().enter(GroupState::kStopped);
+    EXPECT_TRUE(a.watchdog.may_feed(lost + a.known.s.config.deadtime - 1ms));
+    EXPECT_FALSE(a.watchdog.may_feed(lost + a.known.s.config.deadtime));
+    a.becomes(GroupState::kStopped);
     a.watchdog.note_letting_go(lost + 500ms);
     EXPECT_TRUE(a.watchdog.may_feed(lost + 1min)) << "nothing is left here";
 }

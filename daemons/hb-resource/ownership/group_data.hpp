@@ -1,0 +1,104 @@
+// GroupData: the data that the parts of OwnershipCore keep for one group, as all others see it.
+// Each part holds its struct in a private PerGroup, so only that part can write it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/base/cluster_state.hpp"
+#include "common/base/ip_address.hpp"
+#include "common/base/time.hpp"
+#include "daemons/hb-resource/ownership/group_reach.hpp"
+#include "daemons/hb-resource/ownership/ownership_core.hpp"
+#include "daemons/hb-resource/ownership/promise.hpp"
+
+namespace hb::resource {
+
+// The rows that this node has accepted for the group.
+struct GroupRows {
+    Promise promise;
+    TransitionId transition;  // of the newest row; also in a view that has none yet
+};
+
+// What an admin asked for here, and is not done yet.
+struct GroupWishes {
+    bool move_away = false;
+    std::optional<MonoTime> alone_since;  // move_away while no other node is eligible
+    bool wanted = false;                  // a takeover by this node
+    std::optional<MonoTime> wanted_since;
+    std::optional<NodeId> move_to;  // of any group, also of one that runs elsewhere
+    bool move_back = false;         // ... to the preferred node, which pins nothing
+    std::optional<MonoTime> move_since;
+
+    void drop_move() {
+        move_to.reset();
+        move_back = false;
+        move_since.reset();
+    }
+};
+
+// Failed starts (T10).
+struct GroupStarts {
+    bool failed = false;
+    unsigned failures = 0;     // in a row
+    std::string last_failure;  // until a start succeeds
+    std::optional<MonoTime> retry_at;
+};
+
+// Its addresses, by the kernel's routes.
+struct GroupAddresses {
+    bool known = false;
+    std::vector<PlacedAddress> places;
+    std::string problem;                       // it cannot run here: no interface for an address
+    std::set<MacAddress> macs;                 // with which this node answers for them
+    std::set<std::string> without_neighbours;  // interfaces
+    std::set<std::string> interfaces;          // as last known: a link that is down has none
+    // Another host announces one of them (L7).
+    std::string conflict;
+    std::optional<MonoTime> conflict_seen;
+    std::optional<MonoTime> conflict_logged;
+};
+
+// What keeps it from starting here.
+struct GroupGate {
+    std::string reason;
+    std::string rule;                // of the gate
+    bool is_fencing = false;         // `reason` tells how far that is
+    std::optional<NodeId> stranger;  // a member without this group, named in the log
+};
+
+// What the nodes know of its maintenance (M1 to M5).
+struct GroupKeeping {
+    Maintenance maintenance;
+    std::map<NodeId, Keeper> keepers;
+    bool others_knew = false;  // enough of them, of this word and that this node keeps it
+    bool agents_told = false;  // to leave it alone
+    bool in_part = false;      // found so in maintenance: repaired when that ends
+};
+
+// The group's line of haresources, and an answer that waits because a reload changed it (L9).
+struct GroupLine {
+    GroupSettings settings;
+    std::optional<GroupDone> held_back;  // until the resources that were taken out are gone
+    bool has_failed = false;             // `held_back` is a failed start, and the reason says so
+};
+
+struct GroupData {
+    const GroupSettings& settings;
+    const std::optional<GroupDone>& held_back;
+    const Promise& promise;
+    const TransitionId& transition;
+    const Maintenance& maintenance;
+    const GroupKeeping& keeping;
+    const GroupWishes& wishes;
+    const GroupStarts& starts;
+    const GroupAddresses& addresses;
+    const GroupGate& gate;
+    const GroupReach& reach;
+};
+
+}  // namespace hb::resource

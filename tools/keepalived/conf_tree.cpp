@@ -227,8 +227,10 @@ class Reader {
             return refuse(at, fmt::format("more than {} files are included", kMostIncludes));
         if (files.empty())
             tree_.diagnostics.warning(at, "there is no file " + config::printable(pattern));
-        for (const ConfFile& file : files)
+        for (const ConfFile& file : files) {
+            tree_.included.try_emplace(file.path, at);
             read_file(file, depth + 1);
+        }
     }
 
     // $NAME=VALUE; a backslash at the end: the lines behind it, too.

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -50,6 +51,7 @@ struct ConfTree {
     std::string instance;  // for which it was read
     std::vector<Statement> statements;
     std::vector<HostLine> host_lines;
+    std::map<std::string, config::Position> included;  // each file, and the line that includes it
     config::Diagnostics diagnostics;
 };
 // `instance` is the host that it is read for, as with `keepalived -i`.

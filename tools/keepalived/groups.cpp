@@ -33,6 +33,15 @@ int likeness(const Line& a, const Line& b) {
     return best > 0 && has_same_address ? best + 4 : best;
 }
 
+// Returns the priority that keepalived uses while all checks pass.
+double priority_at_rest(const Instance& instance, const Line& line) {
+    constexpr double kMostWithWeights = 254;
+    double sum = instance.priority;
+    for (const Check& check : line.checks)
+        if (check.adds_weight) sum += check.weight;
+    return std::max(instance.priority, std::min(sum, kMostWithWeights));
+}
+
 class Joiner {
   public:
     Joiner(const Routers& routers, const Site& site, Remarks& remarks)
@@ -165,6 +174,11 @@ class Joiner {
         std::ranges::stable_partition(group.resources, &Resource::is_address);
     }
 
+    static double priority_of(const Group& group,
+                              const std::pair<std::size_t, const Instance*>& ranked) {
+        return priority_at_rest(*ranked.second, *group.lines[ranked.first]);
+    }
+
     // The nodes that have this router, the one that VRRP would elect first.
     [[nodiscard]] std::vector<std::pair<std::size_t, const Instance*>> ranking(
         const Group& group, const Instance& instance) const {
@@ -172,8 +186,8 @@ class Joiner {
         for (std::size_t node = 0; node < group.lines.size(); ++node)
             if (const Instance* const same = same_router(instance, group.lines[node]))
                 all.emplace_back(node, same);
-        std::ranges::sort(all, {}, [this](const auto& one) {
-            return std::tuple(-one.second->priority, !one.second->is_master, name_of(one.first));
+        std::ranges::sort(all, {}, [&](const auto& one) {
+            return std::tuple(-priority_of(group, one), !one.second->is_master, name_of(one.first));
         });
         return all;
     }
@@ -183,8 +197,8 @@ class Joiner {
         const auto ranks = ranking(group, leader);
         const Instance& best = *ranks.front().second;
         group.preferred = ranks.front().first;
-        group.returns =
-            best.preempts && (ranks.size() == 1 || best.priority > ranks[1].second->priority);
+        group.returns = best.preempts && (ranks.size() == 1 || priority_of(group, ranks[0]) >
+                                                                   priority_of(group, ranks[1]));
         for (const Instance& instance : group.first->instances)
             if (const auto own = ranking(group, instance).front();
                 own.first != group.preferred || own.second->preempts != best.preempts)
@@ -206,7 +220,8 @@ class Joiner {
     void explain_weights(const Group& group) {
         const auto ranks = ranking(group, group.first->instances.front());
         const bool knows_next = ranks.size() > 1;
-        const double lead = knows_next ? ranks[0].second->priority - ranks[1].second->priority : 0;
+        const double lead =
+            knows_next ? priority_of(group, ranks[0]) - priority_of(group, ranks[1]) : 0;
         const bool is_taken_away = ranks[knows_next ? 1 : 0].second->preempts;
         for (const Line* line : group.lines) {
             if (line == nullptr) continue;

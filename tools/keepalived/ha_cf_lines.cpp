@@ -113,7 +113,7 @@ std::string timing_lines(const Groups& groups, Remarks& remarks) {
                                         group->label));
         if (!instance->preempt_delay) continue;
         if (returns)
-            remarks.note(
+            remarks.warning(
                 *instance->preempt_delay,
                 fmt::format("preempt_delay: a group returns once its node is back, and {} after a "
                             "check or a cable there has failed; after 'auto_failback off' when you "

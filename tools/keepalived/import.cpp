@@ -39,6 +39,20 @@ void report_host_lines(const Site& site, Remarks& remarks) {
     }
 }
 
+// The copy of a peer's file may include a path that has other contents on the peer.
+void report_shared_includes(const Site& site, Remarks& remarks) {
+    const ConfTree& own = *site.nodes.front().conf;
+    for (const Node& node : site.nodes) {
+        if (node.conf == nullptr || node.conf->path == own.path) continue;
+        for (const auto& [path, at] : node.conf->included)
+            if (own.included.contains(path))
+                remarks.warning(
+                    at, fmt::format("this host's {0} was read for {1}, too. If it differs there, "
+                                    "copy it from {1} and let this line name the copy",
+                                    path, node.name));
+    }
+}
+
 std::string ha_cf_of(const Groups& groups, const Routers& routers, const Site& site,
                      Remarks& remarks) {
     std::string text = fmt::format(hactl::kHeadOfHaCf, "import") + "node";
@@ -121,6 +135,7 @@ Imported import(const Site& site) {
         if (!remarks.has_errors()) report_rest(*node.conf, ledger);
     }
     report_host_lines(site, remarks);
+    report_shared_includes(site, remarks);
     const Groups groups = groups_of(routers, site, remarks);
     if (groups.empty() && !remarks.has_errors())
         remarks.error({.file = site.nodes.front().conf->path},

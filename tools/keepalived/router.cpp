@@ -139,9 +139,9 @@ class RouterReader {
 
         const Statement* const untracked = ledger_.setting(block, "dont_track_primary");
         if (untracked != nullptr)
-            remarks().note(untracked->at,
-                           "dont_track_primary: a group always leaves a node where "
-                           "the interface of its address has no carrier");
+            remarks().warning(untracked->at,
+                              "dont_track_primary: a group always leaves a node where "
+                              "the interface of its address has no carrier");
         if (instance.interface.empty()) {
             instance.interface = has_address ? line.resources[first].interface : default_interface_;
             remarks().warning(conf.at, fmt::format("no interface is named: heartbeats use {}",

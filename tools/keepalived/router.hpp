@@ -33,6 +33,7 @@ struct Check {
     config::Position at;
     double weight = 0;
     bool is_left_out = false;  // its line is a comment
+    bool adds_weight = false;  // keepalived adds the weight to the priority while the check passes
 };
 
 struct Script {

@@ -24,6 +24,22 @@ Check carrier_check(const std::string& interface, const config::Position& at) {
             at};
 }
 
+bool has_setting(const Statement& conf, std::string_view name, std::string_view rest = {}) {
+    return std::ranges::any_of(
+        conf.block, [&](const Statement& one) { return one.name() == name && one.rest() == rest; });
+}
+
+// Returns why keepalived ignores a weighted entry of `place`, or nothing if it counts.
+std::string_view why_weight_is_ignored(const Statement& place, const Block& places) {
+    if (has_setting(place, "priority", "255")) return "with a weight at priority 255";
+    const Statement& first = *places.front();
+    const bool is_in_sync_group = first.name() == "vrrp_sync_group" && &place != &first;
+    if (is_in_sync_group && !has_setting(first, "sync_group_tracking_weight") &&
+        !has_setting(first, "global_tracking"))
+        return "with a weight in a sync group";
+    return {};
+}
+
 }  // namespace
 
 Tracking::Tracking(const Block& top, Scripts& scripts, const Site& site, Ledger& ledger)
@@ -52,7 +68,7 @@ std::vector<Check> Tracking::checks_of(const Block& places, const std::vector<Pl
              {std::pair("track_script", Kind::kScript), std::pair("track_process", Kind::kProcess),
               std::pair("track_file", Kind::kFile)})
             for (const Statement* entry : ledger_.entries(block_of(place->block), keyword))
-                add_tracked(kind, *entry, checks);
+                add_tracked(kind, *entry, *place, places, checks);
 
     // The interface of a group's own address is followed without a line.
     std::set<std::string> followed;
@@ -64,6 +80,8 @@ std::vector<Check> Tracking::checks_of(const Block& places, const std::vector<Pl
             const Weight weight = weight_in(*entry, 1, {});
             Check check = usable(carrier_check(name, entry->at), name, weight.is_reversed);
             check.weight = weight.value;
+            check.adds_weight = weight.value > 0 && !weight.is_reversed &&
+                                why_weight_is_ignored(*place, places).empty();
             if (followed.contains(name)) check.text.clear();
             checks.push_back(std::move(check));
         }
@@ -73,7 +91,8 @@ std::vector<Check> Tracking::checks_of(const Block& places, const std::vector<Pl
     return checks;
 }
 
-void Tracking::add_tracked(Kind kind, const Statement& entry, std::vector<Check>& checks) {
+void Tracking::add_tracked(Kind kind, const Statement& entry, const Statement& place,
+                           const Block& places, std::vector<Check>& checks) {
     const std::string name = ledger_.word(entry, 0);
     const auto found = definitions_.find({kind, name});
     if (found == definitions_.end())
@@ -96,6 +115,17 @@ void Tracking::add_tracked(Kind kind, const Statement& entry, std::vector<Check>
                       : *definition.check;
     check.at = entry.at;
     check.weight = weight.value;
+    std::string_view ignored = weight.value == 0 ? "" : why_weight_is_ignored(place, places);
+    // Both are statements at the top of one tree, in the order in which keepalived reads them.
+    if (kind == Kind::kScript && definition.conf > &place)
+        ignored = "that is defined below its use";
+    if (!ignored.empty())
+        ledger_.remarks().warning(
+            entry.at, fmt::format("keepalived 2 ignores a check {}, but {} now counts: remove its "
+                                  "health line if it is not wanted",
+                                  ignored, name));
+    check.adds_weight =
+        kind != Kind::kFile && weight.value > 0 && !weight.is_reversed && ignored.empty();
     checks.push_back(kind == Kind::kFile ? check : usable(check, name, weight.is_reversed));
 }
 

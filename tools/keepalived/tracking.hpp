@@ -35,7 +35,8 @@ class Tracking {
         Weight weight = {};
     };
 
-    void add_tracked(Kind kind, const Statement& entry, std::vector<Check>& checks);
+    void add_tracked(Kind kind, const Statement& entry, const Statement& place, const Block& places,
+                     std::vector<Check>& checks);
     [[nodiscard]] Weight weight_in(const Statement& statement, std::size_t index, Weight weight);
     [[nodiscard]] Check script_check(const Statement& conf);
     [[nodiscard]] Check process_check(const Statement& conf);

@@ -50,6 +50,42 @@ std::string instance_with(const std::string& more) {
            more + "}\n";
 }
 
+std::string script_of_weight(int weight) {
+    return fmt::format("vrrp_script c {{\n script /bin/ask\n weight {}\n}}\n", weight);
+}
+constexpr const char* kTracksScript = " track_script {\n c\n }\n";
+
+TEST(ImportedChecks, ThoseThatKeepalivedIgnoresGetAWarning) {
+    const std::string script = script_of_weight(-20), instance = instance_with(kTracksScript);
+    for (const auto& [text, why] : std::vector<std::pair<std::string, std::string>>{
+             {instance + script, "that is defined below its use"},
+             {script + instance_with(std::string(" priority 255\n") + kTracksScript),
+              "with a weight at priority 255"},
+             {script + instance + "vrrp_sync_group g {\n group {\n a\n }\n}\n",
+              "with a weight in a sync group"}})
+        EXPECT_THAT(said(import_text(text).remarks),
+                    HasSubstr("warning: keepalived 2 ignores a check " + why));
+    EXPECT_THAT(said(import_text(script + instance).remarks), Not(HasSubstr("ignores a check")));
+}
+
+TEST(ImportedChecks, PositiveWeightsCountForThePreferredNode) {
+    const auto host = [](int priority, int weight) {
+        return script_of_weight(weight) +
+               instance_with(fmt::format(" priority {}\n{}", priority, kTracksScript));
+    };
+    EXPECT_THAT(import_text(host(100, 60), host(110, 20)).haresources, HasSubstr("\nnode1 a = "));
+}
+
+TEST(ImportedIncludes, AFileOfThisHostThatIsReadForThePeerGetsAWarning) {
+    const FindFiles find = [](const std::string& path, const std::string&) {
+        return std::vector<ConfFile>{{path, instance_with("")}};
+    };
+    const ConfTree own = read("include /etc/a.conf\n", find);
+    const ConfTree peer = read_conf({"peer.conf", "include /etc/a.conf\n"}, "node2", find);
+    EXPECT_THAT(said(import({{{"node1", &own}, {"node2", &peer}}, &in_usr_bin, &no_files}).remarks),
+                HasSubstr("peer.conf:1: warning: this host's /etc/a.conf was read for node2, too"));
+}
+
 constexpr const char* kProxies = R"(
 ! a pair of proxies
 vrrp_script proxy {

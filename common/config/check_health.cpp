@@ -162,6 +162,47 @@ std::string virtual_address_warning(const Settings& settings, const HealthCheck&
         address, is_managed ? line_on_owner(check, *group) : suggested_line(local));
 }
 
+// "curl http://10.0.0.5/", "check_tcp -H 10.0.0.5"
+std::string program_address_warning(const Settings& settings, const HealthCheck& check) {
+    if (!check.runs_program() || check.on_owner) return {};
+    const std::vector<std::string> words = split_command(check.target).words;
+    const bool is_client = std::ranges::any_of(
+        std::array{"/curl", "/wget", "/nc", "/ping", "/check_"},
+        [&](const char* name) { return first_program(check.target).contains(name); });
+    if (!is_client) return {};
+    for (const AddressSpec& spec : group_addresses(settings)) {
+        const std::string address = spec.address.to_string();
+        const std::string host = spec.address.is_v4() ? address : "[" + address + "]";
+        const auto asks_it = [&](const std::string& word) {
+            return word == address || word.ends_with("://" + host) ||
+                   word.contains("://" + host + "/") || word.contains("://" + host + ":");
+        };
+        if (std::ranges::any_of(words, asks_it))
+            return fmt::format(
+                "health: {} is a virtual address, so every node asks its owner, all get the same "
+                "answer, and nothing ever moves. Ask 127.0.0.1, or add on=owner",
+                address);
+    }
+    return {};
+}
+
+// Returns a warning if the exit code of this shell command does not depend on the service.
+std::string constant_shell_warning(std::string_view script) {
+    for (const std::string_view end :
+         {"|| true", "|| /bin/true", "|| :", "|| exit 0", "; true", "; exit 0", "| wc -l"})
+        if (script.ends_with(end))
+            return fmt::format(
+                "health: a command that ends with '{0}' can never fail: remove '{0}'", end);
+    const bool greps_ps = (script.starts_with("ps ") || script.contains("/ps ")) &&
+                          std::ranges::count(script, '|') == 1 && script.contains("grep ");
+    const bool lists_arguments =
+        script.contains("aux") || script.contains(" ax") || script.contains(" -ef");
+    if (greps_ps && lists_arguments && !script.contains('['))
+        return "health: grep finds itself in the output of ps, so this check can never fail: write "
+               "'process NAME'";
+    return {};
+}
+
 // Empty: the program's exit code can vary.
 std::string constant_program_warning(const HealthCheck& check) {
     if (!check.runs_program()) return {};
@@ -170,17 +211,47 @@ std::string constant_program_warning(const HealthCheck& check) {
         return word.substr(word.rfind('/') + 1) == name;
     };
     const bool is_nagios = check.kind == CheckKind::kNagios;
+    if (command.words.size() == 3 && command.program().ends_with("sh") && command.words[1] == "-c")
+        return constant_shell_warning(command.words[2]);
     if (!command.needs_shell()) {
         const bool is_false = is_called(command.program(), "false");
         if (!is_false && !is_called(command.program(), "true")) return {};
         return fmt::format("health: {} can never {}: name a program that asks the service",
                            command.program(), is_false && !is_nagios ? "pass" : "fail");
     }
-    for (const std::string_view end :
-         {"|| true", "|| /bin/true", "|| :", "|| exit 0", "; true", "; exit 0"})
-        if (check.target.ends_with(end))
-            return fmt::format(
-                "health: a command that ends with '{0}' can never fail: remove '{0}'", end);
+    return constant_shell_warning(check.target);
+}
+
+std::string misused_program_warning(const HealthCheck& check) {
+    if (!check.runs_program()) return {};
+    const CommandWords command = split_command(check.target);
+    const std::string program = command.program();
+    const std::string name = program.substr(program.rfind('/') + 1);
+    const auto is_one_of = [&](std::initializer_list<std::string_view> names) {
+        return std::ranges::find(names, name) != names.end();
+    };
+    if (check.kind == CheckKind::kNagios &&
+        is_one_of({"pgrep", "pidof", "killall", "grep", "test"}))
+        return fmt::format(
+            "health: {} fails with exit code 1, which is a plugin's warning, so this check can "
+            "never fail: write 'script' for 'nagios'",
+            name);
+    if (check.user.empty() &&
+        is_one_of({"ping", "ping6", "fping", "arping", "check_icmp", "sudo", "su"}))
+        return fmt::format(
+            "health: {} needs privileges, which a check without user= cannot gain: add user=root, "
+            "or user=hacluster",
+            name);
+    if (check.user.empty() && name == "killall")
+        return "health: without user=root, killall fails for the processes of other users: write "
+               "'process NAME'";
+    for (const std::string& word : command.words)
+        for (const std::string_view option : {"interval=", "fall=", "rise=", "user=", "on=owner"})
+            if (word.starts_with(option))
+                return fmt::format(
+                    "health: '{}' is passed to the program. If it is an option of the check, it "
+                    "belongs before the word '{}'",
+                    option, check.kind == CheckKind::kNagios ? "nagios" : "script");
     return {};
 }
 
@@ -248,7 +319,8 @@ void check_health_lines(const Settings& settings, Diagnostics& diagnostics) {
         check_groups_exist(settings, check, diagnostics);
         check_managed_service(settings, check, diagnostics);
         for (const std::string& warning :
-             {virtual_address_warning(settings, check), constant_program_warning(check),
+             {virtual_address_warning(settings, check), program_address_warning(settings, check),
+              constant_program_warning(check), misused_program_warning(check),
               idle_word_warning(check)})
             if (!warning.empty()) diagnostics.warning(check.position, warning);
     }

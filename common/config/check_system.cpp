@@ -21,6 +21,7 @@
 #include "common/config/check_messages.hpp"
 #include "common/config/command_words.hpp"
 #include "common/config/fence_types.hpp"
+#include "common/config/interpreter.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/own_ucast.hpp"
 #include "common/config/rc_scripts.hpp"
@@ -133,6 +134,19 @@ void check_program(std::string_view directive, const std::string& command, const
                               directive, program.substr(0, blank)));
 }
 
+void check_health_interpreter(const HealthCheck& check, Diagnostics& diagnostics) {
+    const std::string program = first_program(check.target);
+    if (!is_executable_file(program) || ::access(program.c_str(), R_OK) != 0) return;
+    const Interpreter interpreter = interpreter_of(program);
+    const bool lacks_first_line =
+        interpreter.is_shell && !split_command(check.target).needs_shell();
+    if (interpreter.problem.empty() && !lacks_first_line) return;
+    diagnostics.warning(
+        check.position,
+        fmt::format("health: {} cannot be run, so this check can never pass: {}", program,
+                    lacks_first_line ? "begin it with the line #!/bin/sh" : interpreter.problem));
+}
+
 void check_health(const Settings& settings, const AgentDirectories& directories,
                   Diagnostics& diagnostics) {
     for (const HealthCheck& check : settings.health) {
@@ -140,8 +154,9 @@ void check_health(const Settings& settings, const AgentDirectories& directories,
         if (!check.user.empty() && !has_user(check.user))
             diagnostics.error(check.position,
                               fmt::format("health: there is no user '{}' here", check.user));
-        if (check.runs_program())
-            check_program("health", check.target, check.position, diagnostics);
+        if (!check.runs_program()) continue;
+        check_program("health", check.target, check.position, diagnostics);
+        check_health_interpreter(check, diagnostics);
     }
 }
 

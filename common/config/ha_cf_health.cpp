@@ -120,11 +120,14 @@ std::string_view wrong_target(const HealthCheck& check) {
         case CheckKind::kTcp:
             return is_endpoint(target) ? "" : "ADDRESS:PORT, such as 127.0.0.1:80";
         case CheckKind::kHttp:
-            return is_url(check) ? "" : "a URL with an address, such as http://127.0.0.1/healthz";
+            return is_url(check) ? ""
+                                 : "a URL of the form http://ADDRESS[:PORT]/PATH, without a user "
+                                   "or further words, such as http://127.0.0.1/healthz";
         case CheckKind::kHttps:
             return is_url(check)
                        ? ""
-                       : "a URL with an address, such as https://127.0.0.1/healthz (the name of "
+                       : "a URL of the form https://ADDRESS[:PORT]/PATH, without a user or further "
+                         "words, such as https://127.0.0.1/healthz (the name of "
                          "the server: host=NAME)";
         case CheckKind::kUnit:
             return is_unit(target) ? "" : "the name of a systemd unit, such as nginx.service";

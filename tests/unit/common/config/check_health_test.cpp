@@ -43,6 +43,24 @@ TEST(HealthLines, OneThatCannotDoItsJobGetsABetterLine) {
     EXPECT_THAT(said_of_health("web tcp 127.0.0.1:8000"), testing::HasSubstr(": note: "));
 }
 
+TEST(HealthLines, ProgramsThatCannotDoTheirJobAreNamed) {
+    for (const auto& [line, said] : std::vector<std::pair<std::string, std::string>>{
+             {"script /bin/ps aux | grep squid", "grep finds itself"},
+             {"script /bin/pgrep squid | wc -l", "never fail"},
+             {"script /bin/sh -c 'pgrep squid || true'", "never fail"},
+             {"nagios /bin/pgrep squid", "never fail"},
+             {"script /bin/ping -c1 10.0.0.1", "needs privileges"},
+             {"script /bin/killall -0 squid", "without user=root"},
+             {"script /bin/curl http://10.0.0.6/", "is a virtual address"},
+             {"nagios /lib/check_tcp -H 10.0.0.6", "is a virtual address"},
+             {"script /bin/ask fall=10", "'fall=' is passed to the program"}})
+        EXPECT_THAT(said_of_health("proxy " + line), testing::HasSubstr(said));
+    for (const char* line :
+         {"script /bin/ps aux | grep [s]quid", "user=root script /bin/ping -c1 10.0.0.1",
+          "script /bin/curl http://10.0.0.60/"})
+        EXPECT_EQ(said_of_health(std::string("proxy ") + line), "");
+}
+
 TEST(HealthLines, GoodOnesGetNoWord) {
     for (const char* line :
          {"web on=owner http http://10.0.0.5/", "web on=owner unit nginx", "web file /srv2/ready",

@@ -99,6 +99,7 @@ daemon_sources += files(
   'hb-resource/groups/mount_watch.cpp', 'hb-resource/groups/release_all.cpp',
   'hb-resource/groups/script_agent.cpp', 'hb-resource/groups/started_here.cpp',
   'hb-resource/groups/routing_watch.cpp', 'hb-resource/groups/unit_agent.cpp',
+  'hb-resource/groups/restarts_file.cpp',
   'hb-resource/kinds/address.cpp', 'hb-resource/kinds/file_system.cpp',
   'hb-resource/kinds/host_services.cpp', 'hb-resource/kinds/resource_kind.cpp',
   'hb-resource/kinds/route.cpp', 'hb-resource/kinds/service.cpp', 'hb-resource/kinds/source.cpp',

@@ -35,6 +35,10 @@ TEST_F(FileSystem, is_mounted_on_one_node_kept_and_moved) {
     cluster().wait_settled();
     EXPECT_TRUE(is_mounted(1));
 
+    EXPECT_EQ(node(1).run({"umount", "/run/srv"}).exit_code, 0);
+    cluster().wait_log(1, "restarting it in place (2 of 3)");  // the successor knows of the first
+    cluster().wait("it is put back again", [&] { return is_mounted(1); });
+
     cluster().wait("hb-resource is back and takes the wish",
                    [&] { return cluster().hactl(1, {"standby"}).exit_code == 0; });
     cluster().wait("it has moved", [&] { return is_mounted(2) && !is_mounted(1); });

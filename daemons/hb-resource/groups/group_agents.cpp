@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "common/base/assert.hpp"
+#include "common/base/fingerprint.hpp"
 
 namespace hb::resource {
 
@@ -23,6 +24,10 @@ std::vector<std::string> words_of(const config::Group& group) {
     for (const config::Resource& resource : group.resources)
         words.push_back(resource.word);
     return words;
+}
+
+std::uint64_t restart_key(const GroupName& group, const std::string& word) {
+    return fingerprint64(group + "\n" + word);
 }
 
 }  // namespace
@@ -56,6 +61,7 @@ void GroupAgents::start(const GroupName& group) {
     suspend_copies(group);
     std::vector<RunnerAction> actions;
     groups_.at(group).runner->start(clock_.now(), actions);
+    if (!kept_restarts_.empty()) note_restarts();
     carry_out(actions);
 }
 
@@ -94,6 +100,28 @@ void GroupAgents::leave_alone(const GroupName& group, bool on) {
 
 void GroupAgents::forget_restarts(const GroupName& group) {
     groups_.at(group).runner->forget_restarts();
+    note_restarts();
+}
+
+void GroupAgents::note_restarts() {
+    Restarts all;
+    for (const auto& [name, group] : groups_)
+        for (std::size_t i = 0; i < group.words.size(); i++)
+            for (const MonoTime at : group.runner->restart_times(i))
+                all.emplace(restart_key(name, group.words[i]), at);
+    if (all == kept_restarts_) return;
+    kept_restarts_ = std::move(all);
+    keep_restarts(kept_restarts_);
+}
+
+void GroupAgents::recall_restarts(Restarts all) {
+    kept_restarts_ = std::move(all);
+    if (kept_restarts_.empty()) return;
+    for (const auto& [name, group] : groups_)
+        for (std::size_t i = 0; i < group.words.size(); i++)
+            for (auto [one, end] = kept_restarts_.equal_range(restart_key(name, group.words[i]));
+                 one != end; ++one)
+                group.runner->recall_restart(i, one->second);
 }
 
 void GroupAgents::look(const GroupName& group, std::size_t resource) {
@@ -269,6 +297,9 @@ void GroupAgents::carry_out(std::vector<RunnerAction>& actions, bool of_copies) 
                 keep_running(done->group);
             results_.emplace_back(*done);
         } else if (const auto* trouble = std::get_if<GroupTrouble>(&action)) {
+            if (trouble->kind == TroubleKind::kRestarting ||
+                trouble->kind == TroubleKind::kRestarted)
+                note_restarts();
             results_.emplace_back(*trouble);
         } else if (const auto* cancelled = std::get_if<CancelOperation>(&action)) {
             call_off(*cancelled, of_copies);

@@ -102,6 +102,12 @@ class GroupAgents {
     // The group runs: from now on, notice when another program removes one of its resources.
     virtual void keep_running(const GroupName& /*group*/) {}
 
+    // The times of restarts in place, by a fingerprint of group and resource. The next hb-resource
+    // gets them back, so that its start does not give a failing service further tries.
+    using Restarts = std::multimap<std::uint64_t, MonoTime>;
+    virtual void keep_restarts(const Restarts& /*all*/) {}
+    void recall_restarts(Restarts all);
+
     void answer(OperationDone done);
     // Something may have happened to that resource.
     void look(const GroupName& group, std::size_t resource);
@@ -144,6 +150,7 @@ class GroupAgents {
     [[nodiscard]] std::vector<GroupDone> next_results();
     void note_checks(const config::Settings& settings);
     void tell_runs();
+    void note_restarts();
     void wake_runners() noexcept;
     void arm_timer();
 
@@ -157,6 +164,7 @@ class GroupAgents {
     MonoTime told_at_ = kNever;
     std::set<GroupName> checked_;  // by a health check with `on=owner`
     ipc::GroupRuns told_runs_;
+    Restarts kept_restarts_;
     runtime::Timer work_;
     runtime::Timer tell_timer_;
     runtime::Timer runner_timer_;

@@ -91,6 +91,13 @@ class GroupMonitor {
     [[nodiscard]] bool may_restart(std::size_t resource, MonoTime now);
     [[nodiscard]] std::size_t restarts(std::size_t resource) const;
     void forget_restarts();
+    // These two carry the count from one hb-resource to the next.
+    [[nodiscard]] const std::deque<MonoTime>& restart_times(std::size_t resource) const {
+        return resources_.at(resource).restarts;
+    }
+    void recall_restart(std::size_t resource, MonoTime at) {
+        resources_.at(resource).restarts.push_back(at);
+    }
 
   private:
     enum class Stage : std::uint8_t {

@@ -170,6 +170,12 @@ class GroupRunner {
     void complete(MonoTime now, std::vector<RunnerAction>& out);
     // Earlier restarts in place count no more.
     void forget_restarts() { monitor_.forget_restarts(); }
+    [[nodiscard]] const std::deque<MonoTime>& restart_times(std::size_t resource) const {
+        return monitor_.restart_times(resource);
+    }
+    void recall_restart(std::size_t resource, MonoTime at) {
+        monitor_.recall_restart(resource, at);
+    }
     [[nodiscard]] MonoTime next_deadline() const;  // kForever: none
     [[nodiscard]] bool idle() const { return phase_ == Phase::kIdle; }
     // Nothing of the group is here, as the last stop or ask has shown.

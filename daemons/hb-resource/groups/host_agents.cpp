@@ -5,6 +5,7 @@
 
 #include "common/config/script_environment.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "daemons/hb-resource/groups/restarts_file.hpp"
 
 namespace hb::resource {
 
@@ -46,6 +47,7 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
       ping_ways_(settings.pings),
       places_timer_(loop, [this]() noexcept { look_at_places(); }) {
     begin(settings, spec.retired);
+    if (!spec.run_dir.empty()) recall_restarts(read_restarts(spec.run_dir));
 }
 
 Result<std::unique_ptr<HostAgents>> HostAgents::open(runtime::EventLoop& loop,
@@ -130,6 +132,10 @@ void HostAgents::keep_running(const GroupName& group) {
     const auto& resources = groups_.at(group).resources;
     for (std::size_t i = 0; i < resources.size(); i++)
         follow(resources[i]->keep_running(), group, i);
+}
+
+void HostAgents::keep_restarts(const Restarts& all) {
+    if (!spec_.run_dir.empty()) write_restarts(spec_.run_dir, all);
 }
 
 // ---- changes of the host

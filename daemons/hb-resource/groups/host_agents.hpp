@@ -59,6 +59,7 @@ class HostAgents final : public GroupAgents {
     void keep_running(const GroupName& group) override;
     void run(std::uint64_t id, const RunOperation& operation) override;
     void cancel(std::uint64_t id) override { host_.cancel(id); }
+    void keep_restarts(const Restarts& all) override;
     [[nodiscard]] Result<void> watch_host();
     void notice(const HostChange& change) noexcept;
     void follow(ResourceKind::Concern concern, const GroupName& group, std::size_t resource);

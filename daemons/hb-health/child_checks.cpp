@@ -77,7 +77,9 @@ class ChildChecks::Child final : public RunningCheck {
         begin();
     }
     ~Child() override {
-        if (process_ && process_->pid() > 0) all_.linger(line_, process_->pid());
+        if (!process_ || process_->pid() <= 0) return;
+        kill_descendants(process_->pid());
+        all_.linger(line_, process_->pid());
     }
     Child(const Child&) = delete;
     Child& operator=(const Child&) = delete;

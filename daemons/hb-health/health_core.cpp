@@ -79,6 +79,10 @@ void HealthCore::recall(std::vector<ipc::CheckMemory> memory) {
             is_recalled[i] = true;
             found->line = kept.line;
             kept = std::move(*found);
+            // Failures that count towards `fall` stay an interval apart.
+            if (kept.against > 0 && kept.counted_at != kNever)
+                states_[i].due =
+                    std::max(states_[i].due, kept.counted_at + settings_.checks[i].line.interval);
             memory.erase(found);
         }
 }
@@ -94,7 +98,7 @@ void HealthCore::handle(const HealthInput& input, MonoTime now, std::vector<Heal
         return;
     }
     if (const auto* change = std::get_if<GroupsChange>(&input)) {
-        settings_ = change->to;
+        settings_.checks = change->to.checks;
         told_ = of_groups();
     }
     out.emplace_back(told_);
@@ -159,8 +163,9 @@ bool HealthCore::judge(const CheckDone& m, MonoTime now, std::vector<HealthActio
     const bool fails = !m.result.problem.empty();
     const MonoTime delay_from = line.on_owner ? kept.delay_from : settings_.suite_began;
     if (fails && !kept.answered && now < delay_from + line.delay) {
+        const bool is_news = !kept.is_awaited;
         await(m.check, kept.said, out);
-        return false;
+        return is_news;
     }
     const bool says_more = fails && kept.problem != kept.said;
     if (fails) kept.problem = kept.said;
@@ -170,9 +175,14 @@ bool HealthCore::judge(const CheckDone& m, MonoTime now, std::vector<HealthActio
         reworded_ = now;
         return true;
     }
+    kept.counted_at = states_[m.check].began;
     const bool is_first = !kept.answered;
-    const bool decides_alone = is_first && !(fails && line.on_owner);
-    if (!decides_alone && ++kept.against < (fails ? line.fall : line.rise)) return false;
+    const bool decides_alone = is_first && !(fails && (line.on_owner || settings_.reloaded));
+    const bool is_too_soon =
+        is_first && settings_.reloaded && now < *settings_.reloaded + kPeersReload;
+    if (!decides_alone &&
+        (++kept.against < (fails ? line.fall : line.rise) || (is_too_soon && !line.on_owner)))
+        return is_first && kept.against == 1;  // `hactl health` shows why there is no verdict yet
     kept.against = 0;
     kept.answered = true;
     kept.fails = fails;
@@ -268,7 +278,7 @@ ipc::GroupsHealth HealthCore::of_groups() const {
     for (std::size_t i = 0; i < states_.size(); ++i) {
         const ipc::CheckMemory& kept = states_[i].kept;
         const HealthSettings::Check& check = settings_.checks[i];
-        if (!kept.answered && !check.line.on_owner)
+        if (!kept.answered && !kept.idle)
             unchecked.insert(check.groups.begin(), check.groups.end());
         if (!kept.fails || kept.idle || check.groups.empty()) continue;
         std::string why = fmt::format("{}: {}", to_string(check.line), kept.problem);

@@ -2,6 +2,9 @@
 // result decides at once; after that `fall` failures in a row, or `rise` successes. Until a check
 // has passed once, a failure within its `delay` is no result.
 //
+// A line that a reload has added or changed takes `fall` failures from the beginning, and at least
+// kPeersReload. Otherwise a mistyped line would move the group to a peer that has not read it yet.
+//
 // A check with `on=owner` is made only while its group runs here, and is reset at each start.
 // It always takes `fall` failures, because they restart a service.
 //
@@ -10,6 +13,7 @@
 
 #include <cstddef>
 #include <map>
+#include <optional>
 #include <string>
 #include <variant>
 #include <vector>
@@ -36,6 +40,7 @@ struct HealthSettings {
     };
     std::vector<Check> checks;
     MonoTime suite_began{};
+    std::optional<MonoTime> reloaded = {};  // this process began then, later than the suite
 };
 
 // ---- inputs
@@ -45,8 +50,8 @@ struct CheckDone {         // once for each RunCheck
     std::size_t check = 0;
     CheckResult result;
 };
-struct GroupsChange {  // by a reload; the checks are the same
-    HealthSettings to;
+struct GroupsChange {   // by a reload; the checks are the same
+    HealthSettings to;  // only its checks count
 };
 using HealthInput =
     std::variant<ResourceHere, MembershipHere, CheckDone, GroupsChange, ipc::GroupRuns>;
@@ -74,6 +79,8 @@ using HealthAction =
 
 class HealthCore {
   public:
+    static constexpr Duration kPeersReload = 2s;
+
     // `memory`: the state that an earlier hb-health has left.
     HealthCore(HealthSettings settings, MonoTime now,
                const std::vector<ipc::CheckMemory>& memory = {});

@@ -14,8 +14,13 @@ namespace hb::health {
 
 namespace {
 
-HealthSettings health_settings(const config::Settings& settings, MonoTime suite_began) {
-    HealthSettings result{.checks = {}, .suite_began = suite_began};
+// hb-master starts its daemons within this time. A reload that changes a line replaces hb-health.
+constexpr Duration kSuiteStarts = 1s;
+
+HealthSettings health_settings(const ipc::Setup& setup, MonoTime now) {
+    const config::Settings& settings = setup.settings;
+    HealthSettings result{.checks = {}, .suite_began = now - setup.suite_age};
+    if (setup.suite_age > kSuiteStarts) result.reloaded = now;
     for (const config::HealthCheck& check : settings.health)
         result.checks.push_back(
             {check, settings.groups_of(check), config::managed_resource_of(settings, check)});
@@ -35,16 +40,14 @@ std::string name_of(const config::HealthCheck& check) {
 
 HealthDaemon::HealthDaemon(skeleton::Host& host, const ipc::Setup& setup,
                            std::unique_ptr<Checks> checks)
-    : Shell(host, health_settings(setup.settings, host.now() - setup.suite_age), host.now(),
-            setup.checks),
+    : Shell(host, health_settings(setup, host.now()), host.now(), setup.checks),
       setup_(setup),
-      suite_began_(host.now() - setup.suite_age),
       checks_(std::move(checks)) {}
 
 // With other checks this process is replaced, and not told.
 void HealthDaemon::adopt_settings(const ipc::Setup& before) noexcept {
     if (before.settings.groups != setup_.settings.groups)
-        handle(GroupsChange{health_settings(setup_.settings, suite_began_)});
+        handle(GroupsChange{health_settings(setup_, host_.now())});
 }
 
 ChecksTopic HealthDaemon::topic_of(const ChecksSay& say) const {

@@ -35,7 +35,6 @@ class HealthDaemon final : public skeleton::Shell<HealthCore, HealthInput, Healt
     [[nodiscard]] ChecksTopic topic_of(const ChecksSay& say) const;
 
     const ipc::Setup& setup_;
-    MonoTime suite_began_;
     std::unique_ptr<Checks> checks_;
 };
 

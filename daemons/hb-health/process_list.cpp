@@ -4,7 +4,10 @@
 #include <unistd.h>
 
 #include <array>
+#include <csignal>
 #include <filesystem>
+#include <ranges>
+#include <vector>
 
 #include "common/base/text.hpp"
 #include "common/runtime/unique_fd.hpp"
@@ -42,6 +45,27 @@ bool process_runs(const std::string& name) {
         if (pid && *pid != ::getpid() && is_process_of(at->path(), name)) return true;
     }
     return false;
+}
+
+void kill_descendants(pid_t pid) {
+    std::vector<pid_t> family = {pid};
+    // Each is stopped before its children are listed, so that it can neither fork nor reap them.
+    for (std::size_t i = 0; i < family.size(); ++i) {
+        if (::kill(family[i], SIGSTOP) != 0) continue;
+        std::error_code error;
+        const std::filesystem::directory_iterator end;
+        for (std::filesystem::directory_iterator task(
+                 "/proc/" + std::to_string(family[i]) + "/task", error);
+             task != end; task.increment(error)) {
+            const std::string children = head_of_file(task->path() / "children");
+            // Each number is followed by a blank, unless the list was cut off.
+            for (std::string_view left = children; left.contains(' ');)
+                if (const auto child = whole_number<pid_t>(take_until(left, ' ')))
+                    family.push_back(*child);
+        }
+    }
+    for (const pid_t member : family | std::views::reverse)
+        ::kill(member, SIGKILL);
 }
 
 bool hides_processes() {

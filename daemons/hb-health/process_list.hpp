@@ -2,6 +2,8 @@
 // a child.
 #pragma once
 
+#include <sys/types.h>
+
 #include <string>
 
 namespace hb::health {
@@ -9,5 +11,9 @@ namespace hb::health {
 [[nodiscard]] bool process_runs(const std::string& name);
 // Whether /proc keeps the processes of other users from this one (hidepid).
 [[nodiscard]] bool hides_processes();
+
+// Kills a child of this process with its descendants, also those that have left its process group,
+// as the commands of timeout(1) and su(1) do.
+void kill_descendants(pid_t pid);
 
 }  // namespace hb::health

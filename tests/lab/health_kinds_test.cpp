@@ -98,6 +98,18 @@ TEST_F(HealthKinds, a_file_on_a_hanging_mount_fails_at_its_timeout) {
     cluster().wait_owner(2);
 }
 
+TEST_F(HealthKinds, a_timeout_kills_what_has_left_the_process_group) {
+    prepare({"health all interval=500ms script /run/ask"});
+    cluster().write_script("/run/ask",
+                           "#!/bin/sh\n[ ! -e /run/hang ] || timeout 100 setsid -w sleep 101\n");
+    start_cluster();
+    node(1).write_file("/run/hang", "");
+    says(1, "fails: no answer in time");
+    node(1).remove_file("/run/hang");
+    says(1, "passes again");
+    cluster().wait("no sleep is left", [&] { return !node(1).pid_of("sleep"); });
+}
+
 constexpr const char* kShop = R"(#!/bin/sh
 case $1 in
     start) touch /run/shop; [ -e /run/broken ] || touch /run/answers ;;

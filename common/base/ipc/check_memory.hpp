@@ -15,10 +15,11 @@ struct CheckMemory {
     std::uint64_t question = 0;  // fingerprint of the line without its times, counts and names
     bool answered = false;       // it has a verdict
     bool fails = false;
-    std::uint32_t against = 0;   // results in a row that contradict the verdict
-    std::uint32_t not_made = 0;  // times in a row, counted up to `fall`
-    bool is_awaited = false;     // the log has said that it fails within its delay
-    MonoTime since = kNever;     // the time of the verdict
+    std::uint32_t against = 0;     // results in a row that contradict the verdict
+    MonoTime counted_at = kNever;  // the beginning of the newest of those checks
+    std::uint32_t not_made = 0;    // times in a row, counted up to `fall`
+    bool is_awaited = false;       // the log has said that it fails within its delay
+    MonoTime since = kNever;       // the time of the verdict
     Duration took{};
     std::string problem;  // of the newest failure
     std::string said;
@@ -30,9 +31,9 @@ struct CheckMemory {
     MonoTime run = kNever;         // as in GroupRun
     MonoTime delay_from = kNever;  // the end of the group's start
     HB_FIELDS(CheckMemory, HB_F(line), HB_F(question), HB_F(answered), HB_F(fails), HB_F(against),
-              HB_F(not_made), HB_F(is_awaited), HB_F(since, OrNever{}), HB_F(took), HB_F(problem),
-              HB_F(said), HB_F(stale), HB_F(waits_since, OrNever{}), HB_F(idle),
-              HB_F(run, OrNever{}), HB_F(delay_from, OrNever{}))
+              HB_F(counted_at, OrNever{}), HB_F(not_made), HB_F(is_awaited), HB_F(since, OrNever{}),
+              HB_F(took), HB_F(problem), HB_F(said), HB_F(stale), HB_F(waits_since, OrNever{}),
+              HB_F(idle), HB_F(run, OrNever{}), HB_F(delay_from, OrNever{}))
 };
 
 }  // namespace hb::ipc

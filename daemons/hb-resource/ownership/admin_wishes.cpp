@@ -33,11 +33,15 @@ std::string number_of_groups(std::size_t n) {
 
 // ---- health checks
 
-// Why a check of the group fails on that node of the view; empty: none does.
-std::string AdminWishes::illness_on(NodeId node, const Group& g) const {
-    if (node == known_.s.self) return connectivity_.illness(g);
-    const GroupReport* const said = known_.said_by(node, g.settings.name);
-    return said == nullptr ? std::string() : said->ill;
+// Returns the end of a sentence if a check of the group fails on that node or has no result there.
+std::string AdminWishes::doubt_on(NodeId node, const Group& g) const {
+    const bool is_self = node == known_.s.self;
+    const GroupReport* const said = is_self ? nullptr : known_.said_by(node, g.settings.name);
+    if (!is_self && said == nullptr) return {};
+    if (const std::string ill = is_self ? connectivity_.illness(g) : said->ill; !ill.empty())
+        return fmt::format("one fails ({})", ill);
+    return (is_self ? connectivity_.is_unchecked(g) : said->unchecked) ? "one has no result yet"
+                                                                       : "";
 }
 
 // The nodes among which the request lets the group choose.
@@ -56,18 +60,18 @@ bool AdminWishes::refuses_for_health(const ipc::AdminRequest& r) {
     if (r.force) return false;
     for (const auto& [name, g] : known_.groups) {
         if (!known_.in_scope(g, r) || g.maintenance.on || !g.row() ||
-            !illness_on(g.row()->owner, g).empty())
+            !doubt_on(g.row()->owner, g).empty())
             continue;
         const std::vector<NodeId> nodes = destinations(r, g);
-        const auto is_ill = [&](NodeId node) {
-            return known_.in_view(node) && !illness_on(node, g).empty();
+        const auto is_doubtful = [&](NodeId node) {
+            return known_.in_view(node) && !doubt_on(node, g).empty();
         };
-        if (nodes.empty() || !std::ranges::all_of(nodes, is_ill)) continue;
+        if (nodes.empty() || !std::ranges::all_of(nodes, is_doubtful)) continue;
         outbox_.answer(r, false,
                        fmt::format("{} would leave a node where its health checks pass for {}, "
-                                   "where one fails ({}); --force moves it all the same",
+                                   "where {}; --force moves it all the same",
                                    g.settings.shown(), known_.name_of(nodes.front()),
-                                   illness_on(nodes.front(), g)));
+                                   doubt_on(nodes.front(), g)));
         return true;
     }
     return false;

@@ -47,7 +47,7 @@ class AdminWishes {
     [[nodiscard]] bool is_in_view(const ipc::AdminRequest& r);
     [[nodiscard]] std::string refusal_of(const Group& g, const Report& there) const;
     [[nodiscard]] bool can_have(NodeId node, const Group& g) const;
-    [[nodiscard]] std::string illness_on(NodeId node, const Group& g) const;
+    [[nodiscard]] std::string doubt_on(NodeId node, const Group& g) const;
     [[nodiscard]] std::vector<NodeId> destinations(const ipc::AdminRequest& r,
                                                    const Group& g) const;
     void drop_takeover(const Group& g, MonoTime now);

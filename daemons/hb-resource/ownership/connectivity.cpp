@@ -202,6 +202,8 @@ void Connectivity::note_wanted(const Group& g, const Connection& owner_has) {
         wish.reset();
     else if (owner_has.opinion && !wish->reached)
         wish->reached = owner_has.reached;
+    // The admin accepted the fault that the node had then. A later one is a reason to move.
+    if (wish && !owner_has.blind) wish->no_carrier = false;
     reach_[g].wanted(*g.reach.wanted_at(), wish);
 }
 

@@ -40,11 +40,15 @@ const Candidate* pick(const PlacementInput& in, Predicate qualifies) {
 }
 
 // The owner of a group that no node has: of the best connected nodes the preferred one, else the
-// one with the fewest groups, else the lowest rank.
+// one with the fewest groups, else the lowest rank. A node whose health checks have no result yet
+// comes last, except for the first row of its own group: nodes that boot together get their results
+// in any order.
 const Candidate* pick_free(const PlacementInput& in) {
     const auto may = [&](const Candidate& c) {
+        const bool comes_last = c.connection.unchecked && (in.row || c.node != in.preferred);
         return can_get(c) && std::ranges::none_of(in.members, [&](const Candidate& other) {
-                   return can_get(other) && better_connected(other.connection, c.connection);
+                   return can_get(other) && (better_connected(other.connection, c.connection) ||
+                                             (comes_last && !other.connection.blind));
                });
     };
     if (const Candidate* p = find(in, in.preferred); p != nullptr && may(*p)) return p;

@@ -154,8 +154,8 @@ TEST_F(HealthCoreTest, AfterAReloadTheChecksAreOfTheNewGroups) {
 // One check with its hb-master and its neighbours. Each result comes one interval after the last.
 class CheckLives : public testing::Test {
   protected:
-    void start_daemon() {
-        core_.emplace(HealthSettings{{{line_, {"web"}}}, kBegin}, now_, memory_);
+    void start_daemon(std::optional<MonoTime> reloaded = {}) {
+        core_.emplace(HealthSettings{{{line_, {"web"}}}, kBegin, reloaded}, now_, memory_);
         tell(MembershipHere{});
         tell(ResourceHere{});
     }
@@ -224,6 +224,34 @@ TEST_F(CheckLives, ASuccessorGoesOnWithVerdictCountAndDelay) {
     EXPECT_EQ(groups_, kUnchecked);
 }
 
+TEST_F(CheckLives, ALineThatAReloadAddsNeedsAllItsFailuresAndSomeTime) {
+    start_daemon(now_);
+    results(2, refused_);
+    EXPECT_EQ(groups_, kUnchecked);
+    results(1, refused_);
+    EXPECT_EQ(groups_, kIll);
+
+    memory_.clear();
+    line_.fall = 1;
+    line_.interval = 500ms;
+    start_daemon(now_);
+    results(3, refused_);
+    EXPECT_EQ(groups_, kUnchecked) << "the peer may not have the line yet";
+    results(1, refused_);
+    EXPECT_EQ(groups_, kIll);
+}
+
+TEST_F(CheckLives, ASuccessorDoesNotCountAFailureEarly) {
+    line_.interval = 30s;
+    start_daemon();
+    results(1, passes_);
+    results(1, refused_);
+    const MonoTime next = now_ + 30s;
+    now_ += 1s;
+    start_daemon();
+    EXPECT_EQ(core_->next_deadline(), next);
+}
+
 TEST_F(CheckLives, OneThatCannotBeMadeGoesStaleAndMovesNothing) {
     start_daemon();
     results(1, passes_);
@@ -258,14 +286,16 @@ TEST_F(CheckLives, OnTheOwnerItIsMadeOnlyWhileTheGroupRuns) {
     EXPECT_TRUE(shown_.idle && shown_.stale.empty());
     const MonoTime run = group_runs();
     results(4, refused_);
-    EXPECT_EQ(groups_, kWell) << "two within the delay, and two of three";
+    EXPECT_EQ(groups_, kUnchecked) << "two within the delay, and two of three";
+    EXPECT_EQ(shown_.said, "refused");
     results(1, refused_);
     EXPECT_EQ(groups_, (ipc::GroupsHealth{.failed = {{"web", run, "tcp 127.0.0.1:80: refused"}}}));
     tell(ipc::GroupRuns{});
+    EXPECT_EQ(groups_, kWell);
     EXPECT_FALSE(tick());
     group_runs();
     results(4, refused_);
-    EXPECT_EQ(groups_, kWell) << "the delay begins again with a restart";
+    EXPECT_EQ(groups_, kUnchecked) << "the delay begins again with a restart";
 }
 
 TEST_F(CheckLives, AResultFromBeforeARestartOfTheGroupDoesNotCount) {

@@ -294,6 +294,29 @@ TEST(OwnershipReach, WhereItWasWantedItStaysUntilThatNodeIsWorseOff) {
     EXPECT_EQ(owner(a), kA);
 }
 
+TEST(OwnershipReach, AForcedMoveAcceptsAFailingCheckOnlyUntilItsRepair) {
+    Scene a = running(false);
+    const ipc::GroupsHealth ill{{{"g", "refused"}}, {}};
+    a.tell(ill);
+    a.kernel_says(GroupAnswer::kStopped);
+    pass(a, 10s, GroupState::kRunning);
+    const ipc::AdminRequest takeover{.kind = ipc::RequestKind::kTakeover,
+                                     .scope = ipc::Scope::kGroup};
+    for (const ipc::GroupsHealth& doubt : {ipc::GroupsHealth{{}, {"g"}}, ill}) {
+        a.tell(doubt);
+        a.ask(takeover);
+        EXPECT_EQ(owner(a), kB) << "refused without --force";
+    }
+    ipc::AdminRequest forced = takeover;
+    forced.force = true;
+    a.ask(forced);
+    pass(a, 10s);
+    EXPECT_EQ(owner(a), kA);
+    a.tell(ipc::GroupsHealth{});
+    a.tell(ill);
+    EXPECT_EQ(owner(a), kB);
+}
+
 // g is at b, by request, where it reaches less; a coordinates.
 Scene wanted_at_b() {
     Scene a = running();

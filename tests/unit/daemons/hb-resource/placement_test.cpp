@@ -15,7 +15,7 @@ Candidate node(NodeId n, GroupState state = GroupState::kStopped, std::uint64_t 
     c.bar = bar;
     return c;
 }
-Candidate with(Candidate c, bool Candidate::*flag, bool value = true) {
+Candidate with(Candidate c, bool Candidate::* flag, bool value = true) {
     c.*flag = value;
     return c;
 }
@@ -37,6 +37,17 @@ const Connection kCut{.opinion = true, .no_carrier = true, .blind = true},
 Candidate better(Candidate c) {
     c.better_reach = CauseKind::kPingNodes;
     return c;
+}
+
+TEST(Placement, ANodeWithoutHealthResultsComesLastExceptAtTheFirstStart) {
+    const Connection unchecked{.unchecked = true, .blind = true};
+    PlacementInput in{.preferred = kA, .members = {sees(node(kA), unchecked), node(kB), node(kC)}};
+    EXPECT_EQ(choose(in, {})->owner, kA);
+    in.row = Row{.owner = kC};
+    in.members[2].standby = true;
+    EXPECT_EQ(choose(in, {})->owner, kB);
+    in.members[1].connection = unchecked;
+    EXPECT_EQ(choose(in, {})->owner, kA);
 }
 
 constexpr int kStays = -1;

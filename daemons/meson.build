@@ -39,6 +39,7 @@ core_sources += files(
   'hb-resource/ownership/contact.cpp', 'hb-resource/ownership/failed_starts.cpp',
   'hb-resource/ownership/fencing.cpp', 'hb-resource/ownership/gate.cpp',
   'hb-resource/ownership/group.cpp', 'hb-resource/ownership/group_reach.cpp',
+  'hb-resource/ownership/group_list.cpp', 'hb-resource/ownership/promise.cpp',
   'hb-resource/ownership/leaving.cpp', 'hb-resource/ownership/maintenance_rules.cpp',
   'hb-resource/ownership/outbox.cpp', 'hb-resource/ownership/owner_table.cpp',
   'hb-resource/ownership/ownership_core.cpp', 'hb-resource/ownership/ownership_inputs.cpp',
@@ -98,6 +99,10 @@ daemon_sources += files(
   'hb-resource/groups/mount_watch.cpp', 'hb-resource/groups/release_all.cpp',
   'hb-resource/groups/script_agent.cpp', 'hb-resource/groups/started_here.cpp',
   'hb-resource/groups/routing_watch.cpp', 'hb-resource/groups/unit_agent.cpp',
+  'hb-resource/groups/restarts_file.cpp',
+  'hb-resource/kinds/address.cpp', 'hb-resource/kinds/file_system.cpp',
+  'hb-resource/kinds/host_services.cpp', 'hb-resource/kinds/resource_kind.cpp',
+  'hb-resource/kinds/route.cpp', 'hb-resource/kinds/service.cpp', 'hb-resource/kinds/source.cpp',
   'hb-resource/ownership/memory_file.cpp',
   'hb-ipfail/main.cpp',
   'hb-fence/agent_rules.cpp', 'hb-fence/fence_agents.cpp', 'hb-fence/main.cpp',
@@ -130,12 +135,12 @@ common_deps = [fmt_dep, dependency('libsodium'), dependency('nettle'), dependenc
 in_sections = ['-ffunction-sections', '-fdata-sections']
 only_used = ['-Wl,--gc-sections']
 core_lib = static_library('hb_core', core_sources, cpp_pch: pch, include_directories: root_inc,
-  cpp_args: in_sections, dependencies: [common_deps, pch_dep], override_options: core_options)
+  cpp_args: in_sections, dependencies: common_deps, override_options: core_options)
 common_lib = static_library('hb_common', common_sources, cpp_pch: pch, include_directories: root_inc,
   cpp_args: in_sections, dependencies: [common_deps, fuzzed_dep])
 common_dep = declare_dependency(link_with: [common_lib, proto_lib, pb_lib],
   include_directories: root_inc, dependencies: [common_deps, protobuf_dep])
-core_dep = declare_dependency(link_with: core_lib, dependencies: [common_dep, pch_dep])
+core_dep = declare_dependency(link_with: core_lib, dependencies: common_dep)
 cares_dep = dependency('libcares')
 # Apart from the other cores, which would come along into the program file hb-health.
 health_lib = static_library('hb_health_core', 'hb-health/answers.cpp', 'hb-health/dns_verdict.cpp',
@@ -159,9 +164,7 @@ daemon_dep = declare_dependency(link_with: daemon_lib, dependencies: daemon_deps
 
 # One program file with the names of all daemons (programs.hpp). In the build directory each name is in
 # its daemon's folder.
-hot_code = meson.current_source_dir() / 'hot_code.ld'
-hb_suite = executable('hb-suite', 'programs.cpp', dependencies: daemon_dep, link_depends: hot_code,
-  link_args: is_optimized and cpp.get_linker_id() == 'ld.bfd' ? ['-Wl,-T,' + hot_code] : [],
+hb_suite = executable('hb-suite', 'programs.cpp', dependencies: daemon_dep,
   install: true, install_dir: libexec_dir)
 link_to = [find_program('ln'), '-sfr', '@INPUT@', '@OUTPUT@']
 subdir('hb-comm')

@@ -8,6 +8,7 @@
 #include "tests/lab/arp_watch.hpp"
 #include "tests/lab/cluster.hpp"
 #include "tests/lab/probe.hpp"
+#include "tests/lab/scenarios.hpp"
 #include "tools/ha-lab/bench_table.hpp"
 
 namespace hb::lab {
@@ -31,6 +32,10 @@ class Bench {
         public_cable("public cable pulled, carrier kept", Carrier::kKept, 1030);
         split_healed();
         many_scripts();
+        // The rows above have the outages of the other scenarios.
+        for (const char* name : {"all-cables", "cables-in-turn", "kill-master", "kill-watchdog",
+                                 "freeze", "rolling-restart", "rolling-change"})
+            scenario(name);
     }
 
   private:
@@ -50,7 +55,7 @@ class Bench {
         if (std::ranges::none_of(rows,
                                  [&](const Measurement* row) { return table_.wanted(row->name); }))
             return;
-        Lab lab({.nodes = config.nodes});
+        Lab lab(table_.lab(config.nodes));
         Cluster cluster(lab, config);
         cluster.run();
         table_.repeat(rows, [&] { cycle(cluster); });
@@ -112,7 +117,7 @@ class Bench {
         ClusterConfig config;
         config.media = {"bcast eth0 eth1"};
         table_.repeat({&row}, [&] {
-            Lab lab;
+            Lab lab(table_.lab());
             Cluster cluster(lab, config);
             cluster.run();
             const std::size_t events = lab.addresses().mark();
@@ -141,7 +146,7 @@ class Bench {
         config.more = {std::string("ping ") + Lab::kRouterAddress,
                        "respawn hacluster /usr/lib/heartbeat/ipfail"};
         table_.repeat({&row}, [&] {
-            Lab lab;
+            Lab lab(table_.lab());
             Cluster cluster(lab, config);
             cluster.run();
             for (unsigned n = 1; n <= 2; ++n)
@@ -161,9 +166,8 @@ class Bench {
         series({&row}, {}, [&](Cluster& cluster) {
             Lab& lab = cluster.lab();
             lab.split({1}, {2});
-            cluster.wait("both have the address", [&] {
-                return lab.addresses().holders(kVip) == std::set<unsigned>{1, 2};
-            });
+            cluster.wait("both have the address",
+                         [&] { return lab.addresses().holders(kVip) == std::set<unsigned>{1, 2}; });
             std::this_thread::sleep_for(1000ms * row.values.size() / table_.runs());
             // It asks nothing: the bridge would flood the answers, and show each node the other.
             ArpWatch arp(lab.client(), {});
@@ -201,7 +205,7 @@ class Bench {
         config.deadtime = "100ms";
         for (unsigned i = 0; i < kGroups; ++i)
             config.groups.push_back({.preferred = 1, .resources = fmt::format("slow::{}", i)});
-        Lab lab;
+        Lab lab(table_.lab());
         Cluster cluster(lab, config);
         cluster.write_script("/etc/ha.d/resource.d/slow", kSlow);
         const auto wait_started = [&](unsigned n, std::size_t mark) {
@@ -230,6 +234,26 @@ class Bench {
         table_.keep(std::move(row));
     }
 
+    // Each outage of the scenario is a row.
+    void scenario(const std::string& name) {
+        Measurement failure{"scenario " + name};
+        if (!table_.wanted(failure.name)) return;
+        std::vector<Measurement> rows;
+        table_.repeat({&failure}, [&] {
+            const std::vector<Narrator::Outage> outages =
+                measure_scenario(name, table_.lab().programs);
+            rows.resize(outages.size());
+            for (std::size_t i = 0; i < outages.size(); ++i) {
+                rows[i].name = fmt::format("{}, outage {}", failure.name, i + 1);
+                rows[i].promise_ms = to_ms(outages[i].promised);
+                rows[i].values.push_back(to_ms(outages[i].measured));
+            }
+        });
+        for (Measurement& row : rows)
+            table_.keep(std::move(row));
+        if (!failure.error.empty()) table_.keep(std::move(failure));
+    }
+
     // The first announcement of the address by the node since then.
     static std::optional<LabTime> announced_by(const ArpWatch& arp, const Node& node,
                                                LabTime since) {
@@ -241,19 +265,26 @@ class Bench {
     BenchTable& table_;
 };
 
-}  // namespace
-
-int run_bench(const BenchOptions& options) {
-    BenchTable table(options);
+BenchTable measure_all(const BenchOptions& options, const std::string& programs) {
+    BenchTable table(options, programs);
     Bench(table).run();
     measure_many_addresses(table);
     measure_many_nodes(table);
     measure_witness(table);
     measure_health(table);
     measure_rest(table);
+    return table;
+}
+
+}  // namespace
+
+int run_bench(const BenchOptions& options) {
+    Lab::check_programs(options.beside);
+    const BenchTable table = measure_all(options, {});
     if (table.empty()) throw LabError("no measurement has such a name");
     table.print();
     table.write_json();
+    if (!options.beside.empty()) table.print_ratios(measure_all(options, options.beside));
     return table.all_kept() ? 0 : 1;
 }
 

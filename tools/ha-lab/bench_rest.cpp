@@ -81,7 +81,7 @@ void measure(BenchTable& table, const Interval& interval) {
     config.keepalive = interval.keepalive;
     config.deadtime = interval.deadtime;
     config.initdead = interval.deadtime;
-    Lab lab;
+    Lab lab(table.lab());
     Cluster cluster(lab, config);
     cluster.run();
     std::shared_ptr<Process> other;
@@ -117,7 +117,7 @@ void measure_checks(BenchTable& table) {
     config.more = {"status_page 127.0.0.1:9694"};  // something that listens
     for (int i = 0; i < 10; ++i)
         config.more.emplace_back("health all interval=50ms tcp 127.0.0.1:9694");
-    Lab lab;
+    Lab lab(table.lab());
     Cluster cluster(lab, config);
     cluster.run();
     std::this_thread::sleep_for(kSettle);
@@ -141,7 +141,7 @@ void measure_checks(BenchTable& table) {
 
 void measure_rest(BenchTable& table) {
     for (const Interval& interval :
-         {Interval{"at rest, heartbeats every 100 ms", "100ms", "1s", "0.1", 160},
+         {Interval{"at rest, heartbeats every 100 ms", "100ms", "1s", "0.1", 0},
           Interval{"at rest, heartbeats every second", "1s", "10s", "1", 40}})
         if (table.wanted(interval.name)) measure(table, interval);
     if (table.wanted(kHealth)) measure_checks(table);

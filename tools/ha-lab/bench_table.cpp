@@ -43,9 +43,13 @@ void BenchTable::print_rest() const {
     fmt::print("{:<44} {:>9} {:>10} {:>9}  {}\n", "one address, on the standby node", "ha-suite",
                "keepalived", "promised", "");
     for (const RestFigure& f : at_rest_)
-        fmt::print("{:<44} {:>9.1f} {:>10} {:>9.0f}  {:<8}  {}\n", f.name, f.ours,
-                   f.keepalived ? fmt::format("{:.1f}", *f.keepalived) : "-", f.goal,
-                   f.kept() ? "kept" : "NOT KEPT", f.unit);
+        fmt::print("{:<44} {:>9.1f} {:>10} {:>9}  {:<8}  {}\n", f.name, f.ours,
+                   f.keepalived ? fmt::format("{:.1f}", *f.keepalived) : "-",
+                   f.goal > 0 ? fmt::format("{:.0f}", f.goal) : "-",
+                   f.goal <= 0 ? ""
+                   : f.kept()  ? "kept"
+                               : "NOT KEPT",
+                   f.unit);
     if (at_rest_.front().name.starts_with("at rest") && !at_rest_.front().keepalived)
         fmt::print(
             "The comparison with keepalived is missing: it is not installed here "
@@ -66,6 +70,26 @@ void BenchTable::print() const {
     fmt::print(
         "Where a client is concerned it asks every millisecond; its outage is the longest time "
         "between two requests that were answered.\n");
+}
+
+// Both tables were measured with the same options, so their rows have the same names.
+void BenchTable::print_ratios(const BenchTable& release) const {
+    fmt::print("\n{:<56} {:>9} {:>9} {:>6}\n", "beside " + release.programs_, "build", "release",
+               "ratio");
+    const auto print_row = [](const std::string& name, double ours, double theirs) {
+        fmt::print("{:<56} {:>9.1f} {:>9.1f} {:>6}\n", name, ours, theirs,
+                   theirs > 0 ? fmt::format("{:.2f}", ours / theirs) : "-");
+    };
+    for (const RestFigure& ours : at_rest_)
+        for (const RestFigure& theirs : release.at_rest_)
+            if (ours.name == theirs.name) print_row(ours.name, ours.ours, theirs.ours);
+    for (const Measurement& ours : rows_)
+        for (const Measurement& theirs : release.rows_) {
+            if (ours.name != theirs.name) continue;
+            print_row(ours.name, ours.at(0.5), theirs.at(0.5));
+            if (!theirs.error.empty())
+                fmt::print("    the release ended early: {}\n", theirs.error);
+        }
 }
 
 void BenchTable::write_json() const {

@@ -22,9 +22,10 @@ const PingReport kBoth{{"router", "dns"}, {}}, kOne{{"dns"}, {}}, kNone{},
 // a coordinates and runs g; both reach everything.
 Scene running(bool failback = true) {
     OwnershipSettings s = settings(kA);
-    s.auto_failback = failback;
-    s.ping_nodes = s.ipfail = true;
-    s.deadping = 2s;
+    if (!failback) s.config.auto_failback = config::AutoFailback::kOff;
+    s.config.pings = {{.name = "router"}};
+    s.config.respawn = {{.is_ipfail = true}};
+    s.config.deadping = 2s;
     Scene a(kA, s);
     a.tell(PingPlaces{});
     a.runs();
@@ -293,6 +294,29 @@ TEST(OwnershipReach, WhereItWasWantedItStaysUntilThatNodeIsWorseOff) {
     EXPECT_EQ(owner(a), kA);
 }
 
+TEST(OwnershipReach, AForcedMoveAcceptsAFailingCheckOnlyUntilItsRepair) {
+    Scene a = running(false);
+    const ipc::GroupsHealth ill{{{"g", "refused"}}, {}};
+    a.tell(ill);
+    a.kernel_says(GroupAnswer::kStopped);
+    pass(a, 10s, GroupState::kRunning);
+    const ipc::AdminRequest takeover{.kind = ipc::RequestKind::kTakeover,
+                                     .scope = ipc::Scope::kGroup};
+    for (const ipc::GroupsHealth& doubt : {ipc::GroupsHealth{{}, {"g"}}, ill}) {
+        a.tell(doubt);
+        a.ask(takeover);
+        EXPECT_EQ(owner(a), kB) << "refused without --force";
+    }
+    ipc::AdminRequest forced = takeover;
+    forced.force = true;
+    a.ask(forced);
+    pass(a, 10s);
+    EXPECT_EQ(owner(a), kA);
+    a.tell(ipc::GroupsHealth{});
+    a.tell(ill);
+    EXPECT_EQ(owner(a), kB);
+}
+
 // g is at b, by request, where it reaches less; a coordinates.
 Scene wanted_at_b() {
     Scene a = running();
@@ -363,8 +387,9 @@ struct Newborn {
     Scene a{kA, [] {
                 OwnershipSettings s = settings(kA);
                 s.incarnation = {7, 2};
-                s.ping_nodes = s.ipfail = true;
-                s.deadping = 2s;
+                s.config.pings = {{.name = "router"}};
+                s.config.respawn = {{.is_ipfail = true}};
+                s.config.deadping = 2s;
                 return s;
             }()};
 };
@@ -476,8 +501,9 @@ TEST(OwnershipReach, ATableOlderThanTheViewBeforeTellsNothing) {
 
 TEST(OwnershipReach, WhoHasNoOpinionYetIsWaitedForAndNotForEver) {
     OwnershipSettings s = settings(kB);
-    s.ping_nodes = s.ipfail = true;
-    s.deadping = 2s;
+    s.config.pings = {{.name = "router"}};
+    s.config.respawn = {{.is_ipfail = true}};
+    s.config.deadping = 2s;
     Scene b(kB, s);
     b.tell(PingPlaces{});
     b.kernel_says(GroupAnswer::kRunning);

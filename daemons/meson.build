@@ -51,7 +51,8 @@ core_sources += files(
   'hb-fence/fence_core.cpp', 'hb-fence/fence_core_desk.cpp', 'hb-fence/fence_daemon.cpp',
   'hb-witness/witness_core.cpp',
   'hb-master/reload_core.cpp', 'hb-master/supervisor_core.cpp', 'hb-master/watchdog_core.cpp',
-  'hb-master/silence_core.cpp',
+  'hb-master/silence_core.cpp', 'hb-master/supervisor.cpp', 'hb-master/reload.cpp',
+  'hb-master/file_orders.cpp', 'hb-master/file_store.cpp',
 )
 
 # What carries it out.
@@ -110,11 +111,11 @@ daemon_sources += files(
   'hb-web/http_reply.cpp', 'hb-web/incident_file.cpp', 'hb-web/incidents.cpp', 'hb-web/main.cpp',
   'hb-web/incident_writer.cpp', 'hb-web/metrics.cpp', 'hb-web/page.cpp', 'hb-web/web_server.cpp',
   'hb-master/call_record.cpp', 'hb-master/clients.cpp', 'hb-master/needed_capabilities.cpp',
-  'hb-master/daemon_process.cpp', 'hb-master/file_orders.cpp',
-  'hb-master/file_store.cpp', 'hb-master/history_store.cpp',
+  'hb-master/daemon_process.cpp', 'hb-master/host_files.cpp',
+  'hb-master/host_disk.cpp', 'hb-master/history_store.cpp',
   'hb-master/generation_store.cpp', 'hb-master/log_control.cpp', 'hb-master/log_files.cpp',
-  'hb-master/main.cpp', 'hb-master/master_daemon.cpp', 'hb-master/reload.cpp',
-  'hb-master/reread.cpp', 'hb-master/run_lock.cpp', 'hb-master/serial_device.cpp',
+  'hb-master/main.cpp', 'hb-master/master_daemon.cpp',
+  'hb-master/host_settings.cpp', 'hb-master/run_lock.cpp', 'hb-master/serial_device.cpp',
   'hb-master/start.cpp', 'hb-master/suite.cpp', 'hb-master/watchdog_device.cpp',
   'hb-master/watchdog_shell.cpp', 'hb-master/witness_address.cpp', 'hb-master/upgrade_watch.cpp',
   'hb-master/files_watch.cpp', 'hb-master/trouble_watch.cpp', 'hb-message/command_pipe.cpp',

@@ -1,19 +1,14 @@
 #include "daemons/hb-master/file_orders.hpp"
 
 #include <fmt/format.h>
-#include <signal.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <algorithm>
-#include <filesystem>
 #include <utility>
 
-#include "common/config/load.hpp"
+#include "common/config/parser.hpp"
 #include "common/config/public_keys.hpp"
+#include "common/config/reload_plan.hpp"
 #include "common/config/secrets.hpp"
-#include "common/runtime/state_file.hpp"
-#include "common/runtime/system_clock.hpp"
 #include "daemons/hb-master/file_store.hpp"
 
 namespace hb::master {
@@ -26,12 +21,6 @@ using ipc::FilesTask;
 
 constexpr Duration kLookAgain = 50ms;      // whether a reload is possible
 constexpr Duration kReloadPossible = 15s;  // at most, after a daemon died
-constexpr const char* kStage = "/files-to-check";
-
-bool needs_restart(const ReloadOutcome& outcome) {
-    return std::ranges::any_of(outcome.changes,
-                               [](const ReloadChange& c) { return !c.refused.empty(); });
-}
 
 // The key of the witness belongs to the line of ha.cf that names it.
 bool is_asked_for(std::string_view name, const std::vector<std::string>& names) {
@@ -40,21 +29,9 @@ bool is_asked_for(std::string_view name, const std::vector<std::string>& names) 
                names.end();
 }
 
-// It serves one request.
-Result<FileSet> take_proposal(const std::string& run_dir, std::uint64_t proposal) {
-    if (proposal == 0) return FileSet{};
-    const std::string path = config::proposal_path(run_dir, proposal);
-    std::string text = runtime::read_state_file(path).value_or(std::nullopt).value_or("");
-    ::unlink(path.c_str());
-    Result<FileSet> set = config::parse_file_set(text);
-    config::wipe(text);
-    if (!set) return failure(path + " is gone: ask again");
-    return set;
-}
-
 // The keys on disk count as well as those in effect: they are part of what would travel.
-Result<FileSet> read_files_to_send(const std::string& config_dir) {
-    Result<FileSet> set = read_config_files(config_dir);
+Result<FileSet> read_files_to_send(FilesHost& files) {
+    Result<FileSet> set = files.read_files();
     const SharedFile* const authkeys = set ? set->find(config::kAuthkeysFile) : nullptr;
     if (authkeys == nullptr) return set;
     config::AuthKeys keys = config::parse_authkeys(authkeys->text).keys;
@@ -66,20 +43,18 @@ Result<FileSet> read_files_to_send(const std::string& config_dir) {
 
 }  // namespace
 
-FileOrders::FileOrders(Suite& suite, Reload& reload, std::string program, Restart restart)
-    : suite_(suite),
-      reload_(reload),
-      program_(std::move(program)),
-      restart_(std::move(restart)),
-      timer_(suite.loop, [this]() noexcept { wait(); }) {}
+FileOrders::FileOrders(runtime::Clock& clock, MasterHost& host, FilesHost& files,
+                       Supervisor& supervisor, FileSet& stored)
+    : clock_(clock),
+      host_(host),
+      files_(files),
+      supervisor_(supervisor),
+      stored_(stored),
+      timer_(clock, [this]() noexcept { wait(); }) {}
 
 void FileOrders::carry_out(const ipc::FilesOrder& order) {
     next_ = order;
     if (!is_busy_) begin();
-}
-
-void FileOrders::check() noexcept {
-    if (process_) process_->check();
 }
 
 void FileOrders::begin() {
@@ -89,7 +64,7 @@ void FileOrders::begin() {
     is_busy_ = true;
     done_ = {.task = order_.task, .number = order_.number, .life = order_.life};
     // A new life of hb-membership may ask for what the last one had asked.
-    if (order_.task == FilesTask::kTake && order_.number == suite_.prepared.files.in_force)
+    if (order_.task == FilesTask::kTake && order_.number == stored_.in_force)
         return answer({.ok = true});
     const bool only_seals = order_.task == FilesTask::kShow || order_.task == FilesTask::kGive;
     const Result<void> begun = order_.task == FilesTask::kShow    ? show()
@@ -105,7 +80,7 @@ void FileOrders::begin() {
 
 // What is shown has no number, so no node takes it for an offer.
 Result<void> FileOrders::show() {
-    Result<FileSet> set = read_files_to_send(suite_.prepared.options.config_dir);
+    Result<FileSet> set = read_files_to_send(files_);
     if (!set) return std::unexpected(set.error());
     Result<void> sealed = seal(*set);
     wipe(*set);
@@ -113,11 +88,10 @@ Result<void> FileOrders::show() {
 }
 
 Result<void> FileOrders::give() {
-    if (order_.number != suite_.prepared.files.in_force)
-        return failure("other files have just come into force");
-    FileSet set = with_history(suite_.prepared.files, suite_.history.history());
+    if (order_.number != stored_.in_force) return failure("other files have just come into force");
+    FileSet set = with_history(stored_, files_.history());
     // ha-suite 0.1.0 has stored neither a history nor a time, and the receiver needs one of them.
-    if (Result<FileSet> on_disk = read_config_files(suite_.prepared.options.config_dir)) {
+    if (Result<FileSet> on_disk = files_.read_files()) {
         for (SharedFile& file : set.files)
             if (const SharedFile* const here = on_disk->find(file.name);
                 file.edited_ms == 0 && here != nullptr && here->text == file.text)
@@ -130,15 +104,15 @@ Result<void> FileOrders::give() {
 }
 
 Result<void> FileOrders::offer() {
-    const Options& options = suite_.prepared.options;
-    Result<FileSet> proposal = take_proposal(options.run_dir, order_.proposal);
+    Result<FileSet> proposal =
+        order_.proposal == 0 ? FileSet{} : files_.take_proposal(order_.proposal);
     if (!proposal) return std::unexpected(proposal.error());
-    Result<FileSet> on_disk = read_files_to_send(options.config_dir);
+    Result<FileSet> on_disk = read_files_to_send(files_);
     if (!on_disk) return std::unexpected(on_disk.error());
-    FileSet offered = suite_.prepared.files;
+    FileSet offered = stored_;
     offered.in_force = order_.number;
     offered.is_forced = proposal->is_forced;
-    FileHistory history = suite_.history.history();
+    FileHistory history = files_.history();
     for (const std::string_view name : config::kSharedFiles) {
         if (!is_asked_for(name, order_.names)) continue;
         const SharedFile* const here = on_disk->find(name);
@@ -152,8 +126,8 @@ Result<void> FileOrders::offer() {
         offered.put(std::move(file));
     }
     offered = with_history(std::move(offered), history);
-    done_.needs_all = shuts_out_others(offered, suite_.prepared.loaded.keys) ||
-                      removes_a_medium(offered, suite_.prepared.loaded.settings.media);
+    done_.needs_all = shuts_out_others(offered, files_.running().keys) ||
+                      removes_a_medium(offered, files_.running().settings.media);
     Result<void> done = seal(offered);
     if (done) done = plan(offered, *on_disk);
     for (FileSet* set : {&offered, &*on_disk, &*proposal})
@@ -162,14 +136,14 @@ Result<void> FileOrders::offer() {
 }
 
 Result<void> FileOrders::open_sealed() {
-    auto text = suite_.reader.open(order_.sealed, suite_.prepared.loaded.keys);
+    auto text = files_.open(order_.sealed);
     if (!text) return std::unexpected(text.error());
     auto offered = config::parse_file_set(*text);
     config::wipe(*text);
     if (!offered) return failure("these files are of another version of ha-suite");
     if (offered->in_force != order_.number)
         return failure("these files are those of another 'hactl apply'");
-    auto on_disk = read_config_files(suite_.prepared.options.config_dir);
+    auto on_disk = files_.read_files();
     if (!on_disk) return std::unexpected(on_disk.error());
     Result<void> done = plan(*offered, *on_disk);
     wipe(*offered);
@@ -178,18 +152,18 @@ Result<void> FileOrders::open_sealed() {
 }
 
 Result<void> FileOrders::seal(const FileSet& set) {
-    auto sealed = seal_files(set, suite_.prepared.loaded.keys, order_.readers);
+    auto sealed = files_.seal(set, order_.readers);
     if (!sealed) return std::unexpected(sealed.error());
     done_.sealed = std::move(*sealed);
     return {};
 }
 
 Result<void> FileOrders::plan(const FileSet& offered, const FileSet& on_disk) {
-    const config::Loaded& running = suite_.prepared.loaded;
+    const config::Loaded& running = files_.running();
     auto made = plan_files(offered,
                            {.on_disk = on_disk,
-                            .stored = suite_.prepared.files,
-                            .history = suite_.history.history(),
+                            .stored = stored_,
+                            .history = files_.history(),
                             .keys = running.keys,
                             .accepts_files = running.settings.accept_files},
                            order_.task != FilesTask::kTake);
@@ -200,106 +174,88 @@ Result<void> FileOrders::plan(const FileSet& offered, const FileSet& on_disk) {
 
 // The configuration as it would be, in a directory of its own. Files that the order does not
 // concern have the text that is in effect: an edit that is not finished yet stays out of it.
-Result<void> FileOrders::stage() const {
-    namespace fs = std::filesystem;
-    const std::string directory = suite_.prepared.options.run_dir + kStage;
-    std::error_code error;
-    fs::remove_all(directory, error);
-    if (::mkdir(directory.c_str(), 0700) != 0) return errno_failure(directory);
-    for (const fs::directory_entry& entry :
-         fs::directory_iterator(suite_.prepared.options.config_dir, error))
-        fs::create_symlink(entry.path(), directory / entry.path().filename(), error);
-    if (error) return failure(fmt::format("{}: {}", directory, error.message()));
+Result<std::string> FileOrders::stage() {
+    FileSet texts;
     for (const std::string_view name : config::kSharedFiles) {
         const SharedFile* file = plan_.to_run.find(name);
-        if (file == nullptr) file = suite_.prepared.loaded.texts.find(name);
-        if (file == nullptr) continue;
-        const std::string path = fmt::format("{}/{}", directory, name);
-        if (auto done = runtime::replace_durably(path, file->text); !done) return done;
+        if (file == nullptr) file = files_.running().texts.find(name);
+        if (file != nullptr) texts.put(*file);
     }
-    return {};
+    Result<std::string> directory = files_.stage(texts);
+    wipe(texts);
+    return directory;
 }
 
 // ---- the trial, and the real thing
 
 void FileOrders::when_possible(Step what) {
     waiting_ = std::move(what);
-    waits_until_ = runtime::now() + kReloadPossible;
-    timer_.arm(runtime::now());
+    waits_until_ = clock_.now() + kReloadPossible;
+    timer_.arm(clock_.now());
 }
 
 void FileOrders::wait() noexcept {
-    if (!reload_.is_possible() && runtime::now() < waits_until_)
-        return timer_.arm(runtime::now() + kLookAgain);
+    if (!supervisor_.reload().is_possible() && clock_.now() < waits_until_)
+        return timer_.arm(clock_.now() + kLookAgain);
     std::exchange(waiting_, nullptr)();
 }
 
 void FileOrders::reload_staged(bool dry_run, Reload::Then then) {
     when_possible([this, dry_run, then = std::move(then)] {
-        if (const Result<void> staged = stage(); !staged) return refuse(staged.error().text);
-        reload_.ask({.dry_run = dry_run,
-                     .who = fmt::format("'hactl apply' of {}", order_.who),
-                     .directory = suite_.prepared.options.run_dir + kStage,
-                     .then = then});
+        const Result<std::string> staged = stage();
+        if (!staged) return refuse(staged.error().text);
+        supervisor_.reload().ask({.dry_run = dry_run,
+                                  .who = fmt::format("'hactl apply' of {}", order_.who),
+                                  .directory = *staged,
+                                  .then = then});
     });
 }
 
 void FileOrders::tried(const ReloadOutcome& outcome) {
     done_.outcome = outcome;
-    const bool restarts = order_.may_restart && needs_restart(outcome);
+    const bool restarts = order_.may_restart && config::is_refused(outcome.changes);
     if (!outcome.ok && !restarts) return answer(outcome);
-    write("--try-files", plan_.to_store,
+    write(FilesHost::Write::kTrial, plan_.to_store,
           [this] { order_.task == FilesTask::kTake ? take() : remember_number(); });
 }
 
 // F1: no later apply has this number, whatever happens to this node.
 void FileOrders::remember_number() {
-    FileSet kept = suite_.prepared.files;
+    FileSet kept = stored_;
     kept.seen = plan_.to_store.seen;
-    write("--keep-files", kept, [this] {
-        suite_.prepared.files.seen = plan_.to_store.seen;
+    write(FilesHost::Write::kKeep, kept, [this] {
+        stored_.seen = plan_.to_store.seen;
         answer(done_.outcome);
     });
     wipe(kept);
 }
 
 void FileOrders::take() {
-    write("--keep-files", plan_.to_store, [this] {
-        wipe(suite_.prepared.files);
-        suite_.prepared.files = plan_.to_store;
-        mark_in_place(suite_.prepared.files);
-        suite_.history.note(plan_.to_run);
-        suite_.reader.renew();  // F6
-        if (!needs_restart(done_.outcome))
+    write(FilesHost::Write::kKeep, plan_.to_store, [this] {
+        wipe(stored_);
+        stored_ = plan_.to_store;
+        mark_in_place(stored_);
+        files_.note_texts(plan_.to_run);
+        files_.renew_reader();  // F6
+        if (!config::is_refused(done_.outcome.changes))
             return reload_staged(false, [this](const ReloadOutcome& outcome) { answer(outcome); });
-        suite_.log.log(Level::kNotice, "restart-for-files",
-                       "this node has taken newer files from the others, which need a restart: "
-                       "nothing runs here yet");
-        restart_();
+        host_.log({"restart-for-files",
+                   Level::kNotice,
+                   "this node has taken newer files from the others, which need a restart: "
+                   "nothing runs here yet",
+                   {}});
+        supervisor_.restart();
         answer(done_.outcome);
     });
 }
 
-void FileOrders::write(const char* option, const FileSet& set, Step then) {
-    said_.clear();
-    runtime::ChildSpec writer{.argv = {program_, "--state-dir", suite_.prepared.options.state_dir,
-                                       "--config-dir", suite_.prepared.options.config_dir, option},
-                              .program = program_file(program_),
-                              .input = to_text(set),
-                              .death_signal = SIGKILL};
+void FileOrders::write(FilesHost::Write how, const FileSet& set, Step then) {
     waiting_ = std::move(then);
-    const auto ended = [this](const runtime::ExitStatus& status) noexcept {
-        const std::unique_ptr<runtime::ChildProcess> process = std::move(process_);
-        if (status.ok()) return std::exchange(waiting_, nullptr)();
-        refuse(fmt::format("the files cannot be kept on disk: {}",
-                           said_.empty() ? status.to_string() : said_));
-    };
-    auto started = runtime::ChildProcess::start(
-        suite_.loop, writer,
-        {.on_line = [this](std::string_view line) noexcept { said_ = line; }, .on_exit = ended});
-    config::wipe(writer.input);
-    if (!started) return refuse(started.error().text);
-    process_ = std::move(*started);
+    const Result<void> begun = files_.write(how, set, [this](const Result<void>& written) {
+        if (written) return std::exchange(waiting_, nullptr)();
+        refuse(fmt::format("the files cannot be kept on disk: {}", written.error().text));
+    });
+    if (!begun) refuse(begun.error().text);
 }
 
 // ---- back to hb-membership
@@ -309,14 +265,13 @@ void FileOrders::refuse(std::string why) {
 }
 
 void FileOrders::answer(ReloadOutcome outcome) {
-    std::error_code ignored;
-    std::filesystem::remove_all(suite_.prepared.options.run_dir + kStage, ignored);
+    files_.remove_stage();
     wipe(plan_.to_store);
     wipe(plan_.to_run);
     if (!outcome.ok) done_.sealed.clear();
     done_.outcome = std::move(outcome);
-    done_.memory = suite_.files_memory();
-    if (DaemonProcess* membership = suite_.find(Program::kMembership)) membership->send(done_);
+    done_.memory = files_.memory();
+    host_.send(Program::kMembership, done_);
     is_busy_ = false;
     begin();
 }

@@ -3,34 +3,62 @@
 // much as they need, and answers when they are on disk.
 //
 // Files of other nodes come sealed: nothing else of them is looked at. hb-membership is not
-// believed; file_rules.hpp decides what may be written. Another hb-master does the writing
-// ("hb-master --keep-files"), so that the loop waits for no disk.
+// believed; file_rules.hpp decides what may be written. FileOrders makes no system call: the disk
+// and the seals are behind FilesHost.
 #pragma once
 
+#include <cstdint>
 #include <functional>
-#include <memory>
 #include <optional>
 #include <string>
 
 #include "common/base/ipc/files.hpp"
 #include "common/config/file_set.hpp"
-#include "common/runtime/child_process.hpp"
-#include "common/runtime/events.hpp"
+#include "common/config/load.hpp"
+#include "common/runtime/clock.hpp"
 #include "daemons/hb-master/file_rules.hpp"
-#include "daemons/hb-master/reload.hpp"
-#include "daemons/hb-master/suite.hpp"
+#include "daemons/hb-master/supervisor.hpp"
 
 namespace hb::master {
 
+class FilesHost {
+  public:
+    // These are try_storing_files() and store_files() of file_store.hpp.
+    enum class Write : std::uint8_t { kTrial, kKeep };
+    using Written = std::function<void(const Result<void>&)>;
+
+    virtual ~FilesHost() = default;
+    [[nodiscard]] virtual const config::Loaded& running() const = 0;
+    [[nodiscard]] virtual ipc::FilesMemory memory() const = 0;
+    [[nodiscard]] virtual const FileHistory& history() const = 0;
+    virtual void note_texts(const config::FileSet& set) = 0;
+
+    // Reads the shared files from the configuration directory.
+    [[nodiscard]] virtual Result<config::FileSet> read_files() = 0;
+    // Reads a proposal of root and removes it, so that it serves one request.
+    [[nodiscard]] virtual Result<config::FileSet> take_proposal(std::uint64_t number) = 0;
+    // Returns a directory that is like the configuration directory, but has these texts.
+    [[nodiscard]] virtual Result<std::string> stage(const config::FileSet& texts) = 0;
+    virtual void remove_stage() = 0;
+    // Begins to write beside the loop. Unless that fails at once, `written` is called later.
+    [[nodiscard]] virtual Result<void> write(Write how, const config::FileSet& set,
+                                             Written written) = 0;
+
+    [[nodiscard]] virtual Result<std::string> seal(const config::FileSet& set,
+                                                   const ReaderKeys& readers) = 0;
+    [[nodiscard]] virtual Result<std::string> open(const std::string& sealed) = 0;
+    // Afterwards no seal opens that was made for the earlier key of this node.
+    virtual void renew_reader() = 0;
+};
+
 class FileOrders {
   public:
-    using Restart = std::move_only_function<void()>;
-    // `program`: hb-master.
-    FileOrders(Suite& suite, Reload& reload, std::string program, Restart restart);
+    // `stored` is the set in the state directory. FileOrders updates it after each write.
+    FileOrders(runtime::Clock& clock, MasterHost& host, FilesHost& files, Supervisor& supervisor,
+               config::FileSet& stored);
 
     // The next one waits for the end of this.
     void carry_out(const ipc::FilesOrder& order);
-    void check() noexcept;  // as BackgroundWriter
     // The files on disk may be of two different sets now.
     [[nodiscard]] bool is_writing() const {
         return is_busy_ && order_.task == ipc::FilesTask::kTake;
@@ -46,21 +74,22 @@ class FileOrders {
     [[nodiscard]] Result<void> open_sealed();
     [[nodiscard]] Result<void> seal(const config::FileSet& set);
     [[nodiscard]] Result<void> plan(const config::FileSet& offered, const config::FileSet& on_disk);
-    [[nodiscard]] Result<void> stage() const;
+    [[nodiscard]] Result<std::string> stage();
     void reload_staged(bool dry_run, Reload::Then then);
     void tried(const ReloadOutcome& outcome);
     void remember_number();
     void take();
-    void write(const char* option, const config::FileSet& set, Step then);
+    void write(FilesHost::Write how, const config::FileSet& set, Step then);
     void when_possible(Step what);
     void wait() noexcept;
     void refuse(std::string why);
     void answer(ReloadOutcome outcome);
 
-    Suite& suite_;
-    Reload& reload_;
-    const std::string program_;
-    Restart restart_;
+    runtime::Clock& clock_;
+    MasterHost& host_;
+    FilesHost& files_;
+    Supervisor& supervisor_;
+    config::FileSet& stored_;
     std::optional<ipc::FilesOrder> next_;
     ipc::FilesOrder order_;
     bool is_busy_ = false;  // with order_
@@ -68,8 +97,6 @@ class FileOrders {
     ipc::FilesDone done_;   // the answer, as far as it is known
     Step waiting_;
     MonoTime waits_until_{};
-    std::string said_;  // by the process that writes
-    std::unique_ptr<runtime::ChildProcess> process_;
     runtime::Timer timer_;
 };
 

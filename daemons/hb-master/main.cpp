@@ -14,9 +14,9 @@
 #include "common/config/secrets.hpp"
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/privileges.hpp"
-#include "daemons/hb-master/file_store.hpp"
 #include "daemons/hb-master/files_watch.hpp"
 #include "daemons/hb-master/generation_store.hpp"
+#include "daemons/hb-master/host_disk.hpp"
 #include "daemons/hb-master/master_daemon.hpp"
 #include "daemons/hb-master/start.hpp"
 #include "daemons/programs.hpp"
@@ -107,14 +107,15 @@ int keep_generations(const Options& options) {
     return ended(GenerationStore(options.state_dir).write(text));
 }
 
-// See file_orders.hpp.
+// See host_files.hpp.
 int keep_files(const Options& options, bool is_trial) {
     std::string text{std::istreambuf_iterator<char>(std::cin), {}};
     auto set = config::parse_file_set(text);
     config::wipe(text);
     if (!set) return ended(std::unexpected(set.error()));
-    if (is_trial) return ended(try_storing_files(options.state_dir, options.config_dir, *set));
-    return ended(store_files(options.state_dir, options.config_dir, std::move(*set)));
+    if (is_trial)
+        return ended(try_storing_files(host_disk(), options.state_dir, options.config_dir, *set));
+    return ended(store_files(host_disk(), options.state_dir, options.config_dir, std::move(*set)));
 }
 
 int keep_witness_address(const Options& options) {

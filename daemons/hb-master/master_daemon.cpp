@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "common/base/limits.hpp"
+#include "common/base/overloaded.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/cgroup_tree.hpp"
@@ -32,46 +33,13 @@ Exit exit_of(const runtime::ExitStatus& status) {
     return {.signalled = status.signalled, .code = status.code, .text = status.to_string()};
 }
 
-// Each kind of message has its senders: hb-comm cannot pretend to be hb-resource.
-bool may_say(Program from, const ipc::DaemonToMaster& message) {
-    struct {
-        Program from;
-        bool operator()(const ipc::Ready&) const { return true; }
-        bool operator()(const ipc::Fault&) const { return true; }
-        bool operator()(const ipc::RememberGeneration&) const { return from == Program::kComm; }
-        bool operator()(const ipc::RememberPing&) const { return from == Program::kComm; }
-        bool operator()(const ipc::RememberWitness&) const { return from == Program::kMembership; }
-        bool operator()(const ipc::RememberWitnessAddress&) const { return from == Program::kComm; }
-        bool operator()(const ipc::RememberChecks&) const { return from == Program::kHealth; }
-        bool operator()(const ipc::CheckerSilent&) const { return from == Program::kHealth; }
-        bool operator()(const ipc::CallStarted&) const { return from == Program::kResource; }
-        bool operator()(const ipc::CallFinished&) const { return from == Program::kResource; }
-        bool operator()(const ipc::LeaveDone&) const { return from == Program::kResource; }
-        bool operator()(const ipc::Alive&) const { return true; }
-        bool operator()(const ipc::StillHere&) const { return true; }
-        bool operator()(const ipc::EnlargeBuffer&) const { return from == Program::kComm; }
-        bool operator()(const ipc::OpenLine&) const { return from == Program::kComm; }
-        bool operator()(const ipc::SetLogLevel&) const { return from == Program::kMembership; }
-        bool operator()(const ipc::SettingsPrepared&) const { return true; }
-        bool operator()(const ipc::SettingsAdopted&) const { return true; }
-        bool operator()(const ipc::ReloadRequest&) const { return from == Program::kMembership; }
-        bool operator()(const ipc::FilesOrder&) const { return from == Program::kMembership; }
-    } allowed{from};
-    return std::visit(allowed, message);
-}
-
 }  // namespace
 
 MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
     : suite_(std::move(prepared), log),
       logs_(suite_),
-      reload_(
-          suite_, logs_,
-          [this](const std::vector<SupervisorAction>& actions) {
-              act(actions);
-              work();
-          },
-          [this] { reloaded(); }),
+      settings_(suite_, logs_, [this] { troubles_.reloaded(); }),
+      supervisor_(suite_.loop, *this, settings_, suite_.core),
       calls_(suite_.prepared.options.run_dir),
       keeper_(suite_.loop,
               {.argv = {find_program(suite_.prepared.options.libexec_dir, "hb-master"),
@@ -79,21 +47,19 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
               {.on_kept = [this](const std::string& text) noexcept { is_kept(text); },
                .on_failed = [this](const std::string& why) noexcept { is_not_kept(why); },
                .on_slow = [this]() noexcept { keeps_slowly(); }}),
-      files_(suite_, reload_, find_program(suite_.prepared.options.libexec_dir, "hb-master"),
-             [this] {
-                 is_restarting_ = true;
-                 feed(StopAsked{});
-             }),
-      troubles_(suite_, files_,
+      files_(suite_),
+      orders_(suite_.loop, *this, files_, supervisor_, suite_.prepared.files),
+      troubles_(suite_, orders_,
                 [this](std::size_t client, int signal) {
                     if (const auto at = clients_.find(client); at != clients_.end())
                         at->second->signal_group(signal);
                 }),
       reap_more_(suite_.loop, [this]() noexcept { reap_orphans(); }),
-      deadline_(suite_.loop, [this]() noexcept { deadline(); }),
       groups_(suite_.loop, [this]() noexcept { watch_groups(); }),
-      terminate_(suite_.loop, SIGTERM, [this]() noexcept { feed(StopAsked{}); }),
-      interrupt_(suite_.loop, SIGINT, [this]() noexcept { feed(StopAsked{}); }),
+      terminate_(suite_.loop, SIGTERM, [this]() noexcept { supervisor_.handle(StopAsked{}); }),
+      interrupt_(suite_.loop, SIGINT, [this]() noexcept { supervisor_.handle(StopAsked{}); }),
+      hangup_(suite_.loop, SIGHUP,
+              [this]() noexcept { supervisor_.reload().ask(Reload::Wanted{}); }),
       child_(suite_.loop, SIGCHLD, [this]() noexcept { reap_orphans(); }) {
     // What hb-resource's agents leave behind becomes our child, so that we can tell what it is.
     if (::prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0)
@@ -133,48 +99,27 @@ int MasterDaemon::run() {
         watchdog_.emplace(suite_.loop, suite_.log, std::move(*armed), settings.deadtime);
     }
     suite_.service.status("starting");
-    std::vector<SupervisorAction> out;
-    suite_.core.start(runtime::now(), out);
-    act(out);
-    work();
+    supervisor_.start();
     suite_.loop.run();
     return exit_code_;
 }
 
-// ---- between the core and the world
+// ---- for Supervisor
 
-void MasterDaemon::feed(SupervisorInput input) {
-    inputs_.push_back(std::move(input));
-    work();
+void MasterDaemon::send(Program to, const ipc::MasterToDaemon& message) {
+    if (DaemonProcess* daemon = suite_.find(to)) daemon->send(message);
 }
 
-void MasterDaemon::deadline() {
-    std::vector<SupervisorAction> out;
-    suite_.core.on_deadline(runtime::now(), out);
-    act(out);
-    work();
+const config::Loaded& MasterDaemon::settings_for(Program program) {
+    return supervisor_.reload().starts_with_fresh(program) ? settings_.fresh()
+                                                           : suite_.prepared.loaded;
 }
 
-void MasterDaemon::work() {
-    if (is_acting_) return;
-    while (!inputs_.empty()) {
-        const SupervisorInput input = std::move(inputs_.front());
-        inputs_.pop_front();
-        std::vector<SupervisorAction> out;
-        suite_.core.handle(input, runtime::now(), out);
-        act(out);
-    }
-    deadline_.arm(suite_.core.next_deadline());
+void MasterDaemon::carry_out(const SupervisorAction& action) {
+    std::visit([this](const auto& a) { act(a); }, action);
 }
 
-void MasterDaemon::act(const std::vector<SupervisorAction>& actions) {
-    is_acting_ = true;
-    for (const SupervisorAction& action : actions)
-        std::visit([&](const auto& a) { carry_out(a); }, action);
-    is_acting_ = false;
-}
-
-void MasterDaemon::carry_out(const StartProgram& action) {
+void MasterDaemon::act(const StartProgram& action) {
     const Program program = action.program;
     const std::string name = to_string(program);
     const bool wants_realtime =
@@ -185,8 +130,8 @@ void MasterDaemon::carry_out(const StartProgram& action) {
         .realtime = wants_realtime ? static_cast<int>(suite_.prepared.loaded.settings.rtprio) : 0,
         .host = suite_.prepared.loaded.own_node,
         .accounts = suite_.prepared.accounts,
-        .binds_low_port = program == Program::kComm &&
-                          has_low_heartbeat_port(reload_.settings_for(program).settings)};
+        .binds_low_port =
+            program == Program::kComm && has_low_heartbeat_port(settings_for(program).settings)};
     const std::string path = find_program(suite_.prepared.options.libexec_dir, name);
     auto started = DaemonProcess::start(
         suite_.loop,
@@ -202,17 +147,16 @@ void MasterDaemon::carry_out(const StartProgram& action) {
              },
          .on_malformed =
              [this, program](std::string_view problem) noexcept {
-                 feed(FaultFound{program, Program::kMaster, std::string(problem)});
+                 supervisor_.handle(FaultFound{program, Program::kMaster, std::string(problem)});
              },
          .on_exit =
              [this, program](const runtime::ExitStatus& status) noexcept {
                  troubles_.daemon_ended(program);
-                 reload_.ended(program);
-                 feed(ProgramExited{program, exit_of(status)});
+                 supervisor_.daemon_ended(program, exit_of(status));
              }});
     if (!started) {
         suite_.daemons.erase(program);
-        inputs_.push_back(
+        supervisor_.handle(
             ProgramExited{program,
                           {.code = kExitFailed,
                            .text = fmt::format("could not be started: {}", started.error().text)}});
@@ -224,7 +168,7 @@ void MasterDaemon::carry_out(const StartProgram& action) {
                                action.respawn > 1 ? fmt::format(", start {}", action.respawn) : ""),
                    {{"HB_PROGRAM", name}});
     daemon.send(suite_.prepared.log_files.message(), suite_.prepared.log_files.descriptors());
-    ipc::Setup setup = suite_.setup_for(program, action.respawn, reload_.settings_for(program));
+    ipc::Setup setup = suite_.setup_for(program, action.respawn, settings_for(program));
     daemon.send(setup);
     if (setup.keys) wipe(*setup.keys);
     if (program == Program::kHealth)
@@ -239,7 +183,7 @@ void MasterDaemon::carry_out(const StartProgram& action) {
     troubles_.daemon_started(program);
 }
 
-void MasterDaemon::carry_out(const Connect& action) {
+void MasterDaemon::act(const Connect& action) {
     DaemonProcess* a = suite_.find(action.a);
     DaemonProcess* b = suite_.find(action.b);
     if (a == nullptr || b == nullptr) return;  // it could not be started: on its way again
@@ -265,25 +209,16 @@ void MasterDaemon::carry_out(const Connect& action) {
     give(*b, action.a, std::move(pair->second));
 }
 
-void MasterDaemon::carry_out(const KillProgram& action) {
+void MasterDaemon::act(const KillProgram& action) {
     if (DaemonProcess* daemon = suite_.find(action.program)) daemon->kill();
 }
 
-void MasterDaemon::carry_out(const TellStop& action) {
-    reload_.give_up();
+void MasterDaemon::act(const TellStop& action) {
     suite_.service.stopping(fmt::format("stopping: waiting for {}", to_string(action.program)));
-    if (DaemonProcess* daemon = suite_.find(action.program)) daemon->send(ipc::Stop{});
+    send(action.program, ipc::Stop{});
 }
 
-void MasterDaemon::reloaded() {
-    std::vector<SupervisorAction> out;
-    suite_.core.retry_clients(runtime::now(), out);
-    act(out);
-    work();
-    troubles_.reloaded();
-}
-
-void MasterDaemon::carry_out(const StartClient& action) {
+void MasterDaemon::act(const StartClient& action) {
     const RespawnClient& client = suite_.prepared.clients.at(action.client);
     runtime::UniqueFd channel;
     if (client.is_checker) channel = open_checker(action.client);
@@ -305,14 +240,14 @@ void MasterDaemon::carry_out(const StartClient& action) {
         {.on_exit = [this, index = action.client](const runtime::ExitStatus& status) noexcept {
             checkers_.erase(index);
             troubles_.client_ended(index);
-            feed(ClientExited{index, exit_of(status)});
+            supervisor_.handle(ClientExited{index, exit_of(status)});
         }});
     if (started) {
         clients_[action.client] = std::move(*started);
         return;
     }
     troubles_.client_ended(action.client);
-    inputs_.push_back(
+    supervisor_.handle(
         ClientExited{action.client,
                      {.code = kExitFailed,
                       .text = fmt::format("could not be started: {}", started.error().text)}});
@@ -352,7 +287,7 @@ void MasterDaemon::replace_checker(const std::string& user) {
     }
 }
 
-void MasterDaemon::carry_out(const EndClient& action) {
+void MasterDaemon::act(const EndClient& action) {
     const auto at = clients_.find(action.client);
     if (at != clients_.end()) at->second->end(kClientGrace);
 }
@@ -372,7 +307,7 @@ bool MasterDaemon::kill_call(int group) noexcept {
     return !(*cgroup)->remove() || is_left;
 }
 
-void MasterDaemon::carry_out(const KillGroup& action) {
+void MasterDaemon::act(const KillGroup& action) {
     (void)kill_call(action.group);
     dying_groups_.insert(action.group);
     groups_.arm(runtime::now() + kGroupPoll);
@@ -388,12 +323,12 @@ void MasterDaemon::watch_groups() noexcept {
         }
         at = dying_groups_.erase(at);
         calls_.remove(group);
-        feed(GroupGone{group});
+        supervisor_.handle(GroupGone{group});
     }
     if (!dying_groups_.empty()) groups_.arm(runtime::now() + kGroupPoll);
 }
 
-void MasterDaemon::carry_out(const SuiteReady&) {
+void MasterDaemon::act(const SuiteReady&) {
     suite_.is_ready = true;
     suite_.log.log(Level::kInfo, "suite-ready", "all daemons are ready");
     suite_.service.ready("running");
@@ -401,17 +336,18 @@ void MasterDaemon::carry_out(const SuiteReady&) {
 
 // The watchdog is disarmed only when no resource is left: one that could not be stopped is left to
 // the device.
-void MasterDaemon::carry_out(const ResourcesEnded& action) {
+void MasterDaemon::act(const ResourcesEnded& action) {
     if (watchdog_) watchdog_->resources_ended(action.rest);
 }
 
-void MasterDaemon::carry_out(const SuiteEnded& action) {
-    exit_code_ = is_restarting_ ? kExitFailed : action.exit_code;  // systemd starts it again
+void MasterDaemon::act(const SuiteEnded& action) {
+    exit_code_ =
+        supervisor_.is_restarting() ? kExitFailed : action.exit_code;  // systemd starts it again
     watchdog_.reset();
     suite_.loop.stop();
 }
 
-void MasterDaemon::carry_out(const Event& action) {
+void MasterDaemon::act(const Event& action) {
     suite_.log.log(action);
 }
 
@@ -419,60 +355,43 @@ void MasterDaemon::carry_out(const Event& action) {
 
 void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
                         const std::vector<runtime::UniqueFd>& fds) {
-    if (!may_say(from, message))
-        return feed(FaultFound{from, Program::kMaster, "it sent what another daemon sends"});
-    struct {
-        MasterDaemon& daemon;
-        Program from;
-        const std::vector<runtime::UniqueFd>& fds;
-        void operator()(const ipc::Ready&) const {
-            daemon.feed(ProgramReady{from});
-            daemon.reload_.replaced(from);
-            daemon.troubles_.daemon_answered(from);
-        }
-        void operator()(const ipc::StillHere&) const { daemon.troubles_.daemon_answered(from); }
-        void operator()(const ipc::Fault& m) const {
-            daemon.feed(FaultFound{m.neighbour, from, m.reason});
-        }
-        void operator()(const ipc::RememberGeneration& m) const { daemon.remember(m); }
-        void operator()(const ipc::RememberPing& m) const { daemon.remember(m); }
-        void operator()(const ipc::RememberWitness& m) const { daemon.remember(m); }
-        void operator()(const ipc::RememberWitnessAddress& m) const {
-            if (const auto& witness = daemon.reload_.settings_for(from).settings.witness)
-                daemon.suite_.witness_address.remember(witness->host, m.address);
-        }
-        void operator()(const ipc::RememberChecks& m) const { daemon.suite_.checks = m.checks; }
-        void operator()(const ipc::CheckerSilent& m) const { daemon.replace_checker(m.user); }
-        void operator()(const ipc::CallStarted& m) const {
-            const std::string& tree = daemon.suite_.prepared.cgroup_tree;
-            daemon.calls_.add(m.group, tree.empty() || m.cgroup == 0
-                                           ? std::string()
-                                           : runtime::call_cgroup(tree, m.cgroup));
-            daemon.feed(CallStarted{m.group});
-        }
-        void operator()(const ipc::CallFinished& m) const {
-            daemon.calls_.remove(m.group);
-            daemon.feed(CallFinished{m.group});
-        }
-        void operator()(const ipc::LeaveDone& m) const { daemon.feed(Left{m.all_stopped}); }
-        void operator()(const ipc::Alive& m) const {
-            if (daemon.watchdog_) daemon.watchdog_->report(from, m.well);
-        }
-        void operator()(const ipc::EnlargeBuffer&) const {
-            for (const runtime::UniqueFd& fd : fds)
-                daemon.enlarge_buffer(fd.get());
-        }
-        void operator()(const ipc::SetLogLevel& m) const { daemon.logs_.set_debug(m.debug, m.who); }
-        void operator()(const ipc::OpenLine& m) const {
-            auto [answer, line] = open_line(daemon.suite_.prepared.loaded.settings, m.device);
-            if (DaemonProcess* comm = daemon.suite_.find(from)) comm->send(answer, std::move(line));
-        }
-        void operator()(const ipc::SettingsPrepared& m) const { daemon.reload_.prepared(from, m); }
-        void operator()(const ipc::SettingsAdopted&) const { daemon.reload_.adopted(from); }
-        void operator()(const ipc::ReloadRequest& m) const { daemon.reload_.ask(m); }
-        void operator()(const ipc::FilesOrder& m) const { daemon.files_.carry_out(m); }
-    } act{*this, from, fds};
-    std::visit(act, message);
+    if (!supervisor_.hear(from, message)) return;
+    std::visit(Overloaded{
+                   [&](const ipc::Ready&) { troubles_.daemon_answered(from); },
+                   [&](const ipc::StillHere&) { troubles_.daemon_answered(from); },
+                   [&](const ipc::RememberGeneration& m) { remember(m); },
+                   [&](const ipc::RememberPing& m) { remember(m); },
+                   [&](const ipc::RememberWitness& m) { remember(m); },
+                   [&](const ipc::RememberWitnessAddress& m) {
+                       if (const auto& witness = settings_for(from).settings.witness)
+                           suite_.witness_address.remember(witness->host, m.address);
+                   },
+                   [&](const ipc::RememberChecks& m) { suite_.checks = m.checks; },
+                   [&](const ipc::CheckerSilent& m) { replace_checker(m.user); },
+                   [&](const ipc::CallStarted& m) {
+                       const std::string& tree = suite_.prepared.cgroup_tree;
+                       calls_.add(m.group, tree.empty() || m.cgroup == 0
+                                               ? std::string()
+                                               : runtime::call_cgroup(tree, m.cgroup));
+                   },
+                   [&](const ipc::CallFinished& m) { calls_.remove(m.group); },
+                   [&](const ipc::Alive& m) {
+                       if (watchdog_) watchdog_->report(from, m.well);
+                   },
+                   [&](const ipc::EnlargeBuffer&) {
+                       for (const runtime::UniqueFd& fd : fds)
+                           enlarge_buffer(fd.get());
+                   },
+                   [&](const ipc::SetLogLevel& m) { logs_.set_debug(m.debug, m.who); },
+                   [&](const ipc::OpenLine& m) {
+                       auto [answer, line] = open_line(suite_.prepared.loaded.settings, m.device);
+                       if (DaemonProcess* comm = suite_.find(from))
+                           comm->send(answer, std::move(line));
+                   },
+                   [&](const ipc::FilesOrder& m) { orders_.carry_out(m); },
+                   [](const auto&) {},  // Supervisor has handled it
+               },
+               message);
 }
 
 // hb-comm hears strangers, so this process chooses the size, and looks at the kind of the socket.
@@ -534,8 +453,7 @@ void MasterDaemon::keeps_slowly() noexcept {
 }
 
 void MasterDaemon::tell_of_witness() {
-    if (DaemonProcess* membership = suite_.find(Program::kMembership))
-        membership->send(ipc::WitnessKept{suite_.witness_kept});
+    send(Program::kMembership, ipc::WitnessKept{suite_.witness_kept});
 }
 
 // ---- signals and time

@@ -1,11 +1,10 @@
-// MasterDaemon: carries out what SupervisorCore decides, and tells it what happened.
+// MasterDaemon: the host of Supervisor. It carries out its actions, and tells it what happened.
 //
 // It owns the processes, the master's ends of their channels, the control socket until it is handed
 // to hb-membership, the files on disk. It has no socket to a network; from its children it takes
 // the few messages of proto/master.proto, and kills a child that sends anything else.
 #pragma once
 
-#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -17,20 +16,21 @@
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/events.hpp"
 #include "daemons/hb-master/call_record.hpp"
-#include "daemons/hb-master/file_orders.hpp"
+#include "daemons/hb-master/host_files.hpp"
+#include "daemons/hb-master/host_settings.hpp"
 #include "daemons/hb-master/log_control.hpp"
-#include "daemons/hb-master/reload.hpp"
 #include "daemons/hb-master/suite.hpp"
+#include "daemons/hb-master/supervisor.hpp"
 #include "daemons/hb-master/trouble_watch.hpp"
 #include "daemons/hb-master/upgrade_watch.hpp"
 #include "daemons/hb-master/watchdog_shell.hpp"
 
 namespace hb::master {
 
-class MasterDaemon {
+class MasterDaemon final : private MasterHost {
   public:
     MasterDaemon(Prepared prepared, log::Logger& log);
-    ~MasterDaemon();
+    ~MasterDaemon() override;
     MasterDaemon(const MasterDaemon&) = delete;
     MasterDaemon& operator=(const MasterDaemon&) = delete;
 
@@ -38,22 +38,19 @@ class MasterDaemon {
     [[nodiscard]] int run();
 
   private:
-    // Inputs that arise while actions are carried out wait for their turn.
-    void feed(SupervisorInput input);
-    void work();
-    void deadline();
-    void act(const std::vector<SupervisorAction>& actions);
-    void carry_out(const StartProgram& action);
-    void carry_out(const Connect& action);
-    void carry_out(const KillProgram& action);
-    void carry_out(const TellStop& action);
-    void carry_out(const StartClient& action);
-    void carry_out(const EndClient& action);
-    void carry_out(const KillGroup& action);
-    void carry_out(const SuiteReady& action);
-    void carry_out(const ResourcesEnded& action);
-    void carry_out(const SuiteEnded& action);
-    void carry_out(const Event& action);
+    void send(Program to, const ipc::MasterToDaemon& message) override;
+    void carry_out(const SupervisorAction& action) override;
+    void act(const StartProgram& action);
+    void act(const Connect& action);
+    void act(const KillProgram& action);
+    void act(const TellStop& action);
+    void act(const StartClient& action);
+    void act(const EndClient& action);
+    void act(const KillGroup& action);
+    void act(const SuiteReady& action);
+    void act(const ResourcesEnded& action);
+    void act(const SuiteEnded& action);
+    void act(const Event& action);
 
     void hear(Program from, const ipc::DaemonToMaster& message,
               const std::vector<runtime::UniqueFd>& fds);
@@ -65,7 +62,8 @@ class MasterDaemon {
     void is_not_kept(const std::string& why) noexcept;
     void keeps_slowly() noexcept;
     void tell_of_witness();
-    void reloaded();
+    // The settings that a daemon is started with now.
+    [[nodiscard]] const config::Loaded& settings_for(Program program);
     [[nodiscard]] runtime::UniqueFd open_checker(std::size_t client);
     void tell_of_checker(std::size_t client);
     void replace_checker(const std::string& user);
@@ -78,27 +76,26 @@ class MasterDaemon {
     Suite suite_;
     LogControl logs_;
     UpgradeWatch upgrades_{suite_};
-    Reload reload_;
+    HostSettings settings_;
+    Supervisor supervisor_;
     CallRecord calls_;
     runtime::BackgroundWriter keeper_;  // of generations
-    FileOrders files_;
+    HostFiles files_;
+    FileOrders orders_;
     TroubleWatch troubles_;
     std::optional<Watchdog> watchdog_;  // none configured, or not armed any more
     runtime::UniqueFd control_;
     std::map<std::size_t, std::unique_ptr<runtime::ChildProcess>> clients_;
     std::map<std::size_t, runtime::UniqueFd> checkers_;  // hb-health's ends of their channels
     std::set<int> dying_groups_;
-    std::deque<SupervisorInput> inputs_;
-    bool is_acting_ = false;
     bool has_said_small_buffers_ = false;
     bool has_said_receive_buffers_ = false;
-    bool is_restarting_ = false;
     int exit_code_ = 0;
     runtime::Defer reap_more_;
-    runtime::Timer deadline_;
     runtime::Timer groups_;
     runtime::SignalEvent terminate_;
     runtime::SignalEvent interrupt_;
+    runtime::SignalEvent hangup_;
     runtime::SignalEvent child_;
 };
 

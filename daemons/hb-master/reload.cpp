@@ -1,34 +1,46 @@
 #include "daemons/hb-master/reload.hpp"
 
 #include <fmt/format.h>
-#include <signal.h>
 
+#include <algorithm>
 #include <utility>
 
 #include "common/base/limits.hpp"
+#include "common/base/overloaded.hpp"
+#include "common/base/text.hpp"
 #include "common/config/reload_plan.hpp"
-#include "common/config/secrets.hpp"
-#include "common/runtime/system_clock.hpp"
 
 namespace hb::master {
 
-Reload::Reload(Suite& suite, LogControl& logs, CarryOut carry_out, OnDone on_done)
-    : suite_(suite),
-      logs_(logs),
+void judge_changes(ReloadOutcome& outcome) {
+    const auto refused = std::ranges::count_if(
+        outcome.changes, [](const ReloadChange& c) { return !c.refused.empty(); });
+    const std::string changes = counted(outcome.changes.size(), "change");
+    outcome.ok = refused == 0;
+    if (outcome.ok)
+        outcome.text = outcome.changes.empty() ? "nothing has changed" : changes;
+    else
+        outcome.text =
+            fmt::format("{} of {} needs a restart: what runs stays as it is", refused, changes);
+}
+
+Reload::Reload(runtime::Clock& clock, MasterHost& host, SettingsHost& settings,
+               SupervisorCore& supervisor, CarryOut carry_out)
+    : clock_(clock),
+      host_(host),
+      settings_(settings),
+      supervisor_(supervisor),
       carry_out_(std::move(carry_out)),
-      on_done_(std::move(on_done)),
-      again_(suite.loop, [this]() noexcept { ask(Wanted{}); }),
-      deadline_(suite.loop, [this]() noexcept { deadline(); }),
-      hangup_(suite.loop, SIGHUP, [this]() noexcept { ask(Wanted{}); }) {}
+      again_(clock, [this]() noexcept { ask(Wanted{}); }),
+      deadline_(clock, [this]() noexcept { deadline(); }) {}
 
 void Reload::ask(const ipc::ReloadRequest& request) {
     ask({.dry_run = request.dry_run,
          .who = request.who,
          .directory = {},
          .then = [this, id = request.id, asker = membership_](const ReloadOutcome& outcome) {
-             DaemonProcess* const membership = suite_.find(Program::kMembership);
-             if (membership != nullptr && asker == membership_)
-                 membership->send(ipc::ReloadAnswer{id, outcome});
+             if (asker == membership_)
+                 host_.send(Program::kMembership, ipc::ReloadAnswer{id, outcome});
          }});
 }
 
@@ -36,65 +48,59 @@ void Reload::ask(const Wanted& wanted) {
     const bool is_signal = wanted.who.empty();
     const auto refuse = [&](const char* why) {
         if (wanted.then) return wanted.then({.text = why});
-        suite_.log.log(Level::kError, "reload-refused",
-                       fmt::format("nothing is read again: {}", why));
+        host_.log(
+            {"reload-refused", Level::kError, fmt::format("nothing is read again: {}", why), {}});
     };
-    if (suite_.core.is_stopping()) return refuse("the suite is stopping");
+    if (supervisor_.is_stopping()) return refuse("the suite is stopping");
     if (core_.busy() && is_signal) {  // nothing repeats a signal
         hangup_waits_ = true;
         return;
     }
     if (core_.busy()) return refuse("another reload is under way; ask again");
     if (!wanted.dry_run) {
-        suite_.log.log(Level::kInfo, "keys-reread", "Rereading authentication file.");
-        suite_.log.log(Level::kInfo, "reload-started",
-                       fmt::format("reading the configuration again{}",
-                                   is_signal ? "" : fmt::format(", for {}", wanted.who)));
+        host_.log({"keys-reread", Level::kInfo, "Rereading authentication file.", {}});
+        host_.log({"reload-started",
+                   Level::kInfo,
+                   fmt::format("reading the configuration again{}",
+                               is_signal ? "" : fmt::format(", for {}", wanted.who)),
+                   {}});
     }
-    const std::string& directory =
-        wanted.directory.empty() ? suite_.prepared.options.config_dir : wanted.directory;
-    Reread fresh = reread(suite_.prepared.options, directory, suite_.prepared.loaded,
-                          suite_.prepared.accounts, suite_.log, !wanted.dry_run);
-    if (wanted.dry_run && (!fresh.outcome.ok || fresh.outcome.changes.empty())) {
-        wipe(fresh.loaded);
-        wanted.then(fresh.outcome);
-        return;
-    }
-    std::set<Program> ready = suite_.core.ready_programs();
-    if (fresh.loaded.settings.health.empty()) ready.erase(Program::kHealth);  // it will end
-    if (fresh.outcome.ok && !fresh.outcome.changes.empty() && !suite_.core.all_ready()) {
-        fresh.outcome.ok = false;
-        fresh.outcome.text = "a daemon is just being started; ask again";
-    }
+    fresh_ = settings_.read_fresh(wanted.directory, wanted.dry_run);
     then_ = wanted.then;
-    fresh_.emplace(std::move(fresh));
     is_dry_run_ = wanted.dry_run;
-    if (suite_.is_ready && !is_dry_run_) suite_.service.reloading();
-    if (!fresh_->outcome.ok || fresh_->outcome.changes.empty()) return end();
+    ReloadOutcome& outcome = fresh_.outcome;
+    if (!outcome.ok || outcome.changes.empty()) return end();
+    if (!supervisor_.all_ready()) {
+        outcome.ok = false;
+        outcome.text = "a daemon is just being started; ask again";
+        return end();
+    }
+    std::set<Program> ready = supervisor_.ready_programs();
+    if (!fresh_.supervised.health) ready.erase(Program::kHealth);  // it will end
     std::vector<ReloadAction> out;
     if (is_dry_run_)
-        core_.ask_only(ready, runtime::now(), out);
+        core_.ask_only(ready, clock_.now(), out);
     else
-        core_.begin(ready, config::replaced_by(fresh_->outcome.changes), runtime::now(), out);
+        core_.begin(ready, config::replaced_by(outcome.changes), clock_.now(), out);
     act(out);
 }
 
 void Reload::ended(Program program) {
     if (program == Program::kMembership) ++membership_;
     std::vector<ReloadAction> out;
-    core_.died(program, runtime::now(), out);
+    core_.died(program, clock_.now(), out);
     act(out);
 }
 
 void Reload::prepared(Program program, const ipc::SettingsPrepared& message) {
     std::vector<ReloadAction> out;
-    core_.prepared(program, message.problem, runtime::now(), out);
+    core_.prepared(program, message.problem, clock_.now(), out);
     act(out);
 }
 
 void Reload::adopted(Program program) {
     std::vector<ReloadAction> out;
-    core_.adopted(program, runtime::now(), out);
+    core_.adopted(program, clock_.now(), out);
     act(out);
 }
 
@@ -112,96 +118,57 @@ void Reload::give_up() {
 
 void Reload::deadline() noexcept {
     std::vector<ReloadAction> out;
-    core_.on_deadline(runtime::now(), out);
+    core_.on_deadline(clock_.now(), out);
     act(out);
 }
 
 void Reload::act(const std::vector<ReloadAction>& actions) {
+    const Overloaded carry_out{
+        [this](const SendSettings& a) { settings_.send_fresh(a.program); },
+        [this](const SendCommit& a) { host_.send(a.program, ipc::CommitSettings{}); },
+        [this](const SendAbandon& a) { host_.send(a.program, ipc::AbandonSettings{}); },
+        [this](const SettingsInForce&) { put_in_force(); },
+        [this](const KillSlow& a) { host_.carry_out(KillProgram{a.program}); },
+        [this](const Replace& a) {
+            supervisor_.expect_replacement(a.program);
+            host_.carry_out(KillProgram{a.program});
+        },
+        [this](const ReloadEnded& a) {
+            fresh_.outcome.ok = a.ok;
+            if (!a.ok) fresh_.outcome.text = a.why + ": what runs stays as it is";
+            end();
+        },
+    };
     for (const ReloadAction& action : actions)
-        std::visit([&](const auto& a) { carry_out(a); }, action);
+        std::visit(carry_out, action);
     deadline_.arm(core_.next_deadline());
 }
 
-void Reload::carry_out(const SendSettings& action) {
-    DaemonProcess* daemon = suite_.find(action.program);
-    if (daemon == nullptr) return;  // its death is told
-    ipc::Setup setup = suite_.setup_for(action.program, 1, fresh_->loaded);
-    daemon->send_settings(setup);
-    if (setup.keys) wipe(*setup.keys);
-}
-
-void Reload::carry_out(const SendCommit& action) {
-    if (DaemonProcess* daemon = suite_.find(action.program)) daemon->send(ipc::CommitSettings{});
-}
-
-void Reload::carry_out(const SendAbandon& action) {
-    if (DaemonProcess* daemon = suite_.find(action.program)) daemon->send(ipc::AbandonSettings{});
-}
-
-void Reload::carry_out(const KillSlow& action) {
-    if (DaemonProcess* daemon = suite_.find(action.program)) daemon->kill();
-}
-
-void Reload::carry_out(const Replace& action) {
-    DaemonProcess* daemon = suite_.find(action.program);
-    if (daemon == nullptr) return;
-    suite_.core.expect_replacement(action.program);
-    daemon->kill();
-}
-
-// Lines that stay keep their program; what it was started with is its own.
-void Reload::adopt_clients() {
-    std::vector<ClientLine> lines;
-    for (const RespawnClient& client : fresh_->clients)
-        lines.push_back(client.line);
+void Reload::put_in_force() {
+    settings_.put_fresh_in_force();
+    supervisor_.set_deadtime(fresh_.supervised.deadtime);
     std::vector<SupervisorAction> out;
-    const std::vector<std::size_t> places = suite_.core.set_clients(lines, runtime::now(), out);
-    for (std::size_t i = 0; i < places.size(); ++i)
-        if (places[i] == suite_.prepared.clients.size())
-            suite_.prepared.clients.push_back(std::move(fresh_->clients[i]));
+    supervisor_.want_health(fresh_.supervised.health, clock_.now(), out);
     carry_out_(out);
-}
-
-void Reload::carry_out(const SettingsInForce&) {
-    wipe(suite_.prepared.loaded);
-    const config::Settings before = std::exchange(suite_.prepared.loaded, fresh_->loaded).settings;
-    const config::Settings& now = suite_.prepared.loaded.settings;
-    configure_log(now, suite_.log);
-    if (before.logfile != now.logfile || before.debugfile != now.debugfile)
-        logs_.use_files(LogFiles(now.logfile, now.debugfile, suite_.prepared.accounts.haclient));
-    suite_.core.set_deadtime(now.deadtime);
-    std::vector<SupervisorAction> out;
-    if (before.health.empty()) suite_.checks.clear();  // of lines that were removed long ago
-    suite_.core.want_health(!now.health.empty(), runtime::now(), out);
+    out.clear();
+    settings_.place_clients(supervisor_.set_clients(fresh_.supervised.clients, clock_.now(), out));
     carry_out_(out);
-    adopt_clients();
-}
-
-void Reload::carry_out(const ReloadEnded& action) {
-    if (!action.ok) {
-        fresh_->outcome.ok = false;
-        fresh_->outcome.text = action.why + ": what runs stays as it is";
-    }
-    end();
 }
 
 void Reload::end() {
-    const ReloadOutcome outcome = std::move(fresh_->outcome);
-    const bool was_dry_run = std::exchange(is_dry_run_, false);
-    if (outcome.ok && !was_dry_run) {
-        // Also if only a comment has changed, and no setting.
-        std::swap(suite_.prepared.loaded.texts, fresh_->loaded.texts);
-        suite_.history.note(suite_.prepared.loaded.texts);
-        on_done_();
+    const ReloadOutcome outcome = std::exchange(fresh_, {}).outcome;
+    const bool is_taken = outcome.ok && !is_dry_run_;
+    if (is_taken) {
+        std::vector<SupervisorAction> out;
+        supervisor_.retry_clients(clock_.now(), out);
+        carry_out_(out);
     }
-    wipe(fresh_->loaded);
-    fresh_.reset();
-    if (!was_dry_run) say(outcome);
-    if (!was_dry_run) {
-        logs_.look_at_files();
-        if (suite_.is_ready) suite_.service.ready("running");
+    settings_.drop_fresh(is_taken);
+    if (!is_dry_run_) {
+        say(outcome);
+        settings_.reload_logged();
     }
-    if (std::exchange(hangup_waits_, false)) again_.schedule();
+    if (std::exchange(hangup_waits_, false)) again_.arm(clock_.now());
     if (const Then then = std::exchange(then_, nullptr)) then(outcome);
 }
 
@@ -209,15 +176,21 @@ void Reload::say(const ReloadOutcome& outcome) {
     for (const ReloadChange& change : outcome.changes) {
         const bool is_refused = !change.refused.empty();
         if (outcome.ok || is_refused)
-            suite_.log.log(is_refused ? Level::kError : Level::kInfo, "reload-change",
-                           in_words(change).substr(0, limits::kEventTextBytes));
+            host_.log({"reload-change",
+                       is_refused ? Level::kError : Level::kInfo,
+                       in_words(change).substr(0, limits::kEventTextBytes),
+                       {}});
     }
     if (outcome.ok)
-        suite_.log.log(Level::kInfo, "reload-done",
-                       fmt::format("the configuration was read again: {}", outcome.text));
+        host_.log({"reload-done",
+                   Level::kInfo,
+                   fmt::format("the configuration was read again: {}", outcome.text),
+                   {}});
     else
-        suite_.log.log(Level::kError, "reload-refused",
-                       fmt::format("the configuration is not taken: {}", outcome.text));
+        host_.log({"reload-refused",
+                   Level::kError,
+                   fmt::format("the configuration is not taken: {}", outcome.text),
+                   {}});
 }
 
 }  // namespace hb::master

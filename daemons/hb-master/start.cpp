@@ -27,7 +27,7 @@
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-master/call_record.hpp"
-#include "daemons/hb-master/file_store.hpp"
+#include "daemons/hb-master/host_disk.hpp"
 #include "daemons/hb-master/needed_capabilities.hpp"
 #include "daemons/hb-master/topology.hpp"
 
@@ -252,13 +252,14 @@ static config::FileSet finish_files(const Options& options, log::Logger& log) {
                          "it is",
                          why));
     };
-    Result<config::FileSet> set = read_stored_files(options.state_dir);
+    Result<config::FileSet> set = read_stored_files(host_disk(), options.state_dir);
     if (!set) {
         cannot(set.error().text);
         return {};
     }
     if (is_in_place(*set)) return std::move(*set);
-    if (const auto done = store_files(options.state_dir, options.config_dir, *set); !done)
+    if (const auto done = store_files(host_disk(), options.state_dir, options.config_dir, *set);
+        !done)
         cannot(done.error().text);
     else
         mark_in_place(*set);

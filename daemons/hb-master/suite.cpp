@@ -4,21 +4,11 @@
 #include <utility>
 
 #include "common/config/compare.hpp"
+#include "daemons/hb-master/supervisor.hpp"
 
 namespace hb::master {
 
 namespace {
-
-SupervisorSettings settings_of(const Prepared& with) {
-    SupervisorSettings to{.deadtime = with.loaded.settings.deadtime};
-    to.fence = with.loaded.settings.fencing.is_used_by(*with.loaded.self);
-    to.health = !with.loaded.settings.health.empty();
-    to.ipfail = std::ranges::any_of(with.loaded.settings.respawn,
-                                    [](const auto& line) { return line.is_ipfail; });
-    for (const RespawnClient& client : with.clients)
-        to.clients.push_back(client.line);
-    return to;
-}
 
 // Each daemon gets only the secrets that it works with.
 void remove_secrets(Program program, config::Settings& settings) {
@@ -36,10 +26,18 @@ void remove_secrets(Program program, config::Settings& settings) {
 
 }  // namespace
 
+SupervisorSettings supervised_by(const config::Loaded& loaded,
+                                 const std::vector<RespawnClient>& clients) {
+    SupervisorSettings settings = supervised_by(loaded.settings, *loaded.self);
+    for (const RespawnClient& client : clients)
+        settings.clients.push_back(client.line);
+    return settings;
+}
+
 Suite::Suite(Prepared with, log::Logger& to)
     : prepared(std::move(with)),
       log(to),
-      core(settings_of(prepared)),
+      core(supervised_by(prepared.loaded, prepared.clients)),
       service(loop),
       history(loop, log, find_program(prepared.options.libexec_dir, "hb-master"),
               prepared.options.state_dir, prepared.files),

@@ -18,6 +18,9 @@
 
 namespace hb::master {
 
+[[nodiscard]] SupervisorSettings supervised_by(const config::Loaded& loaded,
+                                               const std::vector<RespawnClient>& clients);
+
 struct Suite {
     Suite(Prepared with, log::Logger& to);
 

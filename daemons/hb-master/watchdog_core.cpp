@@ -28,6 +28,11 @@ std::vector<std::string> problems_of(const DeviceFacts& device, Duration deadtim
     return problems;
 }
 
+bool may_disarm(ResourcesEnded::Rest rest, bool after_a_death) {
+    return rest == ResourcesEnded::Rest::kNothing ||
+           (rest == ResourcesEnded::Rest::kNeverRan && !after_a_death);
+}
+
 WatchdogCore::WatchdogCore(Duration limit, Duration start_limit, MonoTime now) : limit_(limit) {
     for (const Program program : kWatchedDaemons)
         health_[program].until = now + start_limit;

@@ -15,6 +15,7 @@
 #include "common/base/event.hpp"
 #include "common/base/ipc/program.hpp"
 #include "common/base/time.hpp"
+#include "daemons/hb-master/supervisor_core.hpp"
 
 namespace hb::master {
 
@@ -34,6 +35,10 @@ struct DeviceFacts {
 // In what way it is not as watchdog_times.hpp wants it, for people. Each is a warning, and where
 // others count on the reset (watchdog_evidence) an error.
 [[nodiscard]] std::vector<std::string> problems_of(const DeviceFacts& device, Duration deadtime);
+
+// Whether the device may be disarmed when the suite ends. `after_a_death`: the suite before this
+// one died with the device armed, and may have left resources behind.
+[[nodiscard]] bool may_disarm(ResourcesEnded::Rest rest, bool after_a_death);
 
 class WatchdogCore {
   public:

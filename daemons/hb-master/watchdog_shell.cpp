@@ -83,10 +83,8 @@ void Watchdog::turn() noexcept {
 }
 
 void Watchdog::resources_ended(ResourcesEnded::Rest rest) {
-    const bool nothing_is_left = rest == ResourcesEnded::Rest::kNothing ||
-                                 (rest == ResourcesEnded::Rest::kNeverRan && !armed_.after_a_death);
     timer_.disarm();
-    if (!nothing_is_left) return;
+    if (!may_disarm(rest, armed_.after_a_death)) return;
     is_over_ = true;
     ::unlink(armed_.mark.c_str());
     if (armed_.device.disarm())

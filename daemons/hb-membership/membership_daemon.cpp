@@ -1,7 +1,5 @@
 #include "daemons/hb-membership/membership_daemon.hpp"
 
-#include <unistd.h>
-
 #include <algorithm>
 #include <tuple>
 #include <utility>
@@ -74,7 +72,7 @@ std::optional<std::pair<std::string, std::uint16_t>> way_to_witness(
 }  // namespace
 
 MembershipDaemon::MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup,
-                                   std::unique_ptr<Clients> clients,
+                                   std::unique_ptr<Clients> clients, const Identity& us,
                                    const TestOnlyRulesDropped& dropped)
     : Shell(host, core_settings(setup, dropped), host.now()),
       setup_(setup),
@@ -87,8 +85,7 @@ MembershipDaemon::MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup
       release_(host.clock(), [this]() noexcept { release(); }),
       passing_ends_(host.clock(), [this]() noexcept { control_.changed(); }),
       control_(
-          host, std::move(clients), Identity{::getuid(), ::getgid(), setup.lookers},
-          [this](MonoTime now) { return compose(now); },
+          host, std::move(clients), us, [this](MonoTime now) { return compose(now); },
           [this](const std::string& name) { return parameter(setup_.settings, name); },
           [this](const GroupName& group) { return history_.tell(group, core_.status()); },
           [this](const ipc::AdminRequest& request) { to_resource(request); },

@@ -31,7 +31,8 @@ class MembershipDaemon final
     : public skeleton::Shell<MembershipCore, MembershipInput, MembershipAction> {
   public:
     MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup,
-                     std::unique_ptr<Clients> clients, const TestOnlyRulesDropped& dropped = {});
+                     std::unique_ptr<Clients> clients, const Identity& us,
+                     const TestOnlyRulesDropped& dropped = {});
 
     void on_neighbour(ipc::Program neighbour) noexcept override;
     void on_message(ipc::Program from, ipc::Message message) noexcept override;

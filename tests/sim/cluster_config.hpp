@@ -10,6 +10,7 @@
 #include "common/base/ip_address.hpp"
 #include "common/base/probe_window.hpp"
 #include "common/base/time.hpp"
+#include "common/config/settings.hpp"
 #include "daemons/hb-membership/membership_core.hpp"
 #include "daemons/hb-resource/ownership/ownership_core.hpp"
 #include "daemons/hb-witness/witness_core.hpp"
@@ -53,15 +54,15 @@ struct AgentTimes {
 // What is dropped at the level of the simulator, where the rule is carried out by the world around
 // the cores (rules.cpp has them all).
 struct WorldRulesDropped {
-    bool v1_newer = false;        // hb-comm passes on frames older than the newest
-    bool claim_outlives = false;  // hb-comm drops its claims when hb-resource dies
-    bool agents_gone = false;     // hb-master leaves the unfinished calls of a dead hb-resource
-    bool g8_both_forms = false;   // nodes ask for addresses only from 0.0.0.0
-    bool q4_disk = false;         // the witness forgets its ballot
-    bool g9_nodes_only = false;   // whoever asks is taken for a node that wants the address
-    bool t10_shows = false;       // a script that says "stopped" after its start is not believed
-    bool t4_made = false;         // a check that could not be made counts as failed
-    bool owner_check = false;     // a check with on=owner passes whatever its service does
+    bool v1_newer = false;           // hb-comm passes on frames older than the newest
+    bool claim_outlives = false;     // hb-comm drops its claims when hb-resource dies
+    bool agents_gone = false;        // hb-master leaves the unfinished calls of a dead hb-resource
+    bool g8_both_forms = false;      // nodes ask for addresses only from 0.0.0.0
+    bool q4_disk = false;            // the witness forgets its ballot
+    bool g9_nodes_only = false;      // whoever asks is taken for a node that wants the address
+    bool t10_shows = false;          // a script that says "stopped" after its start is not believed
+    bool t4_made = false;            // a check that could not be made counts as failed
+    bool owner_check = false;        // a check with on=owner passes whatever its service does
     std::set<std::string> findings;  // the verdict does not have those with these ids
 };
 
@@ -101,15 +102,15 @@ struct ClusterConfig {
     // The history has only faults for which the manual promises one owner, whatever the words of
     // the nodes are and whether or not a group has an address.
     bool always_one_owner = false;
-    bool health = false;               // every node checks the services of all groups
+    bool health = false;       // every node checks the services of all groups
     bool owner_check = false;  // with `health`: the owner asks the first service of the first group
     bool fencing = false;
     std::optional<Duration> watchdog;     // of every node; its timeout
     bool watchdog_evidence = true;        // it is declared as evidence (G5)
     Duration handover{};                  // T of L4
     Delay channel{20us, 200us, 3ms, 20};  // one message between two processes of one node
-    Delay respawn{2ms, 30ms, 0ns, 0};
-    Delay fence{50ms, 400ms, 0ns, 0};  // one call of an agent
+    Delay respawn{2ms, 30ms, 0ns, 0};     // from the death of a daemon until its successor can run
+    Delay fence{50ms, 400ms, 0ns, 0};     // one call of an agent
     unsigned fence_fails_per_mille = 0;
     LinkQuality link;
     ServiceQuality service;
@@ -154,5 +155,8 @@ struct ClusterConfig {
         return 0;
     }
 };
+
+// The settings that hb-master would read from the files of one node.
+[[nodiscard]] config::Settings settings_of(const ClusterConfig& c, const Timings& t);
 
 }  // namespace hb::sim

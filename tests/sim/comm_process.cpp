@@ -7,16 +7,21 @@
 
 namespace hb::sim {
 
-CommProcess::CommProcess(Node& node)
-    : Process(node, Kind::kComm, [this, &node](Process& host, const ipc::Setup& setup) {
-          auto network = std::make_unique<NodeNetwork>(node, host);
-          network_ = network.get();
-          return std::make_unique<comm::CommDaemon>(host, setup, std::move(network));
-      }) {}
+CommProcess::CommProcess(Node& node, ipc::Setup given)
+    : Process(node, Kind::kComm, std::move(given),
+              [this, &node](Process& host, const ipc::Setup& setup) {
+                  auto network = std::make_unique<NodeNetwork>(node, host);
+                  network_ = network.get();
+                  return std::make_unique<comm::CommDaemon>(host, setup, std::move(network));
+              }) {}
 
 void CommProcess::hear(Kind from, ipc::Message message) {
     if (const auto* of_resource = std::get_if<ipc::ResourceToComm>(&message))
         watch_ = std::get<ipc::Watch>(*of_resource);
+    const auto* of_membership = std::get_if<ipc::MembershipToComm>(&message);
+    const auto* topics = of_membership ? std::get_if<ipc::PublishTopics>(of_membership) : nullptr;
+    if (topics != nullptr && topics->only_starts)
+        node().cluster().world().say(node().who(Kind::kComm), "delays a report of starts");
     Process::hear(from, std::move(message));
 }
 

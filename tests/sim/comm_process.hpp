@@ -58,7 +58,7 @@ class NodeNetwork final : public comm::Network {
 
 class CommProcess final : public Process {
   public:
-    explicit CommProcess(Node& node);
+    CommProcess(Node& node, ipc::Setup given);
 
     void hear(Kind from, ipc::Message message) override;
     void neighbour_gone(Kind who) override;

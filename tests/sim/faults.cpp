@@ -160,16 +160,16 @@ void Faults::reload_groups() {
     if (!config.shortest_deadtime) return;
     Node& n = cluster_.node(any_node());
     Prng& prng = cluster_.world().prng();
-    std::set<GroupName> without = n.groups_missing();
+    std::set<GroupName> without = n.written().without;
     const GroupSpec& group = config.groups[any_group()];
     if (prng.chance(600))  // the next node of a rolling change
-        without = cluster_.node(any_node()).groups_missing();
+        without = cluster_.node(any_node()).written().without;
     else if (const GroupName name =
                  group.resources > 1 && prng.chance(600) ? removed_part(group.name) : group.name;
              without.erase(name) == 0)
         without.insert(name);
     n.write_groups(std::move(without));
-    n.reload(n.timings(Kind::kComm));
+    n.reload();
 }
 
 void Faults::reload() {
@@ -183,7 +183,8 @@ void Faults::reload() {
                                                    static_cast<double>(to.count()) /
                                                    static_cast<double>(config.deadtime.count())));
     };
-    n.reload({scaled(config.keepalive), scaled(config.warntime), to, {}});
+    n.write_times(scaled(config.keepalive), scaled(config.warntime), to);
+    n.reload();
 }
 
 // ---- processes

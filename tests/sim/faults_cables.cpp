@@ -137,8 +137,8 @@ void Faults::witness(FaultKind kind) {
     Prng& prng = cluster_.world().prng();
     if (kind == FaultKind::kWitnessLine) {
         Node& n = cluster_.node(any_node());
-        n.write_witness_line(!n.has_witness_line());
-        n.reload(n.timings(Kind::kComm));
+        n.write_witness_line(!n.timings().witness_line);
+        n.reload();
         return;
     }
     if (kind == FaultKind::kWitnessFrozen) {

@@ -88,17 +88,23 @@ void KernelAgents::has_resources(const config::Group& group, const GroupName&) {
 }
 
 void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation) {
+    // The number of the call stands for its process group.
+    const auto group = static_cast<std::int32_t>(id);
     if (!acts()) return;
+    node_.tell_master(Kind::kResource, ipc::CallStarted{.group = group});
     resource::RunOperation call = operation;
     call.id = id;
     const std::string& word = words_.at(operation.group).at(operation.resource);
     if (const auto place = in_kernel_.find(word); place != in_kernel_.end())
         std::tie(call.group, call.resource) = place->second;
     node_.cluster().tell([&](Checker& c) { c.called(node_.id(), call); });
-    node_.kernel().run(call, [this, &node = node_, life = node_.life(Kind::kResource)](
+    node_.kernel().run(call, [this, group, &node = node_, life = node_.life(Kind::kResource)](
                                  const resource::OperationDone& done) {
         const Duration lag = node.cluster().config().channel.draw(node.cluster().world().prng());
-        node.post(Kind::kResource, life, lag, [this, done](auto&&...) { answer(done); });
+        node.post(Kind::kResource, life, lag, [this, group, done](auto&&...) {
+            node_.tell_master(Kind::kResource, ipc::CallFinished{group});
+            answer(done);
+        });
     });
 }
 

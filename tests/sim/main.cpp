@@ -40,10 +40,12 @@ struct Arguments {
 };
 
 // Profiles that are no rule's.
-constexpr std::pair<const char*, Profile (*)()> kProfiles[] = {{"reloads", profiles::reloads},
-                                                               {"witness", profiles::witness},
-                                                               {"health", profiles::health},
-                                                               {"applies", profiles::applies}};
+constexpr std::pair<const char*, Profile (*)()> kProfiles[] = {
+    {"reloads", profiles::reloads},
+    {"witness", profiles::witness},
+    {"health", profiles::health},
+    {"applies", profiles::applies},
+    {"many-groups", profiles::many_groups}};
 
 const Cell& cell_for(const Arguments& args, std::uint64_t seed) {
     return args.profile == "witness" ? witness_cell(seed) : matrix_cell(seed);
@@ -235,7 +237,7 @@ int main(int argc, char** argv) {
     app.add_option(
            "--profile", args.profile,
            "the faults of a rule, without dropping it; reloads of the configuration; a witness; "
-           "health checks; hactl apply")
+           "health checks; hactl apply; 40 groups")
         ->check(CLI::IsMember(names));
     CLI::Option* links =
         app.add_option("--links", args.links, "links of their own, with the bytes of the codecs")

@@ -48,16 +48,17 @@ class MembershipProcess::Admins final : public membership::Clients {
     membership::ClientId next_ = 1;
 };
 
-MembershipProcess::MembershipProcess(Node& node)
-    : Process(node, Kind::kMembership, [this, &node](Process& host, const ipc::Setup& setup) {
-          const ClusterConfig& config = node.cluster().config();
-          membership::TestOnlyRulesDropped dropped = config.drop_membership;
-          if (config.before_v7.contains(node.id())) dropped.v7_turning = true;
-          auto admins = std::make_unique<Admins>(node);
-          admins_ = admins.get();
-          return std::make_unique<membership::MembershipDaemon>(host, setup, std::move(admins),
-                                                                dropped);
-      }) {}
+MembershipProcess::MembershipProcess(Node& node, ipc::Setup given)
+    : Process(node, Kind::kMembership, std::move(given),
+              [this, &node](Process& host, const ipc::Setup& setup) {
+                  const ClusterConfig& config = node.cluster().config();
+                  membership::TestOnlyRulesDropped dropped = config.drop_membership;
+                  if (config.before_v7.contains(node.id())) dropped.v7_turning = true;
+                  auto admins = std::make_unique<Admins>(node);
+                  admins_ = admins.get();
+                  return std::make_unique<membership::MembershipDaemon>(
+                      host, setup, std::move(admins), membership::Identity{}, dropped);
+              }) {}
 
 void MembershipProcess::born() {
     Process::born();

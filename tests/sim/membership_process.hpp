@@ -10,7 +10,7 @@ namespace hb::sim {
 
 class MembershipProcess final : public Process {
   public:
-    explicit MembershipProcess(Node& node);
+    MembershipProcess(Node& node, ipc::Setup given);
 
     void born() override;
     void ask(const ipc::AdminRequest& request);

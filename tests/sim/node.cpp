@@ -4,6 +4,7 @@
 
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/comm_process.hpp"
+#include "tests/sim/master_process.hpp"
 #include "tests/sim/membership_process.hpp"
 #include "tests/sim/resource_process.hpp"
 
@@ -21,8 +22,10 @@ Node::Node(Cluster& cluster, NodeId id, NodeClock clock)
           [this](std::size_t group) {
               return in_maintenance(cluster_.config().groups[group].name);
           }) {
-    files_.timings = cluster.config().timings();
+    files_.written = files_.in_force = cluster.config().timings();
 }
+
+Node::~Node() = default;
 
 MonoTime Node::local_now() const {
     if (world_.now() != asked_at_) {
@@ -59,8 +62,8 @@ void Node::power_off() {
     watchdog_.armed = false;
     machine_.boots++;
     machine_.freeze = Freeze::kNone;
-    suite_.master_alive = suite_.stopping = suite_.wanted = false;
-    suite_.master++;
+    suite_.wanted = false;
+    end_master();
     for (Kind k : kAllKinds)
         die(k, false);
     kernel_.power_off();
@@ -117,12 +120,10 @@ void Node::thaw() {
     machine_.thawed_at = world_.now();
     cluster_.tell([&](Checker& c) { c.thawed(id_, length, clock_stood); });
     kernel_.set_frozen(false);
+    if (master_) master_->thaw();
     for (Kind k : kAllKinds) {
         Slot& s = slot(k);
-        if (!s.process) {
-            if (suite_.master_alive) respawn_later(k);
-            continue;
-        }
+        if (!s.process) continue;
         world_.after(world_.prng().between(0us, 300us), [this, k, life = s.life] {
             if (slot(k).life == life && machine_.freeze == Freeze::kNone) let_run(k);
         });
@@ -263,11 +264,18 @@ void Node::run_now(Slot& s, Kind k, Work& work) {
     if (!s.exits) return kill(k);
     world_.say(who(k), "exits");
     die(k, true);
-    if (suite_.master_alive && !suite_.left) respawn_later(k);
+    if (master_)
+        master_->daemon_ended(
+            k, {.code = *s.exits, .text = fmt::format("exited with {}", *s.exits)}, {});
 }
 
-void Node::exits(Kind k) {
-    slot(k).dies = slot(k).exits = true;
+void Node::exits(Kind k, int code) {
+    slot(k).dies = true;
+    slot(k).exits = code;
+}
+
+void Node::tell_master(Kind from, const ipc::DaemonToMaster& message) {
+    if (master_) master_->hear(from, message);
 }
 
 void Node::arm(Kind k) {

@@ -1,4 +1,4 @@
-// One node: a machine with a kernel, a disk and cables, an hb-master that respawns its daemons, and
+// One node: a machine with a kernel, a disk and cables, systemd, hb-master and its daemons, and
 // ordered channels between these.
 //
 // Messages of one channel keep their order and take a small random time, so processes interleave. A
@@ -12,14 +12,16 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "common/base/ids.hpp"
 #include "common/base/ipc/master.hpp"
 #include "common/base/ipc/message.hpp"
+#include "common/config/file_set.hpp"
 #include "daemons/hb-comm/compat/old_heartbeats.hpp"
 #include "daemons/hb-comm/links/announced_deadtimes.hpp"
-#include "daemons/hb-master/watchdog_core.hpp"
+#include "daemons/hb-master/supervisor_core.hpp"
 #include "tests/sim/clock.hpp"
 #include "tests/sim/cluster_config.hpp"
 #include "tests/sim/kind.hpp"
@@ -32,6 +34,7 @@ namespace hb::sim {
 
 class Cluster;
 class CommProcess;
+class MasterProcess;
 class MembershipProcess;
 class Process;
 class ResourceProcess;
@@ -41,6 +44,22 @@ struct OnHost {
     resource::Memory memory;
     std::vector<config::Group> groups;
 };
+
+struct StateDirectory {
+    bool full = false;
+    Duration takes{};  // for one write
+    std::uint64_t generation = 0;
+    std::map<NodeId, std::uint64_t> peers;
+    bool pings = false;
+    WitnessWord witness;
+    bool has_vote = false;
+    config::FileSet files;
+    WorldTime files_since{};
+};
+
+[[nodiscard]] inline master::Exit killed_exit() {
+    return {.signalled = true, .code = 9, .text = "killed by signal 9"};
+}
 
 enum class Freeze : std::uint8_t {
     kNone,
@@ -52,6 +71,7 @@ enum class Freeze : std::uint8_t {
 class Node {
   public:
     Node(Cluster& cluster, NodeId id, NodeClock clock);
+    ~Node();
 
     // ---- who and what
     [[nodiscard]] NodeId id() const { return id_; }
@@ -69,7 +89,6 @@ class Node {
     [[nodiscard]] CommProcess* comm();
     [[nodiscard]] MembershipProcess* membership();
     [[nodiscard]] ResourceProcess* resource();
-    [[nodiscard]] bool runs(Kind k) const;  // by its configuration
     [[nodiscard]] bool alive(Kind k) const { return slots_[index(k)].process != nullptr; }
     [[nodiscard]] bool frozen(Kind k) const { return slots_[index(k)].frozen; }
     [[nodiscard]] bool works(Kind k) const { return alive(k) && !frozen(k); }
@@ -94,11 +113,11 @@ class Node {
     [[nodiscard]] WorldTime killed_at() const { return machine_.killed_at; }
     [[nodiscard]] WorldTime powered_since() const { return machine_.powered_since; }
     [[nodiscard]] bool suite_wanted() const { return suite_.wanted; }
-    [[nodiscard]] bool stopping() const { return suite_.stopping; }
-    [[nodiscard]] bool master_alive() const { return suite_.master_alive; }
+    [[nodiscard]] bool stopping() const { return master_alive() && !suite_.wanted; }
+    [[nodiscard]] bool master_alive() const { return master_ != nullptr; }
     [[nodiscard]] bool anything_runs() const;
     [[nodiscard]] bool all_work() const;
-    [[nodiscard]] bool holds_anything(bool but_in_maintenance = false) const;
+    [[nodiscard]] bool holds_anything() const;
 
     // ---- the machine
     void power_off();
@@ -123,20 +142,19 @@ class Node {
     void freeze_one(Kind k);
     void thaw_one(Kind k);
 
-    // ---- a reload (node_reload.cpp)
-    bool reload(const Timings& to);  // false: refused
-    // What haresources does not have, from the next start or reload on.
-    void write_groups(std::set<GroupName> without) { files_.without = std::move(without); }
-    [[nodiscard]] const std::set<GroupName>& groups_missing() const { return files_.without; }
-    // `witness` in ha.cf, from the next start or reload on.
-    void write_witness_line(bool there) { files_.witness_line = there; }
-    [[nodiscard]] bool has_witness_line() const { return files_.timings.witness_line; }  // in force
+    // ---- ha.cf and haresources. A change takes effect with the next start or reload.
+    void write_times(Duration keepalive, Duration warntime, Duration deadtime);
+    // These groups and parts are missing from haresources.
+    void write_groups(std::set<GroupName> without) { files_.written.without = std::move(without); }
+    void write_witness_line(bool there) { files_.written.witness_line = there; }
+    [[nodiscard]] const Timings& written() const { return files_.written; }
+    [[nodiscard]] const Timings& timings() const { return files_.in_force; }
+    // When the line `witness` came into force, or ceased to be.
     [[nodiscard]] WorldTime witness_line_since() const { return files_.witness_line_since; }
+    // As `hactl reload`. Without a working hb-master nothing happens.
+    void reload(std::function<void()> if_refused = {});
     // Reloads until everything is there again, and restarts where no reload is accepted.
     void want_all_groups();
-    // With what a process is started now.
-    [[nodiscard]] const Timings& timings(Kind k) const;
-    [[nodiscard]] ipc::Setup setup(Kind k) const;
     void announces(Duration deadtime);  // said by hb-comm: its frames do from now on
     // The shortest that a frame announced which was sent then or later.
     [[nodiscard]] Duration shortest_since(MonoTime sent) const;
@@ -172,18 +190,14 @@ class Node {
     // True while the process may go on with its actions; false when it was just killed in the
     // middle of them.
     bool before_action(Kind k);
-    void exits(Kind k);
-    void remember_generation(NodeId peer, std::uint64_t generation);
-    void remember_ping();
+    void exits(Kind k, int code);
+    void tell_master(Kind from, const ipc::DaemonToMaster& message);
     [[nodiscard]] bool pings_known() const { return disk_.pings; }  // one has answered it
-    void remember_witness(WitnessWord word);
     [[nodiscard]] WitnessWord witness_word() const { return disk_.witness; }
     // It got there by the vote, and the other node has not followed it since.
     [[nodiscard]] bool has_vote() const { return disk_.has_vote; }
-    void work_on_files(const ipc::FilesOrder& order);  // hactl apply
-    [[nodiscard]] const ipc::FilesMemory& files() const { return disk_.files; }
+    [[nodiscard]] const config::FileSet& files() const { return disk_.files; }
     [[nodiscard]] WorldTime files_since() const { return disk_.files_since; }
-    void leave_done();
     [[nodiscard]] OnHost& on_host() { return on_host_; }
     [[nodiscard]] bool in_maintenance(const GroupName& group) const {
         const auto it = on_host_.memory.find(group);
@@ -191,10 +205,15 @@ class Node {
     }
     [[nodiscard]] std::string who(Kind k) const { return name_ + " " + to_string(k); }
 
+    // ---- for hb-master
+    [[nodiscard]] StateDirectory& disk() { return disk_; }
+    // The daemon runs from now on, with channels to those of `neighbours` that run.
+    void spawn(Kind k, ipc::Setup setup, const std::set<Kind>& neighbours);
+    void runs_with(const Timings& files);
+    void disarm_watchdog() { watchdog_.armed = false; }
+    void master_exits();
+
   private:
-    void begin_suite();
-    void keep_on_disk(std::function<void()> store);
-    void finish_reload(const std::array<std::uint64_t, kKindCount>& lives);
     struct Message {
         std::uint64_t life = 0;      // of the reader
         std::uint64_t sender = 0;    // its life
@@ -209,7 +228,7 @@ class Node {
         bool frozen = false;
         bool running = false;  // inside a handler: deaths wait for its end
         bool dies = false;
-        bool exits = false;  // ... by itself
+        std::optional<int> exits;  // ... by itself, with this code
         std::optional<unsigned> dies_at_action;
         std::deque<Work> backlog;
         std::size_t from_outside = 0;                        // of the backlog
@@ -231,43 +250,24 @@ class Node {
         WorldTime killed_at = -std::chrono::hours(1);
     };
     struct Watchdog {
-        std::optional<master::WatchdogCore> core;  // of the present hb-master
         bool armed = false;
         WorldTime fed{};
     };
-    struct Files {        // ha.cf and haresources
-        Timings timings;  // in force
-        std::optional<Timings> next;
-        std::set<GroupName> without;
-        bool witness_line = true;
+    struct Files {  // ha.cf and haresources
+        Timings written;
+        Timings in_force;
         WorldTime witness_line_since{};  // in force, or no longer
-        bool resource_adopted = false;
-        unsigned tries = 0;  // to have everything there again
+        unsigned tries = 0;              // to have everything there again
         std::optional<comm::AnnouncedDeadtimes> announced;
     };
     struct Suite {
-        bool master_alive = false;
-        bool stopping = false;
-        bool left = false;         // hb-resource said so
         bool wanted = false;       // systemd's view: it should run
         std::uint64_t master = 0;  // counts masters: what an old one planned never happens
     };
-    struct Disk {  // of the state directory
-        bool full = false;
-        Duration takes{};
-        std::uint64_t generation = 0;
-        std::map<NodeId, std::uint64_t> peers;
-        bool pings = false;
-        WitnessWord witness;
-        bool has_vote = false;
-        ipc::FilesMemory files;
-        WorldTime files_since{};
-    };
     [[nodiscard]] Slot& slot(Kind k) { return slots_[index(k)]; }
-    void spawn(Kind k);
-    void respawn_later(Kind k, Duration away = {});
-    void try_respawn(Kind k, std::uint64_t master);
-    std::unique_ptr<Process> make(Kind k);
+    void begin_suite();
+    void end_master();
+    std::unique_ptr<Process> make(Kind k, ipc::Setup setup);
     void run(Kind k, std::uint64_t life, Work work);
     void run_now(Slot& s, Kind k, Work& work);
     void arm(Kind k);
@@ -278,7 +278,6 @@ class Node {
     [[nodiscard]] WorldTime channel_arrival(Kind from, Kind to);
     void systemd_after(Duration delay);
     void watch_over(std::uint64_t boot);
-    void report_health();
 
     Cluster& cluster_;
     World& world_;
@@ -296,7 +295,8 @@ class Node {
     Watchdog watchdog_;
     Files files_;
     Suite suite_;
-    Disk disk_;
+    StateDirectory disk_;
+    std::unique_ptr<MasterProcess> master_;  // null when dead
     std::uint64_t generation_ = 0;
     OnHost on_host_;
     std::map<NodeId, std::deque<WorldTime>> old_heard_;

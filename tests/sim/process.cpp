@@ -2,16 +2,17 @@
 
 #include <algorithm>
 
+#include "common/base/overloaded.hpp"
 #include "daemons/skeleton/messages.hpp"
 #include "tests/sim/cluster.hpp"
 
 namespace hb::sim {
 
-Process::Process(Node& node, Kind kind, Make make)
+Process::Process(Node& node, Kind kind, ipc::Setup setup, Make make)
     : node_(node),
       kind_(kind),
       make_(std::move(make)),
-      setup_(node.setup(kind)),
+      setup_(std::move(setup)),
       clock_(node),
       gap_limit_(clock_, [this](Duration limit) { gaps_.set_threshold(limit); }) {}
 
@@ -20,6 +21,7 @@ void Process::born() {
     const Duration limit = gap_limit_.begin(setup_.settings.deadtime);
     if (const unsigned looks = shell_->looks_for_gaps(); looks > 0)
         gaps_.watch(limit, looks, [this](Duration gap) noexcept { shell_->on_gap(gap); }, now());
+    tell_master(ipc::Ready{});
 }
 
 void Process::on_deadline() {
@@ -40,17 +42,36 @@ MonoTime Process::next_deadline() const {
     return std::min(std::max(clock_.next_deadline(), turn_ends_), gaps_.next_look());
 }
 
-std::string Process::prepare_settings() {
-    return shell_->prepare_settings(node_.setup(kind_));
+void Process::hear_master(const ipc::MasterToDaemon& message) {
+    std::visit(Overloaded{
+                   [&](const ipc::Stop&) { shell_->on_stop(*this); },
+                   [&](const ipc::CommitSettings&) { adopt_settings(); },
+                   [&](const ipc::AbandonSettings&) { prepared_.reset(); },
+                   [&](const ipc::WitnessKept& m) { shell_->on_witness_kept(m.word); },
+                   [&](const ipc::FilesDone& m) { shell_->on_files_done(m); },
+                   [&](const ipc::AreYouThere&) { tell_master(ipc::StillHere{}); },
+                   [](const auto&) { HB_UNREACHABLE(); },
+               },
+               message);
+}
+
+void Process::prepare_settings(ipc::Setup fresh) {
+    prepared_ = std::move(fresh);
+    tell_master(ipc::SettingsPrepared{shell_->prepare_settings(*prepared_)});
 }
 
 void Process::adopt_settings() {
+    if (!prepared_)
+        return node_.cluster().violated(
+            "no faulty message", node_.who(kind_) + " is to adopt settings that it has not got");
     const ipc::Setup before = setup_;
-    ipc::Setup fresh = node_.setup(kind_);
-    setup_.settings = std::move(fresh.settings);
-    setup_.digests = fresh.digests;
+    setup_.settings = std::move(prepared_->settings);
+    setup_.digests = prepared_->digests;
+    prepared_.reset();
+    if (kind_ == Kind::kComm) node_.announces(setup_.settings.deadtime);
     gap_limit_.change(setup_.settings.deadtime);
     shell_->adopt_settings(before);
+    tell_master(ipc::SettingsAdopted{});
 }
 
 MonoTime ProcessClock::now() const {
@@ -115,20 +136,14 @@ void Process::fault(Kind neighbour, std::string_view reason) {
 
 skeleton::SendResult Process::tell_master(const ipc::DaemonToMaster& message) {
     if (!node_.before_action(kind_)) return skeleton::SendResult::kClosed;
-    if (const auto* m = std::get_if<ipc::RememberGeneration>(&message))
-        node_.remember_generation(m->peer, m->generation);
-    if (std::holds_alternative<ipc::RememberPing>(message)) node_.remember_ping();
-    if (const auto* m = std::get_if<ipc::RememberWitness>(&message))
-        node_.remember_witness(m->word);
-    if (const auto* m = std::get_if<ipc::FilesOrder>(&message)) node_.work_on_files(*m);
-    if (std::holds_alternative<ipc::LeaveDone>(message)) node_.leave_done();
+    node_.tell_master(kind_, message);
     return skeleton::SendResult::kSent;
 }
 
 void Process::exit(int code) {
     if (code == ipc::kNeverAgain)  // no two hosts of the simulator have one name
         node_.cluster().violated("no clone", "a node took its own past for another host");
-    node_.exits(kind_);
+    node_.exits(kind_, code);
 }
 
 }  // namespace hb::sim

@@ -5,6 +5,7 @@
 #include <array>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -34,7 +35,7 @@ class ProcessClock final : public runtime::Clock {
 class Process : public skeleton::Host {
   public:
     using Make = std::function<std::unique_ptr<skeleton::Daemon>(Process&, const ipc::Setup&)>;
-    Process(Node& node, Kind kind, Make make);
+    Process(Node& node, Kind kind, ipc::Setup setup, Make make);
 
     // ---- for its node
     virtual void born();
@@ -50,13 +51,9 @@ class Process : public skeleton::Host {
     virtual void hear(Kind from, ipc::Message message) {
         shell_->on_message(from, std::move(message));
     }
-    void stop_requested() { shell_->on_stop(*this); }
+    void hear_master(const ipc::MasterToDaemon& message);
     void master_gone() { shell_->on_master_gone(*this); }
-    // The configuration was read again. Why it cannot be had; empty: it can.
-    [[nodiscard]] std::string prepare_settings();
-    void adopt_settings();
-    void witness_kept(WitnessWord word) { shell_->on_witness_kept(word); }
-    void files_done(const ipc::FilesDone& done) { shell_->on_files_done(done); }
+    void prepare_settings(ipc::Setup fresh);  // as a SettingsPart, but not encoded
     [[nodiscard]] bool is_well() { return shell_->is_well(); }
 
     // ---- for its daemon
@@ -84,11 +81,13 @@ class Process : public skeleton::Host {
 
   private:
     void deliver(Kind to, ipc::Message message);
+    void adopt_settings();
 
     Node& node_;
     Kind kind_;
     Make make_;
     ipc::Setup setup_;
+    std::optional<ipc::Setup> prepared_;  // by a reload
     ProcessClock clock_;
     runtime::GapWatch gaps_;
     skeleton::GapLimit gap_limit_;

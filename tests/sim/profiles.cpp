@@ -368,6 +368,14 @@ Profile regroupings() {
     return p;
 }
 
+// From 32 groups on, hb-resource lets some of its reports wait (ownership/publication.cpp).
+Profile many_groups() {
+    Profile p;
+    p.nodes_high = 4;
+    p.min_groups = p.max_groups = 40;
+    return p;
+}
+
 Profile upgrades() {
     Profile p = base(2, 3,
                      {{F::kUpgrade, 10},

@@ -54,6 +54,7 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile upgrades();
 [[nodiscard]] Profile reloads();
 Profile regroupings();
+[[nodiscard]] Profile many_groups();
 // Scripted: one history, then rest.
 [[nodiscard]] Profile left_and_came_back();
 [[nodiscard]] Profile one_of_many_dies();

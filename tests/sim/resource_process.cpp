@@ -61,19 +61,20 @@ resource::OwnershipSettings basis(const ClusterConfig& config) {
 
 }  // namespace
 
-ResourceProcess::ResourceProcess(Node& node)
-    : Process(node, Kind::kResource, [this, &node](Process& host, const ipc::Setup& setup) {
-          return std::make_unique<resource::ResourceDaemon>(
-              host, setup, std::make_unique<RunDirectory>(node.on_host()),
-              [&](const std::vector<config::Group>& retired,
-                  resource::GroupAgents::Callbacks callbacks) {
-                  auto agents = std::make_unique<KernelAgents>(node, host.clock(), setup.settings,
-                                                               retired, std::move(callbacks));
-                  agents_ = agents.get();
-                  return agents;
-              },
-              basis(node.cluster().config()));
-      }) {}
+ResourceProcess::ResourceProcess(Node& node, ipc::Setup given)
+    : Process(node, Kind::kResource, std::move(given),
+              [this, &node](Process& host, const ipc::Setup& setup) {
+                  return std::make_unique<resource::ResourceDaemon>(
+                      host, setup, std::make_unique<RunDirectory>(node.on_host()),
+                      [&](const std::vector<config::Group>& retired,
+                          resource::GroupAgents::Callbacks callbacks) {
+                          auto agents = std::make_unique<KernelAgents>(
+                              node, host.clock(), setup.settings, retired, std::move(callbacks));
+                          agents_ = agents.get();
+                          return agents;
+                      },
+                      basis(node.cluster().config()));
+              }) {}
 
 // The kernel's answers take their time: a newborn was told of its peers before, or behind that.
 void ResourceProcess::born() {

@@ -30,7 +30,7 @@ struct Seen {
 
 class ResourceProcess final : public Process {
   public:
-    explicit ResourceProcess(Node& node);
+    ResourceProcess(Node& node, ipc::Setup given);
 
     void born() override;
     void hear(Kind from, ipc::Message message) override;

@@ -8,6 +8,8 @@
 #include <algorithm>
 #include <iostream>
 
+#include "tests/sim/profiles.hpp"
+
 namespace hb::sim {
 namespace {
 
@@ -54,6 +56,18 @@ class Profiles : public Rules {};
 TEST_P(Profiles, KeptIsQuiet) {
     const auto violation = first_violation(GetParam(), false, 1, 60);
     EXPECT_FALSE(violation) << violation->property << ": " << violation->detail;
+}
+
+TEST(FortyGroups, SeedsReachTheDelayedReportOfStarts) {
+    bool is_reached = false;
+    RunOptions options;
+    options.profile = profiles::many_groups();
+    options.trace = [&](std::string_view line) {
+        is_reached = is_reached || line.ends_with("delays a report of starts");
+    };
+    for (; options.seed <= 5 && !is_reached; options.seed++)
+        EXPECT_FALSE(run_seed(options).violation) << "seed " << options.seed;
+    EXPECT_TRUE(is_reached);
 }
 
 std::string case_name(const testing::TestParamInfo<Rule>& rule) {

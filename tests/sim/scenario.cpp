@@ -86,7 +86,8 @@ ClusterConfig random_config(Prng& prng, const Profile& profile, std::size_t node
         config.agents.stop = {1ms, config.handover / 5, 0ns, 0};
     }
     choose_networks(config, prng, profile);
-    const std::size_t groups = 1 + prng.index(profile.max_groups);
+    const std::size_t groups =
+        profile.min_groups + prng.index(profile.max_groups - profile.min_groups + 1);
     for (std::size_t g = 0; g < groups; g++) {
         GroupSpec spec;
         spec.name = fmt::format("g{}", g + 1);

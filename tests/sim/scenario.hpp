@@ -23,6 +23,7 @@ struct Profile {
     std::optional<bool> failback, quorum, ping_nodes, fencing;
     std::size_t ping_hosts = 1;
     bool groups_without_address = true;
+    unsigned min_groups = 1;
     unsigned max_groups = 3;
     bool slow_agents = true;
     unsigned replay_per_mille = 0;

@@ -190,8 +190,9 @@ TEST_F(Scene, TheMastersDeathIsAHandOver) {
 TEST_F(Scene, WhatAPeerLacksDoesNotRunOnWithoutTheSuite) {
     settled(2, [](ClusterConfig& c) { c.groups.push_back({.name = "h", .preferred = id('b')}); });
     node('a').write_groups({"h"});
-    ASSERT_TRUE(node('a').reload(node('a').timings(Kind::kComm)));
+    node('a').reload();
     run_for(1s);
+    ASSERT_TRUE(node('a').timings().without.contains("h"));
     ASSERT_EQ(cluster_->holders(1), "b");
     cluster_->wish(id('b'), ipc::RequestKind::kMaintenanceOn, ipc::Scope::kAll);
     run_for(1s);

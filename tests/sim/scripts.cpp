@@ -225,7 +225,8 @@ void deadtime_grows_behind_a_cut(Cluster& cluster, Faults&) {
     settle(cluster);
     const Timings longest = cluster.config().timings();
     Node& a = cluster.node(kA);
-    a.reload({longest.keepalive / 2, longest.warntime / 2, longest.deadtime / 2, {}});
+    a.write_times(longest.keepalive / 2, longest.warntime / 2, longest.deadtime / 2);
+    a.reload();
     wait(cluster, longest.deadtime * 2);
     all_groups(cluster, kA, ipc::RequestKind::kTakeover);
     const ResourceProcess* b = cluster.node(kB).resource();
@@ -234,7 +235,8 @@ void deadtime_grows_behind_a_cut(Cluster& cluster, Faults&) {
         wait(cluster, longest.deadtime / 500);
     cluster.network().cut(kA, kB);
     cluster.disturbed();
-    a.reload(longest);
+    a.write_times(longest.keepalive, longest.warntime, longest.deadtime);
+    a.reload();
     wait(cluster, longest.deadtime);
     cluster.network().heal_all();
     wait(cluster, part(cluster, 50, 100));

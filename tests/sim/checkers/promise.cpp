@@ -39,7 +39,7 @@ bool witness_counts(Cluster& cluster, const Node& starter, const Node& holder) {
     const auto knows_of_none = [&](const Node& node) {
         const WorldTime told = node.witness_line_since() + cluster.config().channel.longest() * 4;
         return node.witness_word().number == 0 &&
-               (!node.has_witness_line() || cluster.world().now() < told);
+               (!node.timings().witness_line || cluster.world().now() < told);
     };
     if (knows_of_none(starter) || knows_of_none(holder)) return false;
     const WitnessWord word = starter.witness_word();

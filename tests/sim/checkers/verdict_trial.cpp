@@ -60,6 +60,8 @@ void VerdictTrial::add_lasting_fault() {
         case Lasting::kOff:
             return node.power_off();
         case Lasting::kStopped:
+            // docs/promises.md: a service that does not stop with its suite may run twice.
+            if (c.always_one_owner && node.kernel().any_fault()) return;
             return node.stop_suite();
         case Lasting::kStandby:
             return cluster_.wish(node.id(), ipc::RequestKind::kStandby, ipc::Scope::kAll, {}, true);
@@ -130,15 +132,13 @@ void VerdictTrial::remove_stubborn_group(Node& node) {
     for (std::size_t r = 0; r < cluster_.size(); r++) {
         Node& each = cluster_.node(r);
         each.write_groups({cluster_.config().groups[group].name});
-        each.reload(each.timings(Kind::kComm));
+        each.reload();
     }
 }
 
 bool VerdictTrial::is_configured(std::size_t group) {
     for (std::size_t r = 0; r < cluster_.size(); r++)
-        if (!cluster_.node(r)
-                 .timings(Kind::kComm)
-                 .without.contains(cluster_.config().groups[group].name))
+        if (!cluster_.node(r).timings().without.contains(cluster_.config().groups[group].name))
             return true;
     return false;
 }

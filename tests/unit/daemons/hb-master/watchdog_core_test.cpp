@@ -135,5 +135,13 @@ TEST(WatchdogTimes, follow_from_deadtime) {
     }
 }
 
+TEST(WatchdogEnd, TheDeviceIsDisarmedOnlyIfNoResourceCanBeLeft) {
+    using enum ResourcesEnded::Rest;
+    EXPECT_TRUE(may_disarm(kNothing, true));
+    EXPECT_TRUE(may_disarm(kNeverRan, false));
+    EXPECT_FALSE(may_disarm(kNeverRan, true));
+    EXPECT_FALSE(may_disarm(kPerhaps, false));
+}
+
 }  // namespace
 }  // namespace hb::master

@@ -27,7 +27,7 @@ TEST(MembershipDaemon, WhatRestsOnAPublicationWaitsUntilItHasLeft) {
     hb::test::FakeHost host;
     auto& to_comm = host.sent[ipc::Program::kComm];
     auto& to_resource = host.sent[ipc::Program::kResource];
-    MembershipDaemon daemon(host, setup, std::make_unique<NoClients>());
+    MembershipDaemon daemon(host, setup, std::make_unique<NoClients>(), {});
     daemon.on_neighbour(ipc::Program::kComm);
     daemon.on_neighbour(ipc::Program::kResource);
     host.queued[ipc::Program::kComm] = 100;

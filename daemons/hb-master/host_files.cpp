@@ -1,0 +1,84 @@
+#include "daemons/hb-master/host_files.hpp"
+
+#include <fmt/format.h>
+#include <signal.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include <filesystem>
+#include <utility>
+
+#include "common/config/secrets.hpp"
+#include "common/runtime/state_file.hpp"
+#include "daemons/hb-master/host_disk.hpp"
+
+namespace hb::master {
+
+HostFiles::HostFiles(Suite& suite)
+    : suite_(suite),
+      program_(find_program(suite.prepared.options.libexec_dir, "hb-master")),
+      stage_(suite.prepared.options.run_dir + "/files-to-check") {}
+
+void HostFiles::check() noexcept {
+    if (writer_) writer_->check();
+}
+
+Result<config::FileSet> HostFiles::read_files() {
+    return read_config_files(host_disk(), suite_.prepared.options.config_dir);
+}
+
+Result<config::FileSet> HostFiles::take_proposal(std::uint64_t number) {
+    const std::string path = config::proposal_path(suite_.prepared.options.run_dir, number);
+    std::string text = runtime::read_state_file(path).value_or(std::nullopt).value_or("");
+    ::unlink(path.c_str());
+    Result<config::FileSet> set = config::parse_file_set(text);
+    config::wipe(text);
+    if (!set) return failure(path + " is gone: ask again");
+    return set;
+}
+
+Result<std::string> HostFiles::stage(const config::FileSet& texts) {
+    namespace fs = std::filesystem;
+    remove_stage();
+    if (::mkdir(stage_.c_str(), 0700) != 0) return errno_failure(stage_);
+    std::error_code error;
+    for (const fs::directory_entry& entry :
+         fs::directory_iterator(suite_.prepared.options.config_dir, error))
+        fs::create_symlink(entry.path(), stage_ / entry.path().filename(), error);
+    if (error) return failure(fmt::format("{}: {}", stage_, error.message()));
+    for (const config::SharedFile& file : texts.files)
+        if (auto done = runtime::replace_durably(stage_ + "/" + file.name, file.text); !done)
+            return std::unexpected(done.error());
+    return stage_;
+}
+
+void HostFiles::remove_stage() {
+    std::error_code ignored;
+    std::filesystem::remove_all(stage_, ignored);
+}
+
+Result<void> HostFiles::write(Write how, const config::FileSet& set, Written written) {
+    last_line_.clear();
+    const Options& options = suite_.prepared.options;
+    runtime::ChildSpec spec{
+        .argv = {program_, "--state-dir", options.state_dir, "--config-dir", options.config_dir,
+                 how == Write::kTrial ? "--try-files" : "--keep-files"},
+        .program = program_file(program_),
+        .input = to_text(set),
+        .death_signal = SIGKILL};
+    auto ended = [this, written = std::move(written)](const runtime::ExitStatus& status) noexcept {
+        const std::unique_ptr<runtime::ChildProcess> process = std::move(writer_);
+        if (status.ok()) return written({});
+        written(failure(last_line_.empty() ? status.to_string() : last_line_));
+    };
+    auto started = runtime::ChildProcess::start(
+        suite_.loop, spec,
+        {.on_line = [this](std::string_view line) noexcept { last_line_ = line; },
+         .on_exit = std::move(ended)});
+    config::wipe(spec.input);
+    if (!started) return std::unexpected(started.error());
+    writer_ = std::move(*started);
+    return {};
+}
+
+}  // namespace hb::master

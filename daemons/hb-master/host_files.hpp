@@ -1,0 +1,46 @@
+// HostFiles: the FilesHost of hb-master. Another hb-master does the writing ("hb-master
+// --keep-files"), so that the loop waits for no disk.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include "common/runtime/child_process.hpp"
+#include "daemons/hb-master/file_orders.hpp"
+#include "daemons/hb-master/suite.hpp"
+
+namespace hb::master {
+
+class HostFiles final : public FilesHost {
+  public:
+    explicit HostFiles(Suite& suite);
+    void check() noexcept;  // as BackgroundWriter
+
+    [[nodiscard]] const config::Loaded& running() const override { return suite_.prepared.loaded; }
+    [[nodiscard]] ipc::FilesMemory memory() const override { return suite_.files_memory(); }
+    [[nodiscard]] const FileHistory& history() const override { return suite_.history.history(); }
+    void note_texts(const config::FileSet& set) override { suite_.history.note(set); }
+    [[nodiscard]] Result<config::FileSet> read_files() override;
+    [[nodiscard]] Result<config::FileSet> take_proposal(std::uint64_t number) override;
+    [[nodiscard]] Result<std::string> stage(const config::FileSet& texts) override;
+    void remove_stage() override;
+    [[nodiscard]] Result<void> write(Write how, const config::FileSet& set,
+                                     Written written) override;
+    [[nodiscard]] Result<std::string> seal(const config::FileSet& set,
+                                           const ReaderKeys& readers) override {
+        return seal_files(set, running().keys, readers);
+    }
+    [[nodiscard]] Result<std::string> open(const std::string& sealed) override {
+        return suite_.reader.open(sealed, running().keys);
+    }
+    void renew_reader() override { suite_.reader.renew(); }
+
+  private:
+    Suite& suite_;
+    const std::string program_;  // hb-master
+    const std::string stage_;
+    std::string last_line_;  // of the writer
+    std::unique_ptr<runtime::ChildProcess> writer_;
+};
+
+}  // namespace hb::master

@@ -1,0 +1,62 @@
+#include "tests/sim/cluster_config.hpp"
+
+#include "common/base/group_change.hpp"
+
+namespace hb::sim {
+
+config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
+    config::Settings s;
+    for (std::size_t r = 0; r < c.nodes; r++)
+        s.nodes.push_back(c.node_name(node_id(r)));
+    s.keepalive = t.keepalive;
+    s.warntime = t.warntime;
+    s.deadtime = t.deadtime;
+    s.initdead = c.initdead;
+    s.deadping = c.deadping.value_or(c.deadtime);
+    s.quorum = c.quorum;
+    if (c.witness && t.witness_line) s.witness = config::WitnessHost{.host = "witness"};
+    for (std::size_t h = 0; c.ping_nodes && h < c.ping_hosts; h++) {
+        const std::string name = fmt::format("router{}", h);
+        s.pings.push_back({.name = name, .members = {name}});
+    }
+    for (const GroupSpec& g : c.groups) {
+        if (t.without.contains(g.name)) continue;
+        config::Group group{.name = g.name, .preferred = g.preferred};
+        const bool lacks_last = t.without.contains(removed_part(g.name));
+        for (std::size_t r = 0; r + (lacks_last ? 1 : 0) < g.resources; r++) {
+            const std::string word = g.word(r);
+            const bool is_address = g.has_address && r == 0;
+            group.resources.push_back(
+                {.type = is_address ? kAddressType : word, .args = {word}, .word = word});
+        }
+        s.groups.push_back(std::move(group));
+    }
+    s.auto_failback = c.auto_failback ? config::AutoFailback::kOn : config::AutoFailback::kOff;
+    s.handover = c.handover;
+    if (c.ping_nodes) s.respawn.push_back({.is_ipfail = true});
+    if (c.health)
+        s.health.push_back({.kind = config::CheckKind::kTcp,
+                            .target = "127.0.0.1:80",
+                            .interval = c.deadtime / 10,
+                            .timeout = c.deadtime / 20,
+                            .fall = 2,
+                            .rise = 2});
+    if (c.owner_check && !t.without.contains(c.groups[0].name)) {
+        s.health.push_back(s.health.front());
+        s.health.back().groups = {c.groups[0].name};
+        s.health.back().on_owner = true;
+    }
+    // As configuration.md advises: longer than it takes to switch a node off.
+    s.fencing.delay = c.deadtime / 2 + c.fence.longest() * 2;
+    // Two levels: what the first cannot do, the second tries.
+    for (const unsigned level : {1U, 2U})
+        for (std::size_t r = 0; c.fencing && r < c.nodes; r++)
+            s.fencing.devices.push_back({.type = level == 1 ? "ipmi" : "pdu",
+                                         .agent = level == 1 ? "ipmi" : "pdu",
+                                         .targets = {{node_id(r), {}}},
+                                         .level = level});
+    s.fencing.check = {};
+    return s;
+}
+
+}  // namespace hb::sim

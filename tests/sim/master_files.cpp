@@ -1,0 +1,64 @@
+#include "tests/sim/master_files.hpp"
+
+#include <fmt/ranges.h>
+
+#include <utility>
+
+#include "tests/sim/cluster.hpp"
+#include "tests/sim/master_process.hpp"
+
+namespace hb::sim {
+
+MasterFiles::MasterFiles(Node& node, MasterProcess& process)
+    : node_(node), process_(process), stored_(node.files()) {}
+
+const config::Loaded& MasterFiles::running() const {
+    return process_.running();
+}
+
+void MasterFiles::note_texts(const config::FileSet& set) {
+    for (const config::SharedFile& file : set.files)
+        history_.note(file);
+}
+
+Result<config::FileSet> MasterFiles::read_files() {
+    config::FileSet set;
+    for (const char* name : {"ha.cf", "haresources", config::kAuthkeysFile})
+        set.put({.name = name, .text = "# the same on all nodes\n"});
+    return set;
+}
+
+// An order needs two writes, and these take a moment of every length.
+Result<void> MasterFiles::write(Write how, const config::FileSet& set, Written written) {
+    World& world = node_.cluster().world();
+    const Duration takes = world.prng().between(500us, node_.cluster().config().deadtime / 4);
+    process_.after_disk(takes, [this, &world, how, set, written = std::move(written)] {
+        StateDirectory& disk = node_.disk();
+        if (disk.full) return written(failure("No space left on device"));
+        if (how == Write::kKeep && set.in_force != disk.files.in_force) {
+            disk.files_since = world.now();
+            world.say(node_.name(), "runs with files {}", set.in_force.count);
+        }
+        if (how == Write::kKeep) disk.files = set;
+        written({});
+    });
+    return {};
+}
+
+std::string MasterFiles::reader() const {
+    return fmt::format("{:<{}}",
+                       fmt::format("<{} {} {}>", node_.name(), node_.generation(), renewals_),
+                       kReaderKeyBytes);
+}
+
+Result<std::string> MasterFiles::seal(const config::FileSet& set, const ReaderKeys& readers) {
+    return fmt::format("{}\n{}", fmt::join(readers, ""), to_text(set));
+}
+
+Result<std::string> MasterFiles::open(const std::string& sealed) {
+    const std::size_t end = sealed.find('\n');
+    if (sealed.find(reader()) >= end) return failure("these files were sealed for other readers");
+    return sealed.substr(end + 1);
+}
+
+}  // namespace hb::sim

@@ -1,0 +1,51 @@
+// The disk and the seals under FileOrders on a simulated node.
+//
+// All nodes have the same text in their shared files, so an apply changes numbers and readers'
+// keys, and no setting. A seal is plain text that names its readers: real keys are random, and a
+// seed has to replay exactly.
+#pragma once
+
+#include <string>
+
+#include "daemons/hb-master/file_orders.hpp"
+
+namespace hb::sim {
+
+class MasterProcess;
+class Node;
+
+class MasterFiles final : public master::FilesHost {
+  public:
+    MasterFiles(Node& node, MasterProcess& process);
+    [[nodiscard]] config::FileSet& stored() { return stored_; }
+
+    [[nodiscard]] const config::Loaded& running() const override;
+    [[nodiscard]] ipc::FilesMemory memory() const override {
+        return {stored_.in_force, stored_.seen, reader()};
+    }
+    [[nodiscard]] const master::FileHistory& history() const override { return history_; }
+    void note_texts(const config::FileSet& set) override;
+    [[nodiscard]] Result<config::FileSet> read_files() override;
+    [[nodiscard]] Result<config::FileSet> take_proposal(std::uint64_t) override {
+        return failure("no simulated admin makes proposals");
+    }
+    [[nodiscard]] Result<std::string> stage(const config::FileSet&) override { return "staged"; }
+    void remove_stage() override {}
+    [[nodiscard]] Result<void> write(Write how, const config::FileSet& set,
+                                     Written written) override;
+    [[nodiscard]] Result<std::string> seal(const config::FileSet& set,
+                                           const ReaderKeys& readers) override;
+    [[nodiscard]] Result<std::string> open(const std::string& sealed) override;
+    void renew_reader() override { renewals_++; }
+
+  private:
+    [[nodiscard]] std::string reader() const;
+
+    Node& node_;
+    MasterProcess& process_;
+    config::FileSet stored_;  // as hb-master knows it
+    master::FileHistory history_;
+    unsigned renewals_ = 0;
+};
+
+}  // namespace hb::sim

@@ -3,3 +3,4 @@ test(
   suite: 'unit',
 )
 test('skipped tests', find_program('python3'), args: files('results_test.py'), suite: 'unit')
+test('core symbols', find_program('python3'), args: [files('core_symbols.py'), core_lib], suite: 'unit')

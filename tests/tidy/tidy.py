@@ -19,8 +19,35 @@ ONLY_IN = [
     (r'\.pb\.h"', r'^proto/', 'the codecs of proto/'),
     (r'netlink/', r'^(common/net/|daemons/hb-resource/|tests/(lab|unit|netns)/)', 'netlink only in common/net and in hb-resource'),
 ]
-CORES = re.compile(r'(_core[^/]*|placement|gate|lease_book|judging|views|leaving|replication|group_runner)\.[ch]pp$')
-OUTSIDE = re.compile(r'#include *[<"](event2/|sys/|unistd|netlink/|systemd/|net/|netinet/|linux/)')
+
+
+# The files of hb_core, and every header under daemons/ that they include, directly or not.
+def core_files():
+    found = set()
+    for build in [*ROOT.glob('daemons/**/meson.build'), *ROOT.glob('common/**/meson.build')]:
+        for names in re.findall(r'core_sources \+= files\((.*?)\)', build.read_text(), re.S):
+            found |= {str((build.parent / name).relative_to(ROOT)) for name in re.findall(r"'(.+?)'", names)}
+    assert found, 'no meson.build has a list core_sources'
+    # Other libraries have cores, too.
+    found |= {str(path.relative_to(ROOT)) for path in ROOT.glob('daemons/**/*_core*.[ch]pp')}
+    unread = list(found)
+    while unread:
+        headers = set(re.findall(r'^#include "(daemons/.+?)"', (ROOT / unread.pop()).read_text(), re.M))
+        unread += headers - found
+        found |= headers
+    return found
+
+
+CORES = core_files()
+OUTSIDE = re.compile(r'#include *[<"](event2/|sys/|unistd|netlink/|systemd/|net/|netinet/|linux/'
+                     r'|arpa/|fcntl|signal|poll|filesystem|fstream|thread)')
+# These files take only constants and types from the system; core_symbols.py shows that they call nothing.
+CONSTANTS_ONLY = {
+    'daemons/hb-comm/media/interface_table.cpp': {'<linux/if_addr.h>'},
+    'daemons/hb-resource/addresses/address_agent.cpp': {'<linux/if_addr.h>', '<net/if.h>'},
+    'daemons/hb-resource/addresses/address_words.cpp': {'<linux/if_addr.h>'},
+    'daemons/hb-resource/groups/group_agents.hpp': {'<sys/types.h>'},
+}
 NOW = re.compile(r'(steady_clock|system_clock)::now\(|clock_gettime\(')
 
 
@@ -61,7 +88,7 @@ def check_includes(name, text, complain):
             complain(f'{name}:{number}', 'common/ knows nobody above it')
         if name.startswith('proto/') and re.search(r'"(daemons|tools|tests)/', line):
             complain(f'{name}:{number}', 'proto/ knows only common/')
-        if CORES.search(name) and name.startswith('daemons/') and OUTSIDE.match(line):
+        if name in CORES and OUTSIDE.match(line) and line.split()[1] not in CONSTANTS_ONLY.get(name, ()):
             complain(f'{name}:{number}', 'a core knows no system call: the shell gives it values')
     if NOW.search(text) and not name.startswith(('common/runtime/', 'tests/', 'tools/')):
         complain(name, 'asks the clock: time is an argument (common/runtime/system_clock)')

@@ -72,7 +72,6 @@ void Cluster::repair(bool keep_start_failures) {
         n->set_carrier(true);
         tell([&](Checker& c) { c.impaired(n->id()); });
         n->kernel().clear_faults(keep_start_failures);
-        n->set_disk({});
         n->thaw();
         for (Kind k : kKinds)
             n->thaw_one(k);

@@ -245,6 +245,7 @@ void CopyWatch::asked(const GroupName& name, Group& group, std::size_t index,
         return;
     }
     MonoTime not_before = r.pause.ends();
+    if (now < not_before) r.trouble = word + " runs outside its group";
     if (is_stopping({}, r.settings.identity)) not_before = std::max(not_before, now + kSoon);
     if (r.changing_since) not_before = std::max(not_before, *r.changing_since + kJobPatience);
     if (now < not_before) return r.look_by(not_before);

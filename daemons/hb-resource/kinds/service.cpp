@@ -45,7 +45,6 @@ RunnerResource Service::describe(const config::Settings& settings, const GroupNa
 }
 
 void Service::run(std::uint64_t id, const RunOperation& operation, const GroupName& line) {
-    using Outcome = OperationDone::Outcome;
     const std::string& word = written_.word;
     // A copy does not change what the suite has started here, and its errors are no news.
     if (!operation.of_copy) host_.judge_answer(id, word, operation);
@@ -56,14 +55,16 @@ void Service::run(std::uint64_t id, const RunOperation& operation, const GroupNa
                        Level::kError,
                        agent.error().text,
                        {{"HB_GROUP", operation.group}}});
-        return host_.answer({id, Outcome::kFailed, agent.error().text});
+        return host_.answer({id, OperationDone::Outcome::kFailed, agent.error().text});
     }
     if (operation.operation == Operation::kStatus && !has_status_)
-        return host_.answer(
-            {id, host_.started().may_run(word) ? Outcome::kRunning : Outcome::kNotRunning, ""});
+        return host_.answer({id,
+                             host_.started().may_run(word) ? OperationDone::Outcome::kRunning
+                                                           : OperationDone::Outcome::kNotRunning,
+                             ""});
     if (operation.operation == Operation::kStart) {
         if (std::string idle = config::why_idle(*agent, host_.directories()); !idle.empty())
-            return host_.answer({id, Outcome::kFailed, std::move(idle)});
+            return host_.answer({id, OperationDone::Outcome::kFailed, std::move(idle)});
         host_.started().starting(word);
     }
     if (agent->kind != AgentKind::kUnit) return run_script(id, operation, line, *agent);

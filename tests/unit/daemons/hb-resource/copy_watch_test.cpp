@@ -119,7 +119,7 @@ TEST_F(CopyWatchTest, WhatComesBackIsStoppedAfterGrowingPauses) {
     EXPECT_EQ(is_found('a'), "copy-found, stop a");
     for (const Duration pause : {1s, 2s, 4s}) {
         EXPECT_EQ(says('a', Outcome::kOk), "");
-        EXPECT_EQ(is_found('a'), "");
+        EXPECT_EQ(is_found('a'), "trouble");
         EXPECT_EQ(watch_.next_deadline(), now_ + pause);
         EXPECT_EQ(after(pause), "status a");
         EXPECT_EQ(says('a', Outcome::kRunning), "copy-found, stop a");

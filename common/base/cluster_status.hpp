@@ -111,9 +111,9 @@ struct GroupSummary {
     bool unreachable = false;                  // its network has no carrier where it runs
     std::map<NodeId, std::string> cannot_run;  // nodes where its start failed, and why
     std::string shares;  // a service or disk that another group has, too; empty: none
-    std::map<NodeId, std::string> ill;  // nodes where a health check of it fails, and why
+    std::map<NodeId, std::string> ill;      // nodes where a health check of it fails, and why
     std::map<NodeId, std::string> cut_off;  // nodes where no client would reach it, and why
-    std::string blocked_by;             // the rule of the protocol that keeps it from being started
+    std::string blocked_by;  // the rule of the protocol that keeps it from being started
     // None: the table has no row, this node has not reported, or its daemons are older than 0.2.0.
     std::optional<GroupCourse> course;
     Cause cause = {};                       // with which `reason` begins
@@ -156,15 +156,18 @@ struct WitnessSummary {
     std::string host;  // of ha.cf
     bool heard = false;
     WitnessWord word;
-    std::optional<NodeId> vote;  // which node has it
+    std::optional<NodeId> vote;              // which node has it
     std::optional<WitnessDoubt> doubt = {};  // none: the daemons are those of 0.1.0
     Duration round_trip{};                   // zero: not known
     Duration longest_round_trip{};           // with which it counts
     WitnessSilence silence{};                // why it is not heard
-    [[nodiscard]] bool counts() const { return word.step() == WitnessWord::Step::kWith; }
+    bool behind = false;                     // it is not yet in the round of `word`
+    bool cannot_write = false;
+    [[nodiscard]] bool counts() const { return word.step() == WitnessWord::Step::kWith && !behind; }
     HB_FIELDS(WitnessSummary, HB_F(host, Name{limits::kEventTextBytes}), HB_F(heard),
               HB_F(word, Spread{}), HB_F(vote), HB_F(doubt), HB_F(round_trip),
-              HB_F(longest_round_trip), HB_F(silence, OrUnknown{}))
+              HB_F(longest_round_trip), HB_F(silence, OrUnknown{}), HB_F(behind),
+              HB_F(cannot_write))
 };
 
 struct ClusterStatus {

@@ -43,6 +43,9 @@ struct WitnessView {
     std::optional<NodeId> vote;  // given in the present round
     WitnessDoubt doubt = WitnessDoubt::kNone;
     Duration round_trip{};  // of its newest answer; zero: not known
+    // The nodes are together, but the witness has no free vote in the round of `word`.
+    bool is_behind = false;
+    bool cannot_write = false;
 };
 struct StatusView {
     NodeId self{};

@@ -75,9 +75,10 @@ struct WitnessFrame {
     bool waits = false;          // ... it has a group that waits to be started
     std::optional<NodeId> vote;  // of the witness, in this round
     bool hears_both = false;     // of the witness: it and both nodes hear each other; it can write
+    bool cannot_write = false;   // of the witness: its disk would not take a vote
     HB_FIELDS(WitnessFrame, HB_F(deadtime, DeadtimeOrNone{}), HB_F(session), HB_F(sequence),
               HB_F(age), HB_F(word, Spread{}), HB_F(alone), HB_F(vote), HB_F(hears_both),
-              HB_F_AS(is_idle, idle), HB_F(waits))
+              HB_F_AS(is_idle, idle), HB_F(waits), HB_F(cannot_write))
 };
 
 [[nodiscard]] std::string to_string(WitnessWord word);  // "with 3"

@@ -136,6 +136,12 @@ class Search {
                  fmt::format("the witness {} does not count: {}", witness.host, why),
                  std::move(remedy));
         };
+        if (witness.cannot_write)
+            return warn("witness-disk", witness.host,
+                        fmt::format("the witness {} cannot write to its disk, so it could not give "
+                                    "its vote",
+                                    witness.host),
+                        "there: journalctl -u hb-witness");
         switch (witness.doubt.value_or(WitnessDoubt::kNone)) {
             case WitnessDoubt::kNone:
                 if (witness.heard && !witness.counts() && status_.view &&

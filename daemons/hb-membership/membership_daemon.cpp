@@ -113,7 +113,9 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
                                         .round_trip = view.witness->round_trip,
                                         .longest_round_trip = longest_witness_round_trip(
                                             setup_.settings.deadtime, setup_.settings.keepalive),
-                                        .silence = witness_silence_};
+                                        .silence = witness_silence_,
+                                        .behind = view.witness->is_behind,
+                                        .cannot_write = view.witness->cannot_write};
     status.pings = pings_here_.summaries(now);
     ages_.fill(status, now);
     passing_.fill(status, now);

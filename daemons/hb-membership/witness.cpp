@@ -221,11 +221,15 @@ ipc::WitnessStanding Witness::standing() const {
 std::optional<WitnessView> Witness::view() const {
     if (!matters()) return std::nullopt;
     const bool is_of_round = seen_ && seen_->frame.word.round() == word_.round();
-    return WitnessView{.is_heard = is_heard(judged_at_),
+    const bool is_answered = seen_ && is_heard(judged_at_);
+    const bool has_free_vote = seen_ && seen_->frame.word == word_ && !seen_->frame.vote;
+    return WitnessView{.is_heard = is_answered,
                        .word = word_,
                        .vote = is_of_round ? seen_->frame.vote : std::nullopt,
                        .doubt = doubt(),
-                       .round_trip = seen_ ? round_trip_of(*seen_).value_or(0ns) : 0ns};
+                       .round_trip = seen_ ? round_trip_of(*seen_).value_or(0ns) : 0ns,
+                       .is_behind = is_answered && other().connected() && !has_free_vote,
+                       .cannot_write = is_answered && seen_->frame.cannot_write};
 }
 
 MonoTime Witness::next_deadline() const {

@@ -150,6 +150,7 @@ void WitnessCore::send(std::size_t node, MonoTime now, Out& out) {
     frame.vote = ballot_.vote;
     // The nodes do not take back a witness that cannot write.
     frame.hears_both = hears(nodes_[0]) && hears(nodes_[1]) && !wanted_;
+    frame.cannot_write = !disk_works_;
     out.emplace_back(nodes_[node].last_sent.emplace(SendToNode{node_id(node), header, frame}));
 }
 

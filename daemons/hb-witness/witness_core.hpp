@@ -60,6 +60,8 @@ class WitnessCore {
     // Returns whether the frame was believed. A SendToNode in `out` answers this very frame.
     bool heard(const FrameHeader& header, const WitnessFrame& frame, MonoTime now, Out& out);
     void kept(const Ballot& ballot, MonoTime now, Out& out);
+    // The nodes show this in their status. No decision depends on it.
+    void set_disk_works(bool works) { disk_works_ = works; }
     // When everything that waited to be read was handed in.
     void on_deadline(MonoTime now, Out& out);
     [[nodiscard]] MonoTime next_deadline() const;
@@ -94,6 +96,7 @@ class WitnessCore {
     Ballot ballot_;  // on disk
     std::optional<Ballot> wanted_;
     MonoTime asked_at_ = kNever;  // to keep it
+    bool disk_works_ = true;
     std::array<Node, 2> nodes_;
     wire::SendTimes times_{256};
     Duration deadtime_{};  // the longest that a node named; 0: none has spoken

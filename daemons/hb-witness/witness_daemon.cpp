@@ -64,6 +64,7 @@ WitnessDaemon::WitnessDaemon(log::Logger& log, const std::string& directory, std
 
 void WitnessDaemon::look_at_clusters() noexcept {
     look_.arm(runtime::now() + kLookAgain);
+    test_disk();
     const std::int64_t changed = store_.changed();
     if (std::exchange(looked_at_, changed) == changed) return;
     std::vector<std::string> problems;
@@ -84,6 +85,18 @@ void WitnessDaemon::look_at_clusters() noexcept {
                  fmt::format("no longer a witness of {}", served.second.name));
         return true;
     });
+}
+
+// Without this test a full disk would be noticed only when a vote is needed.
+void WitnessDaemon::test_disk() {
+    const Result<void> written = store_.try_writing();
+    if (written.has_value() == disk_works_) return;
+    disk_works_ = written.has_value();
+    if (written)
+        log_.log(Level::kNotice, "witness-disk", "the disk accepts writes again");
+    else
+        log_.log(Level::kError, "witness-disk",
+                 fmt::format("no vote can be given: {}", written.error().text));
 }
 
 void WitnessDaemon::serve(const ServedCluster& cluster) {
@@ -142,6 +155,7 @@ void WitnessDaemon::take(std::string_view datagram, const ReturnPath& from) {
     if (!opened || opened->header.parts != 1 || rank(opened->header.sender) > 1) return;
     const auto frame = proto::decode<WitnessFrame>(opened->body);
     if (!frame) return;
+    cluster.core.set_disk_works(disk_works_);
     WitnessCore::Out actions;
     // A recording that another host sends must not draw the vote there.
     if (cluster.core.heard(opened->header, *frame, runtime::now(), actions)) {

@@ -39,6 +39,7 @@ class WitnessDaemon {
     };
 
     void look_at_clusters() noexcept;
+    void test_disk();
     void serve(const ServedCluster& cluster);
     void read(std::size_t at_most) noexcept;
     void gather(Duration length);
@@ -55,6 +56,7 @@ class WitnessDaemon {
     const std::uint64_t generation_;  // of this run
     std::uint16_t sessions_ = 0;  // in it: a cluster that is removed and added again has another
     std::int64_t looked_at_ = 0;  // WitnessStore::changed()
+    bool disk_works_ = true;
     std::map<std::uint32_t, Served> served_;
     runtime::EventLoop loop_;
     WitnessPort port_;

@@ -1,5 +1,6 @@
 #include "daemons/hb-witness/witness_store.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -14,6 +15,7 @@
 
 #include "common/config/secrets.hpp"
 #include "common/runtime/state_file.hpp"
+#include "common/runtime/unique_fd.hpp"
 #include "common/wire/witness_key.hpp"
 
 namespace hb::witness {
@@ -124,6 +126,14 @@ Result<Ballot> WitnessStore::ballot(const std::string& name) const {
 
 Result<void> WitnessStore::keep(const std::string& name, const Ballot& ballot) const {
     return runtime::replace_durably(path(name, kBallot), to_text(ballot));
+}
+
+// A file without a name does not change the directory, and is gone before it reaches the disk.
+Result<void> WitnessStore::try_writing() const {
+    const UniqueFd file(::open(directory_.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
+    if (!file && errno == EOPNOTSUPP) return {};  // such a file system cannot be tested
+    if (!file || ::write(file.get(), "\n", 1) != 1) return errno_failure(directory_);
+    return {};
 }
 
 }  // namespace hb::witness

@@ -35,6 +35,8 @@ class WitnessStore {
 
     [[nodiscard]] Result<Ballot> ballot(const std::string& name) const;
     [[nodiscard]] Result<void> keep(const std::string& name, const Ballot& ballot) const;
+    // Fails if the file system is full or read-only. It does not wait for the disk.
+    [[nodiscard]] Result<void> try_writing() const;
 
   private:
     [[nodiscard]] std::string path(const std::string& name, const char* what) const {

@@ -143,6 +143,23 @@ TEST_F(RunningWitness, ARecordingDoesNotDrawTheVoteToItsSender) {
     EXPECT_FALSE(stranger_.read());
 }
 
+TEST_F(RunningWitness, TellsItsNodesWhileItCannotWrite) {
+    const auto wait_until_it_says = [&](bool cannot_write) {
+        const MonoTime limit = runtime::now() + kAnswerPatience;
+        while (ours_.a.heard().cannot_write != cannot_write && runtime::now() < limit) {
+            netns::must("sleep 0.1");
+            say(ours_.a, kTogether);
+        }
+        EXPECT_EQ(ours_.a.heard().cannot_write, cannot_write);
+    };
+    const std::string directory = state_.path().string();
+    EXPECT_FALSE(ours_.a.heard().cannot_write);
+    netns::must(fmt::format("mount --bind -o ro {0} {0}", directory));
+    wait_until_it_says(true);
+    netns::must("umount " + directory);
+    wait_until_it_says(false);
+}
+
 TEST_F(RunningWitness, AClusterThatRunsWildDoesNotKeepTheDiskBusy) {
     const MonoTime begun = runtime::now();
     WitnessFrame wild = kTogether;

@@ -103,6 +103,7 @@ void SimWitness::hear(NodeId from, const FrameHeader& header, const WitnessFrame
         FrameHeader to_core = header;
         to_core.cluster = 0;  // the key tells the cluster
         if (!recording_) recording_.emplace(to_core, frame);
+        core_->set_disk_works(!disk_is_full_);
         core_->heard(to_core,
                      cluster_.config().codecs
                          ? proto::decode<WitnessFrame>(proto::encode(frame)).value()

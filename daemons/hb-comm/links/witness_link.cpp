@@ -31,7 +31,7 @@ std::optional<ipc::WitnessSeen> WitnessLink::heard(const FrameHeader& header,
 
 bool WitnessLink::is_told(const ipc::WitnessSeen& seen, Duration interval) {
     const auto says = [](const WitnessFrame& f) {
-        return std::tuple(f.word, f.vote, f.hears_both);
+        return std::tuple(f.word, f.vote, f.hears_both, f.cannot_write);
     };
     if (told_ && says(told_->frame) == says(seen.frame) &&
         seen.received - told_->received < interval)

@@ -24,9 +24,9 @@ enum class Lasting : std::uint8_t {
     kCallHangs,
     kCopyStays,
     kRemovedStays,
-    kWitnessOff
+    kWitnessFails
 };
-constexpr std::size_t kLastingKinds = static_cast<std::size_t>(Lasting::kWitnessOff) + 1;
+constexpr std::size_t kLastingKinds = static_cast<std::size_t>(Lasting::kWitnessFails) + 1;
 
 }  // namespace
 
@@ -85,9 +85,10 @@ void VerdictTrial::add_lasting_fault() {
             return start_stubborn_copy(node);
         case Lasting::kRemovedStays:
             return remove_stubborn_group(node);
-        case Lasting::kWitnessOff:
-            if (cluster_.witness() != nullptr) cluster_.witness()->power_off();
-            return;
+        case Lasting::kWitnessFails:
+            if (cluster_.witness() == nullptr) return;
+            if (world_.prng().below(2) == 0) return cluster_.witness()->fill_disk(true);
+            return cluster_.witness()->power_off();
     }
 }
 

@@ -192,6 +192,18 @@ TEST(Verdict, NamesEachProblem) {
              s.witness = WitnessSummary{.host = "third", .heard = true, .word = kFirstWitnessWord};
          },
          "does not count yet"},
+        {"witness-aside",
+         [](auto& s) {
+             s.witness =
+                 WitnessSummary{.host = "third", .heard = true, .word = {4}, .behind = true};
+         },
+         "does not count yet"},
+        {"witness-disk",
+         [](auto& s) {
+             s.witness =
+                 WitnessSummary{.host = "third", .heard = true, .word = {4}, .cannot_write = true};
+         },
+         "cannot write to its disk"},
         {"may-run-twice", [](auto& s) { s.groups[0].may_run_twice = true; }, "both may run"},
         {"shared-resource", [](auto& s) { s.groups[0].shares = "nginx.service"; },
          "nginx.service is in several groups"},

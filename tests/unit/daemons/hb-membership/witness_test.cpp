@@ -100,6 +100,18 @@ TEST(Witness, CountsWhenAllHaveHeardEachOtherForAWhile) {
     EXPECT_EQ(a.witness.word(), kWith1);
 }
 
+TEST(Witness, IsBehindUntilItHasEnteredTheRound) {
+    Node a(kWith1);
+    a.other_says(kWithout0);
+    a.witness_says({});
+    a.look();
+    EXPECT_TRUE(a.witness.view().value_or(WitnessView{}).is_behind);
+    a.other_says(kWith1);
+    a.witness_says(kWith1);
+    a.look();
+    EXPECT_FALSE(a.witness.view().value_or(WitnessView{}).is_behind);
+}
+
 TEST(Witness, DoesNotCountIfItsAnswersComeTooLate) {
     Node a(kWithout0);
     a.other_says(kWithout0);

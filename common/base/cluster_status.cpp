@@ -218,7 +218,7 @@ class Story {
     void others_that_cannot(GroupSummary& summary) const {
         for (const Word& word : heard_) {
             const GroupReport& r = *word.report;
-            if (r.port_silent && !r.no_carrier)
+            if (r.port_silent && !r.no_carrier && r.state == GroupState::kStopped)
                 remark(summary,
                        fmt::format("it goes back to {} when the switch passes packets to that node",
                                    word.node->name));

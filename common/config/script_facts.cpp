@@ -136,9 +136,10 @@ std::vector<std::string> script_warnings(const FoundAgent& script,
     if (const std::string problem = interpreter_of(script.path).problem; !problem.empty())
         warnings.push_back(fmt::format("{} cannot run on this host: {}", script.path, problem));
     if (!knows_status(text))
-        warnings.push_back(fmt::format(
-            "{} does not know 'status': it is not monitored, and is called with it before a start",
-            script.path));
+        warnings.push_back(
+            fmt::format("{} does not know 'status', so it is not monitored. 'hactl status' counts "
+                        "that as a problem unless ha.cf says 'monitor off' for it",
+                        script.path));
     for (const std::string& file : files_read(text))
         if (::access(file.c_str(), R_OK) != 0)
             warnings.push_back(fmt::format("{} reads {}, which is not there", script.path, file));

@@ -86,6 +86,7 @@ void CopyWatch::suspend(const GroupName& name, Out& out) {
         r.stops = 0;
         r.changing_since.reset();
         r.trouble.clear();
+        r.has_timed_out = false;
     }
     tell_trouble(name, group, out);
 }
@@ -218,6 +219,9 @@ void CopyWatch::asked(const GroupName& name, Group& group, std::size_t index,
     }
     r.step = Step::kWaiting;
     r.due = std::exchange(r.again, false) ? now : r.next_look(now);
+    // A start begins with the status, so this node could not take the group over.
+    r.has_timed_out = done.outcome == OperationDone::Outcome::kTimeout;
+    if (r.has_timed_out) r.look_by(now + r.settings.monitor.interval);
     // A job that waits would be cancelled by the stop of a unit that it requires.
     if (done.hint == OperationDone::Hint::kChanging &&
         now < changing_since.value_or(now) + kJobPatience) {
@@ -330,11 +334,17 @@ bool CopyWatch::is_stopping(const GroupName& name, const std::string& identity) 
 void CopyWatch::tell_trouble(const GroupName& name, Group& group, Out& out) {
     const auto first =
         std::ranges::find_if(group.resources, [](const Resource& r) { return !r.trouble.empty(); });
-    const std::string text = first == group.resources.end() ? std::string() : first->trouble;
-    if (std::exchange(group.trouble, text) == text) return;
-    const bool is_stuck = first != group.resources.end() && first->step == Step::kStuck;
-    out.emplace_back(
-        GroupTrouble{name, text, is_stuck ? TroubleKind::kCopyStays : TroubleKind::kCopyRuns});
+    const auto silent = std::ranges::find_if(group.resources, &Resource::has_timed_out);
+    GroupTrouble trouble{name, "", TroubleKind::kCopyRuns};
+    if (first != group.resources.end()) {
+        trouble.text = first->trouble;
+        if (first->step == Step::kStuck) trouble.kind = TroubleKind::kCopyStays;
+    } else if (silent != group.resources.end()) {
+        trouble.text =
+            fmt::format("the status of {} did not answer in time", silent->settings.word);
+        trouble.kind = TroubleKind::kNotMonitored;
+    }
+    if (std::exchange(group.trouble, trouble.text) != trouble.text) out.emplace_back(trouble);
 }
 
 }  // namespace hb::resource

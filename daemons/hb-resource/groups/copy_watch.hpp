@@ -68,6 +68,7 @@ class CopyWatch {
         MonoTime due = kForever;
         bool again = false;  // something happened while it was asked
         bool can_say_stopped = false;
+        bool has_timed_out = false;    // its last status
         int stops = 0;                 // of ours, since its status last said "not running"
         MonoTime stopped_at = kNever;  // as last known
         std::optional<MonoTime> changing_since;

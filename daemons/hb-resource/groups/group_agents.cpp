@@ -273,7 +273,10 @@ void GroupAgents::configure(const config::Settings& settings, bool /*other_ping_
     for (const config::Group& group : settings.groups)
         if (const auto known = groups_.find(group.name);
             known != groups_.end() && !known->second.released) {
-            known->second.runner->configure(runner_settings(settings, group), clock_.now());
+            std::vector<RunnerAction> actions;
+            known->second.runner->configure(runner_settings(settings, group), clock_.now(),
+                                            actions);
+            carry_out(actions);
             watch_copies(group.name);
         }
     note_checks(settings);

@@ -55,6 +55,7 @@ void GroupMonitor::begin(MonoTime now, bool seen) {
         Duration pause = r.settings.interval;
         if (r.stage == Stage::kYoung) pause = std::min(pause, kFirstLook);
         if (r.stage == Stage::kAwaited) pause = Duration::zero();  // it may be gone in a moment
+        if (r.settings.lacks_status) pause = Duration::zero();
         r.due = r.settings.interval > Duration::zero() ? now + pause : kForever;
     }
 }
@@ -83,7 +84,8 @@ std::vector<std::size_t> GroupMonitor::take_due(MonoTime now) {
     for (std::size_t i = 0; i < resources_.size(); i++) {
         Resource& r = resources_[i];
         if (r.asking || now < r.due) continue;
-        r.asking = true;
+        r.asking = !r.settings.lacks_status;
+        if (!r.asking) r.due = kForever;
         result.push_back(i);
     }
     return result;
@@ -154,7 +156,7 @@ GroupMonitor::Verdict GroupMonitor::does_not_run(Resource& r, Health health, Mon
     }
     if (++r.doubts < 2 && health == Health::kNoAnswer) {
         r.due = now + std::min(r.settings.interval, kSecondLook);
-        return Verdict::kUndecided;
+        return Verdict::kNoAnswer;
     }
     r.due = kForever;
     const bool was_young = std::exchange(r.stage, Stage::kUp) == Stage::kYoung;

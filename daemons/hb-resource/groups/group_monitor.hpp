@@ -29,9 +29,10 @@
 namespace hb::resource {
 
 struct MonitorSettings {
-    Duration interval{};      // zero: not monitored
-    bool trusted = true;      // its status keeps a contract (built in, OCF, systemd)
-    bool is_service = false;  // a process, which may end by itself; every script counts as one
+    Duration interval{};        // zero: not monitored
+    bool trusted = true;        // its status keeps a contract (built in, OCF, systemd)
+    bool is_service = false;    // a process, which may end by itself; every script counts as one
+    bool lacks_status = false;  // it is due once after each start, and no answer is expected
 };
 
 // What the status of a resource came to.
@@ -78,6 +79,7 @@ class GroupMonitor {
         kUndecided,     // asked again soon
         kNotMonitored,  // its status is of no use so far; said once after each start
         kNotAsked,      // for so long that its last answer is too old
+        kNoAnswer,      // its status has timed out for the first time; it is asked again soon
         kFailed,
         kStartFailed,  // it did not come up, or did not stay up: no restart would help
     };

@@ -67,11 +67,15 @@ void GroupRunner::find_waves() {
     }
 }
 
-void GroupRunner::configure(RunnerSettings settings, MonoTime now) {
+void GroupRunner::configure(RunnerSettings settings, MonoTime now, std::vector<RunnerAction>& out) {
     HB_ASSERT(settings.resources.size() == settings_.resources.size());
     monitor_.configure(monitor_settings(settings.resources), settings.restarts,
                        settings.restart_window, now);
     settings_ = std::move(settings);
+    const auto is_turned_off = [&](const auto& ill) {
+        return settings_.resources[ill.first].monitor.interval == Duration::zero();
+    };
+    if (std::erase_if(ill_, is_turned_off) > 0) tell_remaining_trouble(out);
 }
 
 void GroupRunner::start(MonoTime now, std::vector<RunnerAction>& out) {
@@ -339,6 +343,10 @@ void GroupRunner::ask_wave_ended(MonoTime now, std::vector<RunnerAction>& out) {
 
 void GroupRunner::ask_for_health(MonoTime now, std::vector<RunnerAction>& out) {
     for (const std::size_t resource : monitor_.take_due(now)) {
+        if (settings_.resources[resource].monitor.lacks_status) {
+            cannot_monitor(resource, "it does not know 'status'", out);
+            continue;
+        }
         const std::uint64_t id = next_id_++;
         statuses_.emplace(id, resource);
         out.emplace_back(RunOperation{id, settings_.group, resource, Operation::kStatus,
@@ -374,11 +382,10 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
         case GroupMonitor::Verdict::kUndecided:
             return;
         case GroupMonitor::Verdict::kNotAsked:
-            ill_[resource] = fmt::format("{} is not monitored: its status cannot be asked for ({})",
-                                         word(resource), problem);
-            out.emplace_back(
-                GroupTrouble{settings_.group, ill_[resource], TroubleKind::kNotMonitored});
-            return;
+            return cannot_monitor(resource,
+                                  fmt::format("its status cannot be asked for ({})", problem), out);
+        case GroupMonitor::Verdict::kNoAnswer:
+            return cannot_monitor(resource, "its status did not answer in time", out);
         case GroupMonitor::Verdict::kNotMonitored:
             return not_monitored(resource, done, out);
         case GroupMonitor::Verdict::kFailed:
@@ -392,10 +399,15 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
     }
 }
 
+void GroupRunner::cannot_monitor(std::size_t resource, const std::string& why,
+                                 std::vector<RunnerAction>& out) {
+    ill_[resource] = fmt::format("{} is not monitored: {}", word(resource), why);
+    out.emplace_back(GroupTrouble{settings_.group, ill_[resource], TroubleKind::kNotMonitored});
+}
+
 void GroupRunner::not_monitored(std::size_t resource, const OperationDone& done,
                                 std::vector<RunnerAction>& out) {
-    ill_[resource] = word(resource) + " is not monitored: its status does not say that it runs";
-    out.emplace_back(GroupTrouble{settings_.group, ill_[resource], TroubleKind::kNotMonitored});
+    cannot_monitor(resource, "its status does not say that it runs", out);
     if (!warned_of_.insert(resource).second) return;
     out.emplace_back(
         Event{"resource-not-monitored",
@@ -572,6 +584,10 @@ void GroupRunner::well_again(std::size_t resource, std::vector<RunnerAction>& ou
                            Level::kInfo,
                            fmt::format("{} runs again", word(resource)),
                            {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
+    tell_remaining_trouble(out);
+}
+
+void GroupRunner::tell_remaining_trouble(std::vector<RunnerAction>& out) const {
     out.emplace_back(GroupTrouble{settings_.group, ill_.empty() ? "" : ill_.begin()->second,
                                   left_alone_ ? TroubleKind::kFailed : TroubleKind::kNotMonitored});
 }

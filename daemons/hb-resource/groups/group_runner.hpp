@@ -161,7 +161,7 @@ class GroupRunner {
     void leave_alone(bool on, MonoTime now, std::vector<RunnerAction>& out);
     [[nodiscard]] bool left_alone() const { return left_alone_; }
     // Other times and counts of the same resources; what is under way keeps its own.
-    void configure(RunnerSettings settings, MonoTime now);
+    void configure(RunnerSettings settings, MonoTime now, std::vector<RunnerAction>& out);
     // Other resources, while nothing is under way and nothing is left alone. `fresh`, by resource:
     // it was not there before. What is no longer among them is left alone from now on.
     void change(RunnerSettings settings, const std::vector<bool>& fresh,
@@ -224,6 +224,9 @@ class GroupRunner {
                 std::vector<RunnerAction>& out);
     void did_not_come_up(std::size_t resource, const std::string& problem, MonoTime now,
                          std::vector<RunnerAction>& out);
+    void cannot_monitor(std::size_t resource, const std::string& why,
+                        std::vector<RunnerAction>& out);
+    void tell_remaining_trouble(std::vector<RunnerAction>& out) const;
     void not_monitored(std::size_t resource, const OperationDone& done,
                        std::vector<RunnerAction>& out);
     void only_say(std::size_t resource, const std::string& problem, MonoTime now,

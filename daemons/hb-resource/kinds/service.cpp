@@ -30,17 +30,17 @@ RunnerResource Service::describe(const config::Settings& settings, const GroupNa
         configured_calls(settings, written_,
                          is(AgentKind::kOcf) ? config::ocf_times(config::script_text(agent->path))
                                              : config::CallTimes());
-    if (is(AgentKind::kScript) && !config::knows_status(config::script_text(agent->path)))
-        result.monitor.interval = Duration::zero();
+    result.monitor.lacks_status =
+        is(AgentKind::kScript) && !config::knows_status(config::script_text(agent->path));
     // Only a script's status keeps no contract, and a built-in agent leaves no process that could
     // end.
     result.monitor.trusted = agent && !is(AgentKind::kScript);
     result.monitor.is_service = agent && !is_built_in;
     result.identity = is(AgentKind::kUnit) ? agent->unit : written_.word;
     // No other program copies the work of a built-in agent: a route like ours is the host's own.
-    result.copies = is(AgentKind::kUnit) ? Copies::kUnit
-                    : is_built_in        ? Copies::kIgnored
-                                         : Copies::kAsked;
+    result.copies = is(AgentKind::kUnit)                         ? Copies::kUnit
+                    : is_built_in || result.monitor.lacks_status ? Copies::kIgnored
+                                                                 : Copies::kAsked;
     return result;
 }
 

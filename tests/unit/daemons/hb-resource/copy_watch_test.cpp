@@ -126,6 +126,15 @@ TEST_F(CopyWatchTest, WhatComesBackIsStoppedAfterGrowingPauses) {
     }
 }
 
+TEST_F(CopyWatchTest, AStatusThatTimesOutIsATroubleUntilItAnswers) {
+    EXPECT_EQ(after(1s), "status a, status s, status u");
+    EXPECT_EQ(says('a', Outcome::kNotRunning), "");
+    EXPECT_EQ(says('u', Outcome::kNotRunning), "");
+    EXPECT_EQ(says('s', Outcome::kTimeout), "trouble");
+    EXPECT_EQ(after(10s), "status s");
+    EXPECT_EQ(says('s', Outcome::kNotRunning), "well");
+}
+
 TEST_F(CopyWatchTest, AJobOfSystemdGetsAMomentToEnd) {
     all_say_stopped();
     EXPECT_EQ(is_found('u', OperationDone::Hint::kChanging), "");

@@ -13,6 +13,7 @@
 
 #include "common/base/message_ways.hpp"
 #include "common/config/command_words.hpp"
+#include "common/config/role_words.hpp"
 #include "common/config/suggest.hpp"
 #include "common/config/values.hpp"
 
@@ -69,7 +70,14 @@ void check_nagios_words(std::span<const std::string> words, bool has_user, Reaso
 
 void check_message_line(const NotifyLine& line, Diagnostics& diagnostics) {
     const CommandWords command = split_command(line.command, line.secrets);
-    if (command.needs_shell() || !command.program().ends_with("/hb-message")) return;
+    if (!command.program().ends_with("/hb-message")) return;
+    if (command.needs_shell()) {
+        if (line.command.contains('|'))
+            diagnostics.warning(line.position,
+                                "notify: the '|' hides the result of hb-message, so a message that "
+                                "is lost counts as delivered. Remove it and what follows it");
+        return;
+    }
     const auto words = std::span(command.words).subspan(1);
     Reasons reasons;
     if (!is_message_way(words))
@@ -86,6 +94,30 @@ void check_message_line(const NotifyLine& line, Diagnostics& diagnostics) {
             fmt::format("there is no {}: install a mail server, or msmtp-mta", kSendmail));
     for (const std::string& reason : reasons)
         diagnostics.warning(line.position, "notify: hb-message sends nothing: " + reason);
+}
+
+void check_role_line(const NotifyLine& line, const Settings& settings, Diagnostics& diagnostics) {
+    const CommandWords command = split_command(line.command);
+    if (command.needs_shell() || !command.program().ends_with("/hb-role")) return;
+    const auto warn = [&](const std::string& text) {
+        diagnostics.warning(line.position, "notify: hb-role " + text);
+    };
+    const auto scripts = read_role_words(std::span(command.words).subspan(1));
+    if (!scripts) return warn("calls nothing: " + scripts.error().text);
+    for (const RoleScript& script : *scripts) {
+        const std::string& program = script.argv.front();
+        const auto is_its_group = [&](const Group& group) {
+            return group.name == script.group || group.label == script.group;
+        };
+        if (std::ranges::none_of(settings.groups, is_its_group))
+            warn(fmt::format("never calls {}: haresources has no group '{}'", program,
+                             script.group));
+        if (!script.node.empty() && std::ranges::count(settings.nodes, script.node) == 0)
+            warn(fmt::format("never calls {}: ha.cf has no node '{}'", program, script.node));
+        // The program of another node need not be installed here.
+        if (script.node.empty() && ::access(program.c_str(), X_OK) != 0)
+            warn(fmt::format("cannot call {}: it is not executable", program));
+    }
 }
 
 }  // namespace hb::config

@@ -1,6 +1,6 @@
-// Finds the reasons for which a `notify` line of hb-message could deliver nothing on this host.
-// They are warnings, because a node without alerts is better than one that does not start. None of
-// them quotes a URL or an address.
+// Finds the reasons for which a `notify` line of hb-message or hb-role would do nothing on this
+// host. They are warnings, because a node without alerts is better than one that does not start.
+// None of them quotes a URL or an address.
 #pragma once
 
 #include "common/config/diagnostic.hpp"
@@ -8,7 +8,8 @@
 
 namespace hb::config {
 
-// Lines of other programs, and those that a shell reads, are passed over.
+// Each passes over the lines of other programs, and the words of a line that a shell reads.
 void check_message_line(const NotifyLine& line, Diagnostics& diagnostics);
+void check_role_line(const NotifyLine& line, const Settings& settings, Diagnostics& diagnostics);
 
 }  // namespace hb::config

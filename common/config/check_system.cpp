@@ -134,17 +134,13 @@ void check_program(std::string_view directive, const std::string& command, const
                               directive, program.substr(0, blank)));
 }
 
-void check_health_interpreter(const HealthCheck& check, Diagnostics& diagnostics) {
-    const std::string program = first_program(check.target);
-    if (!is_executable_file(program) || ::access(program.c_str(), R_OK) != 0) return;
+// What is wrong with the first line of the command's program. Empty: nothing is.
+std::string why_not_runnable(const std::string& command) {
+    const std::string program = first_program(command);
+    if (!is_executable_file(program) || ::access(program.c_str(), R_OK) != 0) return {};
     const Interpreter interpreter = interpreter_of(program);
-    const bool lacks_first_line =
-        interpreter.is_shell && !split_command(check.target).needs_shell();
-    if (interpreter.problem.empty() && !lacks_first_line) return;
-    diagnostics.warning(
-        check.position,
-        fmt::format("health: {} cannot be run, so this check can never pass: {}", program,
-                    lacks_first_line ? "begin it with the line #!/bin/sh" : interpreter.problem));
+    const bool lacks_first_line = interpreter.is_shell && !split_command(command).needs_shell();
+    return lacks_first_line ? "begin it with the line #!/bin/sh" : interpreter.problem;
 }
 
 void check_health(const Settings& settings, const AgentDirectories& directories,
@@ -156,7 +152,11 @@ void check_health(const Settings& settings, const AgentDirectories& directories,
                               fmt::format("health: there is no user '{}' here", check.user));
         if (!check.runs_program()) continue;
         check_program("health", check.target, check.position, diagnostics);
-        check_health_interpreter(check, diagnostics);
+        if (const std::string problem = why_not_runnable(check.target); !problem.empty())
+            diagnostics.warning(
+                check.position,
+                fmt::format("health: {} cannot be run, so this check can never pass: {}",
+                            first_program(check.target), problem));
     }
 }
 
@@ -167,7 +167,11 @@ void check_hooks(const Settings& settings, const std::string& rc_directory,
             diagnostics.error(line.position,
                               fmt::format("notify: there is no user '{}' here", line.user));
         check_program("notify", line.command, line.position, diagnostics);
+        if (const std::string problem = why_not_runnable(line.command); !problem.empty())
+            diagnostics.warning(line.position, fmt::format("notify: {} cannot be run: {}",
+                                                           first_program(line.command), problem));
         check_message_line(line, diagnostics);
+        check_role_line(line, settings, diagnostics);
     }
     for (const RcScript& script : find_rc_scripts(rc_directory))
         if (!script.moves_resources.empty())

@@ -5,7 +5,7 @@ common_sources += files(
   'haresources.cpp', 'interpreter.cpp', 'lexer.cpp', 'load.cpp', 'look_alikes.cpp',
   'ocf_call.cpp', 'ocf_times.cpp', 'own_ucast.cpp', 'public_keys.cpp', 'rc_scripts.cpp', 'redaction.cpp', 'regroup.cpp',
   'reload_plan.cpp', 'script_environment.cpp', 'script_facts.cpp', 'settings.cpp',
-  'check_messages.cpp',
+  'check_messages.cpp', 'role_words.cpp',
   'suggest.cpp', 'validate.cpp', 'values.cpp', 'agents/signals.cpp',
   'check_health.cpp', 'check_target.cpp',
 )

@@ -4,7 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -14,47 +13,16 @@ namespace hb::role {
 
 namespace {
 
-constexpr std::string_view kAny = "any";
 constexpr std::string_view kState = "STATE";  // an argument
-
-// The words of hb-notify, and keepalived's.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 4> kStates = {
-    {{"owner", "MASTER"}, {"standby", "BACKUP"}, {"unfit", "FAULT"}, {"stopped", "STOP"}}};
 
 }  // namespace
 
-// "@web:MASTER@node1". Group names may have a colon.
-std::optional<RoleScripts::Script> RoleScripts::script_for(const std::string& word) {
-    const std::size_t colon = word.rfind(':');
-    if (!word.starts_with('@') || colon == std::string::npos || colon < 2) return std::nullopt;
-    const std::size_t at = std::min(word.find('@', colon), word.size());
-    Script script{.group = word.substr(1, colon - 1),
-                  .state = word.substr(colon + 1, at - colon - 1),
-                  .node = at < word.size() ? word.substr(at + 1) : "",
-                  .argv = {}};
-    const bool is_state =
-        script.state == kAny ||
-        std::ranges::any_of(kStates, [&](const auto& each) { return each.second == script.state; });
-    return is_state ? std::optional(std::move(script)) : std::nullopt;
-}
-
 Result<RoleScripts> RoleScripts::read(const std::vector<std::string>& words) {
+    const Result<std::vector<config::RoleScript>> scripts = config::read_role_words(words);
+    if (!scripts) return std::unexpected(scripts.error());
     RoleScripts all;
-    for (const std::string& word : words) {
-        if (std::optional<Script> script = script_for(word))
-            all.scripts_.push_back(std::move(*script));
-        else if (all.scripts_.empty())
-            return failure(fmt::format(
-                "'{}' is not of the form @GROUP:STATE; STATE is MASTER, BACKUP, FAULT, STOP or any",
-                word));
-        else
-            all.scripts_.back().argv.push_back(word);
-    }
-    if (all.scripts_.empty()) return failure("no program is named");
-    for (const Script& script : all.scripts_)
-        if (script.argv.empty() || !script.argv.front().starts_with('/'))
-            return failure(fmt::format("behind @{}:{} stands no program with its whole path",
-                                       script.group, script.state));
+    for (const config::RoleScript& script : *scripts)
+        all.scripts_.push_back({script});
     for (Script& script : all.scripts_)
         script.key = fmt::format(
             "{:016x}", fingerprint64(fmt::format("{}\n{}\n{}\n{}", script.group, script.state,
@@ -87,9 +55,9 @@ void RoleScripts::take(std::string_view line) {
     if (!json.is_object() || text("event") != "group-role") return;
     const std::string name = text("group"), label = text("label"), node = text("host");
     const std::string role = text("role");
-    const auto* const known =
-        std::ranges::find(kStates, role, &std::pair<std::string_view, std::string_view>::first);
-    if (known == kStates.end()) return;
+    const auto* const known = std::ranges::find(
+        config::kRoleStates, role, &std::pair<std::string_view, std::string_view>::first);
+    if (known == config::kRoleStates.end()) return;
     const std::string state(known->second);
     Group& group = groups_[name];
     for (Script& script : scripts_) {
@@ -97,9 +65,9 @@ void RoleScripts::take(std::string_view line) {
         if (!script.node.empty() && script.node != node) continue;
         script.group_name = name;
         if (std::exchange(script.known, state) == state) continue;
-        if (script.state != kAny && script.state != state) continue;
+        if (script.state != config::kAnyRoleState && script.state != state) continue;
         std::vector<std::string> argv = script.argv;
-        if (script.state == kAny) std::ranges::replace(argv, kState, state);
+        if (script.state == config::kAnyRoleState) std::ranges::replace(argv, kState, state);
         if (group.waiting.size() == kMostWaiting) group.waiting.pop_front();
         group.waiting.push_back(std::move(argv));
     }

@@ -13,6 +13,7 @@
 
 #include "common/base/result.hpp"
 #include "common/base/time.hpp"
+#include "common/config/role_words.hpp"
 
 namespace hb::role {
 
@@ -46,9 +47,7 @@ class RoleScripts {
     [[nodiscard]] bool is_idle() const;            // nothing waits, and nothing runs
 
   private:
-    struct Script {
-        std::string group, state, node;  // no node: on all
-        std::vector<std::string> argv;
+    struct Script : config::RoleScript {
         std::string key = {};         // in KnownStates
         std::string known = {};       // the last state of its group
         std::string group_name = {};  // `group` may be a label
@@ -58,7 +57,6 @@ class RoleScripts {
         std::optional<std::uint64_t> running;  // the newest call
         MonoTime waits_until{};
     };
-    static std::optional<Script> script_for(const std::string& word);
 
     std::vector<Script> scripts_;
     std::map<std::string, Group> groups_;

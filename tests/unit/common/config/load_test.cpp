@@ -211,6 +211,7 @@ TEST_F(Directory, LinesOfMessagesThatCannotArriveAreNamed) {
              {"webhook htps://h/MARKER", "its URL is not of the form"},
              {"ntfy https:/h/MARKER", "its URL is not of the form"},
              {"mail https://h/MARKER", "its address is not of the form"},
+             {"webhook https://h/MARKER || true", "hides the result of hb-message"},
              {"nagios h 'a;b' /nowhere/cmd", "takes no ';'"},
              {"nagios h s /nowhere/cmd", "there is no [/nowhere/cmd]"},
              {"nagios h s " + dir_ + "/plain", "is no pipe"}}) {
@@ -220,6 +221,22 @@ TEST_F(Directory, LinesOfMessagesThatCannotArriveAreNamed) {
         const std::string said = listing(found.sorted());
         EXPECT_TRUE(said.contains(expected) && !said.contains("MARKER")) << words << ": " << said;
     }
+}
+
+TEST_F(Directory, RoleScriptsThatWouldNeverBeCalledAreNamed) {
+    write("hb-role", "#!/bin/sh\n", 0755);
+    write("haresources", "node1 web = 10.0.0.5\n");
+    const auto said_of = [&](const std::string& words) {
+        write("ha.cf", "node node1 node2\nbcast eth1\nnotify " + dir_ + "/hb-role " + words + "\n");
+        Diagnostics found;
+        check_system(load_directory(dir_, "node1").settings, agent_directories(dir_), found);
+        return listing(found.sorted());
+    };
+    EXPECT_FALSE(said_of("@web:MASTER /bin/true @web:any@node2 /nowhere").contains("hb-role"));
+    EXPECT_TRUE(said_of("@wbe:MASTER /bin/true").contains("has no group 'wbe'"));
+    EXPECT_TRUE(said_of("@web:master /bin/true").contains("is not of the form @GROUP:STATE"));
+    EXPECT_TRUE(said_of("@web:MASTER@node7 /bin/true").contains("has no node 'node7'"));
+    EXPECT_TRUE(said_of("@web:MASTER /nowhere").contains("cannot call /nowhere"));
 }
 
 TEST_F(Directory, WhatLetsOthersInIsNamed) {

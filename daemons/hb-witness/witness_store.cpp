@@ -130,7 +130,8 @@ Result<void> WitnessStore::keep(const std::string& name, const Ballot& ballot) c
 
 // A file without a name does not change the directory, and is gone before it reaches the disk.
 Result<void> WitnessStore::try_writing() const {
-    const UniqueFd file(::open(directory_.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
+    const runtime::UniqueFd file(
+        ::open(directory_.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
     if (!file && errno == EOPNOTSUPP) return {};  // such a file system cannot be tested
     if (!file || ::write(file.get(), "\n", 1) != 1) return errno_failure(directory_);
     return {};

@@ -30,7 +30,9 @@ TEST_F(FileSystem, is_mounted_on_one_node_kept_and_moved) {
     cluster().wait("it is put back", [&] { return is_mounted(1); });
 
     // hb-resource dies; its successor finds what is there.
-    cluster().wait_settled();
+    cluster().wait("the restart has ended", [&] {
+        return !cluster().hactl(1, {"status", "--json"}).out.contains("is being restarted");
+    });
     EXPECT_EQ(node(1).kill("hb-resource"), 1U);
     cluster().wait_settled();
     EXPECT_TRUE(is_mounted(1));

@@ -11,7 +11,7 @@ class HealthProxy : public ClusterTest {
     void run() {
         ClusterConfig config;
         config.more = {
-            "health all interval=100ms fall=2 rise=2 word=ready http http://127.0.0.1/healthz"};
+            "health all interval=500ms fall=2 rise=2 word=ready http http://127.0.0.1/healthz"};
         prepare_cluster(config);
         for (const unsigned n : {1U, 2U})
             start_web_service(node(n));

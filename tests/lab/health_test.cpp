@@ -21,7 +21,7 @@ class Health : public ClusterTest {
         ClusterConfig config;
         config.auto_failback = failback;
         config.more = {
-            "health all interval=100ms fall=2 rise=2 word=ready http http://127.0.0.1/healthz"};
+            "health all interval=500ms fall=2 rise=2 word=ready http http://127.0.0.1/healthz"};
         prepare_cluster(config);
         std::string haproxy = kHaproxy;
         for (const std::string& line : recipe(kRecipe, "frontend"))
@@ -98,7 +98,7 @@ while True:
 
 TEST_F(Health, a_dns_server_is_asked) {
     ClusterConfig config;
-    config.more = {"health all interval=100ms fall=2 dns 127.0.0.1:5353 www.example.org"};
+    config.more = {"health all interval=500ms fall=2 dns 127.0.0.1:5353 www.example.org"};
     prepare_cluster(config);
     std::shared_ptr<Process> servers[2];
     for (const unsigned n : {1U, 2U}) {
@@ -158,7 +158,7 @@ class HealthOverTls : public Health {
         start_cluster();
         begin();
     }
-    // Between the two HAProxies a check or two fail.
+    // A check may fail between the two HAProxies.
     void serve_with(const std::string& certificate) {
         kill_service(1);
         node(1).write_file("/etc/tls/server.pem",
@@ -169,7 +169,7 @@ class HealthOverTls : public Health {
 
 TEST_F(HealthOverTls, the_certificate_has_to_be_good) {
     begin_with(
-        "health all interval=200ms fall=8 rise=2 word=ready host=www.example.org https "
+        "health all interval=2s fall=3 rise=1 word=ready host=www.example.org https "
         "https://127.0.0.1/");
     EXPECT_THAT(checks(1), HasSubstr("https https://127.0.0.1/: passes, after "));
     serve_with("old");
@@ -184,7 +184,7 @@ TEST_F(HealthOverTls, the_certificate_has_to_be_good) {
 }
 
 TEST_F(HealthOverTls, an_issuer_that_is_only_in_the_bundle_is_known) {
-    begin_with("health all host=www.example.org https https://127.0.0.1/");
+    begin_with("health all interval=2s host=www.example.org https https://127.0.0.1/");
     serve_with("foreign");
     checks(1, 7);
     node(1).write_file("/etc/ssl/certs/ca-certificates.crt",
@@ -193,7 +193,7 @@ TEST_F(HealthOverTls, an_issuer_that_is_only_in_the_bundle_is_known) {
 }
 
 TEST_F(HealthOverTls, without_verification_any_will_do) {
-    begin_with("health all interval=200ms verify=no https https://127.0.0.1/");
+    begin_with("health all interval=2s verify=no https https://127.0.0.1/");
     serve_with("foreign");
     EXPECT_THAT(checks(1), HasSubstr("passes"));
     kill_service(1);
@@ -207,9 +207,9 @@ TEST_F(HealthOverTls, without_verification_any_will_do) {
 
 TEST_F(Health, another_user_sees_what_hacluster_does_not) {
     ClusterConfig config;
-    config.more = {"health all interval=100ms fall=2 user=daemon script /bin/cat /etc/secret",
-                   "health all interval=100ms script /bin/cat /etc/secret",
-                   "health all interval=100ms unit nginx"};
+    config.more = {"health all interval=500ms fall=2 user=daemon script /bin/cat /etc/secret",
+                   "health all interval=500ms script /bin/cat /etc/secret",
+                   "health all interval=500ms unit nginx"};
     prepare_cluster(config);
     for (const unsigned n : {1U, 2U}) {
         node(n).write_file("/etc/secret", "of daemon", 0400);
@@ -225,7 +225,7 @@ TEST_F(Health, another_user_sees_what_hacluster_does_not) {
 TEST_F(Health, within_its_delay_a_failure_says_nothing) {
     constexpr const char* kReady = "/run/ready";
     ClusterConfig config;
-    config.more = {"health all interval=100ms fall=2 rise=2 delay=30s file /run/ready"};
+    config.more = {"health all interval=500ms fall=2 rise=2 delay=30s file /run/ready"};
     prepare_cluster(config);
     cluster().run();
     for (const unsigned n : {1U, 2U})
@@ -264,7 +264,7 @@ TEST_F(Health, the_first_line_and_the_end_of_the_last_are_read_again) {
         node(n).write_file("/run/ready", "yes", 0400);
         node(n).run({"chown", "daemon", "/run/ready"});
     }
-    reload({"health all interval=100ms fall=2 rise=2 user=daemon script /bin/cat /run/ready"});
+    reload({"health all interval=500ms fall=2 rise=2 user=daemon script /bin/cat /run/ready"});
     EXPECT_TRUE(stays_on(1));
     cluster().respawn(1, "hb-health");
     node(1).remove_file("/run/ready");

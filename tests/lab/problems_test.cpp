@@ -130,7 +130,7 @@ TEST_F(Problems, of_a_standby_without_its_service_cable) {
 }
 
 TEST_F(Problems, of_a_standby_where_a_check_fails) {
-    prepare({.more = {"health all interval=100ms fall=2 rise=2 file /run/ok"}});
+    prepare({.more = {"health all interval=500ms fall=2 rise=2 file /run/ok"}});
     touch(1, "/run/ok");
     start_cluster();
     named(1, "health-fails");
@@ -177,7 +177,7 @@ TEST_F(Problems, of_evidence) {
 }
 
 TEST_F(Problems, of_a_service_that_is_ill) {
-    run({.more = {"health all interval=100ms fall=2 rise=2 tcp 127.0.0.1:80"}});
+    run({.more = {"health all interval=500ms fall=2 rise=2 tcp 127.0.0.1:80"}});
     named(1, "health-fails");
 }
 

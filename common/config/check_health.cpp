@@ -190,7 +190,10 @@ std::string program_address_warning(const Settings& settings, const HealthCheck&
 std::string constant_shell_warning(std::string_view script) {
     for (const std::string_view end :
          {"|| true", "|| /bin/true", "|| :", "|| exit 0", "; true", "; exit 0", "| wc -l"})
-        if (script.ends_with(end))
+        // An earlier exit may fail, as in "[ -f down ] && exit 1 || exit 0".
+        if (script.ends_with(end) &&
+            !script.substr(0, script.size() - end.size()).contains("exit") &&
+            !script.contains("set -e"))
             return fmt::format(
                 "health: a command that ends with '{0}' can never fail: remove '{0}'", end);
     const bool greps_ps = (script.starts_with("ps ") || script.contains("/ps ")) &&

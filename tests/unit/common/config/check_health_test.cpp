@@ -56,8 +56,9 @@ TEST(HealthLines, ProgramsThatCannotDoTheirJobAreNamed) {
              {"script /bin/ask fall=10", "'fall=' is passed to the program"}})
         EXPECT_THAT(said_of_health("proxy " + line), testing::HasSubstr(said));
     for (const char* line :
-         {"script /bin/ps aux | grep [s]quid", "user=root script /bin/ping -c1 10.0.0.1",
-          "script /bin/curl http://10.0.0.60/"})
+         {"script /bin/sh -c 'ps aux | grep [s]quid'",
+          "script /bin/sh -c '[ -f /down ] && exit 1 || exit 0'",
+          "user=root script /bin/ping -c1 10.0.0.1", "script /bin/curl http://10.0.0.60/"})
         EXPECT_EQ(said_of_health(std::string("proxy ") + line), "");
 }
 

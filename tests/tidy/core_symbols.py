@@ -27,7 +27,7 @@ def symbols(option):
 def is_impure(symbol):
     if not re.fullmatch(r'\w+', symbol):
         return IMPURE_CPP.match(symbol)
-    symbol = re.sub(r'^__(\w+?)(_chk|_2)$', r'\1', symbol)  # of _FORTIFY_SOURCE
+    symbol = re.sub(r'^__(?!asan)(\w+?)(_chk|_2)$', r'\1', symbol)  # of _FORTIFY_SOURCE
     return not PLAIN_C.fullmatch(symbol) and not OF_THE_COMPILER.fullmatch(symbol)
 
 

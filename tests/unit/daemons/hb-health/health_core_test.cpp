@@ -306,7 +306,7 @@ TEST_F(CheckLives, AResultFromBeforeARestartOfTheGroupDoesNotCount) {
     ASSERT_TRUE(tick());
     group_runs();
     tell(CheckDone{0, refused_});
-    EXPECT_EQ(groups_, kWell);
+    EXPECT_EQ(groups_, kUnchecked);
     results(1, refused_);
     EXPECT_EQ(groups_.failed.size(), 1U);
 }

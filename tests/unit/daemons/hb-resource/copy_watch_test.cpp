@@ -98,7 +98,7 @@ TEST_F(CopyWatchTest, ErrorsStopNothing) {
     all_say_stopped();
     EXPECT_EQ(after(60s), "status s, status u");
     EXPECT_EQ(says('s', Outcome::kFailed), "");
-    EXPECT_EQ(says('u', Outcome::kTimeout), "");
+    EXPECT_EQ(says('u', Outcome::kTimeout), "trouble");
 }
 
 TEST_F(CopyWatchTest, AStatusThatSaysRunningAfterThreeStopsIsNoLongerBelieved) {
@@ -119,7 +119,7 @@ TEST_F(CopyWatchTest, WhatComesBackIsStoppedAfterGrowingPauses) {
     EXPECT_EQ(is_found('a'), "copy-found, stop a");
     for (const Duration pause : {1s, 2s, 4s}) {
         EXPECT_EQ(says('a', Outcome::kOk), "");
-        EXPECT_EQ(is_found('a'), "trouble");
+        EXPECT_EQ(is_found('a'), pause == 1s ? "trouble" : "") << "it is told once";
         EXPECT_EQ(watch_.next_deadline(), now_ + pause);
         EXPECT_EQ(after(pause), "status a");
         EXPECT_EQ(says('a', Outcome::kRunning), "copy-found, stop a");

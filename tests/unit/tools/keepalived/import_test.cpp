@@ -82,8 +82,9 @@ TEST(ImportedIncludes, AFileOfThisHostThatIsReadForThePeerGetsAWarning) {
     };
     const ConfTree own = read("include /etc/a.conf\n", find);
     const ConfTree peer = read_conf({"peer.conf", "include /etc/a.conf\n"}, "node2", find);
-    EXPECT_THAT(said(import({{{"node1", &own}, {"node2", &peer}}, &in_usr_bin, &no_files}).remarks),
-                HasSubstr("peer.conf:1: warning: this host's /etc/a.conf was read for node2, too"));
+    EXPECT_THAT(
+        said(import({{{"node1", &own}, {"node2", &peer}}, &in_usr_bin, &no_files}).remarks),
+        HasSubstr("peer.conf:1:1: warning: this host's /etc/a.conf was read for node2, too"));
 }
 
 constexpr const char* kProxies = R"(

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <tuple>
 #include <utility>
 
 #include "common/config/secrets.hpp"
@@ -51,7 +52,7 @@ Result<void> put_in_place(Disk& disk, const std::string& config_dir, const Share
 Result<void> try_writing_beside(Disk& disk, const std::string& path, std::size_t bytes) {
     const std::string trial = path + ".trial";
     Result<void> done = disk.replace(trial, std::string(bytes, '\n'));
-    static_cast<void>(disk.remove(trial));
+    std::ignore = disk.remove(trial);
     return done;
 }
 

@@ -25,7 +25,7 @@ SupervisorLink::SupervisorLink(runtime::EventLoop& loop, OnQuestion on_question)
         loop, runtime::UniqueFd(kSupervisorFd),
         runtime::Channel::Callbacks{
             .on_message =
-                [this](std::string_view bytes, std::vector<runtime::UniqueFd>) noexcept {
+                [this](std::string_view bytes, const std::vector<runtime::UniqueFd>&) noexcept {
                     const auto message = proto::decode<ipc::MasterToDaemon>(bytes);
                     if (!message || !std::holds_alternative<ipc::AreYouThere>(*message)) return;
                     if (on_question_) on_question_();
@@ -58,7 +58,8 @@ Result<std::unique_ptr<ChildLink>> ChildLink::open(runtime::EventLoop& loop,
         runtime::Channel::Callbacks{
             .on_message =
                 [on_answer = std::move(on_answer)](
-                    std::string_view bytes, std::vector<runtime::UniqueFd>) mutable noexcept {
+                    std::string_view bytes,
+                    const std::vector<runtime::UniqueFd>&) mutable noexcept {
                     const auto message = proto::decode<ipc::DaemonToMaster>(bytes);
                     if (message && std::holds_alternative<ipc::StillHere>(*message))
                         on_answer(std::get<ipc::StillHere>(*message));

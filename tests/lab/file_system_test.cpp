@@ -33,8 +33,12 @@ TEST_F(FileSystem, is_mounted_on_one_node_kept_and_moved) {
     cluster().wait("the restart has ended", [&] {
         return !cluster().hactl(1, {"status", "--json"}).out.contains("is being restarted");
     });
-    EXPECT_EQ(node(1).kill("hb-resource"), 1U);
-    cluster().wait_settled();
+    cluster().respawn(1, "hb-resource");
+    cluster().wait("the successor has found it", [&] {
+        const std::string story = cluster().hactl(1, {"why", word}).out;
+        return story.find("runs it", story.find("hb-resource is being restarted")) !=
+               std::string::npos;
+    });
     EXPECT_TRUE(is_mounted(1));
 
     EXPECT_EQ(node(1).run({"umount", "/run/srv"}).exit_code, 0);

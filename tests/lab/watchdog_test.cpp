@@ -49,11 +49,8 @@ TEST_F(Watchdog, kill_of_the_master_alone_resets_the_host) {
 TEST_F(Watchdog, kill_of_a_daemon_does_not) {
     run_with_watchdogs();
     for (int i = 0; i < 5; ++i)
-        for (const char* daemon : {"hb-comm", "hb-membership", "hb-resource"}) {
-            const std::size_t mark = lab().log().mark();
-            ASSERT_EQ(node(1).kill(daemon), 1U);
-            cluster().wait_log(1, std::string("started ") + daemon, mark);
-        }
+        for (const char* daemon : {"hb-comm", "hb-membership", "hb-resource"})
+            cluster().respawn(1, daemon);
     cluster().wait_settled();
     EXPECT_TRUE(stays([&] { return !dog(1).expired(); }));
     EXPECT_EQ(lab().log().find("node1", "the watchdog is fed no more"), std::nullopt);

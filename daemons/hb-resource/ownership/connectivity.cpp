@@ -188,14 +188,14 @@ void Connectivity::note(const CandidatesOf& candidates, MonoTime now) {
         const NodeId owner = g.row()->owner, preferred = g.settings.preferred;
         const Connection has = connection(owner, g);
         reach_[g].owner_is_cut(has.is_cut(), now);
-        note_wanted(g, has);
+        note_wanted(g, owner, has);
         note_no_pings(g, has);
         note_preferred(g, preferred != owner && worse(connection(preferred, g), has), now);
         note_held(g, owner, has, candidates, now);
     }
 }
 
-void Connectivity::note_wanted(const Group& g, const Connection& owner_has) {
+void Connectivity::note_wanted(const Group& g, NodeId owner, const Connection& owner_has) {
     std::optional<AsWanted> wish = g.reach.as_wanted();
     if (!wish) return;
     if (!as_it_was_wanted(g, owner_has))
@@ -203,7 +203,13 @@ void Connectivity::note_wanted(const Group& g, const Connection& owner_has) {
     else if (owner_has.opinion && !wish->reached)
         wish->reached = owner_has.reached;
     // The admin accepted the fault that the node had then. A later one is a reason to move.
-    if (wish && !owner_has.blind) wish->no_carrier = false;
+    // A new hb-resource has not looked at its host yet, so its silence is no repair.
+    GroupState there = g.state();
+    if (owner != known_.s.self) {
+        const GroupReport* const said = known_.said_by(owner, g.settings.name);
+        there = said == nullptr ? GroupState::kUnknown : said->state;
+    }
+    if (wish && there != GroupState::kUnknown && !owner_has.blind) wish->no_carrier = false;
     reach_[g].wanted(*g.reach.wanted_at(), wish);
 }
 

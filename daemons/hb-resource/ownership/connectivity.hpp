@@ -100,7 +100,7 @@ class Connectivity {
     [[nodiscard]] bool opinion_is_awaited(const Connection& a, const Connection& b,
                                           MonoTime now) const;
     [[nodiscard]] MonoTime opinions_due() const;
-    void note_wanted(const Group& g, const Connection& owner_has);
+    void note_wanted(const Group& g, NodeId owner, const Connection& owner_has);
     void note_no_pings(const Group& g, const Connection& owner_has);
     void note_preferred(const Group& g, bool worse_now, MonoTime now);
     void note_held(const Group& g, NodeId owner, const Connection& owner_has,

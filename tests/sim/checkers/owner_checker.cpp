@@ -60,7 +60,8 @@ void ThawChecker::expect_let_go(NodeId node, std::size_t group, WorldTime thaw) 
     if (!thawed.all_work() || thawed.kernel().any_fault()) return;
     if (thawed.kernel().last_bad_call(group) > thaw) return;  // a stop failed, or hung
     for (Kind k : kKinds)
-        if (thawed.works_since(k) > thaw + 1ms) return;
+        // L5 is about daemons that stood still. One that was started afterwards knows of no pause.
+        if (thawed.works_since(k) > thaw + 1ms || thawed.born_at(k) >= thaw) return;
     if (!thawed.kernel().address_up(group) || cluster_.holders(group).size() < 2) return;
     cluster_.violated("L5 bounded",
                       fmt::format("{} came back and keeps {} beside its new owner", thawed.name(),

@@ -3,4 +3,5 @@
 config_golden = executable('config_golden', 'config_main.cpp', dependencies: core_dep, build_by_default: false)
 test('config', config_golden, args: [meson.current_source_dir() / 'config'], suite: 'golden')
 import_golden = executable('import_golden', 'import_main.cpp', dependencies: tool_dep, build_by_default: false)
-test('import', import_golden, args: [meson.current_source_dir() / 'keepalived'], suite: 'golden')
+test('import', import_golden, args: [meson.current_source_dir() / 'keepalived'], suite: 'golden',
+     timeout: 120)  # it imports each case again for each word

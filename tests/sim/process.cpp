@@ -116,7 +116,9 @@ void Process::flush(Kind to) {
 }
 
 void Process::neighbour_gone(Kind who) {
-    waiting_[index(who)].clear();
+    // A message that waited for room is lost like one that the neighbour had not read.
+    for (const ipc::Message& message : std::exchange(waiting_[index(who)], {}))
+        says(message);
     shell_->on_neighbour_gone(who);
 }
 

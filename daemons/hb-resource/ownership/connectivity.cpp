@@ -296,6 +296,9 @@ void Connectivity::recall(const Table& from, bool own, MonoTime now) {
             own || !known_.view || from.view == known_.view->id || has_it(row.owner, name);
         const bool is_news =
             reach_[g].recall(row, {from.view, row.version}, own, knows_wish, now, shortest_hold());
+        if (!own)
+            reach_[g].note_move_of_peer(row, {from.view, row.version},
+                                        known_.view && from.view != known_.view->id, now);
         // For how long the preferred node was no worse off, only the life before this one knew.
         if (is_news && own && row.owner != g.settings.preferred)
             reach_[g].preferred_was_unknown(now);

@@ -76,6 +76,15 @@ bool GroupReach::recall(const Row& row, const RowId& id, bool own, bool knows_wi
     return true;
 }
 
+void GroupReach::note_move_of_peer(const Row& row, const RowId& id, bool was_apart, MonoTime now) {
+    const CauseKind cause = row.cause.kind;
+    const bool is_move = cause == CauseKind::kNoCarrier || cause == CauseKind::kHealth ||
+                         cause == CauseKind::kPingNodes;
+    if (!is_move || std::exchange(move_of_peer_, id) == id || !was_apart) return;
+    moves_ = std::max(moves_, row.reach_moves);
+    moved_ = now;
+}
+
 MonoTime GroupReach::next_deadline(MonoTime after, Duration shortest,
                                    Duration owner_settles) const {
     MonoTime next = kForever;

@@ -61,6 +61,9 @@ class GroupReach {
     // wanted. False: that row, or a later one, was read before.
     bool recall(const Row& row, const RowId& id, bool own, bool knows_wish, MonoTime now,
                 Duration shortest);
+    // Notes a row that another node has written. If it moved the group while the nodes were apart,
+    // the hold begins again: neither view numbers nor counts of the two sides can be compared.
+    void note_move_of_peer(const Row& row, const RowId& id, bool was_apart, MonoTime now);
 
     // The next instant at which one of these times is over.
     [[nodiscard]] MonoTime next_deadline(MonoTime after, Duration shortest,
@@ -68,7 +71,8 @@ class GroupReach {
 
   private:
     std::optional<MonoTime> moved_;
-    std::uint32_t moves_ = 0;  // in a row
+    std::uint32_t moves_ = 0;            // in a row
+    std::optional<RowId> move_of_peer_;  // the last one that was noted
     bool waiting_told_ = false;
     bool no_pings_told_ = false;
     bool preferred_worse_ = false;

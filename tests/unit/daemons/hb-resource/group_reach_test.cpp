@@ -69,5 +69,19 @@ TEST(GroupReach, IsReadBackFromARowByTheClockOfItsOwnHostOnly) {
     EXPECT_FALSE(another.as_wanted());
 }
 
+TEST(GroupReach, AMoveThatTheOtherSideOfASplitHasMadeStartsTheHoldOnce) {
+    GroupReach reach;
+    reach.moved(at(0s));
+    Row row{.version = 2, .owner = kOwner};
+    reach.put_into(row);
+    const GroupReach::RowId id{{.number = 2, .coordinator = kOwner}, row.version};
+    reach.note_move_of_peer(row, id, /*was_apart=*/true, at(5s));
+    EXPECT_EQ(reach.next_move_waits(at(5s), kShortest), 0s) << "that row is no move";
+    row.cause.kind = CauseKind::kNoCarrier;
+    reach.note_move_of_peer(row, id, true, at(5s));
+    reach.note_move_of_peer(row, id, true, at(6s));
+    EXPECT_EQ(reach.next_move_waits(at(6s), kShortest), 1s);
+}
+
 }  // namespace
 }  // namespace hb::resource

@@ -94,12 +94,10 @@ class Scripts : public ClusterTest {
         config.groups = {ClusterConfig::Group{}};
         for (const Row& row : kStarted)
             config.groups.push_back({.preferred = 1, .resources = thing(row.mode)});
-        config.more = {"monitor 500ms",
-                       "restarts 2 1min",
-                       "agent_timeout start 1s",
-                       "agent_timeout start 60s thing::floods thing::errors thing::endless",
-                       "agent_timeout stop 1s",
-                       "agent_timeout status 1s"};
+        config.more = {"monitor 500ms", "restarts 2 1min",
+                       "agent_timeout start 3s thing::hangs thing::stubborn",
+                       "agent_timeout stop 3s thing::hangs-once",
+                       "agent_timeout status 3s thing::stalls"};
         prepare_cluster(config);
         cluster().write_script("/etc/ha.d/resource.d/thing", kThing);
         start_cluster();

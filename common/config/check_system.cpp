@@ -134,7 +134,7 @@ void check_program(std::string_view directive, const std::string& command, const
                               directive, program.substr(0, blank)));
 }
 
-// What is wrong with the first line of the command's program. Empty: nothing is.
+// Returns the fault in the first line of the command's program, or nothing if it has none.
 std::string why_not_runnable(const std::string& command) {
     const std::string program = first_program(command);
     if (!is_executable_file(program) || ::access(program.c_str(), R_OK) != 0) return {};

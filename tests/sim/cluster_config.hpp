@@ -59,7 +59,7 @@ struct WorldRulesDropped {
     bool agents_gone = false;        // hb-master leaves the unfinished calls of a dead hb-resource
     bool g8_both_forms = false;      // nodes ask for addresses only from 0.0.0.0
     bool q4_disk = false;            // the witness forgets its ballot
-    bool g9_nodes_only = false;      // whoever asks is taken for a node that wants the address
+    bool g9_nodes_only = false;      // any host that asks counts as a node that wants the address
     bool t10_shows = false;          // a script that says "stopped" after its start is not believed
     bool t4_made = false;            // a check that could not be made counts as failed
     bool owner_check = false;        // a check with on=owner passes whatever its service does

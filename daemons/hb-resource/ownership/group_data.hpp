@@ -24,7 +24,7 @@ struct GroupRows {
     TransitionId transition;  // of the newest row; also in a view that has none yet
 };
 
-// What an admin asked for here, and is not done yet.
+// The requests that an admin has made on this node and that are not carried out yet.
 struct GroupWishes {
     bool move_away = false;
     std::optional<MonoTime> alone_since;  // move_away while no other node is eligible
@@ -63,7 +63,7 @@ struct GroupAddresses {
     std::optional<MonoTime> conflict_logged;
 };
 
-// What keeps it from starting here.
+// The reasons that keep the group from starting on this node.
 struct GroupGate {
     std::string reason;
     std::string rule;                // of the gate
@@ -71,7 +71,7 @@ struct GroupGate {
     std::optional<NodeId> stranger;  // a member without this group, named in the log
 };
 
-// What the nodes know of its maintenance (M1 to M5).
+// The group's maintenance, as the nodes know it (M1 to M5).
 struct GroupKeeping {
     Maintenance maintenance;
     std::map<NodeId, Keeper> keepers;

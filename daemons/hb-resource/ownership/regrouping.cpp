@@ -124,7 +124,7 @@ void Regrouping::change_group(const Group& g, const GroupChange& change) {
     const GroupName& name = g.settings.name;
     outbox_.say_group(Level::kNotice, "group-changed", g,
                       fmt::format("{} has other resources in haresources now", g.settings.shown()));
-    failed_starts_.forget(g);  // what failed before may be what was mended
+    failed_starts_.forget(g);  // the change may have repaired the cause
     outbox_.after_publish(ForgetRestarts{name});
     if (change.gains) claims_.await_places(g);
     if (g.state() == GroupState::kRunning) {

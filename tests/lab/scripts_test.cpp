@@ -95,7 +95,7 @@ class Scripts : public ClusterTest {
         for (const Row& row : kStarted)
             config.groups.push_back({.preferred = 1, .resources = thing(row.mode)});
         config.more = {"monitor 500ms", "restarts 2 1min",
-                       "agent_timeout start 3s thing::hangs thing::stubborn",
+                       "agent_timeout start 3s thing::hangs thing::stubborn thing::stalls",
                        "agent_timeout stop 3s thing::hangs-once",
                        "agent_timeout status 3s thing::stalls"};
         prepare_cluster(config);

@@ -326,6 +326,7 @@ const std::vector<Rule>& verdict_rules() {
         part("a1-maintenance", "nothing is restarted or taken over", {"maintenance"}),
         part("a1-twice", "a cut gives a group without an address two owners", {"may-run-twice"}),
         part("a1-witness", "the same, because the witness is gone", {"witness-lost"}),
+        part("a1-witness-disk", "the witness cannot write its vote", {"witness-disk"}),
         part("a1-slow", "a start hangs", {"group-slow"}, p::verdicts_on_resources),
         part("a1-monitor", "the end of a service goes unnoticed", {"not-monitored"},
              p::verdicts_on_resources),

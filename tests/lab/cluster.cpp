@@ -256,6 +256,17 @@ bool Cluster::all_active() {
     return true;
 }
 
+bool Cluster::all_in_one_view() {
+    for (unsigned asked = 1; asked <= config_.nodes; ++asked) {
+        if (!is_running(asked)) continue;
+        const std::optional<nlohmann::json> all = status(asked);
+        if (!all) return false;
+        for (const auto& entry : all->at("nodes"))
+            if (entry.at("status") == "active" && entry.at("in_view") != true) return false;
+    }
+    return true;
+}
+
 void Cluster::wait_all_active() {
     wait("all nodes that run are active, for each other", [&] { return all_active(); });
 }
@@ -285,9 +296,9 @@ void Cluster::wait_answer(unsigned n) {
 }
 
 void Cluster::wait_settled() {
-    wait("all nodes that run are active, for each other", [&] {
+    wait("all nodes that run are active, and in one view", [&] {
         expect_no_end();
-        return all_active();
+        return all_active() && all_in_one_view();
     });
     for (const ClusterConfig::Group& group : config_.groups)
         for (const std::string& address : group.addresses())

@@ -109,8 +109,8 @@ class Cluster {
     void wait_answer(unsigned node);
     // Every node that runs the suite says that all of those are active.
     void wait_all_active();
-    // wait_all_active(), and every address of the configuration is on its preferred node. A suite
-    // that ends meanwhile ends the wait, with its last words.
+    // The nodes are active and in one view, and every address of the configuration is on its
+    // preferred node. A suite that ends meanwhile ends the wait, with its last words.
     void wait_settled();
     // A line of `node` from `mark` on; returns it.
     LogLine wait_log(unsigned node, const std::string& text, std::size_t mark = 0);
@@ -123,6 +123,7 @@ class Cluster {
 
   private:
     [[nodiscard]] bool all_active();
+    [[nodiscard]] bool all_in_one_view();
     [[nodiscard]] bool has_alone(unsigned node, const std::string& address);
     void expect_no_end(unsigned node);  // of a suite on a node that is on
     void expect_no_end();

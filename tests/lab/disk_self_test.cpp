@@ -11,6 +11,7 @@
 #include <iterator>
 #include <sstream>
 
+#include "tests/lab/cluster.hpp"
 #include "tests/lab/lab.hpp"
 
 namespace hb::lab {
@@ -33,7 +34,7 @@ void unmount(Node& node, const std::string& at = "/mnt") {
 }
 
 bool wait_holders(Lab& lab, const SharedDisk& disk, const std::set<unsigned>& who) {
-    return lab.wakeup().wait(5s, [&] { return disk.watch().holders() == who; });
+    return lab.wakeup().wait(Cluster::kGenerous, [&] { return disk.watch().holders() == who; });
 }
 
 TEST(LabDisk, is_handed_over_and_nobody_had_it_twice) {

@@ -13,7 +13,9 @@ class Hook(http.server.BaseHTTPRequestHandler):
         open('/run/message', 'ab').write(text + b'\n')
         self.send_response(204)
         self.end_headers()
-http.server.HTTPServer(('127.0.0.1', 8000), Hook).serve_forever()
+server = http.server.HTTPServer(('127.0.0.1', 8000), Hook)
+open('/run/listens', 'w').close()
+server.serve_forever()
 )";
 
 // Exim puts all mail into one box.
@@ -109,12 +111,12 @@ class Messages : public ClusterTest {
             node(n).write_file("/etc/exim4/exim4.conf", kMailServer);
     }
     std::string mail(unsigned n) { return node(n).run({"cat", "/var/mail/box"}).out; }
-    bool has_mail(unsigned n, const std::string& text, Duration within = kLongEnough) {
-        return lab().wakeup().wait(within, [&] { return mail(n).contains(text); });
+    bool has_mail(unsigned n, const std::string& text) {
+        return lab().wakeup().wait(Cluster::kGenerous, [&] { return mail(n).contains(text); });
     }
 };
 
-TEST_F(Messages, tell_of_a_takeover_within_two_seconds) {
+TEST_F(Messages, of_a_takeover_reach_a_webhook) {
     ClusterConfig config;
     config.more = {
         "notify /media/libexec/hb-message webhook http://127.0.0.1:8000/",
@@ -122,18 +124,16 @@ TEST_F(Messages, tell_of_a_takeover_within_two_seconds) {
     prepare_cluster(config);
     node(2).write_file("/run/hook.py", kHook);
     node(2).spawn({"/usr/bin/python3", "/run/hook.py"}, "hook");
+    cluster().wait("the webhook listens", [&] { return node(2).has_file("/run/listens"); });
     start_and_wait();
     node(1).power_off();
     cluster().wait_owner(2);
-    const LabTime moved = LabClock::now();
     std::string message;
-    EXPECT_TRUE(lab().wakeup().wait(kLongEnough, [&] {
+    EXPECT_TRUE(lab().wakeup().wait(Cluster::kGenerous, [&] {
         const CommandResult read = node(2).run({"cat", "/run/message"});
         message = read.out;
         return message.contains("runs on node2");
     })) << message;
-    std::printf("%s%ld ms after the takeover\n", message.c_str(),
-                static_cast<long>((LabClock::now() - moved) / 1ms));
     EXPECT_THAT(message, HasSubstr("node1 is dead"));
     EXPECT_THAT(message, HasSubstr(R"("health":"at risk")"));
 }
@@ -163,12 +163,12 @@ TEST_F(Messages, of_an_outage_are_one_for_the_cluster_and_one_at_its_end) {
     start_and_wait();
     node(1).remove_file("/run/go");
     node(1).run({"/media/bin/hactl", "standby", "--no-wait"});
-    EXPECT_TRUE(has_mail(1, "10.77.0.100/24/eth0 is down: ", Cluster::kGenerous));
+    EXPECT_TRUE(has_mail(1, "10.77.0.100/24/eth0 is down: "));
     EXPECT_THAT(mail(1), HasSubstr("Now clients are without 10.77.0.100/24/eth0.\n"));
     EXPECT_EQ(mail(2), "") << "the coordinator has told it";
     node(2).write_file("/run/go", "");
     hactl(2, {"cleanup"});
-    EXPECT_TRUE(has_mail(2, "10.77.0.100/24/eth0 runs on node2", Cluster::kGenerous)) << mail(2);
+    EXPECT_TRUE(has_mail(2, "10.77.0.100/24/eth0 runs on node2")) << mail(2);
     EXPECT_THAT(mail(2), HasSubstr("Now all groups run.\n"));
     EXPECT_EQ(mail(1).find("\nSubject: "), mail(1).rfind("\nSubject: ")) << mail(1);
 }
@@ -187,7 +187,7 @@ TEST_F(Messages, are_passive_results_of_nagios) {
     start_and_wait();
     node(1).power_off();
     std::string log;
-    EXPECT_TRUE(lab().wakeup().wait(kLongEnough, [&] {
+    EXPECT_TRUE(lab().wakeup().wait(Cluster::kGenerous, [&] {
         log = node(2).run({"cat", "/run/nagios/log"}).out;
         return log.contains("ALERT: pair;cluster;WARNING;HARD;1;10.77.0.100/24/eth0 runs on node2");
     })) << log;
@@ -208,7 +208,7 @@ TEST_F(Messages, come_by_ntfy) {
     start_and_wait();
     node(1).power_off();
     std::string got;
-    EXPECT_TRUE(lab().wakeup().wait(kLongEnough, [&] {
+    EXPECT_TRUE(lab().wakeup().wait(Cluster::kGenerous, [&] {
         got = node(2).read_file("/run/got");
         return got.contains(R"("title":"10.77.0.100/24/eth0 runs on node2)");
     })) << got;

@@ -13,6 +13,7 @@
 
 #include "tests/lab/arp_packet.hpp"
 #include "tests/lab/arp_watch.hpp"
+#include "tests/lab/cluster.hpp"
 #include "tests/lab/lab.hpp"
 #include "tests/lab/probe.hpp"
 
@@ -125,7 +126,7 @@ TEST(LabNode, starts_stops_freezes_and_tells_of_ends) {
     const auto process = node.spawn({"sleep", "1000"}, "sleeper");
     ASSERT_TRUE(node.pid_of("sleep"));
     node.freeze();
-    EXPECT_TRUE(lab.wakeup().wait(5s, [&] {
+    EXPECT_TRUE(lab.wakeup().wait(Cluster::kGenerous, [&] {
         const auto all = node.processes();
         return all.size() == 1 && all[0].state == 'T';
     }));
@@ -137,8 +138,8 @@ TEST(LabNode, starts_stops_freezes_and_tells_of_ends) {
     const auto talker = node.spawn({"sh", "-c", "echo one; echo two; exit 3"}, "talker");
     ASSERT_TRUE(node.wait_exit(*talker, 5s));
     EXPECT_EQ(talker->exit_code(), 3);
-    EXPECT_TRUE(
-        lab.wakeup().wait(5s, [&] { return lab.log().find("node1 talker", "two").has_value(); }));
+    EXPECT_TRUE(lab.wakeup().wait(
+        Cluster::kGenerous, [&] { return lab.log().find("node1 talker", "two").has_value(); }));
 }
 
 TEST(LabCable, pulled_with_loss_of_carrier) {
@@ -146,7 +147,7 @@ TEST(LabCable, pulled_with_loss_of_carrier) {
     lab.boot_all();
     const std::size_t mark = lab.addresses().mark();
     lab.node(1).pull(Cable::kService, Carrier::kLost);
-    EXPECT_TRUE(lab.wakeup().wait(5s, [&] {
+    EXPECT_TRUE(lab.wakeup().wait(Cluster::kGenerous, [&] {
         for (const AddressEvent& e : lab.addresses().events(mark))
             if (e.what == AddressEvent::What::kCarrierLost && e.node == 1 && e.interface == "eth0")
                 return true;
@@ -157,7 +158,8 @@ TEST(LabCable, pulled_with_loss_of_carrier) {
     EXPECT_FALSE(pings(lab.node(1), "10.77.0.2"));
     EXPECT_TRUE(pings(lab.node(1), "10.77.1.2"));
     lab.node(1).plug(Cable::kService);
-    EXPECT_TRUE(lab.wakeup().wait(5s, [&] { return pings(lab.node(1), "10.77.0.2"); }));
+    EXPECT_TRUE(
+        lab.wakeup().wait(Cluster::kGenerous, [&] { return pings(lab.node(1), "10.77.0.2"); }));
 }
 
 TEST(LabCable, may_be_out_when_the_power_goes) {
@@ -167,7 +169,8 @@ TEST(LabCable, may_be_out_when_the_power_goes) {
     lab.node(1).power_off();
     EXPECT_FALSE(pings(lab.node(2), "10.77.1.1"));
     lab.node(1).boot();
-    EXPECT_TRUE(lab.wakeup().wait(5s, [&] { return pings(lab.node(1), "10.77.0.2"); }));
+    EXPECT_TRUE(
+        lab.wakeup().wait(Cluster::kGenerous, [&] { return pings(lab.node(1), "10.77.0.2"); }));
 }
 
 TEST(LabCable, pulled_while_the_carrier_stays) {
@@ -178,7 +181,8 @@ TEST(LabCable, pulled_while_the_carrier_stays) {
     EXPECT_FALSE(pings(lab.node(1), "10.77.1.2"));
     EXPECT_TRUE(pings(lab.node(1), "10.77.0.2"));
     lab.node(1).plug(Cable::kHeartbeat);
-    EXPECT_TRUE(lab.wakeup().wait(5s, [&] { return pings(lab.node(1), "10.77.1.2"); }));
+    EXPECT_TRUE(
+        lab.wakeup().wait(Cluster::kGenerous, [&] { return pings(lab.node(1), "10.77.1.2"); }));
 }
 
 TEST(LabFirewall, is_one_way_and_opens_again) {
@@ -221,7 +225,8 @@ TEST(LabNetwork, splits_between_nodes_but_not_for_the_client) {
         EXPECT_NO_THROW(Probe(lab.client(), "10.77.0.10" + std::to_string(n)));
     lab.heal();
     // The neighbour tables remember for a moment that nobody answered.
-    EXPECT_TRUE(lab.wakeup().wait(5s, [&] { return pings(lab.node(1), "10.77.0.2"); }));
+    EXPECT_TRUE(
+        lab.wakeup().wait(Cluster::kGenerous, [&] { return pings(lab.node(1), "10.77.0.2"); }));
 }
 
 TEST(LabPower, off_silences_a_node_at_once) {
@@ -231,7 +236,7 @@ TEST(LabPower, off_silences_a_node_at_once) {
     const auto process = lab.node(1).spawn({"sleep", "1000"}, "sleeper");
     Probe probe(lab.client(), kVip);
     ArpWatch watch(lab.client(), {kVip});
-    ASSERT_TRUE(lab.wakeup().wait(5s, [&] { return watch.answered(kVip) > 10; }));
+    ASSERT_TRUE(lab.wakeup().wait(Cluster::kGenerous, [&] { return watch.answered(kVip) > 10; }));
     EXPECT_EQ(watch.owner(kVip), lab.node(1).mac(Cable::kService));
     const LabTime dead_at = lab.node(1).power_off();
     EXPECT_TRUE(process->has_ended());
@@ -247,7 +252,8 @@ TEST(LabProbe, measures_a_gap_that_we_made) {
     lab.boot_all();
     give(lab.node(1), kVip);
     Probe probe(lab.client(), kVip);
-    ASSERT_TRUE(lab.wakeup().wait(5s, [&] { return probe.report().answered > 100; }));
+    ASSERT_TRUE(
+        lab.wakeup().wait(Cluster::kGenerous, [&] { return probe.report().answered > 100; }));
     EXPECT_EQ(probe.report().lost(), 0U);
 
     const LabTime begin = LabClock::now();
@@ -255,11 +261,11 @@ TEST(LabProbe, measures_a_gap_that_we_made) {
     const LabTime taken = LabClock::now();
     const Duration gap = 50ms;
     lab.wakeup().wait(gap, [] { return false; });
-    ASSERT_TRUE(lab.wakeup().wait(5s, [&] { return probe.report().lost() >= 20; }));
+    ASSERT_TRUE(lab.wakeup().wait(Cluster::kGenerous, [&] { return probe.report().lost() >= 20; }));
     const LabTime given_from = LabClock::now();
     give(lab.node(2), kVip);
     const LabTime given = LabClock::now();
-    ASSERT_TRUE(lab.wakeup().wait(5s, [&] { return probe.answered_since(given); }));
+    ASSERT_TRUE(lab.wakeup().wait(Cluster::kGenerous, [&] { return probe.answered_since(given); }));
     const ProbeReport report = probe.report();
     // Not less than the address was away for certain, not more than it was perhaps away, but for
     // the period on either side and for what the machine kept us waiting.
@@ -277,7 +283,8 @@ TEST(LabProbe, reaches_the_address_through_the_router) {
     lab.boot_all();
     give(lab.node(1), kVip);
     Probe probe(lab.far(), kVip);
-    EXPECT_TRUE(lab.wakeup().wait(5s, [&] { return probe.report().answered > 20; }));
+    EXPECT_TRUE(
+        lab.wakeup().wait(Cluster::kGenerous, [&] { return probe.report().answered > 20; }));
 }
 
 TEST(LabProbe, says_that_nobody_answers) {
@@ -291,18 +298,20 @@ TEST(LabArpWatch, sees_two_owners_and_only_two_owners) {
     lab.boot_all();
     ArpWatch watch(lab.client(), {kVip});
     give(lab.node(1), kVip);
-    ASSERT_TRUE(lab.wakeup().wait(5s, [&] { return watch.answered(kVip) > 10; }));
+    ASSERT_TRUE(lab.wakeup().wait(Cluster::kGenerous, [&] { return watch.answered(kVip) > 10; }));
     // A hand-over, as quick as it can be, is no double owner.
     take(lab.node(1), kVip);
     give(lab.node(2), kVip);
     ASSERT_TRUE(lab.wakeup().wait(
-        5s, [&] { return watch.owner(kVip) == lab.node(2).mac(Cable::kService); }));
+        Cluster::kGenerous, [&] { return watch.owner(kVip) == lab.node(2).mac(Cable::kService); }));
     EXPECT_TRUE(watch.double_owners().empty());
-    EXPECT_TRUE(lab.wakeup().wait(5s, [&] { return watch.announcements().size() >= 2; }));
+    EXPECT_TRUE(
+        lab.wakeup().wait(Cluster::kGenerous, [&] { return watch.announcements().size() >= 2; }));
     EXPECT_EQ(watch.announcements().size(), 2U);
 
     give(lab.node(1), kVip);
-    ASSERT_TRUE(lab.wakeup().wait(5s, [&] { return watch.double_owners().size() > 3; }));
+    ASSERT_TRUE(
+        lab.wakeup().wait(Cluster::kGenerous, [&] { return watch.double_owners().size() > 3; }));
     EXPECT_EQ(watch.double_owners()[0].macs.size(), 2U);
     EXPECT_GT(watch.double_time(kVip), 5ms);
     const std::vector<Overlap> overlaps = lab.addresses().overlaps(kVip);

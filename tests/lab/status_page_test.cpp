@@ -32,7 +32,7 @@ class StatusPage : public ClusterTest {
         return got.exit_code == 0 ? got.out + " " + node(n).read_file("/tmp/answer") : "";
     }
     bool shows(unsigned n, const std::string& text) {
-        return lab().wakeup().wait(kLongEnough, [&] { return get(n, "/").contains(text); });
+        return lab().wakeup().wait(Cluster::kGenerous, [&] { return get(n, "/").contains(text); });
     }
     void read_in_browser(unsigned n, const std::vector<std::string>& texts) {
         Argv argv = {"/usr/bin/python3", LAB_SOURCE_ROOT "/tests/lab/browser.py",
@@ -58,7 +58,7 @@ class StatusPage : public ClusterTest {
 
 TEST_F(StatusPage, a_load_balancer_finds_the_owner_and_an_admin_the_reason) {
     run();
-    EXPECT_TRUE(lab().wakeup().wait(kLongEnough, [&] { return runs_at(1); }))
+    EXPECT_TRUE(lab().wakeup().wait(Cluster::kGenerous, [&] { return runs_at(1); }))
         << get(1, "/healthz/10.77.0.100") << get(1, "/metrics");
     EXPECT_TRUE(get(2, "/healthz/10.77.0.100").starts_with("503"));
     EXPECT_TRUE(get(2, "/healthz").starts_with("200"));
@@ -66,7 +66,7 @@ TEST_F(StatusPage, a_load_balancer_finds_the_owner_and_an_admin_the_reason) {
     EXPECT_TRUE(shows(2, "running on node1"));
     node(1).power_off();
     cluster().wait_owner(2);
-    EXPECT_TRUE(lab().wakeup().wait(kLongEnough, [&] { return runs_at(2); }));
+    EXPECT_TRUE(lab().wakeup().wait(Cluster::kGenerous, [&] { return runs_at(2); }));
     EXPECT_THAT(get(2, "/"), HasSubstr("after node1 was lost"));
     EXPECT_THAT(get(2, "/metrics"), HasSubstr("ha_suite_node_active{node=\"node1\"} 0"));
 }

@@ -1,0 +1,56 @@
+// A connection of libpq on which nothing blocks beyond a limit. Errors are thrown as a Failure.
+#pragma once
+
+#include <libpq-fe.h>
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "daemons/hb-postgresql/config_text.hpp"
+#include "daemons/hb-postgresql/deadline.hpp"
+
+namespace hb::postgresql {
+
+using Row = std::vector<std::string>;  // NULL is the empty text
+using Rows = std::vector<Row>;
+
+[[nodiscard]] std::string connection_string(const Settings& parameters);
+
+class Connection {
+  public:
+    // `peer` names the server in messages. The limit holds for connecting, and for each answer.
+    Connection(const Settings& parameters, std::string peer, Milliseconds limit);
+
+    // Returns the rows of the last statement.
+    Rows ask(const std::string& statements);
+    // The answer must have a row of at least so many columns.
+    Row row(const std::string& statements, std::size_t columns);
+    std::string value(const std::string& statements) { return row(statements, 1)[0]; }
+
+    void send(const std::string& statements);
+    [[nodiscard]] bool has_answer();
+    Rows answer();
+
+    // Sends START_REPLICATION. Returns false if the server no longer has that WAL.
+    [[nodiscard]] bool streams(const std::string& command);
+
+    void set_limit(Milliseconds limit) { limit_ = limit; }
+    [[nodiscard]] int major_version() const { return PQserverVersion(handle_.get()) / 10000; }
+    [[nodiscard]] int backend() const { return PQbackendPID(handle_.get()); }
+    // The last warning of the server, if there was any.
+    [[nodiscard]] const std::string& warning() const { return *warning_; }
+
+  private:
+    using Answer = std::unique_ptr<PGresult, decltype(&PQclear)>;
+    Answer next_answer(const Deadline& deadline);
+    void receive(const Deadline& deadline);
+    [[noreturn]] void fail_with(const char* message) const;
+
+    std::unique_ptr<std::string> warning_ = std::make_unique<std::string>();
+    std::unique_ptr<PGconn, decltype(&PQfinish)> handle_;
+    std::string peer_;
+    Milliseconds limit_;
+};
+
+}  // namespace hb::postgresql

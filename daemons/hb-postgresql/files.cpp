@@ -1,0 +1,106 @@
+#include "daemons/hb-postgresql/files.hpp"
+
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <array>
+
+#include "common/runtime/unique_fd.hpp"
+#include "daemons/hb-postgresql/failure.hpp"
+
+namespace hb::postgresql {
+
+std::optional<std::string> read_text(const Path& file, std::uint64_t from) {
+    constexpr std::size_t kMost = std::size_t{32} << 20U;
+    const runtime::UniqueFd fd(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+    if (!fd && (errno == ENOENT || errno == ESRCH)) return std::nullopt;
+    if (!fd) fail_with_errno("read", file);
+    if (from > 0) ::lseek(fd.get(), static_cast<off_t>(from), SEEK_SET);
+    std::string text;
+    std::array<char, 16384> buffer{};
+    while (text.size() < kMost) {
+        const auto got = ::read(fd.get(), buffer.data(), buffer.size());
+        if (got < 0 && errno == ESRCH) return std::nullopt;  // the process in /proc has ended
+        if (got < 0) fail_with_errno("read", file);
+        if (got == 0) break;
+        text.append(buffer.data(), static_cast<std::size_t>(got));
+    }
+    return text;
+}
+
+bool write_text(const Path& file, std::string_view text, Lasting lasting) {
+    if (read_text(file) == text) return false;
+    // An admin's link to a configuration file stays a link.
+    const auto target = std::filesystem::weakly_canonical(file);
+    // A base backup and pg_rewind skip names that begin like this.
+    const auto draft = target.parent_path() / ("pgsql_tmp." + target.filename().string());
+    const runtime::UniqueFd fd(
+        ::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
+    bool good = static_cast<bool>(fd);
+    if (struct stat old{}; good && ::stat(target.c_str(), &old) == 0)
+        good = ::fchmod(fd.get(), old.st_mode & 0777U) == 0;
+    while (good && !text.empty()) {
+        const auto written = ::write(fd.get(), text.data(), text.size());
+        good = written > 0;
+        if (good) text.remove_prefix(static_cast<std::size_t>(written));
+    }
+    if (!good || (lasting == Lasting::kOnDisk && ::fsync(fd.get()) != 0) ||
+        ::rename(draft.c_str(), target.c_str()) != 0) {
+        const int refused = errno;
+        ::unlink(draft.c_str());
+        errno = refused;
+        fail_with_errno("write", file);
+    }
+    if (lasting == Lasting::kOnDisk) sync_directory(target.parent_path());
+    return true;
+}
+
+void remove_file(const Path& file) {
+    if (::unlink(file.c_str()) == 0)
+        sync_directory(file.parent_path());
+    else if (errno != ENOENT)
+        fail_with_errno("remove", file);
+}
+
+void make_directory(const Path& directory) {
+    if (is_present(directory)) return;
+    if (::mkdir(directory.c_str(), 0700) != 0) fail_with_errno("make the directory", directory);
+    sync_directory(directory.parent_path());
+}
+
+void sync_directory(const Path& directory) {
+    const runtime::UniqueFd fd(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (!fd || ::fsync(fd.get()) != 0) fail_with_errno("sync", directory);
+}
+
+bool is_present(const Path& path) {
+    struct stat found{};
+    return ::lstat(path.c_str(), &found) == 0;
+}
+
+std::vector<std::string> names_in(const Path& directory) {
+    std::vector<std::string> names;
+    std::error_code error;
+    for (const auto& entry : std::filesystem::directory_iterator(directory, error))
+        names.push_back(entry.path().filename());
+    if (error && error != std::errc::no_such_file_or_directory)
+        fail("cannot list {}: {}", directory.string(), error.message());
+    std::ranges::sort(names);
+    return names;
+}
+
+std::uint64_t free_bytes(const Path& path) {
+    std::error_code unknown;  // the result is then the largest number
+    return std::filesystem::space(path, unknown).available;
+}
+
+bool on_one_mount(const Path& one, const Path& other) {
+    struct statx first{};
+    struct statx second{};
+    return ::statx(AT_FDCWD, one.c_str(), 0, STATX_MNT_ID, &first) == 0 &&
+           ::statx(AT_FDCWD, other.c_str(), 0, STATX_MNT_ID, &second) == 0 &&
+           first.stx_mnt_id == second.stx_mnt_id;
+}
+
+}  // namespace hb::postgresql

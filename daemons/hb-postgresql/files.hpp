@@ -1,0 +1,34 @@
+// Files, as the database's user. A change is atomic, and on disk when the function returns, unless
+// the caller says otherwise. Errors are thrown as a Failure that names the file.
+#pragma once
+
+#include <cstdint>
+#include <filesystem>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace hb::postgresql {
+
+using Path = std::filesystem::path;
+
+// Returns nothing if the file is missing. Reads at most 32 MB.
+[[nodiscard]] std::optional<std::string> read_text(const Path& file, std::uint64_t from = 0);
+
+enum class Lasting { kOnDisk, kUntilReboot };
+
+// Returns false, and needs no room, if the file has this text already. Keeps its mode.
+bool write_text(const Path& file, std::string_view text, Lasting lasting = Lasting::kOnDisk);
+void remove_file(const Path& file);
+void make_directory(const Path& directory);
+void sync_directory(const Path& directory);
+
+[[nodiscard]] bool is_present(const Path& path);  // a dangling link is present, too
+// The names are sorted. A missing directory has none.
+[[nodiscard]] std::vector<std::string> names_in(const Path& directory);
+[[nodiscard]] std::uint64_t free_bytes(const Path& path);
+// rename() works between the two.
+[[nodiscard]] bool on_one_mount(const Path& one, const Path& other);
+
+}  // namespace hb::postgresql

@@ -1,0 +1,157 @@
+#include "daemons/hb-postgresql/instance.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+
+#include "common/base/text.hpp"
+#include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/deadline.hpp"
+#include "daemons/hb-postgresql/privileges.hpp"
+
+namespace hb::postgresql {
+namespace {
+
+constexpr const char* kVersionsDirectory = "/usr/lib/postgresql";
+
+Path without_last_slash(const Path& path) {
+    const auto normal = path.lexically_normal();
+    return normal.has_filename() ? normal : normal.parent_path();
+}
+
+std::string missing_programs(const Instance& instance) {
+    if (instance.options.bindir.empty() && instance.version == 0)
+        return names_in(kVersionsDirectory).empty()
+                   ? "PostgreSQL is not installed: run apt install postgresql"
+                   : "";
+    if (is_present(instance.program("postgres"))) return "";
+    if (instance.options.bindir.empty())
+        return fmt::format("PostgreSQL {0} is not installed: run apt install postgresql-{0}",
+                           instance.version);
+    return fmt::format("{} is missing: install PostgreSQL, or correct bindir=",
+                       instance.program("postgres").string());
+}
+
+bool enter_user(Instance& instance, const std::vector<Path>& directories) {
+    instance.user = instance.options.user;
+    if (instance.user.empty()) instance.user = owner_of({instance.config, instance.own});
+    if (become(instance.user, directories)) return true;
+    instance.missing = fmt::format(
+        "there is no user {}: run apt install postgresql, or correct user=", instance.user);
+    return false;
+}
+
+void enter_cluster(Instance& instance, const std::string& name, Access access) {
+    const auto parts = split(name, '/');
+    instance.version = whole_number<int>(parts[0]).value_or(0);
+    if (parts.size() != 2 || instance.version <= 0 || parts[1].empty() || parts[1][0] == '.')
+        fail("the instance {} is neither a cluster such as 15/main nor an absolute path", name);
+    instance.cluster = fmt::format("{}-{}", parts[0], parts[1]);
+    instance.config = "/etc/postgresql/" + name;
+    instance.own = "/var/lib/postgresql/" + name + ".ha-suite";
+    instance.missing = missing_programs(instance);
+    if (!is_present(instance.config / "postgresql.conf")) {
+        if (instance.missing.empty())
+            instance.missing = fmt::format("there is no cluster {}: run pg_createcluster {} {}",
+                                           name, parts[0], parts[1]);
+        return;
+    }
+    instance.is_entered = enter_user(
+        instance, access == Access::kChange ? std::vector{instance.own} : std::vector<Path>{});
+    if (!instance.is_entered) return;
+    instance.data =
+        without_last_slash(instance.config / value_of(admin_settings(instance), "data_directory",
+                                                      "/var/lib/postgresql/" + name));
+    // pg_createcluster --logfile leaves a link.
+    instance.log = is_present(instance.config / "log")
+                       ? instance.config / "log"
+                       : Path("/var/log/postgresql/postgresql-" + instance.cluster + ".log");
+    if (::access((is_present(instance.log) ? instance.log : instance.log.parent_path()).c_str(),
+                 W_OK) != 0)
+        instance.log = instance.own / "postgresql.log";
+}
+
+void enter_directory(Instance& instance, const std::string& name, Access access) {
+    instance.config = instance.data = without_last_slash(name);
+    if (!instance.data.has_filename()) fail("the instance / cannot be a data directory");
+    instance.own = instance.data.string() + ".ha-suite";
+    instance.log = instance.own / "postgresql.log";
+    if (!enter_user(instance, access == Access::kChange ? std::vector{instance.own, instance.data}
+                                                        : std::vector<Path>{}))
+        return;
+    if (::access(instance.data.c_str(), R_OK | W_OK | X_OK) != 0 && errno == EACCES) {
+        instance.missing = fmt::format("the user {0} cannot use {1}: run chown {0}: {1}",
+                                       instance.user, instance.data.string());
+        return;
+    }
+    instance.is_entered = true;
+    const auto text = read_text(instance.data / "PG_VERSION").value_or("");
+    instance.version = whole_number<int>(split(text, '\n')[0]).value_or(0);
+    instance.missing = missing_programs(instance);
+}
+
+}  // namespace
+
+Path Instance::program(std::string_view name) const {
+    if (!options.bindir.empty()) return Path(options.bindir) / name;
+    return Path(kVersionsDirectory) / std::to_string(version) / "bin" / name;
+}
+
+std::optional<ControlData> Instance::control() const {
+    std::optional<ControlData> parsed;
+    // The server overwrites the file in place, so a read can be torn.
+    for (int attempt = 0; attempt < 5 && !parsed; ++attempt) {
+        if (attempt > 0) std::this_thread::sleep_for(5ms);
+        const auto bytes = read_text(data / "global/pg_control");
+        if (!bytes) break;
+        parsed = parse_control_data(*bytes);
+    }
+    return parsed;
+}
+
+std::vector<std::string> Instance::data_entries() const {
+    auto names = names_in(data);
+    std::erase(names, "lost+found");
+    std::erase(names, kInnerSpare);
+    return names;
+}
+
+Data Instance::data_state() const {
+    if (is_present(rejoin_marker())) return Data::kBroken;
+    if (control() && is_present(data / "PG_VERSION") && is_present(data / "base") &&
+        is_present(data / "pg_wal"))
+        return Data::kGood;
+    return data_entries().empty() ? Data::kNone : Data::kBroken;
+}
+
+History Instance::history() const {
+    std::uint32_t newest = 1;
+    for (const std::string_view name : names_in(data / "pg_wal"))
+        if (name.size() == 16 && name.ends_with(".history"))
+            newest =
+                std::max(newest, whole_number<std::uint32_t>(name.substr(0, 8), 16).value_or(1));
+    const auto text = read_text(data / "pg_wal" / history_file_name(newest));
+    auto parsed = parse_history(newest, text.value_or(""));
+    if (!parsed) fail("{}/pg_wal/{}", data.string(), parsed.error().text);
+    return std::move(*parsed);
+}
+
+Instance enter_instance(const std::string& name, const Options& options, Access access) {
+    Instance instance{.options = options};
+    if (name.starts_with('/'))
+        enter_directory(instance, name, access);
+    else
+        enter_cluster(instance, name, access);
+    if (instance.version != 0 && instance.version < kOldestVersion)
+        fail("{} is of PostgreSQL {}; the driver needs {} or later", name, instance.version,
+             kOldestVersion);
+    if (access == Access::kChange && instance.is_entered) make_directory(instance.own);
+    return instance;
+}
+
+Settings read_record(const Path& file) {
+    const auto lines = parse_settings(read_text(file).value_or(""));
+    return {lines.begin(), lines.end()};
+}
+
+}  // namespace hb::postgresql

@@ -1,0 +1,99 @@
+#include "daemons/hb-postgresql/kept_data.hpp"
+
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "daemons/hb-postgresql/failure.hpp"
+
+namespace hb::postgresql {
+namespace {
+
+Path outer_spare(const Instance& instance) {
+    return std::filesystem::weakly_canonical(instance.data).string() + ".ha-suite";
+}
+
+void move_entries(const Path& from, const std::vector<std::string>& names, const Path& to) {
+    for (const auto& name : names)
+        if (::rename((from / name).c_str(), (to / name).c_str()) != 0)
+            fail_with_errno("move", fmt::format("{} to {}", (from / name).string(), to.string()));
+    sync_directory(to);
+    sync_directory(from);
+}
+
+void move_aside(const Instance& instance, const Path& kept) {
+    make_directory(kept);
+    move_entries(instance.data, instance.data_entries(), kept);
+    fmt::print("the old data is kept in {}\n", kept.string());
+}
+
+void record_stage(const Instance& instance, const std::string& stage, const Path& kept = {}) {
+    write_text(instance.rejoin_marker(), settings_text({{"stage", stage}, {"kept", kept}}));
+}
+
+std::string lineage_of_data(const Instance& instance) {
+    const auto control = instance.control();
+    return control ? std::to_string(control->lineage)
+                   : value_of(read_record(instance.rejoin_marker()), "lineage", "unknown");
+}
+
+}  // namespace
+
+Path spare_directory(const Instance& instance) {
+    auto outer = outer_spare(instance);
+    if (on_one_mount(outer.parent_path(), instance.data) &&
+        (::mkdir(outer.c_str(), 0700) == 0 || errno == EEXIST)) {
+        sync_directory(outer.parent_path());
+        return outer;
+    }
+    make_directory(instance.data / kInnerSpare);
+    return instance.data / kInnerSpare;
+}
+
+void mark_broken(const Instance& instance) {
+    write_text(instance.rejoin_marker(),
+               settings_text({{"stage", "rewinding"}, {"lineage", lineage_of_data(instance)}}));
+}
+
+void clear_killed_swap(const Instance& instance) {
+    const auto marker = read_record(instance.rejoin_marker());
+    const auto stage = value_of(marker, "stage");
+    if (stage == "moving out") {
+        move_aside(instance, value_of(marker, "kept"));
+    } else if (stage == "moving in") {
+        for (const auto& name : instance.data_entries())
+            std::filesystem::remove_all(instance.data / name);
+    } else {
+        return;
+    }
+    // Data that an admin puts here from now on is not taken for the remains of a copy.
+    record_stage(instance, "cleared");
+}
+
+void swap_in(const Instance& instance, const Path& copy) {
+    if (!instance.data_entries().empty()) {
+        Path kept;
+        for (int number = 1; kept.empty() || is_present(kept); ++number)
+            kept =
+                copy.parent_path() / fmt::format("kept-{}-{}", lineage_of_data(instance), number);
+        record_stage(instance, "moving out", kept);
+        move_aside(instance, kept);
+    }
+    record_stage(instance, "moving in");
+    std::filesystem::permissions(instance.data, std::filesystem::status(copy).permissions());
+    std::filesystem::remove_all(copy / "lost+found");
+    move_entries(copy, names_in(copy), instance.data);
+    std::filesystem::remove(copy);
+}
+
+void discard_kept_data(const Instance& instance) {
+    if (instance.data_state() != Data::kGood)
+        fail("{} has no complete database, so the kept data stays", instance.data.string());
+    const auto own_lineage = fmt::format("kept-{}-", lineage_of_data(instance));
+    for (const auto& spare : {outer_spare(instance), instance.data / kInnerSpare})
+        for (const auto& name : names_in(spare))
+            if (name.starts_with(own_lineage) || name == "new")
+                std::filesystem::remove_all(spare / name);
+    ::rmdir((instance.data / kInnerSpare).c_str());
+}
+
+}  // namespace hb::postgresql

@@ -1,0 +1,23 @@
+// Replaces the contents of a data directory, and keeps the old ones beside it.
+//
+// The entries are moved one by one, so the data directory may be a mount point or a link. The
+// rejoin marker records each stage before it begins; a later call goes on from there.
+#pragma once
+
+#include "daemons/hb-postgresql/instance.hpp"
+
+namespace hb::postgresql {
+
+// The directory for a new copy and for kept data. It is on the mount of the data directory.
+[[nodiscard]] Path spare_directory(const Instance& instance);
+
+// From now on the data is broken. The marker remembers the lineage, which a rewind may destroy.
+void mark_broken(const Instance& instance);
+// Finishes moving old data aside, and deletes the parts of a new copy that never worked.
+void clear_killed_swap(const Instance& instance);
+void swap_in(const Instance& instance, const Path& copy);
+
+// The action `discard`.
+void discard_kept_data(const Instance& instance);
+
+}  // namespace hb::postgresql

@@ -1,0 +1,161 @@
+// hb-postgresql, the built-in driver for PostgreSQL (docs/drivers.md).
+#include <sys/stat.h>
+
+#include <cstdlib>
+#include <iostream>
+
+#include "common/base/text.hpp"
+#include "common/base/version_option.hpp"
+#include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/kept_data.hpp"
+#include "daemons/hb-postgresql/primary.hpp"
+#include "daemons/hb-postgresql/rejoin.hpp"
+#include "daemons/hb-postgresql/replica.hpp"
+#include "daemons/hb-postgresql/status.hpp"
+
+namespace hb::postgresql {
+namespace {
+
+constexpr const char* kUsage =
+    "usage: hb-postgresql ACTION INSTANCE [ARGUMENT]..., where the action is status, promote TOKEN "
+    "NAME, wait NAME, probe, demote clean|now, follow [HOST NAME], stop, rejoin HOST [full] or "
+    "discard; TOKEN and NAME have up to 63 lower-case letters, digits and underscores";
+
+struct Call {
+    std::string action;
+    std::string instance;
+    Words arguments;
+    Options options;
+    std::string unknown_option;
+};
+
+// libpq would take a list of hosts, or the path of a socket, too.
+bool is_host(std::string_view text) {
+    return !text.empty() && is_plain_text(text) && text.find_first_of(",/@ ") == text.npos;
+}
+
+bool is_well_formed(const Call& call) {
+    const auto& action = call.action;
+    const auto& words = call.arguments;
+    if (words.empty())
+        return action == "status" || action == "probe" || action == "follow" || action == "stop" ||
+               action == "discard";
+    if (words.size() == 1)
+        return (action == "wait" && is_name(words[0])) ||
+               (action == "rejoin" && is_host(words[0])) ||
+               (action == "demote" && (words[0] == "clean" || words[0] == "now"));
+    return words.size() == 2 && ((action == "promote" && is_name(words[0]) && is_name(words[1])) ||
+                                 (action == "follow" && is_host(words[0]) && is_name(words[1])) ||
+                                 (action == "rejoin" && is_host(words[0]) && words[1] == "full"));
+}
+
+void take_environment(Call& call) {
+    constexpr std::string_view kPrefix = "HA_DATA_OPTION_";
+    for (char** entry = environ; *entry != nullptr; ++entry) {
+        std::string_view value = *entry;
+        auto name = take_until(value, '=');
+        if (name == "HA_DATA_NODE") call.options.node = value;
+        if (!name.starts_with(kPrefix)) continue;
+        name.remove_prefix(kPrefix.size());
+        if (name == "bindir")
+            call.options.bindir = value;
+        else if (name == "port")
+            call.options.port = value;
+        else if (name == "user")
+            call.options.user = value;
+        else
+            call.unknown_option = name;
+    }
+    ::clearenv();  // libpq would obey PGHOST, PGOPTIONS and many more
+}
+
+// Returns the empty text if the options are right.
+std::string option_problem(const Call& call) {
+    const auto& options = call.options;
+    if (!call.unknown_option.empty())
+        return fmt::format("the driver has no option {}; it has bindir, port and user",
+                           call.unknown_option);
+    if (!options.port.empty() && whole_number<std::uint16_t>(options.port).value_or(0) == 0)
+        return fmt::format("port={} is not a number from 1 to 65535", options.port);
+    if (!options.bindir.empty() && !options.bindir.starts_with('/'))
+        return fmt::format("bindir={} is not an absolute path", options.bindir);
+    return "";
+}
+
+std::string read_password() {
+    std::string password;
+    std::getline(std::cin, password);
+    if (password.size() != 64 ||
+        password.find_first_not_of("0123456789abcdefABCDEF") != password.npos)
+        fail("the first line of the standard input must be a password of 64 hexadecimal digits");
+    return password;
+}
+
+void change(const Call& call, const Instance& instance) {
+    const auto& action = call.action;
+    const auto& words = call.arguments;
+    if (action == "promote") {
+        const auto& node = call.options.node;
+        if (node.empty() || !is_plain_text(node) || node.contains(' '))
+            fail("HA_DATA_NODE must be the name of this node");
+        promote(instance, words[0], words[1], read_password());
+    } else if (action == "wait") {
+        wait_for_replica(instance, words[0], read_password());
+    } else if (action == "probe") {
+        probe(instance);
+    } else if (action == "demote") {
+        demote(instance, words[0] == "clean" ? Stop::kClean : Stop::kNow);
+    } else if (action == "stop") {
+        stop_instance(instance, Stop::kClean);
+    } else if (action == "discard") {
+        discard_kept_data(instance);
+    } else if (words.empty()) {
+        follow_nobody(instance);
+    } else {
+        store_password(instance, read_password());
+        if (action == "follow")
+            follow(instance, words[0], words[1]);
+        else
+            rejoin(instance, words[0], words.size() == 2);
+    }
+}
+
+void carry_out(Call call) {
+    if (!is_well_formed(call)) fail("{}", kUsage);
+    take_environment(call);
+    // A mistake in an option must neither hide a running server nor keep it from being stopped.
+    const bool looks = call.action == "status";
+    const bool ends = call.action == "stop" || call.action == "demote";
+    const auto mistake = option_problem(call);
+    if (!mistake.empty() && !looks && !ends) fail("{}", mistake);
+    if (!mistake.empty()) call.options.port.clear();
+    const auto instance =
+        enter_instance(call.instance, call.options, looks ? Access::kLook : Access::kChange);
+    const auto problem = instance.missing.empty() ? mistake : instance.missing;
+    if (looks)
+        fmt::print("{}", status_text(instance, problem));
+    else if (!instance.missing.empty() && !ends)
+        fail("{}", instance.missing);
+    else if (instance.is_entered)
+        change(call, instance);
+}
+
+}  // namespace
+}  // namespace hb::postgresql
+
+int main(int argc, char** argv) {
+    using namespace hb::postgresql;
+    try {
+        if (hb::answers_version("hb-postgresql", argc, argv)) return 0;
+        if (argc < 3) fail("{}", kUsage);
+        std::setvbuf(stdout, nullptr, _IOLBF, 0);
+        ::umask(077);
+        if (::chdir("/") != 0) fail_with_errno("enter", "/");
+        carry_out({argv[1], argv[2], Words(argv + 3, argv + argc)});
+        return 0;
+    } catch (const std::exception& error) {
+        std::puts(hb::plain_text(error.what(), 1000).c_str());
+        const auto* failure = dynamic_cast<const Failure*>(&error);
+        return std::to_underlying(failure != nullptr ? failure->code() : Exit::kFailed);
+    }
+}

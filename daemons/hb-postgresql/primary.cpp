@@ -1,0 +1,254 @@
+#include "daemons/hb-postgresql/primary.hpp"
+
+#include <csignal>
+
+#include "common/base/text.hpp"
+#include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/credentials.hpp"
+
+namespace hb::postgresql {
+namespace {
+
+// Only a commit that has written WAL waits for the replica.
+constexpr const char* kProbeWrite =
+    "SET synchronous_commit = on; SELECT pg_logical_emit_message(true, 'ha-suite', '')";
+constexpr const char* kProbeName = "ha-suite probe";
+constexpr const char* kRewindFunctions =
+    "pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text), "
+    "pg_read_binary_file(text, bigint, bigint, boolean)";
+
+// Clients that wait for a replica can take all connections, and free them after a reload.
+Connection connect_patiently(const Server& server, const std::string& name = "ha-suite") {
+    const Deadline deadline(5s);
+    for (;; std::this_thread::sleep_for(50ms)) {
+        try {
+            return server.connect(kUnlimited, name);
+        } catch (const Failure&) {
+            if (deadline.has_passed() || !server.find()) throw;
+        }
+    }
+}
+
+// The backend of a probe that the suite has ended would wait, and keep its connection, for ever.
+void end_other_probes(Connection& session) {
+    session.ask(
+        fmt::format("SELECT pg_terminate_backend(pid) FROM pg_stat_get_activity(NULL) "
+                    "WHERE application_name = '{}' AND pid <> pg_backend_pid()",
+                    kProbeName));
+}
+
+void commit_probe(Connection& session) {
+    session.ask(kProbeWrite);
+    // A commit whose wait was cancelled succeeds with a warning.
+    if (!session.warning().empty())
+        fail("the replica has not confirmed the probe: {}", session.warning());
+}
+
+void set_up_roles(Connection& session, const Instance& instance, const std::string& stream_role,
+                  const std::string& password) {
+    const auto verifier =
+        scram_verifier(password, std::to_string(instance.control().value().lineage));
+    std::map<std::string, bool> is_right;
+    for (const auto& role : session.ask(fmt::format("SELECT rolname, rolpassword = '{1}' AND "
+                                                    "rolcanlogin AND rolreplication FROM pg_authid "
+                                                    "WHERE rolname ~ '^{0}(_[0-9a-f]{{16}})?$'",
+                                                    kPeerRole, verifier)))
+        is_right[role[0]] = role[1] == "t";
+    const std::string peer_role(kPeerRole);
+    std::string changes;
+    for (const auto& role : {peer_role, stream_role}) {
+        const bool exists = is_right.contains(role);
+        if (!is_right[role])
+            changes += fmt::format("{} ROLE {} LOGIN REPLICATION PASSWORD '{}'{};",
+                                   exists ? "ALTER" : "CREATE", role, verifier,
+                                   exists || role == peer_role ? "" : " IN ROLE " + peer_role);
+        is_right.erase(role);
+    }
+    for (const auto& [earlier, unused] : is_right)
+        changes += fmt::format("DROP ROLE {};", earlier);
+    if (changes.empty()) return;
+    // The replica cannot confirm the role with which it has yet to log in.
+    session.ask(
+        fmt::format("SET LOCAL synchronous_commit = local; {0} GRANT pg_checkpoint TO {1}; "
+                    "GRANT CONNECT ON DATABASE postgres TO {1}; "
+                    "GRANT EXECUTE ON FUNCTION {2} TO {1}",
+                    changes, kPeerRole, kRewindFunctions));
+}
+
+// Each sender of WAL decides for itself whether its replica counts, when it has read the reload.
+void await_standby_name(Connection& session, const Instance& instance, const std::string& name) {
+    const auto has_name = [&] {
+        return session.value("SHOW synchronous_standby_names") == standby_names(name);
+    };
+    if (!wait_until(30s, has_name))
+        fail("the server does not take over {}; {} may name an error in its configuration",
+             instance.settings_file().string(), instance.log.string());
+    if (name.empty()) return;
+    const auto others = fmt::format(
+        " FROM pg_stat_replication WHERE sync_priority > 0 AND application_name <> '{}'", name);
+    const auto none_counts = [&] { return session.ask("SELECT pid" + others).empty(); };
+    while (!wait_until(1s, none_counts))
+        session.ask("SELECT pg_terminate_backend(pid)" + others);
+}
+
+// Commits begin to wait only when the checkpointer has read the reload, and no view shows that.
+void see_commit_wait(const Server& server, Connection& session) {
+    end_other_probes(session);
+    auto writer = connect_patiently(server, kProbeName);
+    const auto is_waiting = fmt::format(
+        "SELECT 1 FROM pg_stat_get_activity({}) WHERE wait_event = 'SyncRep'", writer.backend());
+    wait_until(kUnlimited, [&] {
+        writer.send(kProbeWrite);
+        // A quick replica leaves less than a millisecond to see the wait.
+        while (!writer.has_answer())
+            if (!session.ask(is_waiting).empty()) return true;
+        writer.answer();
+        return false;
+    });
+    if (!wait_until(30ms, [&] { return writer.has_answer(); })) end_other_probes(session);
+}
+
+Part primary_part(const std::string& token, const std::string& name) {
+    return {.waits_for = name == "none" ? "" : name, .stream_role = stream_role_of(token)};
+}
+
+// Marks the timeline that was begun since the marker was written, if there is one.
+void mark_new_timeline(const Instance& instance) {
+    const auto marker = read_record(instance.promotion_marker());
+    const auto newest = instance.history().back();
+    const auto before = whole_number<std::uint32_t>(value_of(marker, "timeline"));
+    if (!before || newest.number <= *before || !newest.token.empty()) return;
+    const auto file = instance.data / "pg_wal" / history_file_name(newest.number);
+    write_text(file, read_text(file).value_or("") +
+                         promotion_mark(instance.options.node, value_of(marker, "token")));
+}
+
+// This needs no connection, which a standby may be unable to give. The request is repeated because
+// each one also wakes the startup process from its pause between two searches for WAL.
+bool end_recovery(const Server& server, const Instance& instance) {
+    const auto request = instance.data / "promote";
+    wait_until(kUnlimited, [&] {
+        const auto running = server.find();
+        if (!running || (running->phase == Phase::kOpen && server.is_primary())) return true;
+        write_text(request, "", Lasting::kUntilReboot);
+        server.signal(SIGUSR1);
+        return false;
+    });
+    ::unlink(request.c_str());
+    return server.find().has_value();
+}
+
+void begin_timeline(const Server& server, const Instance& instance, const std::string& token) {
+    settle_killed_promotion(instance);
+    // A standby that is told only now to hold commits back might let the first ones pass.
+    const bool is_ready = server.is_own_replica() && !server.needs_higher_limits() &&
+                          value_of(effective_settings(instance), "synchronous_standby_names") ==
+                              standby_names(kNobody);
+    const bool changed = configure(instance, {});
+    if (!is_ready) server.stop(Stop::kClean);
+    if (is_ready && changed) server.signal(SIGHUP);
+    // No standby starts from WAL that was written with wal_level = minimal.
+    if (instance.control().value().minimal_wal) server.recover_alone();
+    write_text(instance.promotion_marker(),
+               settings_text({{"token", token},
+                              {"timeline", std::to_string(instance.history().back().number)}}));
+    if (!is_ready || !end_recovery(server, instance)) {
+        server.restart(Purpose::kPromotion);
+        if (!end_recovery(server, instance)) server.require_running();
+    }
+    write_text(instance.data / "standby.signal", "");
+    mark_new_timeline(instance);
+    if (instance.history().back().token != token)
+        fail("the server of {} was promoted by another program", instance.data.string());
+}
+
+}  // namespace
+
+void settle_killed_promotion(const Instance& instance) {
+    if (!is_present(instance.promotion_marker())) return;
+    Server(instance).stop(Stop::kNow);
+    if (instance.data_state() == Data::kGood) {
+        write_text(instance.data / "standby.signal", "");
+        mark_new_timeline(instance);
+    }
+    remove_file(instance.promotion_marker());
+}
+
+void promote(const Instance& instance, const std::string& token, const std::string& name,
+             const std::string& password) {
+    if (instance.data_state() != Data::kGood)
+        fail("{} has no complete database to promote", instance.data.string());
+    const Server server(instance);
+    if (const auto note = server.note();
+        note && note->token == token && server.require_running().phase == Phase::kOpen) {
+        wait_for_replica(instance, name, password);
+        return;
+    }
+    // Until the timeline has its mark, commits wait for nobody and no peer can log in.
+    begin_timeline(server, instance, token);
+    const auto part = primary_part(token, name);
+    auto session = connect_patiently(server);
+    set_up_roles(session, instance, part.stream_role, password);
+    configure(instance, part);
+    server.signal(SIGHUP);
+    await_standby_name(session, instance, part.waits_for);
+    remove_file(instance.promotion_marker());
+    auto note = server.note().value();
+    note.token = token;
+    note.commits_wait = !part.waits_for.empty();
+    server.keep(note);
+}
+
+void wait_for_replica(const Instance& instance, const std::string& name,
+                      const std::string& password) {
+    const Server server(instance);
+    auto note = server.note();
+    if (!note || note->token.empty())
+        fail("{} is not a primary that the suite has promoted", instance.data.string());
+    const auto part = primary_part(note->token, name);
+    const auto before = value_of(effective_settings(instance), "synchronous_standby_names");
+    if (part.waits_for.empty() || before.empty()) {
+        note->commits_wait = false;
+        server.keep(*note);
+    }
+    configure(instance, part);
+    server.signal(SIGHUP);  // also if nothing has changed: the last call may have been killed here
+    auto session = connect_patiently(server);
+    set_up_roles(session, instance, part.stream_role, password);
+    await_standby_name(session, instance, part.waits_for);
+    if (part.waits_for.empty()) {
+        commit_probe(session);  // it passes together with the commits that were waiting
+        return;
+    }
+    see_commit_wait(server, session);
+    note->commits_wait = true;
+    server.keep(*note);
+}
+
+void probe(const Instance& instance) {
+    const Server server(instance);
+    if (!server.is_primary()) fail("{} is not a primary", instance.data.string());
+    auto session = connect_patiently(server, kProbeName);
+    end_other_probes(session);
+    commit_probe(session);
+}
+
+void demote(const Instance& instance, Stop how) {
+    if (!Server(instance).is_own_replica()) stop_instance(instance, how);
+}
+
+void stop_instance(const Instance& instance, Stop how) {
+    // The server ends first, so that a full or failing disk cannot keep it running.
+    Server(instance).stop(how);
+    if (instance.data_state() != Data::kGood) return;
+    write_text(instance.data / "standby.signal", "");
+    try {
+        settle_killed_promotion(instance);
+        configure(instance, {});
+    } catch (const Failure& trouble) {
+        // standby.signal keeps the promise, and a failed stop would get the node fenced.
+        fmt::print("the server is stopped, but its settings are not updated: {}\n", trouble.what());
+    }
+}
+
+}  // namespace hb::postgresql

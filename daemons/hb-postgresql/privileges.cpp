@@ -1,0 +1,98 @@
+#include "daemons/hb-postgresql/privileges.hpp"
+
+#include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
+#include <sys/stat.h>
+
+#include "common/runtime/unique_fd.hpp"
+#include "daemons/hb-postgresql/failure.hpp"
+
+namespace hb::postgresql {
+namespace {
+
+// The owner of a link decides where it leads, and must not gain the rights of the target's owner.
+uid_t controlling_user(const Path& path) {
+    Path walked;
+    struct stat found{};
+    for (const auto& name : path) {
+        walked /= name;
+        if (::lstat(walked.c_str(), &found) != 0) return 0;
+        if (S_ISLNK(found.st_mode) && found.st_uid != 0) return found.st_uid;
+    }
+    return ::stat(path.c_str(), &found) == 0 ? found.st_uid : 0;
+}
+
+// Only root can have put this name into its directory, and only root can replace it.
+bool is_fixed_by_root(int directory, const Path& name) {
+    struct stat parent{};
+    struct stat entry{};
+    return ::fstat(directory, &parent) == 0 && parent.st_uid == 0 &&
+           (parent.st_mode & (S_IWGRP | S_IWOTH)) == 0 &&
+           ::fstatat(directory, name.c_str(), &entry, AT_SYMLINK_NOFOLLOW) == 0 &&
+           entry.st_uid == 0;
+}
+
+void make_as_root(const Path& directory, const passwd& user) {
+    constexpr int kFlags = O_RDONLY | O_DIRECTORY | O_CLOEXEC;
+    runtime::UniqueFd parent(::open("/", kFlags));
+    Path walked = "/";
+    for (const auto& name : directory.relative_path()) {
+        walked /= name;
+        const bool is_last = walked == directory;
+        const bool made = ::mkdirat(parent.get(), name.c_str(), 0700) == 0;
+        if (!made && errno != EEXIST) fail_with_errno("make the directory", walked);
+        const int links = is_fixed_by_root(parent.get(), name) ? 0 : O_NOFOLLOW;
+        runtime::UniqueFd next(::openat(parent.get(), name.c_str(), kFlags | links));
+        if (!next)
+            fail(
+                "{} is no directory, or a link that root does not control; make {} for the user {}",
+                walked.string(), directory.string(), user.pw_name);
+        if (made && ((is_last ? ::fchown(next.get(), user.pw_uid, user.pw_gid)
+                              : ::fchmod(next.get(), 0755)) != 0 ||
+                     ::fsync(parent.get()) != 0))
+            fail_with_errno("hand over", walked);
+        parent = std::move(next);
+    }
+}
+
+bool make_as_user(const Path& directory, const passwd& user) {
+    if (::setegid(user.pw_gid) != 0 || ::seteuid(user.pw_uid) != 0)
+        fail_with_errno("become the user", user.pw_name);
+    std::error_code error;
+    if (std::filesystem::create_directories(directory, error))
+        sync_directory(directory.parent_path());
+    if (::seteuid(0) != 0) fail_with_errno("become the user", "root");
+    return !error;
+}
+
+}  // namespace
+
+std::string owner_of(const std::vector<Path>& paths) {
+    for (const auto& path : paths) {
+        const uid_t owner = controlling_user(path);
+        if (owner == 0) continue;
+        if (const passwd* user = ::getpwuid(owner)) return user->pw_name;
+        fail("{} belongs to the user number {}, which has no name", path.string(), owner);
+    }
+    return "postgres";
+}
+
+bool become(const std::string& user, const std::vector<Path>& directories) {
+    const passwd* found = ::getpwnam(user.c_str());
+    if (found == nullptr) return false;
+    passwd account = *found;
+    std::string name = user;  // the next lookup overwrites the texts of `found`
+    account.pw_name = name.data();
+    if (account.pw_uid == 0) fail("PostgreSQL does not run as root: set the option user=");
+    if (::geteuid() == account.pw_uid) return true;
+    if (::initgroups(user.c_str(), account.pw_gid) != 0) fail_with_errno("become the user", user);
+    for (const auto& directory : directories)
+        if (!is_present(directory) && !make_as_user(directory, account))
+            make_as_root(directory, account);
+    if (::setgid(account.pw_gid) != 0 || ::setuid(account.pw_uid) != 0)
+        fail_with_errno("become the user", user);
+    return true;
+}
+
+}  // namespace hb::postgresql

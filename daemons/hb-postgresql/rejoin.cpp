@@ -1,0 +1,206 @@
+#include "daemons/hb-postgresql/rejoin.hpp"
+
+#include <array>
+
+#include "common/base/text.hpp"
+#include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/kept_data.hpp"
+#include "daemons/hb-postgresql/primary.hpp"
+#include "daemons/hb-postgresql/replica.hpp"
+#include "daemons/hb-postgresql/upstream.hpp"
+
+namespace hb::postgresql {
+namespace {
+
+constexpr std::array kNodeFiles{"postgresql.conf", "postgresql.auto.conf", "pg_hba.conf",
+                                "pg_ident.conf"};
+
+void report_progress(const Instance& instance, int percent) {
+    try {
+        write_text(instance.progress_file(),
+                   settings_text({{"process", process_identity(::getpid())},
+                                  {"percent", std::to_string(percent)}}),
+                   Lasting::kUntilReboot);
+    } catch (const Failure& trouble) {
+        // A full disk is better described by the step that needs the room.
+        fmt::print("{}\n", trouble.what());
+    }
+}
+
+// Both tools print lines such as "1234/5678 kB (21%)".
+void run_with_progress(const Instance& instance, const Words& command) {
+    run_tool(command, {"LC_ALL=C"}, [&](std::string_view line) {
+        const auto at = line.find(" kB (");
+        if (at == line.npos) return;
+        line.remove_prefix(at + 5);
+        if (const auto percent = whole_number<int>(take_until(line, '%')))
+            report_progress(instance, std::min(*percent, 99));
+    });
+}
+
+// Both tools bring the peer's configuration along, which may name the peer's addresses.
+void save_node_files(const Instance& instance) {
+    for (const auto* name : kNodeFiles)
+        if (const auto text = read_text(instance.data / name))
+            write_text(instance.own / fmt::format("saved-{}", name), *text);
+}
+
+void restore_node_files(const Instance& instance) {
+    for (const auto* name : kNodeFiles)
+        if (const auto text = read_text(instance.own / fmt::format("saved-{}", name)))
+            write_text(instance.data / name, *text);
+}
+
+void forget_node_files(const Instance& instance) {
+    for (const auto* name : kNodeFiles)
+        remove_file(instance.own / fmt::format("saved-{}", name));
+}
+
+// A rewound copy is consistent only when it has replayed the WAL up to the end of the rewind. It
+// fetches that under a name which is no NAME, and must then pass the test of `follow`.
+void prove_and_finish(const Instance& instance, const Upstream& primary) {
+    const Server server(instance);
+    restore_node_files(instance);
+    server.restart(Purpose::kTrial, {.upstream = primary.for_streaming("ha-suite rejoin")});
+    if (!server.await_open())
+        fail("the new copy does not open: {} (see {})", last_complaint(server.log_since_start()),
+             instance.log.string());
+    const auto end = end_of_local_wal(instance);
+    if (!end) fail("the new copy does not open without {}", primary.host());
+    try {
+        Upstream(instance, primary.host()).require_can_serve(instance.history(), *end);
+    } catch (const Failure& refusal) {
+        fail("the new copy cannot follow: {}", refusal.what());  // with exit code 1
+    }
+    server.stop(Stop::kClean);
+    remove_file(instance.rejoin_marker());
+    forget_node_files(instance);
+}
+
+void rewind_copy(const Instance& instance, const Upstream& primary, Connection& sql) {
+    const Server server(instance);
+    server.stop(Stop::kClean);
+    mark_broken(instance);
+    // pg_rewind would do this itself, but fails on standby.signal and on Debian's layout.
+    server.recover_alone();
+    run_with_progress(
+        instance, {instance.program("pg_rewind"), "--target-pgdata", instance.data,
+                   "--source-server", primary.for_tools(), "--no-ensure-shutdown", "--progress"});
+    if (!is_present(instance.data / "backup_label")) fail("pg_rewind has found no fork");
+    // The copy needs a record behind the end of the rewind, which an idle primary does not write.
+    sql.ask("CHECKPOINT");
+    prove_and_finish(instance, primary);
+}
+
+// Returns true if the copy can follow now, with or without a rewind.
+bool repair_in_place(const Instance& instance, Upstream& primary, Connection& sql) {
+    std::optional<Lsn> end;
+    History history;
+    try {
+        history = instance.history();
+        end = end_of_local_wal(instance);
+    } catch (const Failure& trouble) {
+        fmt::print("the old data is not rewound: {}\n", trouble.what());
+        return false;
+    }
+    try {
+        if (end) primary.require_can_serve(history, *end);
+        if (end) return true;
+    } catch (const Failure& refusal) {
+        if (refusal.code() == Exit::kFailed) throw;
+        fmt::print("{}\n", refusal.what());
+        if (relate(history, *end, primary.history(), ~Lsn{0}) == Relation::kContained) return false;
+    }
+    if (!rewind_finds_fork(history, primary.history())) {
+        fmt::print("pg_rewind cannot tell the timelines of the two copies apart\n");
+        return false;
+    }
+    if (const auto inner = instance.data / kInnerSpare; !names_in(inner).empty()) {
+        fmt::print("pg_rewind is not used, because it would delete {}\n", inner.string());
+        return false;
+    }
+    // pg_rewind reads the primary's timeline from its last checkpoint.
+    sql.ask("CHECKPOINT");
+    try {
+        rewind_copy(instance, primary, sql);
+        fmt::print("the copy was rewound\n");
+        return true;
+    } catch (const Failure& trouble) {
+        fmt::print("the rewind has failed: {}\n", trouble.what());
+        Server(instance).stop(Stop::kNow);
+        return false;
+    }
+}
+
+void require_copy_fits(const Instance& instance, const Upstream& primary, Connection& sql,
+                       const Path& spare) {
+    const auto source = sql.row(
+        "SELECT (SELECT string_agg(spcname, ', ') FROM pg_tablespace WHERE oid >= 16384), "
+        "(SELECT sum((pg_stat_file('base/' || d || '/' || f, true)).size) "
+        "FROM pg_ls_dir('base', true, false) d, pg_ls_dir('base/' || d, true, false) f "
+        "WHERE d ~ '^[0-9]+$') + 4 * pg_size_bytes(current_setting('wal_segment_size'))",
+        2);
+    if (!source[0].empty())
+        fail(
+            "{} has the tablespace {}, and the driver copies no tablespaces: move its tables to "
+            "pg_default and drop it",
+            primary.host(), source[0]);
+    const auto needed = whole_number<std::uint64_t>(source[1]).value_or(0);
+    if (const auto room = free_bytes(spare); room < needed)
+        fail("the disk of {} is too full for a copy from {}: it needs {} MB, and {} MB are free",
+             spare.string(), primary.host(), needed >> 20U, room >> 20U);
+    for (const auto& name : instance.data_entries()) {
+        const auto entry = instance.data / name;
+        if (!std::filesystem::is_symlink(entry) && !on_one_mount(entry, instance.data))
+            fail("{} is a mount point, so the old data cannot be moved aside", entry.string());
+    }
+}
+
+void copy_again(const Instance& instance, const Upstream& primary, Connection& sql) {
+    make_directory(instance.data);
+    const auto copy = spare_directory(instance) / "new";
+    std::filesystem::remove_all(copy);
+    require_copy_fits(instance, primary, sql, copy.parent_path());
+    run_with_progress(instance, {instance.program("pg_basebackup"), "--pgdata", copy, "--dbname",
+                                 primary.for_tools(), "--checkpoint=fast", "--wal-method=stream",
+                                 "--no-manifest", "--no-password", "--progress"});
+    Server(instance).stop(Stop::kClean);
+    if (std::filesystem::is_symlink(instance.data / "pg_wal"))
+        fmt::print("pg_wal was a link; the new copy has its WAL in the data directory\n");
+    swap_in(instance, copy);
+    ::rmdir((instance.data / kInnerSpare).c_str());
+    prove_and_finish(instance, primary);
+    fmt::print("the database was copied from {}\n", primary.host());
+}
+
+}  // namespace
+
+void rejoin(Instance instance, const std::string& host, bool full) {
+    report_progress(instance, 0);
+    Upstream primary(instance, host);
+    instance.version = primary.version();
+    if (!is_present(instance.program("pg_basebackup")))
+        fail("{} runs PostgreSQL {}, and {} is missing: install the same major version", host,
+             primary.version(), instance.program("pg_basebackup").string());
+    auto sql = primary.connect_for_sql();
+    const Server server(instance);
+    if (instance.data_state() != Data::kGood) server.stop(Stop::kNow);
+    // The primary's own address as HOST must not cost the only copy.
+    if (const auto note = server.note(); note && note->token == primary.history().back().token)
+        fail("{} is this very copy", host);
+    settle_killed_promotion(instance);
+    clear_killed_swap(instance);
+    if (instance.data_state() == Data::kGood) {
+        const bool is_related = instance.control().value().lineage == primary.lineage();
+        forget_node_files(instance);
+        if (is_related) save_node_files(instance);
+        if (is_related && !full && repair_in_place(instance, primary, sql)) {
+            forget_node_files(instance);
+            return;
+        }
+        stop_instance(instance, Stop::kClean);
+    }
+    copy_again(instance, primary, sql);
+}
+
+}  // namespace hb::postgresql

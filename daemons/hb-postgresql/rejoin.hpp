@@ -1,0 +1,12 @@
+// The action `rejoin` (docs/drivers.md). It may be killed at any instant, and throws a Failure.
+#pragma once
+
+#include <string>
+
+#include "daemons/hb-postgresql/instance.hpp"
+
+namespace hb::postgresql {
+
+void rejoin(Instance instance, const std::string& host, bool full);
+
+}  // namespace hb::postgresql

@@ -1,0 +1,151 @@
+#include "daemons/hb-postgresql/replica.hpp"
+
+#include <csignal>
+
+#include "common/base/text.hpp"
+#include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/primary.hpp"
+#include "daemons/hb-postgresql/upstream.hpp"
+
+namespace hb::postgresql {
+namespace {
+
+constexpr std::uint64_t kRoomForWal = std::uint64_t{32} << 20U;
+
+// The startup process pauses like this when it has found no more WAL.
+constexpr const char* kPausedStartup =
+    "(SELECT pid FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup' AND "
+    "wait_event = 'RecoveryRetrieveRetryInterval')";
+
+// A reload of the whole server would end the pause too, but leaves a line in the log.
+void wake_startup(const std::string& pid) {
+    if (const auto number = whole_number<int>(pid); number && *number > 1) ::kill(*number, SIGHUP);
+}
+
+// Returns nothing if the server cannot open without more WAL.
+std::optional<Connection> detach(const Instance& instance) {
+    const Server server(instance);
+    settle_killed_promotion(instance);
+    if (server.is_own_replica() && !server.needs_higher_limits() &&
+        (server.require_running().phase == Phase::kOpen ||
+         value_of(effective_settings(instance), "primary_conninfo").empty())) {
+        configure(instance, {});
+    } else {
+        server.restart(Purpose::kReplica);
+    }
+    if (!server.await_open()) return std::nullopt;
+    auto session = server.connect(kUnlimited);
+    if (!session.value("SHOW primary_conninfo").empty()) server.signal(SIGHUP);
+    // The view pg_stat_wal_receiver hides a receiver that is still connecting.
+    const auto is_detached = [&] {
+        return session.value(
+                   "SELECT current_setting('primary_conninfo') = '' AND NOT EXISTS (SELECT "
+                   "FROM pg_stat_get_activity(NULL) WHERE backend_type = 'walreceiver')") == "t";
+    };
+    if (wait_until(5s, is_detached)) return session;
+    server.stop(Stop::kNow);
+    return detach(instance);
+}
+
+// Returns nothing if the standby has received WAL that it does not replay.
+std::optional<Lsn> replay_everything(Connection& session) {
+    std::string replayed;
+    std::optional<Deadline> standstill;
+    bool is_complete = false;
+    wait_until(kUnlimited, [&] {
+        const auto now = session.row(
+            fmt::format("SELECT {}, pg_last_wal_replay_lsn(), pg_last_wal_receive_lsn() > "
+                        "pg_last_wal_replay_lsn(), pg_is_wal_replay_paused()",
+                        kPausedStartup),
+            4);
+        if (now[3] == "t") session.ask("SELECT pg_wal_replay_resume()");
+        if (std::exchange(replayed, now[1]) != now[1]) standstill.emplace(300ms);
+        if (now[0].empty()) return false;
+        is_complete = now[2] != "t";
+        if (!is_complete) wake_startup(now[0]);
+        return is_complete || standstill->has_passed();
+    });
+    // The position is read again, because the columns of one row are not of one instant.
+    return is_complete ? parse_lsn(session.value("SELECT pg_last_wal_replay_lsn()")) : std::nullopt;
+}
+
+bool streams_already(const Instance& instance, const std::string& host, const std::string& name) {
+    const Server server(instance);
+    if (!server.is_own_replica() || server.require_running().phase != Phase::kOpen ||
+        server.needs_higher_limits())
+        return false;
+    const auto upstream = value_of(read_record(instance.settings_file()), "primary_conninfo");
+    if (!upstream.contains(connection_string({{"application_name", name}})) ||
+        !upstream.contains(connection_string({{"host", host}})))
+        return false;
+    if (configure(instance, {.upstream = upstream})) server.signal(SIGHUP);
+    const auto now =
+        server.connect(kUnlimited)
+            .row(fmt::format("SELECT {}, current_setting('primary_conninfo'), (SELECT conninfo ~ "
+                             "'(^| )application_name={}( |$)' FROM pg_stat_wal_receiver)",
+                             kIsReceiving, name),
+                 3);
+    return now[0] == "t" && now[1] == upstream && now[2] == "t";
+}
+
+void attach(const Instance& instance, const Upstream& primary, const std::string& name) {
+    const Server server(instance);
+    auto session = server.connect(kUnlimited);
+    configure(instance, {.upstream = primary.for_streaming(name)});
+    server.signal(SIGHUP);
+    const Deadline eager(1s);  // after that, each attempt would only add a line to both logs
+    const bool receives = wait_until(20s, [&] {
+        const auto now = session.row(fmt::format("SELECT {}, {}", kIsReceiving, kPausedStartup), 2);
+        if (!eager.has_passed()) wake_startup(now[1]);
+        return now[0] == "t";
+    });
+    if (!receives)
+        fail("this copy gets no WAL from {}: {} (see {})", primary.host(),
+             last_complaint(server.log_since_start()), instance.log.string());
+}
+
+}  // namespace
+
+std::optional<Lsn> end_of_local_wal(const Instance& instance) {
+    for (;;) {
+        auto session = detach(instance);
+        if (!session) return std::nullopt;
+        if (const auto end = replay_everything(*session)) return end;
+        // The rest is probably half a record. A new server reads all WAL before its first pause,
+        // and so leaves no doubt.
+        Server(instance).restart(Purpose::kReplica);
+    }
+}
+
+void follow_nobody(const Instance& instance) {
+    if (instance.data_state() != Data::kGood)
+        fail("{} has no complete database to run as a replica", instance.data.string());
+    detach(instance);
+}
+
+void follow(const Instance& instance, const std::string& host, const std::string& name) {
+    if (instance.data_state() != Data::kGood) {
+        Server(instance).stop(Stop::kNow);
+        throw Failure(fmt::format("{} has no complete database", instance.data.string()),
+                      Exit::kNeedsRejoin);
+    }
+    if (streams_already(instance, host, name)) return;
+    if (const auto room = free_bytes(instance.data / "pg_wal"); room < kRoomForWal)
+        fail("the disk of {} is full: {} MB are free, and a replica needs {} MB for new WAL",
+             instance.data.string(), room >> 20U, kRoomForWal >> 20U);
+    const auto end = end_of_local_wal(instance);
+    Upstream primary(instance, host);
+    if (const auto lineage = instance.control().value().lineage; lineage != primary.lineage())
+        throw Failure(fmt::format("this copy is another database than that of {}: its system "
+                                  "identifier is {}, not {}",
+                                  host, lineage, primary.lineage()),
+                      Exit::kNeedsRejoin);
+    if (!end)
+        throw Failure(
+            "this copy cannot be compared, because it does not open with the WAL that it has",
+            Exit::kNeedsRejoin);
+    primary.require_can_serve(instance.history(), *end);
+    attach(instance, primary, name);
+}
+
+}  // namespace hb::postgresql

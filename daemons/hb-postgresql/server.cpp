@@ -1,0 +1,280 @@
+#include "daemons/hb-postgresql/server.hpp"
+
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+#include <csignal>
+
+#include "common/base/text.hpp"
+#include "daemons/hb-postgresql/configuration.hpp"
+
+namespace hb::postgresql {
+namespace {
+
+// The admin's settings for the role or the database must not get in the driver's way, and no
+// statement with a password's verifier may reach the log.
+constexpr const char* kSessionOptions =
+    "-c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0 -c idle_session_timeout=0 "
+    "-c default_transaction_read_only=off -c default_transaction_isolation=read\\ committed "
+    "-c log_statement=none -c log_min_duration_statement=-1 -c log_min_duration_sample=-1 "
+    "-c log_transaction_sample_rate=0 -c log_duration=off -c log_min_error_statement=panic "
+    "-c log_disconnections=off -c client_min_messages=warning -c jit=off";
+
+std::size_t occurrences(std::string_view text, std::string_view of) {
+    std::size_t count = 0;
+    for (auto at = text.find(of); at != text.npos; at = text.find(of, at + 1))
+        ++count;
+    return count;
+}
+
+}  // namespace
+
+std::string process_identity(int pid) {
+    const auto stat = read_text(fmt::format("/proc/{}/stat", pid)).value_or("");
+    const auto fields = split(std::string_view(stat).substr(stat.rfind(')') + 1), ' ');
+    if (fields.size() <= 20 || fields[1] == "Z") return "";
+    const auto boot = read_text("/proc/sys/kernel/random/boot_id").value_or("");
+    return fmt::format("{}/{}/{}", pid, fields[20], boot.substr(0, 36));
+}
+
+// Every process of a server works in the data directory.
+bool Server::runs_here(int pid) const {
+    const Path process = fmt::format("/proc/{}", pid);
+    struct stat found{};
+    if (::stat(process.c_str(), &found) != 0 || found.st_uid != ::geteuid()) return false;
+    const auto name = read_text(process / "comm");
+    if (name != "postgres\n" && name != "postmaster\n") return false;
+    if (::stat((process / "cwd").c_str(), &found) != 0) return false;
+    std::error_code error;
+    if (found.st_nlink == 0)
+        return std::filesystem::read_symlink(process / "cwd", error) ==
+               std::filesystem::weakly_canonical(instance_.data, error).string() + " (deleted)";
+    return std::filesystem::equivalent(process / "cwd", instance_.data, error);
+}
+
+std::vector<int> Server::processes() const {
+    std::vector<int> found;
+    for (const auto& name : names_in("/proc"))
+        if (const auto pid = whole_number<int>(name); pid && runs_here(*pid)) found.push_back(*pid);
+    return found;
+}
+
+std::optional<PidFile> Server::find() const {
+    auto file = parse_pid_file(read_text(instance_.data / "postmaster.pid").value_or(""));
+    return file && runs_here(file->pid) ? file : std::nullopt;
+}
+
+bool Server::is_primary() const {
+    const auto running = find();
+    if (!running) return false;
+    // Until recovery has begun, pg_control still describes the previous server.
+    if (running->phase == Phase::kLaunching || running->phase == Phase::kStarting)
+        return !is_present(instance_.data / "standby.signal");
+    const auto control = instance_.control();
+    return !control || (control->state != ClusterState::kInArchiveRecovery &&
+                        control->state != ClusterState::kInCrashRecovery &&
+                        control->state != ClusterState::kShutDownInRecovery);
+}
+
+bool Server::is_own_replica() const {
+    const auto running = find();
+    return running && running->phase != Phase::kStopping && note() && !is_primary() &&
+           !is_present(instance_.promotion_marker());
+}
+
+std::optional<ServerNote> Server::note() const {
+    const auto running = find();
+    const auto record = read_record(instance_.own / "server");
+    if (!running || value_of(record, "process", "none") != process_identity(running->pid))
+        return std::nullopt;
+    return ServerNote{value_of(record, "token"), value_of(record, "commits_wait") == "true",
+                      value_of(record, "limits"),
+                      whole_number<std::uint64_t>(value_of(record, "log_start")).value_or(0)};
+}
+
+void Server::keep(const ServerNote& note) const {
+    write_text(instance_.own / "server",
+               settings_text({{"process", process_identity(require_running().pid)},
+                              {"token", note.token},
+                              {"commits_wait", fmt::to_string(note.commits_wait)},
+                              {"limits", note.limits},
+                              {"log_start", std::to_string(note.log_start)}}),
+               Lasting::kUntilReboot);
+}
+
+Words Server::command() const {
+    return {instance_.program("postgres"), "-D", instance_.data, "-c",
+            "config_file=" + (instance_.config / "postgresql.conf").string()};
+}
+
+Words Server::environment() const {
+    Settings variables{{"PATH", "/usr/local/bin:/usr/bin:/bin"},
+                       {"LANG", "C.UTF-8"},
+                       {"PG_OOM_ADJUST_FILE", "/proc/self/oom_score_adj"}};
+    if (!instance_.cluster.empty()) {
+        const auto text = read_text(instance_.config / "environment").value_or("");
+        for (const auto line : split(text, '\n'))
+            for (const auto& [name, value] : parse_settings(line))  // `name` is in lower case
+                variables[std::string(line.substr(line.find_first_not_of(" \t\r"), name.size()))] =
+                    value;
+    }
+    Words words;
+    for (const auto& [name, value] : variables)
+        words.push_back(fmt::format("{}={}", name, value));
+    return words;
+}
+
+Words Server::raised_limits() const {
+    const auto control = instance_.control();
+    const auto settings = effective_settings(instance_);
+    Words options;
+    for (std::size_t i = 0; control && i < kSharedLimits.size(); ++i) {
+        const auto& [name, by_default] = kSharedLimits[i];
+        if (whole_number<int>(value_of(settings, name)).value_or(by_default) < control->limits[i])
+            options.push_back(fmt::format("--{}={}", name, control->limits[i]));
+    }
+    return options;
+}
+
+bool Server::needs_higher_limits() const {
+    const auto known = note();
+    return known && std::ranges::any_of(raised_limits(), [&](const std::string& option) {
+               return !known->limits.contains(option + " ");
+           });
+}
+
+// PostgreSQL would take any process of its user that has the old number for a running server.
+void Server::remove_stale_locks() const {
+    const auto file = instance_.data / "postmaster.pid";
+    if (const auto stale = parse_pid_file(read_text(file).value_or(""))) {
+        const auto lock = Path(stale->socket_directory) / (".s.PGSQL." + stale->port + ".lock");
+        const auto holder = parse_pid_file(read_text(lock).value_or(""));
+        if (holder && holder->data_directory == stale->data_directory &&
+            holder->started == stale->started)
+            ::unlink(lock.c_str());
+    }
+    ::unlink(file.c_str());
+}
+
+void Server::restart(Purpose purpose, const Part& part) const {
+    stop(Stop::kClean);
+    configure(instance_, part);
+    // When the server of Debian's unit has ended, systemd still runs the unit's stop command, which
+    // would hit the new server. This link exists until the unit is inactive.
+    const auto unit = "/run/systemd/units/invocation:postgresql@" + instance_.cluster + ".service";
+    wait_until(10s, [&] { return !is_present(unit); });
+
+    ServerNote started{.commits_wait = true};
+    auto words = command();
+    if (purpose == Purpose::kPromotion) {
+        words.emplace_back("--hot_standby=off");
+    } else {
+        for (const auto& option : raised_limits()) {
+            words.push_back(option);
+            started.limits += option + " ";
+        }
+    }
+    if (purpose == Purpose::kTrial)
+        words.insert(words.end(), {"--logging_collector=off", "--log_destination=stderr",
+                                   "--log_min_messages=warning"});
+    std::error_code no_log;
+    started.log_start = std::filesystem::file_size(instance_.log, no_log);
+    if (no_log) started.log_start = 0;
+    const pid_t child = launch(words, environment(), instance_.data, instance_.log);
+    wait_until(kUnlimited, [&] {
+        if (::waitpid(child, nullptr, WNOHANG) != 0)
+            fail("PostgreSQL does not start: {} (see {})",
+                 last_complaint(read_text(instance_.log, started.log_start).value_or("")),
+                 instance_.log.string());
+        const auto running = find();
+        return running && running->phase != Phase::kLaunching;
+    });
+    keep(started);
+}
+
+std::string Server::log_since_start() const {
+    const auto start = value_of(read_record(instance_.own / "server"), "log_start");
+    return read_text(instance_.log, whole_number<std::uint64_t>(start).value_or(0)).value_or("");
+}
+
+PidFile Server::require_running() const {
+    auto running = find();
+    if (!running)
+        fail("PostgreSQL has stopped: {} (see {})", last_complaint(log_since_start()),
+             instance_.log.string());
+    return std::move(*running);
+}
+
+bool Server::await_open() const {
+    const auto is_open = [&] { return require_running().phase == Phase::kOpen; };
+    const auto idle_rounds = [&] {
+        return occurrences(log_since_start(), "waiting for WAL to become available");
+    };
+    // The server writes that line, in every language, each time it has run out of WAL.
+    while (!wait_until(1s, is_open))
+        if (idle_rounds() >= 2) return wait_until(5s, is_open);
+    return true;
+}
+
+void Server::signal(int number) const {
+    if (const auto running = find()) ::kill(running->pid, number);
+}
+
+void Server::stop(Stop how) const {
+    const auto has_ended = [&] { return !find(); };
+    if (how == Stop::kClean && find()) {
+        signal(SIGINT);
+        signal(SIGCONT);
+        // The last checkpoint may take long. After it the server only waits for its replicas and
+        // its archive, which may be cut off.
+        wait_until(kUnlimited, [&] {
+            const auto control = instance_.control();
+            return has_ended() || !control || control->state == ClusterState::kShutDown ||
+                   control->state == ClusterState::kShutDownInRecovery;
+        });
+        wait_until(5s, has_ended);
+    }
+    signal(SIGQUIT);
+    signal(SIGCONT);
+    wait_until(500ms, has_ended);
+    // Backends outlive a postmaster that was killed, and can still commit.
+    wait_until(kUnlimited, [&] {
+        const auto left = processes();
+        for (const int pid : left)
+            ::kill(pid, SIGKILL);
+        return left.empty();
+    });
+    remove_stale_locks();
+}
+
+void Server::recover_alone() const {
+    auto words = command();
+    words.insert(words.begin() + 1, "--single");
+    // The last checkpoint must not remove the WAL that pg_rewind reads.
+    words.insert(words.end(), {"--wal_keep_size=1TB", "template1"});
+    remove_file(instance_.data / "standby.signal");  // single-user mode refuses it
+    try {
+        run_tool(words, environment());
+    } catch (const Failure&) {
+        write_text(instance_.data / "standby.signal", "");
+        throw;
+    }
+    write_text(instance_.data / "standby.signal", "");
+}
+
+Connection Server::connect(Milliseconds limit, const std::string& name) const {
+    const auto running = require_running();
+    if (running.socket_directory.empty()) fail("the local server has no Unix socket");
+    const bool is_abstract = running.socket_directory.starts_with('@');
+    return {{{"host", is_abstract ? running.socket_directory
+                                  : (instance_.data / running.socket_directory).string()},
+             {"port", running.port},
+             {"user", instance_.user},
+             {"dbname", "postgres"},
+             {"application_name", name},
+             {"options", kSessionOptions}},
+            "the local server",
+            limit};
+}
+
+}  // namespace hb::postgresql

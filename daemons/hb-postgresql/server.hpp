@@ -1,0 +1,75 @@
+// The server processes of an instance: finding, starting, signalling and stopping them.
+//
+// The driver starts a server only as a standby. It trusts only a server that it has started itself,
+// and keeps a note about that one, which becomes void when the server ends.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "daemons/hb-postgresql/connection.hpp"
+#include "daemons/hb-postgresql/instance.hpp"
+#include "daemons/hb-postgresql/programs.hpp"
+
+namespace hb::postgresql {
+
+// A word for one life of a process; it is empty if the process is gone.
+[[nodiscard]] std::string process_identity(int pid);
+
+struct ServerNote {
+    std::string token;          // of the promotion, once that is complete
+    bool commits_wait = false;  // the server is known to hold commits back for its standby name
+    std::string limits;         // the options that raised the shared limits
+    std::uint64_t log_start = 0;
+};
+
+enum class Purpose {
+    kReplica,
+    kPromotion,  // takes no connections before it is promoted
+    kTrial,      // logs where the driver can read it
+};
+
+enum class Stop { kClean, kNow };
+
+class Server {
+  public:
+    explicit Server(const Instance& instance) : instance_(instance) {}
+
+    // Returns nothing for a stale postmaster.pid, even if another process has its number now.
+    [[nodiscard]] std::optional<PidFile> find() const;
+    [[nodiscard]] bool is_primary() const;
+    // The driver has started it as a replica, and has not begun to promote it.
+    [[nodiscard]] bool is_own_replica() const;
+    // A standby pauses when its primary raises a shared limit, until it is started with that limit.
+    [[nodiscard]] bool needs_higher_limits() const;
+
+    [[nodiscard]] std::optional<ServerNote> note() const;
+    void keep(const ServerNote& note) const;
+
+    // Stops what runs, and returns when the new server takes signals.
+    void restart(Purpose purpose, const Part& part = {}) const;
+    // Returns false if the server keeps waiting for WAL that it needs before it can open.
+    [[nodiscard]] bool await_open() const;
+    void stop(Stop how) const;
+    void signal(int number) const;
+    // Recovers the stopped database without clients, and leaves it cleanly shut down.
+    void recover_alone() const;
+
+    [[nodiscard]] Connection connect(Milliseconds limit,
+                                     const std::string& name = "ha-suite") const;
+    // Throws, with the reason from the log, if the server has ended.
+    PidFile require_running() const;
+    [[nodiscard]] std::string log_since_start() const;
+
+  private:
+    [[nodiscard]] bool runs_here(int pid) const;
+    [[nodiscard]] std::vector<int> processes() const;
+    [[nodiscard]] Words command() const;
+    [[nodiscard]] Words environment() const;
+    [[nodiscard]] Words raised_limits() const;
+    void remove_stale_locks() const;
+
+    const Instance& instance_;
+};
+
+}  // namespace hb::postgresql

@@ -1,0 +1,92 @@
+#include "daemons/hb-postgresql/server_files.hpp"
+
+#include <cstring>
+
+#include "common/base/text.hpp"
+
+namespace hb::postgresql {
+namespace {
+
+// The beginning of ControlFileData in PostgreSQL 15 to 18. The file is in the host's byte order and
+// alignment, so the compiler finds the same offsets as PostgreSQL's did.
+struct RawControl {
+    std::uint64_t system_identifier;
+    std::uint32_t control_version;
+    std::uint32_t catalog_version;
+    std::uint32_t state;
+    std::int64_t time;
+    Lsn checkpoint;
+    struct {
+        Lsn redo;
+        std::array<std::uint32_t, 2> timelines;
+        std::uint8_t full_page_writes;
+        std::uint64_t next_xid;
+        std::uint32_t next_oid;
+        std::array<std::uint32_t, 6> counters;
+        std::int64_t time;
+        std::array<std::uint32_t, 3> xids;
+    } checkpoint_copy;
+    Lsn unlogged;
+    Lsn min_recovery_point;
+    std::uint32_t min_recovery_timeline;
+    std::array<Lsn, 2> backup;
+    std::uint8_t backup_end_required;
+    int wal_level;
+    std::uint8_t wal_log_hints;
+    std::array<int, kSharedLimits.size()> limits;
+};
+
+// The CRC-32C follows the last field, whose place depends on the version.
+bool has_control_checksum(std::string_view bytes) {
+    std::uint32_t crc = ~0U;
+    for (std::size_t at = 0; at + 4 <= bytes.size() && at < 512; ++at) {
+        std::uint32_t stored = 0;
+        std::memcpy(&stored, bytes.data() + at, 4);
+        if (at >= sizeof(RawControl) && at % 4 == 0 && stored == ~crc) return true;
+        crc ^= static_cast<unsigned char>(bytes[at]);
+        for (int bit = 0; bit < 8; ++bit)
+            crc = (crc >> 1U) ^ ((crc & 1U) != 0 ? 0x82f63b78U : 0U);
+    }
+    return false;
+}
+
+}  // namespace
+
+std::optional<ControlData> parse_control_data(std::string_view bytes) {
+    if (!has_control_checksum(bytes)) return std::nullopt;
+    RawControl raw{};
+    std::memcpy(&raw, bytes.data(), sizeof raw);
+    if (raw.state > std::to_underlying(ClusterState::kInProduction)) return std::nullopt;
+    return ControlData{.lineage = raw.system_identifier,
+                       .state = static_cast<ClusterState>(raw.state),
+                       .checkpoint = raw.checkpoint,
+                       .recovered_to = raw.min_recovery_point,
+                       .next_oid = raw.checkpoint_copy.next_oid,
+                       .minimal_wal = raw.wal_level == 0,
+                       .limits = raw.limits};
+}
+
+bool never_made_objects(const ControlData& control) {
+    constexpr Lsn kCheckpointRecord = 160;  // with the header of a page that it may cross
+    if (control.next_oid > kFirstUserOid) return false;
+    return control.state == ClusterState::kShutDown ||
+           (control.state == ClusterState::kShutDownInRecovery &&
+            control.recovered_to <= control.checkpoint + kCheckpointRecord);
+}
+
+std::optional<PidFile> parse_pid_file(std::string_view text) {
+    auto lines = split(text, '\n');
+    if (lines.size() < 4) return std::nullopt;
+    lines.resize(8);
+    const auto pid = whole_number<int>(lines[0]);
+    if (!pid || *pid <= 0) return std::nullopt;  // a negative one is of single-user mode
+    PidFile file{*pid, std::string(lines[1]), std::string(lines[2]), std::string(lines[3]),
+                 std::string(lines[4])};
+    if (lines[7].starts_with("starting") || lines[7].starts_with("standby"))
+        file.phase = Phase::kStarting;
+    if (lines[7].starts_with("ready")) file.phase = Phase::kOpen;
+    if (lines[7].starts_with("stopping")) file.phase = Phase::kStopping;
+    return file;
+}
+
+}  // namespace hb::postgresql

@@ -1,0 +1,166 @@
+#include "daemons/hb-postgresql/status.hpp"
+
+#include "common/base/text.hpp"
+#include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/credentials.hpp"
+#include "daemons/hb-postgresql/replica.hpp"
+
+namespace hb::postgresql {
+namespace {
+
+constexpr std::uint64_t kNearlyFull = std::uint64_t{32} << 20U;
+
+// The answers of a server that takes connections.
+struct ServerView {
+    std::string standby_names;
+    bool receives = false;
+    bool has_user_objects = true;
+    std::string weak_setting;  // of a role or a database
+    Rows replicas;
+};
+
+bool is_of_user(std::string_view file) {
+    std::uint32_t oid = 0;
+    std::from_chars(file.data(), file.data() + file.size(), oid);
+    return oid >= kFirstUserOid;
+}
+
+// Each database, table and sequence has a file, also before a checkpoint.
+bool has_user_files(const Instance& instance) {
+    const auto databases = names_in(instance.data / "base");
+    return std::ranges::any_of(databases, is_of_user) ||
+           !names_in(instance.data / "pg_tblspc").empty() ||
+           std::ranges::any_of(databases, [&](const std::string& database) {
+               return std::ranges::any_of(names_in(instance.data / "base" / database), is_of_user);
+           });
+}
+
+std::optional<ServerView> ask_server(const Server& server, const std::string& token,
+                                     bool may_be_empty) {
+    const auto objects = fmt::format(
+        "EXISTS (SELECT FROM pg_authid WHERE oid >= {0} AND rolname !~ '^{1}(_[0-9a-f]{{16}})?$') "
+        "OR "
+        "EXISTS (SELECT FROM pg_depend WHERE objid >= {0}) OR EXISTS (SELECT FROM pg_namespace "
+        "WHERE oid >= {0}) OR EXISTS (SELECT FROM pg_largeobject_metadata)",
+        kFirstUserOid, kPeerRole);
+    try {
+        auto session = server.connect(1s);
+        const auto row = session.row(
+            fmt::format(
+                "SELECT current_setting('synchronous_standby_names'), {}, {}, (SELECT min(s) "
+                "FROM pg_db_role_setting, unnest(setconfig) s WHERE s ~* "
+                "'^synchronous_commit=(of|f|n|0|local|remote_write)')",
+                token.empty() ? kIsReceiving : "false", may_be_empty ? objects : "true"),
+            4);
+        ServerView view{row[0], row[1] == "t", row[2] == "t", row[3]};
+        // After a lost connection the primary may still have the old sender beside the new one.
+        if (!token.empty())
+            view.replicas = session.ask(fmt::format(
+                "SELECT application_name, max(flush_lsn), greatest(pg_current_wal_flush_lsn() - "
+                "max(flush_lsn), 0) FROM pg_stat_replication WHERE usename = '{}' AND "
+                "flush_lsn IS NOT NULL GROUP BY 1 ORDER BY 1",
+                stream_role_of(token)));
+        return view;
+    } catch (const Failure&) {
+        return std::nullopt;  // the server is hung, full or just stopping
+    }
+}
+
+std::string awaited_name(const Instance& instance, const std::optional<ServerNote>& note,
+                         const std::optional<ServerView>& view) {
+    if (!note || !note->commits_wait) return "none";
+    const auto settings = effective_settings(instance);
+    for (const auto* name : {"synchronous_commit", "fsync"})
+        if (weakens_commits(name, value_of(settings, name, "on"))) return "none";
+    const auto names = view ? view->standby_names : value_of(settings, "synchronous_standby_names");
+    if (names == standby_names(kNobody)) return "nobody";
+    const auto name = names.size() > 2 ? names.substr(1, names.size() - 2) : "";
+    return is_name(name) && names == standby_names(name) ? name : "none";
+}
+
+Words problems_of(const Instance& instance, const std::optional<ServerView>& view) {
+    Words problems;
+    for (const auto& place : {instance.data, instance.data / "pg_wal"})
+        if (const auto room = free_bytes(place); room < kNearlyFull && problems.empty())
+            problems.push_back(
+                fmt::format("the disk of {} is full: {} MB are free", place.string(), room >> 20U));
+    for (const auto& [name, value] : admin_settings(instance))
+        if (weakens_commits(name, value))
+            problems.push_back(
+                fmt::format("the configuration has {} = {}, which can lose "
+                            "acknowledged commits: remove that line",
+                            name, value));
+    if (view && !view->weak_setting.empty())
+        problems.push_back(
+            fmt::format("a role or a database has {}, so a takeover can lose its "
+                        "commits: \\drds in psql shows which",
+                        view->weak_setting));
+    if (!names_in(instance.data / "pg_tblspc").empty())
+        problems.emplace_back(
+            "the database has a tablespace, so the driver cannot make a new copy");
+    if (const auto lost = instance.data / "lost+found";
+        is_present(lost) && ::access(lost.c_str(), R_OK) != 0)
+        problems.push_back(fmt::format("{} keeps other nodes from copying the database: remove it",
+                                       lost.string()));
+    return problems;
+}
+
+std::string progress_line(const Instance& instance) {
+    const auto record = read_record(instance.progress_file());
+    const auto process = value_of(record, "process");
+    const auto pid = whole_number<int>(split(process, '/')[0]);
+    if (!pid || process_identity(*pid) != process) return "";
+    return fmt::format("progress={}\n", value_of(record, "percent"));
+}
+
+std::string role_lines(const Instance& instance, const Server& server,
+                       const std::optional<ServerNote>& note,
+                       const std::optional<ServerView>& view) {
+    const bool is_primary = server.is_primary();
+    if (!server.find()) return "role=stopped\n";
+    if (!is_primary) {
+        if (!view) return "role=replica\nreplicas=unknown\n";
+        return view->receives ? "role=replica\nreceiving=yes\n" : "role=replica\n";
+    }
+    auto text = fmt::format("role=primary\nwaits={}\n", awaited_name(instance, note, view));
+    if (note && !note->token.empty()) text += fmt::format("token={}\n", note->token);
+    if (!view) return text + "replicas=unknown\n";
+    for (const auto& replica : view->replicas)
+        if (is_name(replica[0])) text += fmt::format("replica={}\n", fmt::join(replica, " "));
+    return text;
+}
+
+}  // namespace
+
+std::string status_text(const Instance& instance, const std::string& problem) {
+    if (!instance.is_entered)
+        return fmt::format("role=stopped\ndata=none\nproblem={}\n", plain_text(problem, 1000));
+    const Server server(instance);
+    const auto running = server.find();
+    const auto note = server.note();
+    const auto control = instance.control();
+    // Without its programs the data is of no use to the suite.
+    const auto data = instance.missing.empty() || running ? instance.data_state() : Data::kNone;
+    const bool is_good = data == Data::kGood && control;
+    const bool may_be_empty = is_good && !has_user_files(instance);
+    // A server that is not open would log each attempt to connect.
+    const auto view = is_good && running && running->phase == Phase::kOpen
+                          ? ask_server(server, note ? note->token : "", may_be_empty)
+                          : std::nullopt;
+    auto text = role_lines(instance, server, note, view);
+    if (is_good)
+        text += fmt::format("data=good\nlineage={}\n", control->lineage);
+    else
+        text += data == Data::kNone ? "data=none\n" : "data=broken\n";
+    if (may_be_empty && (view ? !view->has_user_objects : !running && never_made_objects(*control)))
+        text += "empty=yes\n";
+    text += progress_line(instance);
+    auto problems = problems_of(instance, view);
+    if (!problem.empty()) problems.insert(problems.begin(), problem);
+    if (!problems.empty())
+        text += fmt::format("problem={}\n",
+                            plain_text(fmt::to_string(fmt::join(problems, "; ")), 1000));
+    return text;
+}
+
+}  // namespace hb::postgresql

@@ -1,0 +1,147 @@
+#include "daemons/hb-postgresql/upstream.hpp"
+
+#include "common/base/text.hpp"
+#include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/credentials.hpp"
+#include "daemons/hb-postgresql/programs.hpp"
+
+namespace hb::postgresql {
+namespace {
+
+constexpr Milliseconds kConnectLimit = 5s;
+
+Settings peer_parameters(const Instance& instance, const std::string& host) {
+    return {{"host", host},
+            {"port", port_of(instance)},
+            {"user", std::string(kPeerRole)},
+            {"passfile", instance.password_file()},
+            {"application_name", "ha-suite"},  // no NAME has a hyphen
+            {"gssencmode", "disable"},
+            {"connect_timeout", std::to_string(kConnectLimit / 1s)},
+            // `rejoin` has no time limit, so the kernel has to notice a dead peer.
+            {"keepalives_idle", "5"},
+            {"keepalives_interval", "2"},
+            {"keepalives_count", "5"}};
+}
+
+// Returns 0 if the driver may choose among the installed versions.
+int local_version(const Instance& instance) {
+    if (instance.version != 0 || instance.options.bindir.empty()) return instance.version;
+    int version = 0;
+    run_tool({instance.program("postgres"), "--version"}, {}, [&](std::string_view line) {
+        line.remove_prefix(std::min(line.find_first_of("0123456789"), line.size()));
+        std::from_chars(line.data(), line.data() + line.size(), version);
+    });
+    return version;
+}
+
+Lsn segment_bytes(Connection& primary) {
+    const auto text = primary.value("SHOW wal_segment_size");
+    Lsn number = 0;
+    std::from_chars(text.data(), text.data() + text.size(), number);
+    if (number == 0 || number > 1024) fail("the primary has a wal_segment_size of {}", text);
+    return number << (text.ends_with("GB") ? 30U : 20U);
+}
+
+}  // namespace
+
+Connection Upstream::connect(const Settings& more) const {
+    auto parameters = parameters_;
+    parameters.insert(more.begin(), more.end());
+    const auto peer = fmt::format("PostgreSQL at {} port {}", host_, value_of(parameters, "port"));
+    try {
+        Connection connection(parameters, peer, kConnectLimit);
+        connection.set_limit(30s);
+        return connection;
+    } catch (const Failure& refusal) {
+        const std::string_view reason = refusal.what();
+        if (reason.contains("password authentication failed"))
+            fail(
+                "{} refuses the password of the role {}: the nodes need the same signing key in "
+                "authkeys",
+                peer, kPeerRole);
+        if (reason.contains("pg_hba.conf")) fail("{} has not been promoted by the suite", peer);
+        throw;
+    }
+}
+
+Upstream::Upstream(const Instance& instance, std::string host)
+    : host_(std::move(host)),
+      parameters_(peer_parameters(instance, host_)),
+      replication_(connect({{"replication", "true"}})),
+      version_(replication_->major_version()) {
+    if (const int local = local_version(instance); local != 0 && local != version_)
+        fail("{} runs PostgreSQL {}, and this node has {}; both need the same major version", host_,
+             version_, local);
+    const auto system = replication_->row("IDENTIFY_SYSTEM", 3);
+    const auto lineage = whole_number<std::uint64_t>(system[0]);
+    const auto timeline = whole_number<std::uint32_t>(system[1]);
+    if (!lineage || !timeline) fail("{} gave a malformed answer to IDENTIFY_SYSTEM", host_);
+    lineage_ = *lineage;
+    auto history = parse_history(
+        *timeline, *timeline == 1
+                       ? ""
+                       : replication_->row(fmt::format("TIMELINE_HISTORY {}", *timeline), 2)[1]);
+    if (!history) fail("at {}, {}", host_, history.error().text);
+    history_ = std::move(*history);
+    if (history_.back().token.empty() || replication_->value("SHOW in_hot_standby") != "off")
+        fail("PostgreSQL at {} has not been promoted by the suite", host_);
+}
+
+void Upstream::require_can_serve(const History& copy, Lsn copy_end) {
+    // An open stream that is not read would hold up a clean stop of the primary.
+    auto primary = std::move(*replication_);
+    replication_.reset();
+    // The copy may have received more since the constructor asked.
+    const auto end = parse_lsn(primary.row("IDENTIFY_SYSTEM", 3)[2]);
+    if (!end) fail("{} gave a malformed answer to IDENTIFY_SYSTEM", host_);
+    const auto where =
+        fmt::format("up to {} on timeline {}", lsn_text(copy_end), copy.back().number);
+    switch (relate(copy, copy_end, history_, *end)) {
+        case Relation::kDiverged:
+            throw Failure(fmt::format("this copy has writes that {} lacks ({})", host_, where),
+                          Exit::kNeedsRejoin);
+        case Relation::kPrimaryLost:
+            throw Failure(fmt::format("{} has lost writes that this copy got from it ({}); it may "
+                                      "have been restored from a backup",
+                                      host_, where),
+                          Exit::kPrimaryLostWrites);
+        case Relation::kContained:
+            break;
+    }
+    // A standby asks for the whole segment in which its WAL ends.
+    const Lsn start = copy_end - (copy_end % segment_bytes(primary));
+    if (start < *end &&
+        !primary.streams(fmt::format("START_REPLICATION {} TIMELINE {}", lsn_text(start),
+                                     timeline_at(history_, copy_end))))
+        throw Failure(fmt::format("this copy is too far behind: {} no longer has the WAL from {} "
+                                  "on (wal_keep_size says how much it keeps)",
+                                  host_, lsn_text(start)),
+                      Exit::kNeedsRejoin);
+}
+
+std::string Upstream::for_streaming(const std::string& name) const {
+    auto parameters = parameters_;
+    parameters["user"] = stream_role_of(history_.back().token);
+    parameters["application_name"] = name;
+    return connection_string(parameters);
+}
+
+std::string Upstream::for_tools() const {
+    auto parameters = parameters_;
+    parameters["dbname"] = "postgres";
+    // A copy keeps the disk busy, and then answers late.
+    parameters["options"] = "-c wal_sender_timeout=120s -c statement_timeout=0";
+    return connection_string(parameters);
+}
+
+Connection Upstream::connect_for_sql() const {
+    auto connection = connect({{"dbname", "postgres"},
+                               {"options",
+                                "-c statement_timeout=0 -c idle_session_timeout=0 "
+                                "-c search_path=pg_catalog"}});
+    connection.set_limit(kUnlimited);  // for a checkpoint
+    return connection;
+}
+
+}  // namespace hb::postgresql

@@ -128,7 +128,7 @@ Settings own_settings(const Settings& admin, const Part& part, const std::string
         {"synchronous_standby_names", standby_names(part.waits_for)},
         {"primary_conninfo", part.upstream},
         {"primary_slot_name", ""},
-        {"hot_standby", "on"},
+
         {"wal_log_hints", "on"},
         {"restart_after_crash", "off"},
         // WAL and history files from an archive would bypass the comparison of `follow`.
@@ -150,6 +150,7 @@ Settings own_settings(const Settings& admin, const Part& part, const std::string
         if (!admin.contains(name)) own[name] = value;
     for (const auto* name : {"max_wal_senders", "max_replication_slots"})
         if (whole_number<int>(value_of(admin, name)).value_or(10) < 5) own[name] = "10";
+    if (admin.contains("hot_standby")) own["hot_standby"] = "on";
     if (lower_case(value_of(admin, "wal_level")) == "minimal") own["wal_level"] = "replica";
     if (is_only_loopback(value_of(admin, "listen_addresses"))) own["listen_addresses"] = "*";
     if (value_of(admin, "unix_socket_directories", "default").empty())

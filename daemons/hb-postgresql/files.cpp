@@ -33,7 +33,7 @@ bool write_text(const Path& file, std::string_view text, Lasting lasting) {
     if (read_text(file) == text) return false;
     // An admin's link to a configuration file stays a link.
     const auto target = std::filesystem::weakly_canonical(file);
-    // A base backup and pg_rewind skip names that begin like this.
+    // A base backup skips names that begin like this.
     const auto draft = target.parent_path() / ("pgsql_tmp." + target.filename().string());
     const runtime::UniqueFd fd(
         ::open(draft.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));

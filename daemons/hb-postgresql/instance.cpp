@@ -1,5 +1,6 @@
 #include "daemons/hb-postgresql/instance.hpp"
 
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -79,7 +80,9 @@ void enter_directory(Instance& instance, const std::string& name, Access access)
     if (!enter_user(instance, access == Access::kChange ? std::vector{instance.own, instance.data}
                                                         : std::vector<Path>{}))
         return;
-    if (::access(instance.data.c_str(), R_OK | W_OK | X_OK) != 0 && errno == EACCES) {
+    struct stat found{};
+    if (::stat(instance.data.c_str(), &found) == 0 ? found.st_uid != ::geteuid()
+                                                   : errno == EACCES) {
         instance.missing = fmt::format("the user {0} cannot use {1}: run chown {0}: {1}",
                                        instance.user, instance.data.string());
         return;

@@ -26,8 +26,9 @@ void move_aside(const Instance& instance, const Path& kept) {
     fmt::print("the old data is kept in {}\n", kept.string());
 }
 
-void record_stage(const Instance& instance, const std::string& stage, const Path& kept = {}) {
-    write_text(instance.rejoin_marker(), settings_text({{"stage", stage}, {"kept", kept}}));
+void record_stage(const Instance& instance, const std::string& stage, Settings details = {}) {
+    details["stage"] = stage;
+    write_text(instance.rejoin_marker(), settings_text(details));
 }
 
 std::string lineage_of_data(const Instance& instance) {
@@ -50,8 +51,7 @@ Path spare_directory(const Instance& instance) {
 }
 
 void mark_broken(const Instance& instance) {
-    write_text(instance.rejoin_marker(),
-               settings_text({{"stage", "rewinding"}, {"lineage", lineage_of_data(instance)}}));
+    record_stage(instance, "rewinding", {{"lineage", lineage_of_data(instance)}});
 }
 
 void clear_killed_swap(const Instance& instance) {
@@ -59,7 +59,7 @@ void clear_killed_swap(const Instance& instance) {
     const auto stage = value_of(marker, "stage");
     if (stage == "moving out") {
         move_aside(instance, value_of(marker, "kept"));
-    } else if (stage == "moving in") {
+    } else if (stage == "moving in" && lineage_of_data(instance) == value_of(marker, "lineage")) {
         for (const auto& name : instance.data_entries())
             std::filesystem::remove_all(instance.data / name);
     } else {
@@ -69,16 +69,16 @@ void clear_killed_swap(const Instance& instance) {
     record_stage(instance, "cleared");
 }
 
-void swap_in(const Instance& instance, const Path& copy) {
+void swap_in(const Instance& instance, const Path& copy, std::uint64_t lineage) {
     if (!instance.data_entries().empty()) {
         Path kept;
         for (int number = 1; kept.empty() || is_present(kept); ++number)
             kept =
                 copy.parent_path() / fmt::format("kept-{}-{}", lineage_of_data(instance), number);
-        record_stage(instance, "moving out", kept);
+        record_stage(instance, "moving out", {{"kept", kept}});
         move_aside(instance, kept);
     }
-    record_stage(instance, "moving in");
+    record_stage(instance, "moving in", {{"lineage", std::to_string(lineage)}});
     std::filesystem::permissions(instance.data, std::filesystem::status(copy).permissions());
     std::filesystem::remove_all(copy / "lost+found");
     move_entries(copy, names_in(copy), instance.data);

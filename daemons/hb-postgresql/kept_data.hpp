@@ -15,7 +15,7 @@ namespace hb::postgresql {
 void mark_broken(const Instance& instance);
 // Finishes moving old data aside, and deletes the parts of a new copy that never worked.
 void clear_killed_swap(const Instance& instance);
-void swap_in(const Instance& instance, const Path& copy);
+void swap_in(const Instance& instance, const Path& copy, std::uint64_t lineage);
 
 // The action `discard`.
 void discard_kept_data(const Instance& instance);

@@ -86,6 +86,8 @@ void rewind_copy(const Instance& instance, const Upstream& primary, Connection& 
     run_with_progress(
         instance, {instance.program("pg_rewind"), "--target-pgdata", instance.data,
                    "--source-server", primary.for_tools(), "--no-ensure-shutdown", "--progress"});
+    // This directory was empty, so whatever it has now is the data that the primary keeps.
+    std::filesystem::remove_all(instance.data / kInnerSpare);
     if (!is_present(instance.data / "backup_label")) fail("pg_rewind has found no fork");
     // The copy needs a record behind the end of the rewind, which an idle primary does not write.
     sql.ask("CHECKPOINT");
@@ -167,7 +169,7 @@ void copy_again(const Instance& instance, const Upstream& primary, Connection& s
     Server(instance).stop(Stop::kClean);
     if (std::filesystem::is_symlink(instance.data / "pg_wal"))
         fmt::print("pg_wal was a link; the new copy has its WAL in the data directory\n");
-    swap_in(instance, copy);
+    swap_in(instance, copy, primary.lineage());
     ::rmdir((instance.data / kInnerSpare).c_str());
     prove_and_finish(instance, primary);
     fmt::print("the database was copied from {}\n", primary.host());

@@ -37,14 +37,15 @@ std::string process_identity(int pid) {
     return fmt::format("{}/{}/{}", pid, fields[20], boot.substr(0, 36));
 }
 
-// Every process of a server works in the data directory.
-bool Server::runs_here(int pid) const {
+// Every process of a server works in the data directory. The kernel hides the directory of one that
+// was started with another group.
+bool Server::runs_here(int pid, bool if_hidden) const {
     const Path process = fmt::format("/proc/{}", pid);
     struct stat found{};
     if (::stat(process.c_str(), &found) != 0 || found.st_uid != ::geteuid()) return false;
     const auto name = read_text(process / "comm");
     if (name != "postgres\n" && name != "postmaster\n") return false;
-    if (::stat((process / "cwd").c_str(), &found) != 0) return false;
+    if (::stat((process / "cwd").c_str(), &found) != 0) return errno == EACCES && if_hidden;
     std::error_code error;
     if (found.st_nlink == 0)
         return std::filesystem::read_symlink(process / "cwd", error) ==
@@ -55,13 +56,14 @@ bool Server::runs_here(int pid) const {
 std::vector<int> Server::processes() const {
     std::vector<int> found;
     for (const auto& name : names_in("/proc"))
-        if (const auto pid = whole_number<int>(name); pid && runs_here(*pid)) found.push_back(*pid);
+        if (const auto pid = whole_number<int>(name); pid && runs_here(*pid, false))
+            found.push_back(*pid);
     return found;
 }
 
 std::optional<PidFile> Server::find() const {
     auto file = parse_pid_file(read_text(instance_.data / "postmaster.pid").value_or(""));
-    return file && runs_here(file->pid) ? file : std::nullopt;
+    return file && runs_here(file->pid, true) ? file : std::nullopt;
 }
 
 bool Server::is_primary() const {
@@ -166,10 +168,12 @@ void Server::restart(Purpose purpose, const Part& part) const {
 
     ServerNote started{.commits_wait = true};
     auto words = command();
-    if (purpose == Purpose::kPromotion) {
+    const auto limits = raised_limits();
+    if (purpose == Purpose::kPromotion && !limits.empty()) {
+        // Otherwise an admin could never lower a limit: only a hot standby insists on the old one.
         words.emplace_back("--hot_standby=off");
     } else {
-        for (const auto& option : raised_limits()) {
+        for (const auto& option : limits) {
             words.push_back(option);
             started.limits += option + " ";
         }
@@ -207,13 +211,15 @@ PidFile Server::require_running() const {
 
 bool Server::await_open() const {
     const auto is_open = [&] { return require_running().phase == Phase::kOpen; };
-    const auto idle_rounds = [&] {
-        return occurrences(log_since_start(), "waiting for WAL to become available");
-    };
-    // The server writes that line, in every language, each time it has run out of WAL.
-    while (!wait_until(1s, is_open))
-        if (idle_rounds() >= 2) return wait_until(5s, is_open);
-    return true;
+    // The server writes this line, in every language, at least every 5 s while it has no WAL to
+    // replay. A single one only says that it has begun to stream.
+    std::size_t lines = 0;
+    for (int idle_periods = 0; idle_periods < 2;) {
+        if (wait_until(6s, is_open)) return true;
+        const auto now = occurrences(log_since_start(), "waiting for WAL to become available");
+        idle_periods = std::exchange(lines, now) < now ? idle_periods + 1 : 0;
+    }
+    return false;
 }
 
 void Server::signal(int number) const {
@@ -221,7 +227,14 @@ void Server::signal(int number) const {
 }
 
 void Server::stop(Stop how) const {
-    const auto has_ended = [&] { return !find(); };
+    // A process loses its directory before it has let go of its shared memory and its sockets.
+    std::map<int, std::string> ending;
+    if (const auto running = find()) ending[running->pid] = process_identity(running->pid);
+    const auto has_ended = [&] {
+        return std::ranges::all_of(ending, [](const auto& process) {
+            return process.second.empty() || process_identity(process.first) != process.second;
+        });
+    };
     if (how == Stop::kClean && find()) {
         signal(SIGINT);
         signal(SIGCONT);
@@ -236,13 +249,15 @@ void Server::stop(Stop how) const {
     }
     signal(SIGQUIT);
     signal(SIGCONT);
-    wait_until(500ms, has_ended);
+    if (!wait_until(500ms, has_ended)) signal(SIGKILL);
     // Backends outlive a postmaster that was killed, and can still commit.
     wait_until(kUnlimited, [&] {
         const auto left = processes();
-        for (const int pid : left)
+        for (const int pid : left) {
+            ending[pid] = process_identity(pid);
             ::kill(pid, SIGKILL);
-        return left.empty();
+        }
+        return left.empty() && has_ended();
     });
     remove_stale_locks();
 }

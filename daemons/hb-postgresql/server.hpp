@@ -25,7 +25,7 @@ struct ServerNote {
 
 enum class Purpose {
     kReplica,
-    kPromotion,  // takes no connections before it is promoted
+    kPromotion,  // may take no connections before it is promoted
     kTrial,      // logs where the driver can read it
 };
 
@@ -62,7 +62,7 @@ class Server {
     [[nodiscard]] std::string log_since_start() const;
 
   private:
-    [[nodiscard]] bool runs_here(int pid) const;
+    [[nodiscard]] bool runs_here(int pid, bool if_hidden) const;
     [[nodiscard]] std::vector<int> processes() const;
     [[nodiscard]] Words command() const;
     [[nodiscard]] Words environment() const;

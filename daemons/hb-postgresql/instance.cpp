@@ -145,9 +145,11 @@ Instance enter_instance(const std::string& name, const Options& options, Access 
         enter_directory(instance, name, access);
     else
         enter_cluster(instance, name, access);
-    if (instance.version != 0 && instance.version < kOldestVersion)
-        fail("{} is of PostgreSQL {}; the driver needs {} or later", name, instance.version,
-             kOldestVersion);
+    if (instance.version != 0 && instance.version < kOldestVersion) {
+        instance.missing = fmt::format("{} is of PostgreSQL {}: upgrade it to {} or later", name,
+                                       instance.version, kOldestVersion);
+        instance.is_entered = false;
+    }
     if (access == Access::kChange && instance.is_entered) make_directory(instance.own);
     return instance;
 }

@@ -39,7 +39,7 @@ struct Instance {
     int version = 0;  // 0 while a plain directory has no data
     // If something is not installed, this says what to do. A server may run all the same.
     std::string missing;
-    bool is_entered = false;  // false if not even the user or the directory is there
+    bool is_entered = false;  // false if the driver cannot even stop it
 
     [[nodiscard]] Path program(std::string_view name) const;
     [[nodiscard]] Path settings_file() const { return own / "settings.conf"; }

@@ -62,9 +62,7 @@ void prove_and_finish(const Instance& instance, const Upstream& primary) {
     const Server server(instance);
     restore_node_files(instance);
     server.restart(Purpose::kTrial, {.upstream = primary.for_streaming("ha-suite rejoin")});
-    if (!server.await_open())
-        fail("the new copy does not open: {} (see {})", last_complaint(server.log_since_start()),
-             instance.log.string());
+    if (!server.await_open()) fail("the new copy does not open: {}", server.complaint());
     const auto end = end_of_local_wal(instance);
     if (!end) fail("the new copy does not open without {}", primary.host());
     try {
@@ -100,6 +98,10 @@ bool repair_in_place(const Instance& instance, Upstream& primary, Connection& sq
     History history;
     try {
         history = instance.history();
+        // This action has no time limit, so it has to see from the log if the server cannot open.
+        const Server server(instance);
+        if (const auto running = server.find(); !running || running->phase != Phase::kOpen)
+            server.restart(Purpose::kTrial);
         end = end_of_local_wal(instance);
     } catch (const Failure& trouble) {
         fmt::print("the old data is not rewound: {}\n", trouble.what());
@@ -196,11 +198,12 @@ void rejoin(Instance instance, const std::string& host, bool full) {
         const bool is_related = instance.control().value().lineage == primary.lineage();
         forget_node_files(instance);
         if (is_related) save_node_files(instance);
-        if (is_related && !full && repair_in_place(instance, primary, sql)) {
+        const bool is_repaired = is_related && !full && repair_in_place(instance, primary, sql);
+        stop_instance(instance, Stop::kClean);
+        if (is_repaired) {
             forget_node_files(instance);
             return;
         }
-        stop_instance(instance, Stop::kClean);
     }
     copy_again(instance, primary, sql);
 }

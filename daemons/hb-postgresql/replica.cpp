@@ -99,9 +99,7 @@ void attach(const Instance& instance, const Upstream& primary, const std::string
         if (!eager.has_passed()) wake_startup(now[1]);
         return now[0] == "t";
     });
-    if (!receives)
-        fail("this copy gets no WAL from {}: {} (see {})", primary.host(),
-             last_complaint(server.log_since_start()), instance.log.string());
+    if (!receives) fail("this copy gets no WAL from {}: {}", primary.host(), server.complaint());
 }
 
 }  // namespace

@@ -20,11 +20,18 @@ constexpr const char* kSessionOptions =
     "-c log_transaction_sample_rate=0 -c log_duration=off -c log_min_error_statement=panic "
     "-c log_disconnections=off -c client_min_messages=warning -c jit=off";
 
-std::size_t occurrences(std::string_view text, std::string_view of) {
-    std::size_t count = 0;
-    for (auto at = text.find(of); at != text.npos; at = text.find(of, at + 1))
-        ++count;
-    return count;
+std::uint64_t size_of(const Path& file) {
+    std::error_code missing;
+    const auto size = std::filesystem::file_size(file, missing);
+    return missing ? 0 : size;
+}
+
+// With logging_collector the server's own output has only its first lines.
+Path current_log(const Instance& instance) {
+    const auto text = read_text(instance.data / "current_logfiles").value_or("");
+    auto line = split(text, '\n')[0];
+    take_until(line, ' ');
+    return line.empty() ? instance.log : instance.data / line;
 }
 
 }  // namespace
@@ -181,9 +188,7 @@ void Server::restart(Purpose purpose, const Part& part) const {
     if (purpose == Purpose::kTrial)
         words.insert(words.end(), {"--logging_collector=off", "--log_destination=stderr",
                                    "--log_min_messages=warning"});
-    std::error_code no_log;
-    started.log_start = std::filesystem::file_size(instance_.log, no_log);
-    if (no_log) started.log_start = 0;
+    started.log_start = size_of(instance_.log);
     const pid_t child = launch(words, environment(), instance_.data, instance_.log);
     wait_until(kUnlimited, [&] {
         if (::waitpid(child, nullptr, WNOHANG) != 0)
@@ -196,16 +201,20 @@ void Server::restart(Purpose purpose, const Part& part) const {
     keep(started);
 }
 
-std::string Server::log_since_start() const {
-    const auto start = value_of(read_record(instance_.own / "server"), "log_start");
-    return read_text(instance_.log, whole_number<std::uint64_t>(start).value_or(0)).value_or("");
+std::string Server::complaint() const {
+    constexpr std::uint64_t kTail = 16384;
+    const auto log = current_log(instance_);
+    auto start = std::max(size_of(log), kTail) - kTail;
+    const auto noted = value_of(read_record(instance_.own / "server"), "log_start");
+    if (log == instance_.log)
+        start = std::max(start, whole_number<std::uint64_t>(noted).value_or(0));
+    return fmt::format("{} (see {})", last_complaint(read_text(log, start).value_or("")),
+                       log.string());
 }
 
 PidFile Server::require_running() const {
     auto running = find();
-    if (!running)
-        fail("PostgreSQL has stopped: {} (see {})", last_complaint(log_since_start()),
-             instance_.log.string());
+    if (!running) fail("PostgreSQL has stopped: {}", complaint());
     return std::move(*running);
 }
 
@@ -213,11 +222,13 @@ bool Server::await_open() const {
     const auto is_open = [&] { return require_running().phase == Phase::kOpen; };
     // The server writes this line, in every language, at least every 5 s while it has no WAL to
     // replay. A single one only says that it has begun to stream.
-    std::size_t lines = 0;
     for (int idle_periods = 0; idle_periods < 2;) {
+        const auto log = current_log(instance_);
+        const auto start = size_of(log);
         if (wait_until(6s, is_open)) return true;
-        const auto now = occurrences(log_since_start(), "waiting for WAL to become available");
-        idle_periods = std::exchange(lines, now) < now ? idle_periods + 1 : 0;
+        const bool was_idle =
+            read_text(log, start).value_or("").contains("waiting for WAL to become available");
+        idle_periods = was_idle ? idle_periods + 1 : 0;
     }
     return false;
 }

@@ -59,7 +59,8 @@ class Server {
                                      const std::string& name = "ha-suite") const;
     // Throws, with the reason from the log, if the server has ended.
     PidFile require_running() const;
-    [[nodiscard]] std::string log_since_start() const;
+    // The server's last error, and the name of its log.
+    [[nodiscard]] std::string complaint() const;
 
   private:
     [[nodiscard]] bool runs_here(int pid, bool if_hidden) const;

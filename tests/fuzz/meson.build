@@ -23,6 +23,7 @@ readers = []
 foreach folder, names : {
   'common': ['status/incident', 'runtime/interface_names'],
   'daemons/hb-health': ['answers', 'dns_verdict'],
+  'daemons/hb-postgresql': ['config_text', 'history', 'server_files'],
   'daemons/hb-web': ['content_policy', 'http_reply', 'incidents', 'page'],
   'daemons/hb-witness': ['witness_core'],
   'tools/control': ['line_cipher', 'local_interfaces'],
@@ -34,7 +35,7 @@ foreach folder, names : {
     readers += files('../..' / folder / name + '.cpp')
   endforeach
 endforeach
-readers_dep = [tool_dep, health_dep]
+readers_dep = [tool_dep, health_dep, postgresql_dep]
 if get_option('fuzz')
   readers_dep = declare_dependency(dependencies: [common_dep, cares_dep],
     link_with: static_library('hb_readers', readers, dependencies: [common_dep, cares_dep, fuzzed_dep]))

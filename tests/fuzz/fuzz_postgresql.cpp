@@ -1,0 +1,31 @@
+// The files that come from the peer's database: its history, and with a copy its control data and
+// its configuration.
+#include "common/base/assert.hpp"
+#include "daemons/hb-postgresql/config_text.hpp"
+#include "daemons/hb-postgresql/history.hpp"
+#include "daemons/hb-postgresql/server_files.hpp"
+
+int fuzz_postgresql(const std::uint8_t* data, std::size_t size) {
+    namespace pg = hb::postgresql;
+    const std::string_view text(reinterpret_cast<const char*>(data), size);
+    if (const auto history = pg::parse_history(9, text)) {
+        HB_ASSERT(history->size() >= 2 && history->back().number == 9);
+        HB_ASSERT(pg::relate(*history, size, *history, size) == pg::Relation::kContained);
+        HB_ASSERT(pg::timeline_at(*history, size) <= 9);
+        const auto marked =
+            pg::parse_history(9, std::string(text) + "\n" + pg::promotion_mark("node", "token"));
+        HB_ASSERT(marked && marked->back().token == "token");
+        HB_ASSERT(*marked == *history ||
+                  pg::relate(*marked, size, *history, size) != pg::Relation::kContained);
+        HB_ASSERT(!pg::rewind_finds_fork(*marked, *history));
+    }
+    static_cast<void>(pg::parse_control_data(text));
+    static_cast<void>(pg::parse_pid_file(text));
+    const auto lines = pg::parse_settings(text);
+    const auto own = pg::own_settings({lines.begin(), lines.end()}, {}, "", "/own");
+    const auto edited = pg::without_overrides(text, own);
+    HB_ASSERT(pg::without_overrides(edited, own) == edited);
+    const auto access = pg::with_access_lines(text, "postgres", "role");
+    HB_ASSERT(pg::with_access_lines(access, "postgres", "role") == access);
+    return 0;
+}

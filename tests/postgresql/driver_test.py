@@ -1,0 +1,510 @@
+#!/usr/bin/env python3
+"""hb-postgresql keeps the contract of docs/drivers.md, with real servers on two hosts.
+
+    driver_test.py PROGRAM [CASE]...
+"""
+import os
+import signal
+import sys
+import time
+import traceback
+
+sys.dont_write_bytecode = True
+from hosts import PASSWORD, Host, enter_namespaces, kill_with_children, send, until  # noqa: E402
+
+directory = enter_namespaces()
+a, b = (Host(name, number, directory, os.path.abspath(sys.argv[1])) for number, name in enumerate('ab', 1))
+a.connect(b)
+TEMPLATE = directory / 'template'
+INITDB = '--no-sync --wal-segsize=1 --locale=C'
+SMALL = 'shared_buffers = 4MB\nmax_connections = 12\nmin_wal_size = 2MB\nautovacuum = off\n'
+ROWS = "select string_agg(n::text, ' ' order by n) from t where n < 100"
+cases = []
+
+
+def case(function):
+    cases.append(function)
+
+
+def append(path, text):
+    with open(path, 'a') as file:
+        file.write(text)
+
+
+def same(found, wanted):
+    assert found == wanted, f'{found!r} is not {wanted!r}'
+
+
+def has(text, *parts):
+    assert all(part in text for part in parts), f'{text!r} lacks one of {parts}'
+
+
+def give_database(host, settings=''):
+    host.sh(f'mkdir -p {host.data}; cp -a {TEMPLATE}/. {host.data}')
+    append(host.file('postgresql.conf'), SMALL + settings)
+
+
+def start_by_hand(host):
+    host.sh(f'pg_ctl start -D {host.data} -l /var/log/postgresql/postgresql-hand.log -t 180', as_postgres=True)
+
+
+def add(primary, replica, name, full=()):
+    output = replica.do('rejoin', primary.address, *full)
+    replica.do('follow', primary.address, name)
+    primary.do('wait', name)
+    primary.do('probe')
+    return output
+
+
+def pair(settings=''):
+    """The primary a waits for b, and both have the row 1."""
+    give_database(a, settings)
+    a.do('promote', 't1', 'none')
+    a.sql('create table t (n int)', 'insert into t values (1)')
+    add(a, b, 'b_t1')
+
+
+def move(old, new, token):
+    old.do('demote', 'clean')
+    starting = old.begin('follow')
+    new.do('promote', token, f'{old.name}_{token}')
+    same((starting.communicate()[0], starting.returncode), ('', 0))
+    old.do('follow', new.address, f'{old.name}_{token}')
+    new.do('probe')
+
+
+def diverge():
+    """The host a has died with rows that b never got, and b has been promoted."""
+    b.do('follow')
+    a.waiting_commit('insert into t select generate_series(50, 5000)')
+    a.power_off()
+    b.do('promote', 't2', 'a_t2')
+
+
+def kill_when(process, condition):
+    until(lambda: process.poll() is not None or condition(), pause=0.001)
+    if process.poll() is None:
+        kill_with_children(process.pid)
+    process.communicate()
+
+
+@case
+def first_use_and_planned_moves():
+    same(b.status(), {'role': 'stopped', 'data': 'none'})
+    same(list(b.path('/srv').iterdir()), [])
+    give_database(a, "wal_level = minimal\nmax_wal_senders = 0\nlog_statement = 'all'\n")
+    same(a.status()['empty'], 'yes')
+    start_by_hand(a)
+    a.shows(role='primary', waits='none', token=None, empty='yes')
+    a.sql('create view v as select 1')
+    a.shows(replicas=None, empty=None)
+    a.sql('create table t (n int)', 'insert into t values (1)')
+    a.do('promote', 't1', 'none')
+    server = a.pid_file()[0]
+    a.do('promote', 't1', 'none')
+    same(a.pid_file()[0], server)
+    has(b.refuses('follow', a.address, 'b_t1', code=20), 'no complete database')
+    add(a, b, 'b_t1')
+    lineage = a.shows(role='primary', token='t1', waits='b_t1', data='good', problem=None)['lineage']
+    has(until(lambda: a.status().get('replica')), 'b_t1 0/')
+    b.shows(role='replica', receiving='yes', lineage=lineage, empty=None)
+    receiver = b.pid_of('walreceiver')
+    b.do('follow', a.address, 'b_t1')
+    same(b.pid_of('walreceiver'), receiver)
+    for n, (old, new) in enumerate([(a, b), (b, a), (a, b)], 2):
+        move(old, new, f't{n}')
+        new.sql(f'insert into t values ({n})')
+    same(b.sql(ROWS), '1 2 3 4')
+    same(b.sql("select count(*), bool_or(rolsuper) from pg_roles where rolname ~ '^ha_suite'"), '2|f')
+    for host in a, b:
+        assert PASSWORD not in host.log() and 'SCRAM-SHA' not in host.log()
+        host.do('stop')
+        same((host.processes(), host.status()['role'], host.status().get('empty')), ([], 'stopped', None))
+
+
+@case
+def diverged_copy_confirms_nothing_and_is_rewound():
+    """The old primary has crashed, and pg_rewind meets a primary that has just been promoted."""
+    pair()
+    append(a.file('postgresql.conf'), "cluster_name = 'only a'\n")
+    diverge()
+    commit = b.waiting_commit('insert into t values (2)')
+    has(a.refuses('follow', b.address, 'a_t2', code=20), 'has writes that')
+    same(commit.poll(), None)
+    a.shows(role='replica', receiving=None, replicas=None)
+    a.power_off()
+    has(a.do('rejoin', b.address), 'was rewound')
+    same(commit.poll(), None)
+    a.do('follow', b.address, 'a_t2')
+    same(commit.wait(), 0)
+    b.power_off()
+    a.do('promote', 't3', 'none')
+    same((a.sql(ROWS), a.sql('show cluster_name')), ('1 2', 'only a'))
+
+
+@case
+def wait_ends_only_when_commits_wait():
+    pair()
+    b.do('follow')
+    commit = a.waiting_commit('insert into t values (2)')
+    a.do('wait', 'another')
+    b.do('follow', a.address, 'b_t1')
+    probe = a.begin('probe')
+    kill_when(probe, lambda: a.sql("select 1 from pg_stat_activity where wait_event = 'SyncRep' and query ~ 'emit'"))
+    same((commit.poll(), probe.returncode), (None, -signal.SIGKILL))
+    a.do('wait', 'none')
+    same(commit.wait(), 0)
+
+    checkpointer = a.pid_of('checkpointer')
+    send(checkpointer, signal.SIGSTOP)
+    waiting = a.begin('wait', 'b_t1')
+    until(lambda: a.sql('select sync_state from pg_stat_replication') == 'sync')
+    a.sql('insert into t values (3)')
+    same((waiting.poll(), a.status()['waits']), (None, 'none'))
+    send(checkpointer, signal.SIGCONT)
+    same(waiting.wait(), 0)
+    a.shows(waits='b_t1')
+
+    a.sql("alter system set synchronous_standby_names = ''", 'alter system set synchronous_commit = off',
+          'select pg_reload_conf()')
+    has(a.shows(waits='none')['problem'], 'synchronous_commit = off')
+    a.do('wait', '1st')
+    a.shows(waits='1st', problem=None)
+    a.waiting_commit('insert into t values (4)')
+    a.sql('set synchronous_commit = local', 'alter database postgres set synchronous_commit = local')
+    has(until(lambda: a.status().get('problem')), 'synchronous_commit=local')
+
+
+@case
+def promotion_has_all_that_was_confirmed():
+    pair()
+    b.sql('select pg_wal_replay_pause()')
+    a.sql('insert into t values (2)')
+    b.do('promote', 't2', 'a_t2')
+    same(b.sql(ROWS), '1 2')
+    a.waiting_commit('insert into t values (3)')
+    b.waiting_commit('insert into t values (4)')
+    b.power_off()
+    start_by_hand(b)
+    same(b.sql('select pg_is_in_recovery()'), 't')
+    b.do('promote', 't3', 'none')
+    b.do('demote', 'now')
+    start_by_hand(b)
+    b.sql('select pg_promote(true, 180)')
+    b.waiting_commit('insert into t values (5)')
+    b.shows(role='primary', token=None)
+
+
+@case
+def two_promotions_with_one_timeline_number():
+    pair()
+    a.do('demote', 'clean')
+    b.do('promote', 't2', 'a_t2')
+    b.do('demote', 'now')
+    a.do('promote', 't3', 'b_t3')
+    same(*(sorted(path.name for path in host.file('pg_wal').glob('*.history')) for host in (a, b)))
+    commit = a.waiting_commit('insert into t values (2)')
+    b.refuses('follow', a.address, 'b_t3', code=20)
+    same(commit.poll(), None)
+    has(add(a, b, 'b_t3'), 'kept in /srv/db.ha-suite/kept-', 'was copied')
+    until(lambda: b.sql(ROWS) == '1 2')
+    b.do('discard')
+    same(list(b.path('/srv').glob('*/kept-*')), [])
+
+
+@case
+def restarted_and_restored_primary():
+    pair()
+    a.do('demote', 'now')
+    a.sh('cp -a /srv/db /srv/backup')
+    a.do('promote', 't2', 'b_t2')
+    b.do('follow', a.address, 'b_t2')
+    a.sql('insert into t values (2)')
+    a.do('demote', 'now')
+    a.sh('rm -r /srv/db; mv /srv/backup /srv/db')
+    refusals = a.log().count('pg_hba.conf')
+    a.do('promote', 't3', 'b_t3')
+    # The replica still tries its old connection, which must not reach the new promotion.
+    until(lambda: a.log().count('pg_hba.conf') > refusals + 1)
+    has(b.refuses('follow', a.address, 'b_t3', code=21), 'has lost writes')
+    a.do('demote', 'now')
+    b.do('promote', 't4', 'none')
+    same(b.sql(ROWS), '1 2')
+
+
+@case
+def stops_behind_a_cut_and_hung_servers():
+    pair()
+    b.sh('ip link set eth0 down')
+    commit = a.waiting_commit('insert into t values (2)')
+    send(int(a.pid_file()[0]), signal.SIGSTOP)
+    a.shows(role='primary', token='t1', waits='b_t1', replicas='unknown')
+    a.do('demote', 'now')
+    assert commit.wait() != 0
+    same(a.processes(), [])
+
+    a.do('promote', 't2', 'none')
+    sleepers = []
+    while 'replicas' not in a.status():
+        sleepers += [a.client('select pg_sleep(1000)') for _ in range(4)]
+    a.shows(role='primary', token='t2')
+    send(int(a.pid_file()[0]), signal.SIGKILL)
+    a.do('stop')
+    assert all(sleeper.wait() != 0 for sleeper in sleepers)
+
+    # After a power failure, another process of the same user has the number of the old server.
+    lines = b.pid_file()
+    b.power_off()
+    stranger = b.sh('sleep 1000 >/dev/null 2>&1 & echo $!', as_postgres=True)
+    for path in b.file('postmaster.pid'), *b.path('/run/postgresql').glob('.*.lock'):
+        path.write_text('\n'.join([stranger, *lines[1:]]))
+    same(b.status()['role'], 'stopped')
+    b.do('follow')
+    assert int(stranger) in b.processes()
+
+
+@case
+def clean_stop_behind_a_cut_ends():
+    pair('wal_sender_timeout = 0\n')
+    b.sh('ip link set eth0 down')
+    a.do('demote', 'clean')
+    same(a.processes(), [])
+
+
+@case
+def limits_may_be_raised_and_lowered():
+    """A hot standby needs the max_connections of its primary, and every start is that of a standby."""
+    pair()
+    for token, limit in ('t2', 30), ('t3', 15):
+        append(a.file('postgresql.conf'), f'max_connections = {limit}\n')
+        a.do('demote', 'clean')
+        a.do('promote', token, f'b_{token}')
+        same(a.sql('show max_connections'), str(limit))
+        b.do('follow', a.address, f'b_{token}')
+        a.sql(f'insert into t values ({limit})')
+    a.power_off()
+    b.do('promote', 't4', 'none')
+    same(b.sql(ROWS), '1 15 30')
+
+
+@case
+def standby_that_cannot_open_is_promoted_or_rewound():
+    """After a checkpoint with many open subtransactions, a standby takes no connections."""
+    pair('logging_collector = on\n')
+    a.client('begin', *['savepoint s; insert into t values (100)'] * 70, 'select pg_sleep(1000)')
+    until(lambda: a.sql("select 1 from pg_stat_activity where wait_event = 'PgSleep'"))
+    a.sql('checkpoint', 'insert into t values (2)')
+    a.power_off()
+    a.sh('cp -a /srv/db /srv/crashed')
+    a.do('promote', 't2', 'none')
+    same(a.sql(ROWS), '1 2')
+    a.do('demote', 'now')
+    a.sh('rm -r /srv/db; mv /srv/crashed /srv/db')
+    b.do('promote', 't3', 'none')
+    has(a.refuses('follow', b.address, 'a_t3', code=20), 'does not open')
+    add(b, a, 'a_t3')
+    same(a.sql(ROWS), '1 2')
+
+
+@case
+def half_moved_data_of_another_database_stays_whole():
+    give_database(a)
+    a.do('promote', 't1', 'none')
+    b.sh(f'initdb {INITDB} /var/lib/postgresql/real', as_postgres=True)
+    b.sh('ln -s /var/lib/postgresql/real /srv/db')
+    b.do('stop')
+    lineage = b.status()['lineage']
+    kept = f'/var/lib/postgresql/real.ha-suite/kept-{lineage}-1'
+    names = b.sh('ls /srv/db/')
+    # The stage is too short to be hit by a kill every time.
+    b.sh(f"""mkdir -p {kept}; mv /srv/db/global /srv/db/base {kept}
+             printf "stage = 'moving out'\\nkept = '{kept}'\\n" >/srv/db.ha-suite/rejoining""", as_postgres=True)
+    same(b.status()['data'], 'broken')
+    has(add(a, b, 'b_t1'), kept)
+    b.do('discard')
+    same(b.sh(f'ls {kept}'), names)
+    assert b.path('/srv/db').is_symlink()
+
+
+@case
+def replica_too_far_behind():
+    pair('wal_keep_size = 0\n')
+    b.do('stop')
+    a.do('wait', 'none')
+    a.sql(*['insert into t values (100)', 'select pg_switch_wal()', 'checkpoint'] * 3)
+    has(b.refuses('follow', a.address, 'b_t1', code=20), 'too far behind')
+    has(add(a, b, 'b_t1'), 'was copied')
+
+
+@case
+def killed_promotions():
+    pair()
+    marker = b.path('/srv/db.ha-suite/promoting')
+    a.do('demote', 'clean')
+    for n, condition in enumerate([marker.exists, lambda: not b.file('standby.signal').exists(),
+                                   lambda: 'scram' in b.file('pg_hba.conf').read_text().split('reject')[0]]):
+        b.do('follow')
+        kill_when(b.begin('promote', f'k{n}', 'a_k'), condition)
+        assert b.status().get('token') in (None, f'k{n}')
+    b.do('promote', 'k2', 'a_k')
+    commit = b.waiting_commit('insert into t values (2)')
+    a.do('follow', b.address, 'a_k')
+    same((commit.wait(), b.sql(ROWS)), (0, '1 2'))
+
+
+@case
+def killed_rejoins():
+    pair()
+    diverge()
+    b.do('wait', 'none')
+    marker = a.path('/srv/db.ha-suite/rejoining')
+
+    def stage(name):
+        try:
+            return name in marker.read_text()
+        except FileNotFoundError:
+            return False
+
+    checkpointer = b.pid_of('checkpointer')
+    send(checkpointer, signal.SIGSTOP)
+    kill_when(a.begin('rejoin', b.address), lambda: 'progress' in a.status())
+    send(checkpointer, signal.SIGCONT)
+    a.shows(data='good', progress=None)
+    for condition in (marker.exists, a.path('/srv/db.ha-suite/new/base').exists, lambda: stage('moving')):
+        kill_when(a.begin('rejoin', b.address, *([] if condition == marker.exists else ['full'])), condition)
+        if marker.exists():
+            same(a.status()['data'], 'broken')
+            a.refuses('promote', 't3', 'none')
+            a.refuses('follow', b.address, 'a_t2', code=20)
+            a.refuses('discard')
+    add(b, a, 'a_t2')
+    same(a.sql(ROWS), '1')
+
+
+@case
+def clear_messages():
+    pair()
+    b.do('follow')
+    for action in ('follow', a.address, 'b_t1'), ('rejoin', a.address, 'full'):
+        has(b.refuses(*action, password='0' * 64), 'refuses the password', 'authkeys')
+    has(b.refuses('follow', '10.77.0.9', 'b_t1'), '10.77.0.9 port 5432')
+    has(a.refuses('rejoin', a.address, 'full'), 'this very copy')
+    has(b.refuses('follow', a.address, 'B'), 'usage')
+    a.do('wait', 'b_t1', password='0' * 64)
+    b.do('follow', a.address, 'b_t1', password='0' * 64)
+    a.do('wait', 'b_t1')
+    b.options = {'colour': 'blue'}
+    has(b.refuses('follow'), 'no option colour')
+    has(b.shows(role='replica', data='good')['problem'], 'no option colour')
+    b.do('stop')
+
+    b.sh('mv /srv/db /srv/old; mkdir /srv/other; printf "#!/bin/sh\necho postgres 99.1" >/srv/other/postgres; '
+         'chmod +x /srv/other/postgres')
+    b.options = {'bindir': '/srv/other'}
+    has(b.refuses('rejoin', a.address), f'runs PostgreSQL {a.version}, and this node has 99')
+
+    b.options = {}
+    b.sh('mount -t tmpfs -o size=200M tmpfs /srv/db; cp -a /srv/old/. /srv/db; cat /dev/zero >/srv/db/full || true')
+    has(b.status()['problem'], 'is full')
+    has(b.refuses('follow', a.address, 'b_t1'), 'is full')
+    has(b.refuses('rejoin', a.address, 'full'), '/srv/db', 'full')
+    b.sh('rm /srv/db/full')
+    b.do('follow', a.address, 'b_t1')
+    same(b.sql(ROWS), '1')
+
+    a.sh('mkdir /var/lib/postgresql/space', as_postgres=True)
+    b.do('stop')
+    a.do('wait', 'none')
+    a.sql("create tablespace far location '/var/lib/postgresql/space'")
+    has(a.status()['problem'], 'tablespace')
+    has(b.refuses('rejoin', a.address, 'full'), 'tablespace far')
+    same(b.status()['data'], 'good')
+
+
+@case
+def another_database_on_a_mount_point_is_kept():
+    give_database(a, "port = 5544\nunix_socket_directories = ''\n")
+    a.file('pg_hba.conf').write_text('local all all reject\n')
+    a.do('promote', 't1', 'none')
+    b.options = {'port': '5544'}
+    b.sh('mkdir /srv/db; mount -t tmpfs tmpfs /srv/db')
+    has(b.status()['problem'], 'chown postgres: /srv/db')
+    b.sh('chown postgres: /srv/db')
+    b.sh(f'initdb {INITDB} /srv/db', as_postgres=True)
+    lineage = b.status()['lineage']
+    has(b.refuses('follow', a.address, 'b_t1', code=20), 'another database')
+    kept = f'/srv/db/pgsql_tmp.ha-suite/kept-{lineage}-1'
+    has(add(a, b, 'b_t1'), kept)
+    b.do('discard')
+    has(b.sh(f'pg_controldata {kept}'), lineage)
+    move(a, b, 't2')
+
+
+@case
+def links_of_the_user_give_no_rights():
+    b.sh('mkdir /srv/roots')
+    b.sh('ln -s /srv/roots /var/lib/postgresql/link', as_postgres=True)
+    b.instance = '/var/lib/postgresql/link/db'
+    has(b.refuses('follow'), 'a link that root does not control')
+    same(list(b.path('/srv/roots').iterdir()), [])
+
+
+@case
+def clusters_of_debian():
+    for host in a, b:
+        host.instance, host.data = f'{host.version}/main', f'/var/lib/postgresql/{host.version}/main'
+        same(host.status(), {'role': 'stopped', 'data': 'none', 'problem':
+                             f'there is no cluster {host.instance}: run pg_createcluster {host.version} main'})
+        host.do('stop')
+        host.sh(f'pg_createcluster {host.version} main -p 5432 -o ssl=off -o shared_buffers=4MB '
+                f'-o max_connections={30 if host is a else 20} -- {INITDB}')
+    a.sh(f'pg_ctlcluster --skip-systemctl-redirect {a.version} main start')
+    a.sql('create table t (n int)', 'insert into t values (1)')
+    same(b.status()['empty'], 'yes')
+    b.do('follow')
+    b.shows(role='replica', empty='yes')
+    b.do('stop')
+    same(b.status()['empty'], 'yes')
+    # This link stands for a unit of systemd that has yet to run its stop command.
+    unit = a.path(f'/run/systemd/units/invocation:postgresql@{a.version}-main.service')
+    unit.parent.mkdir(parents=True)
+    unit.symlink_to('0')
+    promotion = a.begin('promote', 't1', 'none')
+    until(lambda: promotion.poll() is not None or a.path(f'{a.data}.ha-suite/promoting').exists())
+    unit.unlink()
+    same((promotion.communicate()[0], promotion.returncode), ('', 0))
+    add(a, b, 'b_t1')
+    for host in a, b:
+        has(host.sh('pg_lsclusters'), 'online')
+        same(host.sh(f"grep '^[a-z]' /etc/postgresql/{host.instance}/start.conf"), 'manual')
+        has(host.path(f'/var/log/postgresql/postgresql-{host.version}-main.log').read_text(), 'standby mode')
+    diverge()
+    has(add(b, a, 'a_t2'), 'was rewound')
+    move(b, a, 't3')
+    same(a.sql(ROWS), '1')
+    a.do('stop')
+    has(a.sh('pg_lsclusters'), 'down')
+    a.instance = '98/main'
+    has(a.status()['problem'], 'apt install postgresql-98')
+
+
+def main():
+    a.sh(f'initdb {INITDB} --auth=peer {TEMPLATE}', as_postgres=True)
+    chosen = [function for function in cases if function.__name__ in sys.argv[2:] or len(sys.argv) == 2]
+    failed = 0
+    for function in chosen:
+        for host in a, b:
+            host.wipe()
+        begin = time.monotonic()
+        try:
+            function()
+            print(f'ok {function.__name__} ({time.monotonic() - begin:.1f} s)', flush=True)
+        except Exception:
+            failed += 1
+            print(f'FAILED {function.__name__}\n{traceback.format_exc()}')
+            for host in a, b:
+                print(f'The log of {host.name} ends with:', *host.log().splitlines()[-15:], sep='\n', flush=True)
+    return 1 if failed or not chosen else 0
+
+
+sys.exit(main())

@@ -18,6 +18,7 @@ a.connect(b)
 TEMPLATE = directory / 'template'
 INITDB = '--no-sync --wal-segsize=1 --locale=C'
 SMALL = 'shared_buffers = 4MB\nmax_connections = 12\nmin_wal_size = 2MB\nautovacuum = off\n'
+SOCKETS = "unix_socket_directories = '/run/postgresql'\n"  # some builds use /tmp, which the hosts share
 ROWS = "select string_agg(n::text, ' ' order by n) from t where n < 100"
 cases = []
 
@@ -41,7 +42,7 @@ def has(text, *parts):
 
 def give_database(host, settings=''):
     host.sh(f'mkdir -p {host.data}; cp -a {TEMPLATE}/. {host.data}')
-    append(host.file('postgresql.conf'), SMALL + settings)
+    append(host.file('postgresql.conf'), SMALL + SOCKETS + settings)
 
 
 def start_by_hand(host):
@@ -431,6 +432,7 @@ def another_database_on_a_mount_point_is_kept():
     has(b.status()['problem'], 'chown postgres: /srv/db')
     b.sh('chown postgres: /srv/db')
     b.sh(f'initdb {INITDB} /srv/db', as_postgres=True)
+    append(f'/proc/{b.holder.pid}/root/srv/db/postgresql.conf', SOCKETS)
     lineage = b.status()['lineage']
     has(b.refuses('follow', a.address, 'b_t1', code=20), 'another database')
     kept = f'/srv/db/pgsql_tmp.ha-suite/kept-{lineage}-1'

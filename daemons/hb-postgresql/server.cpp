@@ -29,9 +29,8 @@ std::uint64_t size_of(const Path& file) {
 // With logging_collector the server's own output has only its first lines.
 Path current_log(const Instance& instance) {
     const auto text = read_text(instance.data / "current_logfiles").value_or("");
-    auto line = split(text, '\n')[0];
-    take_until(line, ' ');
-    return line.empty() ? instance.log : instance.data / line;
+    const auto line = split(text, '\n')[0];  // such as "stderr log/postgresql.log"
+    return line.empty() ? instance.log : instance.data / line.substr(line.find(' ') + 1);
 }
 
 }  // namespace

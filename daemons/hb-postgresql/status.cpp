@@ -120,7 +120,10 @@ std::string role_lines(const Instance& instance, const Server& server,
     if (!server.find()) return "role=stopped\n";
     if (!is_primary) {
         if (!view) return "role=replica\nreplicas=unknown\n";
-        return view->receives ? "role=replica\nreceiving=yes\n" : "role=replica\n";
+        // A standby that has paused for a limit piles up WAL. Without this line the suite repeats
+        // `follow`, which restarts it.
+        return view->receives && !server.needs_higher_limits() ? "role=replica\nreceiving=yes\n"
+                                                               : "role=replica\n";
     }
     auto text = fmt::format("role=primary\nwaits={}\n", awaited_name(instance, note, view));
     if (note && !note->token.empty()) text += fmt::format("token={}\n", note->token);

@@ -283,6 +283,9 @@ def limits_may_be_raised_and_lowered():
         same(a.sql('show max_connections'), str(limit))
         b.do('follow', a.address, f'b_{token}')
         a.sql(f'insert into t values ({limit})')
+        if limit == 30:
+            until(lambda: b.sql('select pg_is_wal_replay_paused()') == 't')
+            b.shows(role='replica', replicas=None, receiving=None)
     a.power_off()
     b.do('promote', 't4', 'none')
     same(b.sql(ROWS), '1 15 30')

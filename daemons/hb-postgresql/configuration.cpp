@@ -58,6 +58,9 @@ std::string port_of(const Instance& instance) {
 bool configure(const Instance& instance, const Part& part) {
     const auto main_file = instance.config / "postgresql.conf";
     const auto main_text = required_text(main_file);
+    if (!is_present(instance.data / "standby.signal") &&
+        !main_text.contains(".ha-suite/settings.conf"))
+        write_text(instance.outside_marker(), "");
     write_text(instance.data / "standby.signal", "");
     const auto admin = admin_settings(instance);
     const auto own = own_settings(admin, part, instance.options.port, instance.own);

@@ -46,6 +46,8 @@ struct Instance {
     [[nodiscard]] Path password_file() const { return own / "pgpass"; }
     [[nodiscard]] Path rejoin_marker() const { return own / "rejoining"; }
     [[nodiscard]] Path promotion_marker() const { return own / "promoting"; }
+    // The data has been used without the suite, and has not been compared with a primary since.
+    [[nodiscard]] Path outside_marker() const { return own / "ran-outside"; }
     [[nodiscard]] Path progress_file() const { return own / "progress"; }
 
     [[nodiscard]] std::optional<ControlData> control() const;

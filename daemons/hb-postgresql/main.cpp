@@ -120,6 +120,19 @@ void change(const Call& call, const Instance& instance) {
     }
 }
 
+// A lost connection says nothing, so the log of a replica that has ended is asked for the reason.
+void change_or_explain(const Call& call, const Instance& instance) {
+    try {
+        change(call, instance);
+    } catch (const Failure& trouble) {
+        const Server server(instance);
+        const bool is_lost = call.action == "follow" && trouble.code() == Exit::kFailed &&
+                             std::string_view(trouble.what()).contains("closed the connection");
+        if (!is_lost || !wait_until(1s, [&] { return !server.find(); })) throw;
+        fail("the local server has ended: {}", server.complaint());
+    }
+}
+
 void carry_out(Call call) {
     if (!is_well_formed(call)) fail("{}", kUsage);
     take_environment(call);
@@ -137,7 +150,7 @@ void carry_out(Call call) {
     else if (!instance.missing.empty() && !ends)
         fail("{}", instance.missing);
     else if (instance.is_entered)
-        change(call, instance);
+        change_or_explain(call, instance);
 }
 
 }  // namespace

@@ -138,10 +138,18 @@ bool end_recovery(const Server& server, const Instance& instance) {
     return server.find().has_value();
 }
 
+// A takeover keeps the limits of the old primary, which its clients may need. A primary that is
+// restarted in place takes those of its own configuration.
+bool lowers_limits(const Server& server, const Instance& instance) {
+    const auto note = server.note();
+    return note && !note->limits.empty() && instance.history().back().node == instance.options.node;
+}
+
 void begin_timeline(const Server& server, const Instance& instance, const std::string& token) {
     settle_killed_promotion(instance);
     // A standby that is told only now to hold commits back might let the first ones pass.
     const bool is_ready = server.is_own_replica() && !server.needs_higher_limits() &&
+                          !lowers_limits(server, instance) &&
                           value_of(effective_settings(instance), "synchronous_standby_names") ==
                               standby_names(kNobody);
     const bool changed = configure(instance, {});
@@ -193,6 +201,7 @@ void promote(const Instance& instance, const std::string& token, const std::stri
     server.signal(SIGHUP);
     await_standby_name(session, instance, part.waits_for);
     remove_file(instance.promotion_marker());
+    remove_file(instance.outside_marker());
     auto note = server.note().value();
     note.token = token;
     note.commits_wait = !part.waits_for.empty();

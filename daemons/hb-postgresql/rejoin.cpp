@@ -71,6 +71,7 @@ void prove_and_finish(const Instance& instance, const Upstream& primary) {
         fail("the new copy cannot follow: {}", refusal.what());  // with exit code 1
     }
     server.stop(Stop::kClean);
+    remove_file(instance.outside_marker());
     remove_file(instance.rejoin_marker());
     forget_node_files(instance);
 }
@@ -196,6 +197,12 @@ void rejoin(Instance instance, const std::string& host, bool full) {
     clear_killed_swap(instance);
     if (instance.data_state() == Data::kGood) {
         const bool is_related = instance.control().value().lineage == primary.lineage();
+        // Its writes were acknowledged, and the records of the suite know nothing of them.
+        if (is_related && !full && is_present(instance.outside_marker()))
+            fail(
+                "this copy was used without the suite, and may have writes that {} lacks: save "
+                "them, then run 'hactl data rebuild' here",
+                host);
         forget_node_files(instance);
         if (is_related) save_node_files(instance);
         const bool is_repaired = is_related && !full && repair_in_place(instance, primary, sql);

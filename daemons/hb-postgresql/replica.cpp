@@ -143,6 +143,7 @@ void follow(const Instance& instance, const std::string& host, const std::string
             "this copy cannot be compared, because it does not open with the WAL that it has",
             Exit::kNeedsRejoin);
     primary.require_can_serve(instance.history(), *end);
+    remove_file(instance.outside_marker());
     attach(instance, primary, name);
 }
 

@@ -1,5 +1,8 @@
 #include "daemons/hb-postgresql/server_files.hpp"
 
+#include <fmt/format.h>
+
+#include <algorithm>
 #include <cstring>
 
 #include "common/base/text.hpp"
@@ -87,6 +90,28 @@ std::optional<PidFile> parse_pid_file(std::string_view text) {
     if (lines[7].starts_with("ready")) file.phase = Phase::kOpen;
     if (lines[7].starts_with("stopping")) file.phase = Phase::kStopping;
     return file;
+}
+
+std::string wal_file_name(std::uint32_t timeline, Lsn position, Lsn segment_bytes) {
+    return fmt::format("{:08X}{:08X}{:08X}", timeline, position >> 32U,
+                       (position & 0xffffffffU) / segment_bytes);
+}
+
+bool leaves_segment(std::string_view last_page, Lsn end, Lsn segment_bytes) {
+    constexpr std::size_t kAddressAt = 8;
+    constexpr std::size_t kPageHeaderBytes = 24;
+    if (last_page.size() != kWalPageBytes) return false;
+    // A recycled segment has pages with the addresses of its earlier use.
+    const Lsn page = end - (end % segment_bytes) + segment_bytes - kWalPageBytes;
+    Lsn address = 0;
+    std::memcpy(&address, last_page.data() + kAddressAt, sizeof address);
+    if (address != page) return false;
+    if (end < page) return true;
+    const auto at = std::max(static_cast<std::size_t>(end - page), kPageHeaderBytes);
+    std::uint32_t length = 0;
+    if (at + sizeof length <= last_page.size())
+        std::memcpy(&length, last_page.data() + at, sizeof length);
+    return at + length > kWalPageBytes;
 }
 
 }  // namespace hb::postgresql

@@ -71,4 +71,12 @@ struct PidFile {
 // The lock file of a socket begins in the same way.
 [[nodiscard]] std::optional<PidFile> parse_pid_file(std::string_view text);
 
+inline constexpr Lsn kWalPageBytes = 8192;
+
+// The file of the WAL segment that holds the position.
+[[nodiscard]] std::string wal_file_name(std::uint32_t timeline, Lsn position, Lsn segment_bytes);
+// Does an incomplete record begin at `end`, and reach into the next segment? `last_page` is that of
+// the segment which holds `end`.
+[[nodiscard]] bool leaves_segment(std::string_view last_page, Lsn end, Lsn segment_bytes);
+
 }  // namespace hb::postgresql

@@ -1,5 +1,8 @@
 #include "daemons/hb-postgresql/status.hpp"
 
+#include <algorithm>
+#include <array>
+
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/credentials.hpp"
@@ -15,28 +18,37 @@ struct ServerView {
     std::string standby_names;
     bool receives = false;
     bool has_user_objects = true;
-    std::string weak_setting;  // of a role or a database
+    std::string weak_setting;  // of a database, or of all roles
+    std::string idle_slot;     // on a replica
     Rows replicas;
 };
 
-bool is_of_user(std::string_view file) {
+// Returns 0 for a file that belongs to no database or relation.
+std::uint32_t oid_of(std::string_view file) {
     std::uint32_t oid = 0;
     std::from_chars(file.data(), file.data() + file.size(), oid);
-    return oid >= kFirstUserOid;
+    return oid;
 }
 
-// Each database, table and sequence has a file, also before a checkpoint.
+// Each database, table and sequence has a file, also before a checkpoint. Objects that were made in
+// single-user mode have low OIDs, so the files are compared with those of template0.
 bool has_user_files(const Instance& instance) {
-    const auto databases = names_in(instance.data / "base");
-    return std::ranges::any_of(databases, is_of_user) ||
-           !names_in(instance.data / "pg_tblspc").empty() ||
-           std::ranges::any_of(databases, [&](const std::string& database) {
-               return std::ranges::any_of(names_in(instance.data / "base" / database), is_of_user);
+    constexpr std::array kFirstDatabases{1U, 4U, 5U};  // template1, template0 and postgres
+    const auto base = instance.data / "base";
+    const auto fresh = names_in(base / "4");
+    const auto is_new = [&](const std::string& file) {
+        const auto oid = oid_of(file);
+        return oid != 0 && !std::ranges::binary_search(fresh, std::to_string(oid));
+    };
+    return !names_in(instance.data / "pg_tblspc").empty() ||
+           std::ranges::any_of(names_in(base), [&](const std::string& database) {
+               if (oid_of(database) == 0) return false;
+               return std::ranges::count(kFirstDatabases, oid_of(database)) == 0 ||
+                      std::ranges::any_of(names_in(base / database), is_new);
            });
 }
 
-std::optional<ServerView> ask_server(const Server& server, const std::string& token,
-                                     bool may_be_empty) {
+Result<ServerView> ask_server(const Server& server, const std::string& token, bool may_be_empty) {
     const auto objects = fmt::format(
         "EXISTS (SELECT FROM pg_authid WHERE oid >= {0} AND rolname !~ '^{1}(_[0-9a-f]{{16}})?$') "
         "OR "
@@ -48,11 +60,13 @@ std::optional<ServerView> ask_server(const Server& server, const std::string& to
         const auto row = session.row(
             fmt::format(
                 "SELECT current_setting('synchronous_standby_names'), {}, {}, (SELECT min(s) "
-                "FROM pg_db_role_setting, unnest(setconfig) s WHERE s ~* "
-                "'^synchronous_commit=(of|f|n|0|local|remote_write)')",
+                "FROM pg_db_role_setting, unnest(setconfig) s WHERE setrole = 0 AND s ~* "
+                "'^synchronous_commit=(of|f|n|0|local|remote_write)'), (SELECT min(slot_name) FROM "
+                "pg_replication_slots WHERE NOT active AND restart_lsn IS NOT NULL AND "
+                "pg_is_in_recovery())",
                 token.empty() ? kIsReceiving : "false", may_be_empty ? objects : "true"),
-            4);
-        ServerView view{row[0], row[1] == "t", row[2] == "t", row[3]};
+            5);
+        ServerView view{row[0], row[1] == "t", row[2] == "t", row[3], row[4]};
         // After a lost connection the primary may still have the old sender beside the new one.
         if (!token.empty())
             view.replicas = session.ask(fmt::format(
@@ -61,8 +75,8 @@ std::optional<ServerView> ask_server(const Server& server, const std::string& to
                 "flush_lsn IS NOT NULL GROUP BY 1 ORDER BY 1",
                 stream_role_of(token)));
         return view;
-    } catch (const Failure&) {
-        return std::nullopt;  // the server is hung, full or just stopping
+    } catch (const Failure& trouble) {
+        return failure(trouble.what());  // the server is hung, full or just stopping
     }
 }
 
@@ -92,9 +106,14 @@ Words problems_of(const Instance& instance, const std::optional<ServerView>& vie
                             name, value));
     if (view && !view->weak_setting.empty())
         problems.push_back(
-            fmt::format("a role or a database has {}, so a takeover can lose its "
+            fmt::format("a database has {}, so a takeover can lose its "
                         "commits: \\drds in psql shows which",
                         view->weak_setting));
+    if (view && !view->idle_slot.empty())
+        problems.push_back(fmt::format(
+            "the replication slot {} has stayed on the replica, and keeps WAL until the "
+            "disk is full: drop it with pg_drop_replication_slot",
+            view->idle_slot));
     if (!names_in(instance.data / "pg_tblspc").empty())
         problems.emplace_back(
             "the database has a tablespace, so the driver cannot make a new copy");
@@ -147,9 +166,14 @@ std::string status_text(const Instance& instance, const std::string& problem) {
     const bool is_good = data == Data::kGood && control;
     const bool may_be_empty = is_good && !has_user_files(instance);
     // A server that is not open would log each attempt to connect.
-    const auto view = is_good && running && running->phase == Phase::kOpen
-                          ? ask_server(server, note ? note->token : "", may_be_empty)
-                          : std::nullopt;
+    std::optional<ServerView> view;
+    std::string silence;
+    if (is_good && running && running->phase == Phase::kOpen) {
+        if (auto answer = ask_server(server, note ? note->token : "", may_be_empty))
+            view = std::move(*answer);
+        else
+            silence = "the server runs, but does not answer: " + answer.error().text;
+    }
     auto text = role_lines(instance, server, note, view);
     if (is_good)
         text += fmt::format("data=good\nlineage={}\n", control->lineage);
@@ -159,6 +183,7 @@ std::string status_text(const Instance& instance, const std::string& problem) {
         text += "empty=yes\n";
     text += progress_line(instance);
     auto problems = problems_of(instance, view);
+    if (!silence.empty()) problems.insert(problems.begin(), silence);
     if (!problem.empty()) problems.insert(problems.begin(), problem);
     if (!problems.empty())
         text += fmt::format("problem={}\n",

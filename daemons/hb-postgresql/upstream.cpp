@@ -58,7 +58,7 @@ Connection Upstream::connect(const Settings& more) const {
         if (reason.contains("password authentication failed"))
             fail(
                 "{} refuses the password of the role {}: the nodes need the same signing key in "
-                "authkeys",
+                "authkeys; if the role was altered, 'hactl key rotate' sets its password again",
                 peer, kPeerRole);
         if (reason.contains("pg_hba.conf")) fail("{} has not been promoted by the suite", peer);
         throw;
@@ -67,6 +67,7 @@ Connection Upstream::connect(const Settings& more) const {
 
 Upstream::Upstream(const Instance& instance, std::string host)
     : host_(std::move(host)),
+      local_wal_(instance.data / "pg_wal"),
       parameters_(peer_parameters(instance, host_)),
       replication_(connect({{"replication", "true"}})),
       version_(replication_->major_version()) {
@@ -109,8 +110,19 @@ void Upstream::require_can_serve(const History& copy, Lsn copy_end) {
         case Relation::kContained:
             break;
     }
+    const Lsn segment = segment_bytes(primary);
+    // The standby would ask for the rest of that record, which the new timeline does not have.
+    if (const auto timeline = copy.back().number;
+        timeline_at(history_, copy_end) != timeline &&
+        leaves_segment(read_text(local_wal_ / wal_file_name(timeline, copy_end, segment),
+                                 segment - kWalPageBytes)
+                           .value_or(""),
+                       copy_end, segment))
+        throw Failure(
+            fmt::format("this copy ends in a part of a record that {} lacks ({})", host_, where),
+            Exit::kNeedsRejoin);
     // A standby asks for the whole segment in which its WAL ends.
-    const Lsn start = copy_end - (copy_end % segment_bytes(primary));
+    const Lsn start = copy_end - (copy_end % segment);
     if (start < *end &&
         !primary.streams(fmt::format("START_REPLICATION {} TIMELINE {}", lsn_text(start),
                                      timeline_at(history_, copy_end))))

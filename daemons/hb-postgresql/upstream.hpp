@@ -33,6 +33,7 @@ class Upstream {
     [[nodiscard]] Connection connect(const Settings& more) const;
 
     std::string host_;
+    Path local_wal_;
     Settings parameters_;
     // A primary whose clients all wait for this replica has no room for an ordinary connection.
     std::optional<Connection> replication_;

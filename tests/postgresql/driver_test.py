@@ -273,12 +273,29 @@ def clean_stop_behind_a_cut_ends():
 
 
 @case
+def a_copy_that_was_used_without_the_suite_is_kept():
+    pair()
+    a.do('demote', 'clean')
+    a.sh(f'sed -i /settings.conf/d {a.data}/postgresql.conf; rm {a.data}/standby.signal', as_postgres=True)
+    start_by_hand(a)
+    a.sql('insert into t values (2)')
+    a.do('stop')
+    b.do('promote', 't2', 'none')
+    a.refuses('follow', b.address, 'a_t2', code=20)
+    has(a.refuses('rejoin', b.address), 'was used without the suite')
+    same(a.sql(ROWS), '1 2')
+    add(b, a, 'a_t2', ['full'])
+    same(a.sql(ROWS), '1')
+
+
+@case
 def limits_may_be_raised_and_lowered():
     """A hot standby needs the max_connections of its primary, and every start is that of a standby."""
     pair()
     for token, limit in ('t2', 30), ('t3', 15):
         append(a.file('postgresql.conf'), f'max_connections = {limit}\n')
         a.do('demote', 'clean')
+        a.do('follow')
         a.do('promote', token, f'b_{token}')
         same(a.sql('show max_connections'), str(limit))
         b.do('follow', a.address, f'b_{token}')

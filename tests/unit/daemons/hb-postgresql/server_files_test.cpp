@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <bit>
+#include <cstring>
 
 #include "common/base/text.hpp"
 
@@ -58,6 +59,23 @@ TEST(PostgresqlFiles, ThePidFileGrowsWhileTheServerStarts) {
     EXPECT_EQ(open->socket_directory, "/tmp");
     for (const auto& text : {std::string(), std::string("42"), "-" + start, "x" + start})
         EXPECT_FALSE(parse_pid_file(text)) << text;
+}
+
+TEST(PostgresqlFiles, ARecordThatLeavesItsSegmentIsFound) {
+    constexpr Lsn kSegment = 1U << 20U;
+    constexpr Lsn kLastPage = 0x1'0230'0000 - kWalPageBytes;
+    EXPECT_EQ(wal_file_name(2, kLastPage, kSegment), "000000020000000100000022");
+    const auto page = [](Lsn address, std::uint32_t length_at_800) {
+        std::string bytes(kWalPageBytes, '\0');
+        std::memcpy(&bytes[8], &address, sizeof address);
+        std::memcpy(&bytes[800], &length_at_800, sizeof length_at_800);
+        return bytes;
+    };
+    EXPECT_TRUE(leaves_segment(page(kLastPage, 0), kLastPage - 40, kSegment));
+    EXPECT_FALSE(leaves_segment(page(kLastPage - kSegment, 0), kLastPage - 40, kSegment));
+    EXPECT_TRUE(leaves_segment(page(kLastPage, 7400), kLastPage + 800, kSegment));
+    EXPECT_FALSE(leaves_segment(page(kLastPage, 7392), kLastPage + 800, kSegment));
+    EXPECT_FALSE(leaves_segment("", kLastPage - 40, kSegment));
 }
 
 }  // namespace

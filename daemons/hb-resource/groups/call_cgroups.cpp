@@ -16,6 +16,7 @@ namespace {
 
 // Names that are taken are of a predecessor: services that it had not moved yet.
 constexpr int kMostTries = 1000;
+constexpr int kMostMoves = 10;
 
 }  // namespace
 
@@ -48,20 +49,26 @@ CallCgroups::Place CallCgroups::make() {
     return {};
 }
 
+// A process that is just exiting can be neither moved nor left behind, so it gets more chances.
 void CallCgroups::settle(const Place& place, std::string_view group) {
-    if (!place.cgroup) return;
-    const std::string path = runtime::group_cgroup(tree_, group);
-    if (!place.cgroup->is_empty()) {
-        auto own = runtime::Cgroup::make(path);
-        if (!own) own = runtime::Cgroup::open(path);
+    if (place.cgroup) unsettled_.push_back({place.cgroup, runtime::group_cgroup(tree_, group)});
+    std::erase_if(unsettled_, [this](Unsettled& call) {
+        const bool is_moved = move_to_group(call);
+        if (!is_moved && ++call.tries < kMostMoves) return false;
         // If it cannot be moved it stays where it is: a finished call is not killed.
-        if (!own)
-            complain(own.error().text);
-        else if (!place.cgroup->move_all(**own))
-            complain(fmt::format("{}: not all of it can be moved", place.cgroup->path()));
-    }
-    place.cgroup->remove();
-    ::rmdir(path.c_str());  // refused while a service lives in it
+        if (!is_moved) complain(fmt::format("{}: not all of it can be moved", call.from->path()));
+        call.from->remove();
+        ::rmdir(call.to.c_str());  // refused while a service lives in it
+        return true;
+    });
+}
+
+bool CallCgroups::move_to_group(const Unsettled& call) {
+    if (call.from->is_empty()) return true;
+    auto own = runtime::Cgroup::make(call.to);
+    if (!own) own = runtime::Cgroup::open(call.to);
+    if (!own) complain(own.error().text);
+    return own && call.from->move_all(**own);
 }
 
 }  // namespace hb::resource

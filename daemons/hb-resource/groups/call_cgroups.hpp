@@ -10,6 +10,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "common/base/event.hpp"
 #include "common/runtime/cgroup.hpp"
@@ -31,10 +32,18 @@ class CallCgroups {
     void settle(const Place& place, std::string_view group);
 
   private:
+    struct Unsettled {
+        std::shared_ptr<runtime::Cgroup> from;
+        std::string to;
+        int tries = 0;
+    };
+
+    [[nodiscard]] bool move_to_group(const Unsettled& call);
     void complain(const std::string& problem);
 
     std::string tree_;
     OnEvent on_event_;
+    std::vector<Unsettled> unsettled_;
     std::uint32_t last_ = 0;
     bool has_complained_ = false;
 };

@@ -1,6 +1,7 @@
 common_sources += files('hb-comm/probes/ping_packet.cpp')  # it is fuzzed
 common_sources += files('hb-master/file_rules.cpp')  # so is this
 common_sources += files('hb-health/process_name.cpp')  # and this
+common_sources += files('hb-master/data_file.cpp', 'hb-resource/data/driver.cpp')  # and these
 
 # What decides, and the shells around it: no socket, no clock, no libevent. The simulator links it.
 core_sources += files(
@@ -15,7 +16,7 @@ core_sources += files(
   'hb-comm/probes/address_watch.cpp', 'hb-comm/probes/ignored_answers.cpp',
   'hb-comm/probes/ndp_seen.cpp', 'hb-comm/probes/ping_watch.cpp',
   'hb-membership/control_desk.cpp', 'hb-membership/control_server.cpp', 'hb-membership/edge.cpp',
-  'hb-membership/files_agreement.cpp',
+  'hb-membership/data_ledger.cpp', 'hb-membership/record_steps.cpp', 'hb-membership/files_agreement.cpp',
   'hb-membership/facts.cpp', 'hb-membership/group_history.cpp', 'hb-membership/group_news.cpp',
   'hb-membership/ipfail_news.cpp', 'hb-membership/judging.cpp', 'hb-membership/leaving.cpp',
   'hb-membership/membership_core.cpp', 'hb-membership/membership_daemon.cpp',
@@ -28,6 +29,9 @@ core_sources += files(
   'hb-resource/addresses/address_words.cpp', 'hb-resource/addresses/announce_schedule.cpp',
   'hb-resource/addresses/announce_rounds.cpp',
   'hb-resource/addresses/findif.cpp',
+  'hb-resource/data/admin_steps.cpp', 'hb-resource/data/data_set.cpp', 'hb-resource/data/local_copy.cpp', 'hb-resource/data/primary_side.cpp',
+  'hb-resource/data/record_wishes.cpp', 'hb-resource/data/replica_side.cpp',
+  'hb-resource/ownership/replicas.cpp',
   'hb-resource/groups/call_pacer.cpp', 'hb-resource/groups/copy_watch.cpp',
   'hb-resource/groups/group_agents.cpp',
   'hb-resource/groups/group_monitor.cpp', 'hb-resource/groups/group_runner.cpp',
@@ -101,6 +105,7 @@ daemon_sources += files(
   'hb-resource/groups/script_agent.cpp', 'hb-resource/groups/started_here.cpp',
   'hb-resource/groups/routing_watch.cpp', 'hb-resource/groups/unit_agent.cpp',
   'hb-resource/groups/restarts_file.cpp',
+  'hb-resource/data/driver_runner.cpp', 'hb-resource/data/own_address.cpp', 'hb-resource/kinds/replicated.cpp',
   'hb-resource/kinds/address.cpp', 'hb-resource/kinds/file_system.cpp',
   'hb-resource/kinds/host_services.cpp', 'hb-resource/kinds/resource_kind.cpp',
   'hb-resource/kinds/route.cpp', 'hb-resource/kinds/service.cpp', 'hb-resource/kinds/source.cpp',
@@ -117,7 +122,7 @@ daemon_sources += files(
   'hb-web/incident_writer.cpp', 'hb-web/metrics.cpp', 'hb-web/page.cpp', 'hb-web/web_server.cpp',
   'hb-master/call_record.cpp', 'hb-master/clients.cpp', 'hb-master/needed_capabilities.cpp',
   'hb-master/daemon_process.cpp', 'hb-master/host_files.cpp',
-  'hb-master/host_disk.cpp', 'hb-master/history_store.cpp',
+  'hb-master/host_disk.cpp', 'hb-master/history_store.cpp', 'hb-master/data_store.cpp',
   'hb-master/generation_store.cpp', 'hb-master/log_control.cpp', 'hb-master/log_files.cpp',
   'hb-master/main.cpp', 'hb-master/master_daemon.cpp',
   'hb-master/host_settings.cpp', 'hb-master/run_lock.cpp', 'hb-master/serial_device.cpp',

@@ -46,8 +46,10 @@ enum class CauseKind : std::uint8_t {
     kAsking,
     kUndecided,
     kMaintenance,
+    // The coordinator has decided so (D2).
+    kOwnerLacksData,
 };
-HB_VALUES(CauseKind, kUnknown, kMaintenance)
+HB_VALUES(CauseKind, kUnknown, kOwnerLacksData)
 
 struct Cause {
     CauseKind kind{};

@@ -17,6 +17,7 @@
 
 #include "common/base/cause.hpp"
 #include "common/base/cluster_files.hpp"
+#include "common/base/data_record.hpp"
 #include "common/base/fields.hpp"
 #include "common/base/group_map.hpp"
 #include "common/base/ids.hpp"
@@ -107,10 +108,13 @@ struct ViewTopic {
     FilesNumber files;    // in force here
     Release release;
     std::optional<bool> hears_witness = {};  // in time (Q12); none: it has none, or runs 0.1.0
+    DataEntries data = {};                   // on disk here (D1)
+    bool writes_data = false;                // other entries are on their way to the disk
     HB_FIELDS(ViewTopic, HB_F(incarnation), HB_F(follows), HB_F(accepted), HB_F(installed),
               HB_F(deadtime, Deadtime{}), HB_F(status), HB_F(config, Spread{}),
               HB_F(witness, Spread{}), HB_F(files, OrNone{}), HB_F(release, Spread{}),
-              HB_F(hears_witness, YesOrNo{}))
+              HB_F(hears_witness, YesOrNo{}), HB_F(data, Most{limits::kDataSets}),
+              HB_F(writes_data))
 };
 inline std::string_view fault(const ViewTopic& topic) {
     return topic.installed && !topic.accepted ? "installed: without a view" : "";
@@ -190,6 +194,7 @@ struct GroupReport {
     TroubleKind trouble_kind{};
     std::string last_failure;  // of a start here, until one succeeds or an admin cleans up
     bool no_arp = false;       // it has addresses, and no peer can ask the network for any of them
+    std::string no_data;       // why the node's copy of the group's data cannot become primary
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(start_failed), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -197,7 +202,8 @@ struct GroupReport {
               HB_F(keepers, Most{limits::kNodes}, Given{}), HB_F(no_carrier), HB_F(port_silent),
               HB_F(transition, OrNone{}), HB_F(ill, Shared{}), HB_F(unchecked),
               HB_F(gate_rule, Shared{}), HB_F(resources, Most{limits::kResourcesPerGroup}),
-              HB_F(trouble_kind, OrUnknown{}), HB_F(last_failure, Shared{}), HB_F(no_arp))
+              HB_F(trouble_kind, OrUnknown{}), HB_F(last_failure, Shared{}), HB_F(no_arp),
+              HB_F(no_data, Shared{}))
 };
 
 // Topic `report`, by hb-resource.
@@ -220,10 +226,11 @@ struct Report {
     bool is_removing = false;      // what a reload took out is being stopped, or has failed to stop
     std::string leftover;          // which of that has failed to stop or is left alone, for people
     bool no_ping_answers = false;  // so this node would take nothing over (G7)
+    std::vector<DataReport> data;
     HB_FIELDS(Report, HB_F(incarnation), HB_F(view), HB_F(standby), HB_F(leaving), HB_F(isolated),
               HB_F(thaws), HB_F(quorum_ignored), HB_F(fence_trouble, Shared{}), HB_F(haresources),
               HB_F(macs, Most{limits::kMacs}), HB_F(is_removing), HB_F(leftover, Shared{}),
-              HB_F(no_ping_answers),
+              HB_F(no_ping_answers), HB_F(data, Most{limits::kDataSets}),
               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 

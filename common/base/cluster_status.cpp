@@ -85,6 +85,8 @@ class Story {
                     word.report->reason.empty() ? "its start failed" : word.report->reason;
             if (!word.report->last_failure.empty())
                 summary.failed_before[word.node->node] = word.report->last_failure;
+            if (!word.report->no_data.empty())
+                summary.no_data[word.node->node] = word.report->no_data;
             if (word.report->unchecked) summary.unchecked.push_back(word.node->node);
             if (!word.report->trouble.empty())
                 summary.troubles.push_back(
@@ -338,6 +340,8 @@ class Story {
             summary.reason = "not all members have accepted the new view yet";
         } else if (has_table_) {
             summary.reason = fmt::format("the table of {} has no row for it", author_->name);
+            for (const auto& [id, why] : summary.no_data)
+                remark(summary, fmt::format("{} cannot have it: {}", name(id), why));
         } else {
             summary.reason = "no table for the present view yet" + waiting_for_reports();
         }
@@ -442,7 +446,7 @@ std::vector<NodeId> nodes_named_by(const GroupSummary& g) {
     for (const std::optional<NodeId>& node : {g.owner, g.cause.node, g.decided_by})
         if (node) all.push_back(*node);
     if (!g.by_node.empty()) all.push_back(g.by_node.rbegin()->first);
-    for (const auto* texts : {&g.cannot_run, &g.ill, &g.cut_off, &g.failed_before})
+    for (const auto* texts : {&g.cannot_run, &g.ill, &g.cut_off, &g.failed_before, &g.no_data})
         if (!texts->empty()) all.push_back(texts->rbegin()->first);
     for (const GroupTroubleOn& trouble : g.troubles)
         all.push_back(trouble.node);
@@ -450,6 +454,26 @@ std::vector<NodeId> nodes_named_by(const GroupSummary& g) {
 }
 
 }  // namespace
+
+const CopySummary* DataSummary::primary() const {
+    const auto found = std::ranges::find_if(copies, [this](const CopySummary& copy) {
+        return copy.report && copy.report->role == DataRole::kPrimary &&
+               !copy.report->token.empty() && is_in_sync(copy);
+    });
+    return found == copies.end() ? nullptr : &*found;
+}
+
+bool DataSummary::is_in_sync(const CopySummary& copy) const {
+    const DataMember* const named = record.find(copy.node);
+    return named != nullptr && (!copy.report || copy.report->entry.copy == named->copy ||
+                                copy.report->state == CopyState::kUnknown);
+}
+
+std::optional<std::uint64_t> DataSummary::lag_of(const CopySummary& copy) const {
+    const CopySummary* const source = primary();
+    if (source == nullptr || !source->report->lags.contains(copy.node)) return std::nullopt;
+    return source->report->lags.at(copy.node);
+}
 
 bool is_served(const GroupSummary& group) {
     if (group.state != GroupState::kRunning || !group.owner || group.unreachable) return false;
@@ -467,6 +491,10 @@ std::string_view fault(const ClusterStatus& status) {
     for (const GroupSummary& g : status.groups)
         if (std::ranges::any_of(nodes_named_by(g), is_stranger))
             return "group: of a node that is not among the nodes";
+    for (const DataSummary& data : status.data)
+        if (std::ranges::any_of(data.record.set, is_stranger, &DataMember::node) ||
+            std::ranges::any_of(data.copies, is_stranger, &CopySummary::node))
+            return "data: of a node that is not among the nodes";
     if (status.view && is_stranger(status.view->coordinator))
         return "coordinator: not among the nodes";
     if (status.quorum && (status.quorum->present > known || status.quorum->needed > known))

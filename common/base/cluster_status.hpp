@@ -123,6 +123,7 @@ struct GroupSummary {
     std::map<NodeId, std::string> failed_before =
         {};                              // nodes that may try again, and why it failed
     std::vector<NodeId> unchecked = {};  // nodes where a health check of it has no result yet
+    std::map<NodeId, std::string> no_data = {};  // nodes whose copy cannot become primary, and why
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     HB_FIELDS(GroupSummary, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(preferred), HB_F(owner),
               HB_F(state), HB_F(reason, Sentence{limits::kEventTextBytes}), HB_F(age),
@@ -135,7 +136,7 @@ struct GroupSummary {
               HB_F(decided_by), HB_F(remarks, Sentence{limits::kEventTextBytes}),
               HB_F(troubles, Most{limits::kNodes}),
               HB_F(failed_before, Most{limits::kNodes}, Given{}),
-              HB_F(unchecked, Most{limits::kNodes}))
+              HB_F(unchecked, Most{limits::kNodes}), HB_F(no_data, Most{limits::kNodes}, Given{}))
 };
 
 // Whether clients have the service of the group now. Status, page, metrics and messages go by this.
@@ -170,6 +171,36 @@ struct WitnessSummary {
               HB_F(cannot_write))
 };
 
+// The means by which a replica may replace a primary that is gone (D5).
+enum class DataFailover : std::uint8_t { kUnknown, kByAdmin, kRisky, kVote, kFencing, kThirdNode };
+HB_VALUES(DataFailover, kUnknown, kThirdNode)
+
+struct CopySummary {
+    NodeId node{};
+    std::optional<DataReport> report;  // none: the node is not heard, or has not reported
+    HB_FIELDS(CopySummary, HB_F(node), HB_F(report))
+};
+
+// One set of replicated data.
+struct DataSummary {
+    DataName name;
+    GroupName group;
+    DataRecord record;                // the newest that any node has reported
+    std::vector<CopySummary> copies;  // by rank
+    DataFailover failover{};
+    bool needs_two = false;  // copies=2
+
+    // Returns null unless a node that is heard runs the primary.
+    [[nodiscard]] const CopySummary* primary() const;
+    // Is this copy in the in-sync set?
+    [[nodiscard]] bool is_in_sync(const CopySummary& copy) const;
+    // Returns nothing unless the copy is connected to the primary.
+    [[nodiscard]] std::optional<std::uint64_t> lag_of(const CopySummary& copy) const;
+    HB_FIELDS(DataSummary, HB_F(name, Name{limits::kGroupNameBytes}),
+              HB_F(group, Name{limits::kGroupNameBytes}), HB_F(record),
+              HB_F(copies, Most{limits::kNodes}), HB_F(failover, OrUnknown{}), HB_F(needs_two))
+};
+
 struct ClusterStatus {
     NodeId self{};
     std::vector<NodeSummary> nodes;    // by rank
@@ -184,10 +215,12 @@ struct ClusterStatus {
     // (common/status/passing.hpp). The daemons of 0.1.0 do not know of those.
     std::vector<std::uint64_t> passing = {};
     bool knows_passing = false;
+    std::vector<DataSummary> data = {};  // in the order of haresources
     HB_FIELDS(ClusterStatus, HB_F(self), HB_F(nodes, Most{limits::kNodes}),
               HB_F(groups, Most{limits::kGroups}), HB_F(view), HB_F(installed),
               HB_F(pings, Most{limits::kPingNodes}), HB_F(quorum), HB_F(witness), HB_F(is_removing),
-              HB_F(passing, Most{limits::kPassingProblems}), HB_F(knows_passing))
+              HB_F(passing, Most{limits::kPassingProblems}), HB_F(knows_passing),
+              HB_F(data, Most{limits::kDataSets}))
 };
 // All that it names is among its nodes.
 [[nodiscard]] std::string_view fault(const ClusterStatus& status);

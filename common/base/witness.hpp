@@ -33,6 +33,11 @@ struct WitnessWord {
 };
 inline constexpr WitnessWord kFirstWitnessWord{3};  // `without 0`
 
+// Q5: only the vote takes a node from `with` to `without` in one step.
+[[nodiscard]] inline bool is_vote(WitnessWord before, WitnessWord after) {
+    return before.step() == WitnessWord::Step::kWith && after.number == before.number + 2;
+}
+
 // Q12: why a witness that answers may be of no use when it is needed.
 enum class WitnessDoubt : std::uint8_t {
     kNone = 1,

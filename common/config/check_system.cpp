@@ -20,6 +20,7 @@
 #include "common/config/built_in.hpp"
 #include "common/config/check_messages.hpp"
 #include "common/config/command_words.hpp"
+#include "common/config/data_spec.hpp"
 #include "common/config/fence_types.hpp"
 #include "common/config/interpreter.hpp"
 #include "common/config/lexer.hpp"
@@ -194,10 +195,39 @@ std::string su_warning(const std::string& script) {
         script);
 }
 
+void check_driver(const Resource& resource, const Settings& settings,
+                  const AgentDirectories& directories, Diagnostics& diagnostics) {
+    const Result<DataSpec> spec = parse_data_spec(resource, settings);
+    if (!spec) return;  // the parser has said why
+    const std::string path = driver_path(spec->driver, directories);
+    if (!is_executable_file(path))
+        diagnostics.error(resource.position,
+                          fmt::format("the driver '{}' is not there: {} is no program; only '{}' "
+                                      "is built in",
+                                      spec->driver, path, kPostgresqlDriver));
+    const auto warn = [&](const std::string& text) {
+        diagnostics.warning(resource.position, text);
+    };
+    if (!spec->link.empty() && ::if_nametoindex(spec->link.c_str()) == 0)
+        warn(fmt::format("link={}: this host has no such interface", spec->link));
+    if (spec->driver != kPostgresqlDriver) return;
+    if (!spec->instance.starts_with('/') &&
+        ::access(("/etc/postgresql/" + spec->instance).c_str(), F_OK) != 0)
+        warn(fmt::format("this host has no cluster {}: pg_lsclusters lists those that it has",
+                         spec->instance));
+    if (const auto bindir = spec->options.find("bindir");
+        bindir != spec->options.end() && !is_executable_file(bindir->second + "/postgres"))
+        warn(fmt::format("bindir={}: the program postgres is not there", bindir->second));
+}
+
 void check_agents(const Settings& settings, const AgentDirectories& directories,
                   Diagnostics& diagnostics) {
     for (const Group& group : settings.groups)
         for (const Resource& resource : group.resources) {
+            if (resource.type == kReplicatedType) {
+                check_driver(resource, settings, directories, diagnostics);
+                continue;
+            }
             const Result<FoundAgent> found = find_agent(resource, directories);
             if (!found) {
                 diagnostics.error(resource.position, found.error().text);

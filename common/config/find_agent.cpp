@@ -14,6 +14,7 @@
 
 #include "common/config/address_spec.hpp"
 #include "common/config/built_in.hpp"
+#include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/suggest.hpp"
 
@@ -169,7 +170,7 @@ Result<void> refuse_replication(const FoundAgent& found) {
         if (found.type == "pgsql" && name == "rep_mode" && (value == "async" || value == "sync"))
             return failure(fmt::format(
                 "OCF agent {}:{} with rep_mode={} runs on several nodes and is promoted on one: "
-                "that is not supported, a group runs on one node",
+                "that is not supported; Replicated::postgresql::VERSION/NAME does its work",
                 found.provider, found.type, value));
     return {};
 }
@@ -361,7 +362,17 @@ AgentDirectories agent_directories(const std::string& config_dir) {
     result.ocf_instances = config_dir + "/conf/OCF";
     if (const std::string beside = program_beside_this("hb-agent"); is_executable_file(beside))
         result.hb_agent = beside;
+    result.replication_d = config_dir + "/replication.d";
+    // In a build directory each program is in a folder of its own.
+    for (const char* name : {"hb-postgresql", "../hb-postgresql/hb-postgresql"})
+        if (const std::string beside = program_beside_this(name); is_executable_file(beside))
+            result.hb_postgresql = beside;
     return result;
+}
+
+std::string driver_path(const std::string& driver, const AgentDirectories& directories) {
+    return driver == kPostgresqlDriver ? directories.hb_postgresql
+                                       : directories.replication_d + "/" + driver;
 }
 
 bool has_resource_agents(const AgentDirectories& directories) {

@@ -28,6 +28,8 @@ struct AgentDirectories {
     std::string resource_d = "/etc/ha.d/resource.d";
     std::string init_d = "/etc/init.d";
     std::string rc_d = "/etc/ha.d/rc.d";  // hooks (rc_scripts.hpp)
+    std::string replication_d = "/etc/ha.d/replication.d";
+    std::string hb_postgresql = std::string(kLibexecDir) + "/hb-postgresql";
     std::string ocf_root = "/usr/lib/ocf";
     std::string ocf_instances = "/etc/ha.d/conf/OCF";  // OCF::TYPE::INSTANCE
     std::string hb_agent = std::string(kLibexecDir) + "/hb-agent";
@@ -63,6 +65,10 @@ struct FoundAgent {
 // The error says what was looked for, where, or why what was found cannot be used.
 [[nodiscard]] Result<FoundAgent> find_agent(const Resource& resource,
                                             const AgentDirectories& directories);
+
+// The program of a driver for replicated data (docs/drivers.md). It may not exist.
+[[nodiscard]] std::string driver_path(const std::string& driver,
+                                      const AgentDirectories& directories);
 
 struct UnitFile {
     std::string name;  // "nginx.service"

@@ -12,6 +12,7 @@
 #include "common/config/built_in.hpp"
 #include "common/config/check_health.hpp"
 #include "common/config/check_resources.hpp"
+#include "common/config/data_spec.hpp"
 #include "common/config/encoding.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/look_alikes.hpp"
@@ -174,6 +175,7 @@ void HaresourcesParser::parse(std::string_view text, std::string_view file) {
     }
     check_source_addresses(settings_, diagnostics_);
     check_shared_resources(settings_, diagnostics_);
+    check_data_specs(settings_, diagnostics_);
 }
 
 bool HaresourcesParser::is_cut_off(const LogicalLine& line) {

@@ -13,9 +13,11 @@
 #include "common/base/result.hpp"
 #include "common/base/text.hpp"
 #include "common/config/command_words.hpp"
+#include "common/config/data_spec.hpp"
 #include "common/config/encoding.hpp"
 #include "common/config/fence_types.hpp"
 #include "common/config/lexer.hpp"
+#include "common/config/public_keys.hpp"
 #include "common/config/secrets.hpp"
 #include "common/config/values.hpp"
 
@@ -214,6 +216,16 @@ void warn_of_passwords(const Settings& settings, const std::string& path,
     }
 }
 
+// The password of replication comes from the signing key, and opens the whole database.
+void check_key_of_data(const Loaded& loaded, Diagnostics& diagnostics) {
+    const auto key = loaded.keys.keys.find(loaded.keys.sign_with);
+    if (key == loaded.keys.keys.end() || data_specs(loaded.settings).empty()) return;
+    if (const std::string_view why = why_public(key->second); !why.empty())
+        diagnostics.error({"authkeys", 0, 0},
+                          fmt::format("key {} {}, so strangers could read replicated data: {}",
+                                      key->first, why, kHowToGetAKey));
+}
+
 bool no_errors(const std::vector<Diagnostic>& diagnostics) {
     return std::ranges::find(diagnostics, Severity::kError, &Diagnostic::severity) ==
            diagnostics.end();
@@ -264,6 +276,7 @@ Loaded load_directory(const std::string& dir, std::string_view own_node) {
     ParsedKeys keys = read_keys(dir, result.texts);
     diagnostics.append(keys.diagnostics);
     result.keys = std::move(keys.keys);
+    check_key_of_data(result, diagnostics);
     if (result.settings.witness)
         result.keys.witness =
             read_witness_key(dir, result.settings.witness->position, result.texts, diagnostics);

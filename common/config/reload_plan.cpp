@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "common/config/canonical_text.hpp"
+#include "common/config/data_spec.hpp"
 #include "common/config/regroup.hpp"
 
 namespace hb::config {
@@ -36,6 +37,7 @@ class Planner {
         secrets("health", running_.settings.health, fresh_.settings.health);
         secrets("notify", running_.settings.notify, fresh_.settings.notify);
         groups();
+        data();
         keys();
         return std::move(found_);
     }
@@ -206,6 +208,23 @@ class Planner {
                     "{} was in group {}, and may run there on another node: take it out, reload on "
                     "all nodes, put it in here, and reload on all nodes again",
                     moved->word, moved->from);
+        }
+    }
+
+    // The old group would demote the copy that the new one has just promoted.
+    void data() {
+        const std::vector<DataSpec> before = data_specs(running_.settings);
+        for (DataSpec spec : data_specs(fresh_.settings)) {
+            const auto old = std::ranges::find(before, spec.name, &DataSpec::name);
+            if (old == before.end()) continue;
+            spec.times = old->times;
+            if (spec == *old) continue;
+            found_.push_back({.at = "haresources",
+                              .what = fmt::format("data {}", spec.name),
+                              .before = fmt::format("in group {}", old->group),
+                              .after = "with other options, or in another group",
+                              .refused = "replicated data keeps its options and its group while "
+                                         "the suite runs"});
         }
     }
 

@@ -99,9 +99,22 @@ class GroupSearch {
         const bool lacks_vote = status_.witness &&
                                 status_.witness->word.step() != WitnessWord::Step::kWithout &&
                                 !std::ranges::all_of(status_.nodes, &NodeSummary::in_view);
+        const bool has_data =
+            std::ranges::count(status_.data, group_.name, &DataSummary::group) > 0;
+        if (lacks_vote && has_data && group_.cause.kind == CauseKind::kWaits)
+            return fmt::format(
+                "bring the other node back, which may have newer data; if it is lost: 'hactl "
+                "quorum ignore', then 'hactl data force {}'",
+                shown_);
         if (lacks_vote && group_.cause.kind == CauseKind::kWaits)
             return fmt::format(
                 "hactl why {}; 'hactl quorum ignore' only if you know that the other node is off",
+                shown_);
+        if (group_.blocked_by == kDataRule ||
+            (!group_.no_data.empty() && group_.no_data.size() == group_.by_node.size()))
+            return fmt::format(
+                "bring the node with the newest data back; if it is lost, 'hactl data force {}' on "
+                "the node with the best copy says what is at stake",
                 shown_);
         return "hactl why " + shown_;
     }
@@ -233,6 +246,7 @@ class GroupSearch {
             case Obstacle::kLeaving:
             case Obstacle::kIsolated:
             case Obstacle::kNoPing:
+            case Obstacle::kNoData:  // a finding on the data
                 return;
             case Obstacle::kStartFailed:
                 return could_not_start(node);

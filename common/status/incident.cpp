@@ -94,7 +94,7 @@ bool is_incident(const Event& event) {
     static const std::set<std::string_view> kStory = {
         "group-runs",   "group-runs-there", "group-failed", "node-dead",
         "node-restart", "link-dead",        "link-up",      "after-partition",
-        "witness-lost", "view-accepted",    "unwatched",
+        "witness-lost", "view-accepted",    "unwatched",    "data-record",
     };
     return event.level >= Level::kWarn || kStory.contains(event.id);
 }

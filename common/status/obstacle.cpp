@@ -17,6 +17,7 @@ Obstacle obstacle(const ClusterStatus& status, const GroupSummary& group, NodeId
         return Obstacle::kStartFailed;
     if (group.ill.contains(node)) return Obstacle::kIll;
     if (group.cut_off.contains(node)) return Obstacle::kNoCarrier;
+    if (group.no_data.contains(node)) return Obstacle::kNoData;
     if (std::ranges::count(group.unchecked, node) > 0) return Obstacle::kUnchecked;
     const auto state = group.by_node.find(node);
     const bool is_ready = state != group.by_node.end() && state->second == GroupState::kStopped;
@@ -34,6 +35,7 @@ const char* to_string(Obstacle obstacle) {
                               {kStartFailed, "could not start it"},
                               {kIll, "has a failing health check"},
                               {kNoCarrier, "has no carrier for it"},
+                              {kNoData, "has no copy of the data that is in sync"},
                               {kUnchecked, "has no result of its health check"},
                               {kNotReported, "has not said that it is ready for it"}});
 }

@@ -6,6 +6,7 @@
 #include <algorithm>
 
 #include "common/base/text.hpp"
+#include "common/status/data_problems.hpp"
 #include "common/status/group_problems.hpp"
 #include "common/status/node_problems.hpp"
 #include "common/status/passing.hpp"
@@ -23,6 +24,8 @@ class Search {
         look_at_view();
         for (const GroupSummary& group : status_.groups)
             add_group_problems(status_, group, found_);
+        for (const DataSummary& data : status_.data)
+            add_data_problems(status_, data, found_);
         look_at_maintenance();
         for (std::size_t r = 0; r < status_.nodes.size(); ++r)
             add_node_problems(status_, node_id(r), found_);

@@ -32,6 +32,7 @@ std::string absolute_directory(const std::string& given) {
 // What to put on disk, and end.
 struct Kept {
     bool generations = false;
+    bool data = false;
     bool history = false;
     bool witness_address = false;
     bool files = false;
@@ -61,6 +62,7 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             {"no-realtime", "no real-time priority, no locked memory", &no_realtime},
             // Only for hb-master itself.
             {"keep-generations", "", &keep.generations},
+            {"keep-data", "", &keep.data},
             {"keep-history", "", &keep.history},
             {"keep-witness-address", "", &keep.witness_address},
             {"keep-files", "", &keep.files},
@@ -123,6 +125,11 @@ int keep_witness_address(const Options& options) {
         write_witness_address(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
 }
 
+int keep_data(const Options& options) {
+    return ended(
+        write_data_file(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
+}
+
 int keep_history(const Options& options) {
     return ended(write_history(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
 }
@@ -138,6 +145,7 @@ int hb::master_main(int argc, char** argv) {
         if (const auto end = master::parse(argc, argv, options, keep)) return *end;
         if (keep.generations) return master::keep_generations(options);
         if (keep.witness_address) return master::keep_witness_address(options);
+        if (keep.data) return master::keep_data(options);
         if (keep.history) return master::keep_history(options);
         if (keep.files || keep.trial_of_files)
             return master::keep_files(options, keep.trial_of_files);

@@ -9,6 +9,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <utility>
 
@@ -65,6 +66,7 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
     if (::prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0)
         suite_.log.log(Level::kWarn, "no-subreaper",
                        "cannot adopt what agents leave behind, ignoring");
+    suite_.data.when_kept([this](const ipc::DataFile& file) noexcept { is_kept(file); });
     logs_.look_at_files();
     open_control_socket();
 }
@@ -362,6 +364,7 @@ void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
                    [&](const ipc::RememberGeneration& m) { remember(m); },
                    [&](const ipc::RememberPing& m) { remember(m); },
                    [&](const ipc::RememberWitness& m) { remember(m); },
+                   [&](const ipc::RememberData& m) { remember(m); },
                    [&](const ipc::RememberWitnessAddress& m) {
                        if (const auto& witness = settings_for(from).settings.witness)
                            suite_.witness_address.remember(witness->host, m.address);
@@ -430,10 +433,25 @@ void MasterDaemon::remember(const ipc::RememberWitness& news) {
     keeper_.keep(to_text(suite_.prepared.store.generations()));
 }
 
+// A word that an earlier hb-membership has asked for may still be on its way into `generations`,
+// which must never be ahead of this file.
+void MasterDaemon::remember(const ipc::RememberData& news) {
+    const WitnessWord asked = witness_word(suite_.prepared.store.generations());
+    suite_.data.remember({news.file.entries, std::max(news.file.word, asked)});
+}
+
+// `generations` repeats the word, because an earlier release looks for it there.
+void MasterDaemon::is_kept(const ipc::DataFile& file) noexcept {
+    suite_.witness_kept = std::max(suite_.witness_kept, file.word);
+    send(Program::kMembership, ipc::DataKept{file});
+    if (file.word.number != 0 && suite_.prepared.store.remember_witness(file.word))
+        keeper_.keep(to_text(suite_.prepared.store.generations()));
+}
+
 void MasterDaemon::is_kept(const std::string& text) noexcept {
     const auto generations = parse_generations(text);
     const WitnessWord before = suite_.witness_kept;
-    if (generations) suite_.witness_kept = witness_word(*generations);
+    if (generations) suite_.witness_kept = std::max(before, witness_word(*generations));
     if (suite_.witness_kept != before) tell_of_witness();
 }
 
@@ -474,6 +492,7 @@ void MasterDaemon::reap_orphans() noexcept {
         files_.check();
         troubles_.check();
         suite_.history.check();
+        suite_.data.check();
         suite_.witness_address.check();
         ::waitid(P_PID, static_cast<id_t>(info.si_pid), &info, WEXITED | WNOHANG);
     }

@@ -58,6 +58,8 @@ class MasterDaemon final : private MasterHost {
     void remember(const ipc::RememberGeneration& news);
     void remember(const ipc::RememberPing& news);
     void remember(const ipc::RememberWitness& news);
+    void remember(const ipc::RememberData& news);
+    void is_kept(const ipc::DataFile& file) noexcept;
     void is_kept(const std::string& text) noexcept;
     void is_not_kept(const std::string& why) noexcept;
     void keeps_slowly() noexcept;

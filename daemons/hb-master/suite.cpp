@@ -4,6 +4,8 @@
 #include <utility>
 
 #include "common/config/compare.hpp"
+#include "common/config/data_spec.hpp"
+#include "common/wire/data_password.hpp"
 #include "daemons/hb-master/supervisor.hpp"
 
 namespace hb::master {
@@ -43,7 +45,13 @@ Suite::Suite(Prepared with, log::Logger& to)
               prepared.options.state_dir, prepared.files),
       witness_address(loop, log, find_program(prepared.options.libexec_dir, "hb-master"),
                       prepared.options.state_dir),
-      witness_kept(witness_word(prepared.store.generations())) {
+      data(loop, log,
+           {.program = find_program(prepared.options.libexec_dir, "hb-master"),
+            .state_dir = prepared.options.state_dir,
+            .nodes = prepared.loaded.settings.nodes,
+            .word = witness_word(prepared.store.generations())}),
+      witness_kept(data.first_word()) {
+    if (witness_kept.number != 0) static_cast<void>(prepared.store.remember_witness(witness_kept));
     history.note(prepared.loaded.texts);
 }
 
@@ -70,8 +78,11 @@ ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
     remove_secrets(program, setup.settings);
     if (program == Program::kMembership) {
         setup.files = files_memory();
+        setup.data = data.memory();
         setup.digests = config::digests(loaded.settings);
     }
+    if (program == Program::kResource && !config::data_specs(loaded.settings).empty())
+        setup.data_password = wire::data_password(loaded.keys);
     if (program == Program::kHealth) setup.checks = checks;
     if (program != Program::kComm) return setup;
     if (loaded.settings.witness)

@@ -11,6 +11,7 @@
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/sealed_text.hpp"
 #include "daemons/hb-master/daemon_process.hpp"
+#include "daemons/hb-master/data_store.hpp"
 #include "daemons/hb-master/history_store.hpp"
 #include "daemons/hb-master/start.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"
@@ -42,6 +43,7 @@ struct Suite {
     std::map<Program, std::unique_ptr<DaemonProcess>> daemons;
     HistoryStore history;
     WitnessAddress witness_address;
+    DataStore data;
     wire::SealReader reader;   // of the files that other nodes send
     WitnessWord witness_kept;  // Q2: on disk
     bool is_ready = false;     // all daemons were, once

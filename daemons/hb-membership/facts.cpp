@@ -167,6 +167,19 @@ Event witness_word(WitnessWord word, bool by_vote) {
             {field}};
 }
 
+Event data_record(const DataEntry& entry, const std::vector<std::string>& nodes) {
+    const DataRecord& record = entry.record;
+    std::string set;
+    for (const DataMember& member : record.set)
+        set += fmt::format("{}{}{}", set.empty() ? "" : " and ", nodes.at(rank(member.node)),
+                           record.yielded.contains(member.node) ? " (has yielded)" : "");
+    return {"data-record",
+            record.set.size() == 1 ? Level::kWarn : Level::kInfo,
+            fmt::format("the in-sync set of {} is {}{}, by record {}", entry.name, set,
+                        record.set.size() == 1 ? " alone" : "", record.id.number),
+            {{"HB_DATA", entry.name}}};
+}
+
 Event peer_nonsense(const std::string& node, const std::string& what) {
     return {"peer-nonsense",
             Level::kError,

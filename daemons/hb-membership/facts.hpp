@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <string>
+#include <vector>
 
 #include "common/base/cluster_state.hpp"
 #include "common/base/event.hpp"
@@ -40,6 +41,7 @@ namespace hb::membership::facts {
 [[nodiscard]] Event config_differs(const std::string& node, const ConfigDifference& what);
 [[nodiscard]] Event config_agrees(const std::string& node);
 [[nodiscard]] Event witness_word(WitnessWord word, bool by_vote);
+[[nodiscard]] Event data_record(const DataEntry& entry, const std::vector<std::string>& nodes);
 [[nodiscard]] Event peer_nonsense(const std::string& node, const std::string& what);
 // For listeners only.
 [[nodiscard]] Event program_back(ipc::Program program);

@@ -5,6 +5,7 @@
 
 #include "common/base/assert.hpp"
 #include "common/base/reload_times.hpp"
+#include "daemons/hb-membership/data_ledger.hpp"
 #include "daemons/hb-membership/facts.hpp"
 #include "daemons/hb-membership/judging.hpp"
 #include "daemons/hb-membership/peer.hpp"
@@ -36,6 +37,7 @@ struct MembershipCore::Impl {
           judging(settings, peers, now),
           views(settings, peers),
           witness(settings, peers),
+          ledger(settings, peers),
           files(settings, peers),
           own(settings.incarnation),
           told(peers.size()) {}
@@ -55,6 +57,7 @@ struct MembershipCore::Impl {
     Judging judging;
     Views views;
     Witness witness;
+    DataLedger ledger;
     FilesAgreement files;
     Replication own;
     bool resource_there = false;
@@ -65,6 +68,7 @@ struct MembershipCore::Impl {
     std::optional<ViewId> told_view;
     bool told_installed = false;
     std::optional<ipc::WitnessStanding> told_standing;
+    std::optional<ipc::DataStanding> told_data;
     std::optional<ipc::AskWitness> told_witness;  // by hb-comm
     std::vector<Event> events;                    // of the input at hand
 
@@ -103,6 +107,8 @@ struct MembershipCore::Impl {
     void on(const NewTimings& timings, MonoTime now, Actions& out);
     void on(const ipc::WitnessSeen& seen, MonoTime now, Actions& out);
     void on(const WitnessWordKept& kept, MonoTime now, Actions& out);
+    void on(const ipc::DataWishes& wishes, MonoTime now, Actions& out);
+    void on(const ipc::DataKept& kept, MonoTime now, Actions& out);
     void on(const FilesRequest& request, MonoTime now, Actions& out);
     void on(const ipc::FilesDone& done, MonoTime now, Actions& out);
     void awake(MonoTime now, Actions& out);
@@ -117,6 +123,8 @@ struct MembershipCore::Impl {
     void tell_status(const Peer& p, bool deaf_is_open, Actions& out);
     void tell_views(Actions& out);
     void tell_of_witness(MonoTime now, Actions& out);
+    void write_to_disk(MonoTime now, Actions& out);
+    void tell_of_data(Actions& out);
     void flush(Actions& out);
     [[nodiscard]] bool comes_with_more(const ViewTopic& view) const;
     void settle(MonoTime now, Actions& out);
@@ -215,16 +223,21 @@ void MembershipCore::Impl::settle(MonoTime now, Actions& out) {
     add(of_files, out);
     views_wait = files.takes_files_first(now) && !settings.dropped.f5_first;
     if (judging.listening() && !views_wait) views.settle(now, judged, own_state(), events);
-    if (judging.listening())
-        if (const auto word = witness.step(views.accepted(), judging.listening_since(), now))
-            out.emplace_back(ipc::RememberWitness{*word});
+    write_to_disk(now, out);
     if (judging.local_status() != NodeStatus::kInit) {
-        ViewTopic view{settings.incarnation,      views.says_follows(),
-                       views.accepted(),          views.installed(),
-                       settings.deadtime,         judging.local_status(),
-                       settings.config,           witness.word(),
-                       files.in_force(),          settings.release,
-                       witness.is_heard_in_time()};
+        ViewTopic view{settings.incarnation,
+                       views.says_follows(),
+                       views.accepted(),
+                       views.installed(),
+                       settings.deadtime,
+                       judging.local_status(),
+                       settings.config,
+                       witness.word(),
+                       files.in_force(),
+                       settings.release,
+                       witness.is_heard_in_time(),
+                       ledger.entries(),
+                       ledger.is_writing()};
         const bool may_wait = comes_with_more(view);
         own.publish_view(std::move(view), may_wait);
         own.publish_files(files.topic());
@@ -232,8 +245,47 @@ void MembershipCore::Impl::settle(MonoTime now, Actions& out) {
     say_events(out);
     if (settings.dropped.x1_comm_first) tell_views(out);
     flush(out);
+    tell_of_data(out);
     tell_of_witness(now, out);
     tell_views(out);
+}
+
+// ---- the records of replicated data
+
+// Once there are records, the word about the witness is written with them (D5).
+void MembershipCore::Impl::write_to_disk(MonoTime now, Actions& out) {
+    const Witness::Pace pace = ledger.is_writing() ? Witness::Pace::kNone
+                               : ledger.is_level() ? Witness::Pace::kFree
+                                                   : Witness::Pace::kVoteOnly;
+    std::optional<WitnessWord> word;
+    if (judging.listening())
+        word = witness.step(views.accepted(), judging.listening_since(), pace, now);
+    if (!ledger.is_used() && witness.is_writing()) {
+        if (word) out.emplace_back(ipc::RememberWitness{*word});
+        return;
+    }
+    const bool is_set_aside =
+        !witness.matters() || witness.word().step() == WitnessWord::Step::kWithout;
+    if (auto file = ledger.step({witness.word(), word, is_set_aside}, now))
+        out.emplace_back(ipc::RememberData{std::move(*file)});
+}
+
+void MembershipCore::Impl::tell_of_data(Actions& out) {
+    if (!resource_there) return;
+    const ipc::DataStanding standing = ledger.standing();
+    if (standing.answers != 0 && std::exchange(told_data, standing) != standing)
+        out.emplace_back(standing);
+}
+
+void MembershipCore::Impl::on(const ipc::DataWishes& wishes, MonoTime now, Actions& out) {
+    ledger.take_wishes(wishes);
+    settle(now, out);
+}
+
+void MembershipCore::Impl::on(const ipc::DataKept& kept, MonoTime now, Actions& out) {
+    ledger.kept(kept.file, events);
+    witness.kept(kept.file.word, now, events);
+    settle(now, out);
 }
 
 // ---- the witness
@@ -255,7 +307,9 @@ void MembershipCore::Impl::tell_of_witness(MonoTime now, Actions& out) {
             .alone = views.accepted() && views.accepted()->members.size() == 1,
             .deadtime = longest,
             .is_idle = report != nullptr && std::ranges::all_of(report->groups, is_stopped),
-            .waits = report != nullptr && std::ranges::any_of(report->groups, waits)};
+            .waits =
+                report != nullptr && (std::ranges::any_of(report->groups, waits) ||
+                                      std::ranges::any_of(report->data, &DataReport::asks_yield))};
         if (std::exchange(told_witness, ask) != ask) out.emplace_back(ask);
     }
     const ipc::WitnessStanding standing = witness.standing();
@@ -431,6 +485,8 @@ void MembershipCore::Impl::on(const PeerFrame& frame, MonoTime now, Actions& out
 
 void MembershipCore::Impl::on(const ipc::ResourceHello& hello, MonoTime now, Actions& out) {
     resource_there = false;
+    ledger.take_wishes({});
+    told_data.reset();
     if (hello.report) own.publish_report(*hello.report);
     if (hello.table) own.publish_table(*hello.table);
     settle(now, out);
@@ -465,6 +521,7 @@ void MembershipCore::Impl::on(const ipc::Publish& publish, MonoTime now, Actions
 
 void MembershipCore::Impl::on(const ResourceGone&, MonoTime now, Actions& out) {
     resource_there = false;
+    ledger.take_wishes({});
     own.publish_unknown_states();
     settle(now, out);
 }
@@ -477,6 +534,7 @@ void MembershipCore::Impl::on(const IpfailSays& says, MonoTime now, Actions& out
 
 void MembershipCore::Impl::on(const NewConfig& c, MonoTime now, Actions& out) {
     settings.config = c.config;
+    settings.data_nodes = c.data_nodes;
     for (Peer& p : peers)
         if (p.node != settings.self) compare_config(p);
     settle(now, out);
@@ -539,7 +597,7 @@ MonoTime MembershipCore::next_deadline() const {
     if (!impl_->judging.listening()) return kForever;
     const MonoTime of_views = impl_->views_wait ? kForever : impl_->views.next_deadline();
     return std::min({impl_->judging.next_deadline(), of_views, impl_->witness.next_deadline(),
-                     impl_->files.next_deadline()});
+                     impl_->files.next_deadline(), impl_->ledger.next_deadline()});
 }
 
 WitnessWord MembershipCore::witness_word() const {

@@ -8,6 +8,7 @@
 // decode never gets here.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -40,16 +41,17 @@ struct TestOnlyRulesDropped {
     bool v7_turning = false;  // one view for one failure
     bool t93_behind = false;  // leases overtake views and reports
     bool x1_comm_first = false;
-    bool q2_parting = false;  // from `with` to `without` in one step
-    bool q2_disk = false;     // no word is kept; that of the witness will do
+    bool q2_parting = false;   // from `with` to `without` in one step
+    bool q2_disk = false;      // no word is kept; that of the witness will do
     bool q11_at_once = false;  // after a vote both set the witness aside, as after its loss
     bool q12_in_time = false;  // any answer of the witness will do, and those that one node hears
-    bool q3_level = false;    // steps also while the other node is behind
-    bool f1_seen = false;     // numbers go by what is in force alone
-    bool f2_one = false;      // several offers at once
-    bool f2_life = false;     // an answer to an earlier life is an answer
-    bool f3_all = false;      // files are in force without the word of the other nodes
-    bool f5_first = false;    // a node joins the others with older files
+    bool q3_level = false;     // steps also while the other node is behind
+    bool f1_seen = false;      // numbers go by what is in force alone
+    bool f2_one = false;       // several offers at once
+    bool f2_life = false;      // an answer to an earlier life is an answer
+    bool f3_all = false;       // files are in force without the word of the other nodes
+    bool f5_first = false;     // a node joins the others with older files
+    DataRulesDropped data;
 };
 
 struct MembershipSettings {
@@ -66,10 +68,12 @@ struct MembershipSettings {
     // The first life under this master waits initdead for peers never heard; a respawned one
     // deadtime.
     bool respawned = false;
-    ConfigDigests config{};    // of what this process was given
-    bool witness = false;      // ha.cf names one
-    WitnessWord witness_word;  // on disk
-    ipc::FilesMemory files;    // the same
+    ConfigDigests config{};                  // of what this process was given
+    bool witness = false;                    // ha.cf names one
+    WitnessWord witness_word;                // on disk
+    ipc::FilesMemory files;                  // the same
+    ipc::DataMemory data;                    // the same
+    std::map<DataName, NodeSet> data_nodes;  // the nodes that have a copy, by haresources
     Release release;
     TestOnlyRulesDropped dropped;
 };
@@ -92,6 +96,7 @@ struct IpfailGone {};
 struct HealthGone {};
 struct NewConfig {  // the configuration was read again
     ConfigDigests config;
+    std::map<DataName, NodeSet> data_nodes = {};
 };
 struct WitnessWordKept {  // it is on disk
     WitnessWord word;
@@ -109,7 +114,7 @@ using MembershipInput =
                  ipc::CommListens, CommGone, ipc::ResourceHello, ipc::Publish, ResourceGone,
                  IpfailSays, IpfailGone, NewConfig, NewTimings, ipc::WitnessSeen, WitnessWordKept,
                  FilesRequest, ipc::FilesDone, ChecksTopic, HealthGone, ipc::ProgramsOnDisk,
-                 ipc::HostTroubles>;
+                 ipc::HostTroubles, ipc::DataWishes, ipc::DataKept>;
 
 // ---- actions
 
@@ -128,7 +133,7 @@ using MembershipAction =
     std::variant<PublishValues, ipc::MembershipReady, ipc::ViewChanged, ipc::PeerStatus,
                  ipc::PeerReport, ipc::PeerTable, ipc::PeerPing, ipc::Lease, ipc::AskWitness,
                  ipc::RememberWitness, ipc::WitnessStanding, ipc::WitnessLease, ipc::FilesOrder,
-                 FilesAnswer, Event>;
+                 FilesAnswer, ipc::RememberData, ipc::DataStanding, Event>;
 
 // ---- what status shows
 

@@ -9,6 +9,8 @@
 #include "common/config/check_resources.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/coverage.hpp"
+#include "common/config/data_spec.hpp"
+#include "common/status/data_summary.hpp"
 #include "daemons/hb-membership/facts.hpp"
 #include "daemons/hb-membership/parameter.hpp"
 
@@ -23,6 +25,13 @@ constexpr Duration kAskAgain = 1ms;
 // The results of hb-health stand for so long after its end: a reload replaces it, which is no news.
 constexpr Duration kHealthReturns = 5s;
 
+std::map<DataName, NodeSet> data_nodes(const config::Settings& settings) {
+    std::map<DataName, NodeSet> nodes;
+    for (const config::DataSpec& spec : config::data_specs(settings))
+        nodes[spec.name] = spec.nodes;
+    return nodes;
+}
+
 MembershipSettings core_settings(const ipc::Setup& setup, const TestOnlyRulesDropped& dropped) {
     return {.self = setup.self,
             .node_names = setup.settings.nodes,
@@ -36,6 +45,8 @@ MembershipSettings core_settings(const ipc::Setup& setup, const TestOnlyRulesDro
             .witness = setup.settings.witness.has_value(),
             .witness_word = setup.witness_word,
             .files = setup.files,
+            .data = setup.data,
+            .data_nodes = data_nodes(setup.settings),
             .release = {.version = kVersion, .restart_due = false},
             .dropped = dropped};
 }
@@ -116,6 +127,7 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
                                         .silence = witness_silence_,
                                         .behind = view.witness->is_behind,
                                         .cannot_write = view.witness->cannot_write};
+    status.data = summarize_data(view, setup_.settings);
     status.pings = pings_here_.summaries(now);
     ages_.fill(status, now);
     passing_.fill(status, now);
@@ -260,6 +272,7 @@ void MembershipDaemon::look_at_report(NodeId node, const Report& report) {
 void MembershipDaemon::from_resource(const ipc::ResourceToMembership& message) {
     if (const auto* answer = std::get_if<ipc::AdminAnswer>(&message))
         return control_.answered(*answer);
+    if (const auto* wishes = std::get_if<ipc::DataWishes>(&message)) return handle(*wishes);
     if (const auto* hello = std::get_if<ipc::ResourceHello>(&message)) {
         handle(*hello);  // it has to know what runs here before it hears what an admin wants
         control_.resource_here();
@@ -321,6 +334,7 @@ void MembershipDaemon::carry_out(MembershipAction& action) {
                               host_.send(Program::kComm, ipc::MembershipToComm(ask));
                           },
                           [this](ipc::RememberWitness& word) { host_.tell_master(word); },
+                          [this](ipc::RememberData& data) { host_.tell_master(data); },
                           [this](ipc::FilesOrder& order) { host_.tell_master(order); },
                           [this](FilesAnswer& answer) { control_.answered(answer); },
                           [this](auto& message) { to_resource(std::move(message)); }},
@@ -401,7 +415,7 @@ void MembershipDaemon::adopt_settings(const ipc::Setup& before) noexcept {
                       .deadtime = s.deadtime,
                       .initdead = s.initdead,
                       .witness = s.witness.has_value()});
-    handle(NewConfig{setup_.digests});
+    handle(NewConfig{setup_.digests, data_nodes(s)});
 }
 
 void MembershipDaemon::on_reload_answer(const ipc::ReloadAnswer& answer) noexcept {
@@ -410,6 +424,10 @@ void MembershipDaemon::on_reload_answer(const ipc::ReloadAnswer& answer) noexcep
 
 void MembershipDaemon::on_witness_kept(WitnessWord word) noexcept {
     handle(WitnessWordKept{word});
+}
+
+void MembershipDaemon::on_data_kept(const ipc::DataKept& kept) noexcept {
+    handle(kept);
 }
 
 void MembershipDaemon::on_files_done(const ipc::FilesDone& done) noexcept {

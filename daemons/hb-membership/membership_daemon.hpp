@@ -43,6 +43,7 @@ class MembershipDaemon final
     void adopt_settings(const ipc::Setup& before) noexcept override;
     void on_reload_answer(const ipc::ReloadAnswer& answer) noexcept override;
     void on_witness_kept(WitnessWord word) noexcept override;
+    void on_data_kept(const ipc::DataKept& kept) noexcept override;
     void on_files_done(const ipc::FilesDone& done) noexcept override;
     void on_programs_on_disk(const ipc::ProgramsOnDisk& programs) noexcept override;
     void on_host_troubles(const ipc::HostTroubles& troubles) noexcept override;

@@ -108,7 +108,7 @@ void Witness::kept(WitnessWord word, MonoTime now, std::vector<Event>& events) {
     if (wanted_ && word >= *wanted_) wanted_.reset();
     if (word <= word_) return;
     const WitnessWord before = std::exchange(word_, word);
-    const bool by_vote = before.step() == Step::kWith && word.number == before.number + 2;
+    const bool by_vote = is_vote(before, word);
     reason_since_.reset();
     if (by_vote) voted_ = now;
     if (word.step() == Step::kWith) counted_at_ = counts_since_ = now;
@@ -189,14 +189,15 @@ WitnessWord Witness::next_word(const std::optional<View>& view, MonoTime now) {
 }
 
 std::optional<WitnessWord> Witness::step(const std::optional<View>& view, MonoTime listening_since,
-                                         MonoTime now) {
+                                         Pace pace, MonoTime now) {
     listening_since_ = listening_since;
     judged_at_ = now;
     if (!matters()) return std::nullopt;
     if (wanted_ && now < asked_at_ + settings_.deadtime) return std::nullopt;
     if (!wanted_) {
         const WitnessWord next = next_word(view, now);
-        if (next == word_) return std::nullopt;
+        const bool may_step = pace == Pace::kFree || (pace == Pace::kVoteOnly && has_vote(view));
+        if (next == word_ || !may_step) return std::nullopt;
         wanted_ = next;
     }
     asked_at_ = now;

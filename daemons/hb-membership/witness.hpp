@@ -26,9 +26,13 @@ class Witness {
     void acknowledged(MonoTime sent);
     void kept(WitnessWord word, MonoTime now, std::vector<Event>& events);  // it is on disk
 
+    // D5: the records of replicated data may hold a step back.
+    enum class Pace : std::uint8_t { kFree, kVoteOnly, kNone };
     // The next word, to be put on disk: told once, and again while that takes long.
     [[nodiscard]] std::optional<WitnessWord> step(const std::optional<View>& view,
-                                                  MonoTime listening_since, MonoTime now);
+                                                  MonoTime listening_since, Pace pace,
+                                                  MonoTime now);
+    [[nodiscard]] bool is_writing() const { return wanted_.has_value(); }
 
     // Two nodes have a witness, or had one and have not both set it aside yet.
     [[nodiscard]] bool matters() const;

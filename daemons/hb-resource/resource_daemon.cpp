@@ -79,7 +79,11 @@ GroupAgents::Callbacks ResourceDaemon::callbacks() {
         .on_runs =
             [this](const ipc::GroupRuns& runs) noexcept {
                 host_.send(Program::kHealth, ipc::ResourceToHealth(runs));
-            }};
+            },
+        .on_data_operation = [this](const DataOperation& operation) noexcept { handle(operation); },
+        .on_data_cancelled =
+            [this](std::uint64_t id) noexcept { handle(DataOperationCancelled{id}); },
+        .on_driver_done = [this](const DriverDone& done) noexcept { handle(done); }};
 }
 
 void ResourceDaemon::say_what_was_found() {
@@ -195,6 +199,7 @@ void ResourceDaemon::adopt_settings(const ipc::Setup& before) noexcept {
         !std::ranges::equal(setup_.settings.pings, before.settings.pings, {}, as_hosts, as_hosts);
     handle(NewSettings{.to = ownership_settings(setup_, *memory_, {}, basis_),
                        .other_ping_nodes = other_pings,
+                       .other_data_password = setup_.data_password != before.data_password,
                        .changed = change.changed});
     agents_->configure(setup_.settings, other_pings);
     failback_windows_ = setup_.settings.failback_windows;
@@ -274,6 +279,15 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
                 forget_groups(m);
                 host_.tell_master(ipc::LeaveDone{m.all_stopped});
                 host_.exit(0);
+            },
+            [&](DriverCall& m) { agents_->call_driver(m, setup_.data_password); },
+            [&](EndDriverCall& m) { agents_->end_driver_call(m.id); },
+            [&](DataAnswer& m) { agents_->answer_for_data(std::move(m.done)); },
+            [&](PrimaryLost& m) { agents_->look_at_data(m.group, m.name); },
+            [&](ipc::DataWishes& m) {
+                const std::int64_t seconds = host_.clock().wall_time().seconds;
+                m.unix_time = static_cast<std::uint64_t>(std::max<std::int64_t>(seconds, 0));
+                host_.send(Program::kMembership, ipc::ResourceToMembership(std::move(m)));
             },
             [&](Event& event) { host_.log(event); },
             [&](auto& m) {

@@ -93,6 +93,7 @@ class Skeleton final : public Process {
     void carry_out(ipc::SettingsPart& part, std::vector<UniqueFd>& fds);
     void carry_out(ipc::CommitSettings& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::AbandonSettings& message, std::vector<UniqueFd>& fds);
+    void carry_out(ipc::DataKept& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::WitnessKept& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::ReloadAnswer& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::FilesDone& message, std::vector<UniqueFd>& fds);
@@ -295,6 +296,7 @@ void Skeleton::carry_out(ipc::CommitSettings&, std::vector<UniqueFd>&) {
     setup_->settings = std::move(prepared_->settings);  // who we are stays
     setup_->digests = prepared_->digests;
     setup_->keys = std::move(prepared_->keys);
+    setup_->data_password = std::move(prepared_->data_password);
     prepared_.reset();
     const config::Settings& settings = setup_->settings;
     set_log(settings);
@@ -311,6 +313,10 @@ void Skeleton::carry_out(ipc::ReloadAnswer& message, std::vector<UniqueFd>&) {
 
 void Skeleton::carry_out(ipc::FilesDone& message, std::vector<UniqueFd>&) {
     if (daemon_) daemon_->on_files_done(message);
+}
+
+void Skeleton::carry_out(ipc::DataKept& message, std::vector<UniqueFd>&) {
+    if (daemon_) daemon_->on_data_kept(message);
 }
 
 void Skeleton::carry_out(ipc::WitnessKept& message, std::vector<UniqueFd>&) {

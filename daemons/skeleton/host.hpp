@@ -81,6 +81,8 @@ class Daemon {
     virtual void on_reload_answer(const ipc::ReloadAnswer&) noexcept {}
     // The answer to RememberWitness.
     virtual void on_witness_kept(WitnessWord) noexcept {}
+    // The answer to RememberData.
+    virtual void on_data_kept(const ipc::DataKept&) noexcept {}
     // The answer to a FilesOrder.
     virtual void on_files_done(const ipc::FilesDone&) noexcept {}
     // The installed programs were replaced, or put back.

@@ -31,6 +31,8 @@ Cluster::Cluster(World& world, ClusterConfig config)
                               prng.between(std::int64_t{-4900}, std::int64_t{4900}));
         nodes_.push_back(std::make_unique<Node>(*this, node_id(r), clock));
     }
+    for (std::size_t g = 0; g < config_.groups.size(); g++)
+        if (config_.groups[g].data) data_.emplace_back(*this, g);
     if (config_.witness) witness_ = std::make_unique<SimWitness>(*this);
     if (witness_) witness_->boot();
     service_.set_far_from(static_cast<std::uint32_t>(config_.near_hosts()));
@@ -67,6 +69,11 @@ void Cluster::repair(bool keep_start_failures) {
     network_.heal_all();
     if (witness_) witness_->repair();
     mend_ping_hosts();
+    for (SimData& data : data_) {
+        data.cut(false);
+        data.slow_down(false);
+        data.let_calls_fail(std::nullopt);
+    }
     for (const auto& n : nodes_) {
         set_service_cable(n->id(), true, true);
         n->set_carrier(true);
@@ -133,7 +140,9 @@ void Cluster::wish(NodeId n, ipc::RequestKind kind, ipc::Scope scope, const Grou
                                              "fence test",
                                              "fence history",
                                              "maintenance on",
-                                             "maintenance off"};
+                                             "maintenance off",
+                                             "data rebuild",
+                                             "data force"};
     world_.say(config_.node_name(n), "WISH {}{} {}{}", kNames[static_cast<std::size_t>(kind)],
                stay ? " --stay" : "", group, target ? " to " + config_.node_name(*target) : "");
     disturbed();

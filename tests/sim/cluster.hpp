@@ -1,6 +1,7 @@
 // A whole cluster in one process: nodes, their networks, a fence device, and whoever watches.
 #pragma once
 
+#include <deque>
 #include <memory>
 #include <optional>
 #include <string>
@@ -11,6 +12,7 @@
 #include "tests/sim/fence_device.hpp"
 #include "tests/sim/node.hpp"
 #include "tests/sim/service_net.hpp"
+#include "tests/sim/sim_data.hpp"
 #include "tests/sim/sim_network.hpp"
 #include "tests/sim/sim_witness.hpp"
 #include "tests/sim/world.hpp"
@@ -39,6 +41,7 @@ class Cluster {
     [[nodiscard]] ServiceNet& service() { return service_; }
     [[nodiscard]] FenceDevice& fence() { return fence_; }
     [[nodiscard]] SimWitness* witness() { return witness_.get(); }  // null: none
+    [[nodiscard]] std::deque<SimData>& data() { return data_; }
 
     // All nodes at once.
     void boot_all();
@@ -82,6 +85,7 @@ class Cluster {
     FenceDevice fence_;
     std::unique_ptr<SimWitness> witness_;
     std::vector<std::unique_ptr<Node>> nodes_;
+    std::deque<SimData> data_;
     std::vector<std::unique_ptr<Checker>> checkers_;
     std::optional<Violation> violation_;
     std::uint64_t next_request_ = 1;

@@ -1,6 +1,7 @@
 #include "tests/sim/cluster_config.hpp"
 
 #include "common/base/group_change.hpp"
+#include "common/config/data_spec.hpp"
 
 namespace hb::sim {
 
@@ -22,6 +23,14 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
     for (const GroupSpec& g : c.groups) {
         if (t.without.contains(g.name)) continue;
         config::Group group{.name = g.name, .preferred = g.preferred};
+        if (g.data) {
+            config::Resource data{
+                .type = std::string(config::kReplicatedType),
+                .args = {"sim", g.name, "patience=" + to_string(c.data_patience())},
+                .word = "Replicated::sim::" + g.name};
+            data.args.insert(data.args.end(), g.data->begin(), g.data->end());
+            group.resources.push_back(std::move(data));
+        }
         const bool lacks_last = t.without.contains(removed_part(g.name));
         for (std::size_t r = 0; r + (lacks_last ? 1 : 0) < g.resources; r++) {
             const std::string word = g.word(r);

@@ -1,6 +1,7 @@
 // What a simulated cluster is made of: everything that a seed chooses before its first event.
 #pragma once
 
+#include <algorithm>
 #include <optional>
 #include <set>
 #include <string>
@@ -28,6 +29,8 @@ struct GroupSpec {
     bool has_address = true;    // then resource 0 is the address
     std::size_t resources = 1;  // the others are services: they live in no network
     IpAddress address;
+    // Replicated data stands in front of the resources, with these options.
+    std::optional<std::vector<std::string>> data = {};
     [[nodiscard]] std::size_t first_service() const { return has_address ? 1 : 0; }
     // As haresources names that resource.
     [[nodiscard]] std::string word(std::size_t resource) const {
@@ -104,6 +107,8 @@ struct ClusterConfig {
     bool always_one_owner = false;
     bool health = false;       // every node checks the services of all groups
     bool owner_check = false;  // with `health`: the owner asks the first service of the first group
+    bool data_has_own_link = false;   // replication goes on while the heartbeats are cut
+    bool forces_behind_cuts = false;  // an admin or `failover=risky` overrules a living primary
     bool fencing = false;
     std::optional<Duration> watchdog;     // of every node; its timeout
     bool watchdog_evidence = true;        // it is declared as evidence (G5)
@@ -131,6 +136,10 @@ struct ClusterConfig {
     [[nodiscard]] std::string node_name(NodeId n) const {
         return std::string(1, static_cast<char>('a' + rank(n)));
     }
+    [[nodiscard]] bool has_data() const {
+        return std::ranges::any_of(groups, [](const GroupSpec& g) { return g.data.has_value(); });
+    }
+    [[nodiscard]] Duration data_patience() const { return std::max<Duration>(deadtime * 3, 500ms); }
     [[nodiscard]] bool pings_answer() const { return ping_nodes && !mute_pings; }
     // Those that are reached over the interface of the groups.
     [[nodiscard]] std::size_t near_hosts() const { return ping_hosts - (far_host ? 1 : 0); }

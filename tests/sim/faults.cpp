@@ -30,7 +30,9 @@ Weights all_weights() {
     set(FaultKind::kKillAllForGood, 1);
     for (const FaultKind kind :
          {FaultKind::kWitnessOff, FaultKind::kWitnessCut, FaultKind::kWitnessFrozen,
-          FaultKind::kWitnessDisk, FaultKind::kWitnessLine, FaultKind::kIll, FaultKind::kApply})
+          FaultKind::kWitnessDisk, FaultKind::kWitnessLine, FaultKind::kIll, FaultKind::kApply,
+          FaultKind::kDataCrash, FaultKind::kDataCut, FaultKind::kDataSlow, FaultKind::kDataFails,
+          FaultKind::kDataLost, FaultKind::kDataRebuild, FaultKind::kStateDisk})
         set(kind, 0);
     return w;
 }
@@ -146,6 +148,14 @@ void Faults::inject(FaultKind kind) {
         case FaultKind::kWitnessDisk:
         case FaultKind::kWitnessLine:
             return witness(kind);
+        case FaultKind::kDataCrash:
+        case FaultKind::kDataCut:
+        case FaultKind::kDataSlow:
+        case FaultKind::kDataFails:
+        case FaultKind::kDataLost:
+        case FaultKind::kDataRebuild:
+        case FaultKind::kStateDisk:
+            return data(kind);
         case FaultKind::kIll:
             return illness();
         case FaultKind::kApply:
@@ -421,7 +431,8 @@ void Faults::end(bool keep_start_failures) {
         for (std::size_t g = 0; g < cluster_.config().groups.size(); g++)
             holds = holds || n.kernel().holds(g);
         const bool drawn = prng.chance(200);
-        const bool stays_down = drawn && !holds && (somebody || r + 1 < cluster_.size());
+        const bool stays_down =
+            drawn && !holds && cluster_.data().empty() && (somebody || r + 1 < cluster_.size());
         if (!n.powered()) {
             if (!stays_down) n.boot();
         } else if (n.suite_wanted() && !n.master_alive() && !n.anything_runs()) {
@@ -432,6 +443,7 @@ void Faults::end(bool keep_start_failures) {
         }
         somebody = somebody || n.suite_wanted();
     }
+    if (!cluster_.data().empty()) decide_for_data();
     end_maintenance();
     for (const Duration later : {cluster_.config().deadtime * 3, cluster_.config().deadtime * 12})
         cluster_.world().after(later, [this] { end_maintenance(); });

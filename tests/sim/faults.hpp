@@ -70,8 +70,15 @@ enum class FaultKind : std::uint8_t {
     kWitnessLine,  // a reload of one node removes it, or brings it back
     kIll,          // the services of one node, or of all, fail for a while, and perhaps again
     kApply,        // an admin gives the files of one node to all
+    kDataCrash,    // the database on one node
+    kDataCut,      // replication, with the heartbeats whole
+    kDataSlow,     // replicas fall behind
+    kDataFails,    // the calls of the driver on one node
+    kDataLost,     // the copy on one node, once in a run
+    kDataRebuild,  // an admin asks for it
+    kStateDisk,    // the disk of one node's records is slow or full
 };
-inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kApply) + 1;
+inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kStateDisk) + 1;
 
 using Weights = std::array<unsigned, kFaultKinds>;
 [[nodiscard]] Weights weights(std::initializer_list<std::pair<FaultKind, unsigned>> chosen);
@@ -97,6 +104,8 @@ class Faults {
     void cables(FaultKind kind);
     void connectivity(FaultKind kind);
     void witness(FaultKind kind);
+    void data(FaultKind kind);
+    void decide_for_data();
     void illness();
     void bad_links();
     void kill(FaultKind kind);

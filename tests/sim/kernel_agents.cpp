@@ -15,6 +15,9 @@ KernelAgents::KernelAgents(Node& node, runtime::Clock& clock, const config::Sett
     for (const GroupSpec& g : node.cluster().config().groups)
         for (std::size_t r = 0; r < g.resources; r++)
             in_kernel_[g.word(r)] = {g.name, r};
+    for (config::DataSpec& spec : config::data_specs(
+             settings_of(node.cluster().config(), node.cluster().config().timings())))
+        data_.emplace("Replicated::" + spec.name, std::move(spec));
     dropped_ = node.cluster().config().drop_resource;
     begin(settings, retired);
 }
@@ -68,7 +71,14 @@ resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
                                .stop_retry_delay = agents.stop_retry,
                                .restarts = agents.restarts,
                                .restart_window = agents.restart_window};
-    for (const config::Resource& r : group.resources)
+    for (const config::Resource& r : group.resources) {
+        if (const auto data = data_.find(r.word); data != data_.end()) {
+            s.resources.push_back({.word = r.word,
+                                   .monitor = {.interval = agents.monitor, .trusted = true},
+                                   .start_timeout = agents.timeout + 3 * data->second.patience,
+                                   .identity = data->second.name});
+            continue;
+        }
         s.resources.push_back(
             {.word = r.word,
              .alone = r.type == kAddressType,
@@ -77,6 +87,7 @@ resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
              .identity = r.word,
              .copies = agents.copies_are_watched ? resource::Copies::kAsked
                                                  : resource::Copies::kIgnored});
+    }
     return s;
 }
 
@@ -91,10 +102,13 @@ void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation
     // The number of the call stands for its process group.
     const auto group = static_cast<std::int32_t>(id);
     if (!acts()) return;
+    const std::string& word = words_.at(operation.group).at(operation.resource);
+    if (const auto data = data_.find(word); data != data_.end())
+        return callbacks_.on_data_operation(
+            {id, data->second, operation.operation, operation.timeout});
     node_.tell_master(Kind::kResource, ipc::CallStarted{.group = group});
     resource::RunOperation call = operation;
     call.id = id;
-    const std::string& word = words_.at(operation.group).at(operation.resource);
     if (const auto place = in_kernel_.find(word); place != in_kernel_.end())
         std::tie(call.group, call.resource) = place->second;
     node_.cluster().tell([&](Checker& c) { c.called(node_.id(), call); });
@@ -110,6 +124,33 @@ void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation
 
 void KernelAgents::cancel(std::uint64_t id) {
     node_.kernel().end_start(id);
+    if (!data_.empty()) callbacks_.on_data_cancelled(id);
+}
+
+void KernelAgents::call_driver(const resource::DriverCall& call, const std::string& /*password*/) {
+    constexpr std::int32_t kFirstDriverGroup = 1'000'000;  // behind those of the agents
+    const std::int32_t group = kFirstDriverGroup + static_cast<std::int32_t>(call.id);
+    if (!acts()) return;
+    node_.tell_master(Kind::kResource, ipc::CallStarted{.group = group});
+    std::deque<SimData>& all = node_.cluster().data();
+    std::ranges::find(all, call.spec.name, &SimData::name)
+        ->call(node_.id(), call,
+               [this, group, &node = node_,
+                life = node_.life(Kind::kResource)](const resource::DriverDone& done) {
+                   Cluster& cluster = node.cluster();
+                   node.post(Kind::kResource, life,
+                             cluster.config().channel.draw(cluster.world().prng()),
+                             [this, group, done](auto&&...) {
+                                 node_.tell_master(Kind::kResource, ipc::CallFinished{group});
+                                 callbacks_.on_driver_done(done);
+                             });
+               });
+}
+
+void KernelAgents::end_driver_call(std::uint64_t id) {
+    if (!acts()) return;
+    for (SimData& data : node_.cluster().data())
+        data.end_call(node_.id(), id);
 }
 
 // ---- places

@@ -23,6 +23,8 @@ class KernelAgents final : public resource::GroupAgents {
     void stop(const GroupName& group) override;
     void announce(const GroupName& group) override;
     void forget_restarts(const GroupName& group) override;
+    void call_driver(const resource::DriverCall& call, const std::string& password) override;
+    void end_driver_call(std::uint64_t id) override;
 
     // The kernel has said where everything is.
     void look_at_places();
@@ -39,6 +41,7 @@ class KernelAgents final : public resource::GroupAgents {
     Node& node_;
     std::map<std::string, std::pair<GroupName, std::size_t>> in_kernel_;  // each resource, by word
     std::map<GroupName, std::vector<std::string>> words_;                 // of their resources
+    std::map<std::string, config::DataSpec> data_;                        // by word
     bool looked_ = false;
 };
 

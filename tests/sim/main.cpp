@@ -15,6 +15,7 @@
 
 #include "tests/sim/matrix.hpp"
 #include "tests/sim/profiles.hpp"
+#include "tests/sim/profiles_data.hpp"
 #include "tests/sim/rules.hpp"
 #include "tests/sim/scenario.hpp"
 
@@ -45,7 +46,13 @@ constexpr std::pair<const char*, Profile (*)()> kProfiles[] = {
     {"witness", profiles::witness},
     {"health", profiles::health},
     {"applies", profiles::applies},
-    {"many-groups", profiles::many_groups}};
+    {"many-groups", profiles::many_groups},
+    {"data", profiles::data},
+    {"data-pair", profiles::data_of_a_pair},
+    {"data-witness", profiles::data_with_witness},
+    {"data-fencing", profiles::data_with_fencing},
+    {"data-three", profiles::data_of_three},
+    {"data-primary-dies", profiles::data_primary_dies}};
 
 const Cell& cell_for(const Arguments& args, std::uint64_t seed) {
     return args.profile == "witness" ? witness_cell(seed) : matrix_cell(seed);

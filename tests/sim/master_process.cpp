@@ -104,6 +104,7 @@ void MasterProcess::hear(Kind from, const ipc::DaemonToMaster& message) {
                        after_disk({}, [&disk] { disk.pings = disk.pings || !disk.full; });
                    },
                    [&](const ipc::RememberWitness& m) { remember_witness(m.word); },
+                   [&](const ipc::RememberData& m) { remember_data(m.file); },
                    [&](const ipc::FilesOrder& m) { orders_.carry_out(m); },
                    [](const auto&) {},
                },
@@ -181,7 +182,7 @@ void MasterProcess::kill_daemon(Kind k) {
 void MasterProcess::kill_call(int group) {
     const ClusterConfig& config = node_.cluster().config();
     after(config.respawn.draw(world_.prng()), [this, group, &config] {
-        if (!config.drop_world.agents_gone) node_.kernel().kill_calls();
+        if (!config.drop_world.agents_gone) node_.kill_calls();
         supervisor_.handle(master::GroupGone{group});
     });
 }
@@ -215,6 +216,7 @@ ipc::Setup MasterProcess::setup_for(Kind k, const config::Loaded& loaded) const 
                      .pings_known = disk.pings,
                      .witness_word = disk.witness,
                      .files = files_.memory()};
+    if (k == Kind::kMembership) setup.data = {disk.data, unfinished_data_};
     if (k == Kind::kMembership) setup.digests = config::digests(loaded.settings);
     return setup;
 }
@@ -244,18 +246,35 @@ void MasterProcess::put_fresh_in_force() {
 
 // ---- the witness, silence, the watchdog
 
+void MasterProcess::write_word(WitnessWord word) {
+    StateDirectory& disk = node_.disk();
+    if (word > disk.witness && word.step() == WitnessWord::Step::kWithout) {
+        disk.has_vote = word.number == disk.witness.number + 2;
+        if (!disk.has_vote) node_.cluster().node(1 - rank(node_.id())).disk().has_vote = false;
+    }
+    disk.witness = std::max(disk.witness, word);
+    world_.say(node_.name(), "word on disk: {}", to_string(disk.witness));
+}
+
 void MasterProcess::remember_witness(WitnessWord word) {
     // Another process writes it, and syncs the disk.
     after_disk(world_.prng().between(100us, 3ms), [this, word] {
+        if (node_.disk().full) return;
+        write_word(word);
+        send(Kind::kMembership, ipc::WitnessKept{node_.disk().witness});
+    });
+}
+
+void MasterProcess::remember_data(const ipc::DataFile& file) {
+    unfinished_data_ = file;
+    after_disk(world_.prng().between(100us, 3ms), [this, file] {
         StateDirectory& disk = node_.disk();
-        if (disk.full) return;
-        if (word > disk.witness && word.step() == WitnessWord::Step::kWithout) {
-            disk.has_vote = word.number == disk.witness.number + 2;
-            if (!disk.has_vote) node_.cluster().node(1 - rank(node_.id())).disk().has_vote = false;
-        }
-        disk.witness = std::max(disk.witness, word);
-        world_.say(node_.name(), "word on disk: {}", to_string(disk.witness));
-        send(Kind::kMembership, ipc::WitnessKept{disk.witness});
+        if (disk.full || unfinished_data_ != file) return;
+        unfinished_data_.reset();
+        if (file.word > disk.witness) write_word(file.word);
+        disk.data = file.entries;
+        node_.cluster().tell([&](Checker& c) { c.recorded(node_.id(), disk.data); });
+        send(Kind::kMembership, ipc::DataKept{{disk.data, disk.witness}});
     });
 }
 

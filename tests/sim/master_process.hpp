@@ -69,7 +69,9 @@ class MasterProcess final : private master::MasterHost, private master::Settings
     void kill_daemon(Kind k);
     void kill_call(int group);
     void deliver(Kind to, Node::Work work);
+    void write_word(WitnessWord word);
     void remember_witness(WitnessWord word);
+    void remember_data(const ipc::DataFile& file);
     void look_for_silence();
     void arm();
     [[nodiscard]] Duration channel_delay();
@@ -87,6 +89,7 @@ class MasterProcess final : private master::MasterHost, private master::Settings
     Timings fresh_files_;
     master::SupervisorCore core_;
     master::Supervisor supervisor_;
+    std::optional<ipc::DataFile> unfinished_data_;
     MasterFiles files_;
     master::FileOrders orders_;
     master::SilenceCore silence_;

@@ -67,6 +67,10 @@ void Node::power_off() {
     for (Kind k : kAllKinds)
         die(k, false);
     kernel_.power_off();
+    for (SimData& data : cluster_.data()) {
+        data.kill_calls(id_);
+        data.crash(id_);
+    }
     on_host_ = {};
     cluster_.tell([&](Checker& c) { c.powered(id_, false); });
 }
@@ -79,6 +83,8 @@ void Node::boot(bool lose_disk) {
         disk_.pings = false;
         disk_.witness = {};
         disk_.files = {};
+        disk_.data = {};
+        disk_.was_lost = true;
     }
     boot_without_suite();
     start_suite();

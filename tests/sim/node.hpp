@@ -53,6 +53,8 @@ struct StateDirectory {
     bool pings = false;
     WitnessWord witness;
     bool has_vote = false;
+    DataEntries data;
+    bool was_lost = false;  // at some time in this run
     config::FileSet files;
     WorldTime files_since{};
 };
@@ -210,6 +212,7 @@ class Node {
     // The daemon runs from now on, with channels to those of `neighbours` that run.
     void spawn(Kind k, ipc::Setup setup, const std::set<Kind>& neighbours);
     void runs_with(const Timings& files);
+    void kill_calls();  // of agents and drivers
     void disarm_watchdog() { watchdog_.armed = false; }
     void master_exits();
 

@@ -46,7 +46,7 @@ void Node::start_suite() {
 
 void Node::begin_suite() {
     kernel_.cancel_clean_up();
-    if (!cluster_.config().drop_world.agents_gone) kernel_.kill_calls();
+    if (!cluster_.config().drop_world.agents_gone) kill_calls();
     suite_.master++;
     files_.in_force = files_.written;
     generation_ = std::max(disk_.generation + 1, unix_time());
@@ -62,6 +62,12 @@ void Node::begin_suite() {
         watch_over(machine_.boots);
     }
     master_->start();
+}
+
+void Node::kill_calls() {
+    kernel_.kill_calls();
+    for (SimData& data : cluster_.data())
+        data.kill_calls(id_);
 }
 
 void Node::end_master() {
@@ -190,7 +196,7 @@ void Node::kill_all(std::optional<Duration> restart) {
     end_master();
     machine_.killed_at = world_.now();
     die_all();
-    if (world_.prng().chance(500)) kernel_.kill_calls();
+    if (world_.prng().chance(500)) kill_calls();
     if (restart) systemd_after(*restart);
 }
 
@@ -218,6 +224,12 @@ void Node::systemd_after(Duration delay) {
         if (anything_runs()) machine_.killed_at = world_.now();
         die_all();
         world_.say(name_, "systemd cleans up");
+        for (SimData& data : cluster_.data()) {
+            data.kill_calls(id_);
+            if (data.copy(id_).role == DataRole::kPrimary &&
+                !in_maintenance(cluster_.config().groups[data.group()].name))
+                data.crash(id_);
+        }
         kernel_.clean_up([this, master] {
             if (master == suite_.master) start_suite();
         });

@@ -47,6 +47,7 @@ void Process::hear_master(const ipc::MasterToDaemon& message) {
                    [&](const ipc::Stop&) { shell_->on_stop(*this); },
                    [&](const ipc::CommitSettings&) { adopt_settings(); },
                    [&](const ipc::AbandonSettings&) { prepared_.reset(); },
+                   [&](const ipc::DataKept& m) { shell_->on_data_kept(m); },
                    [&](const ipc::WitnessKept& m) { shell_->on_witness_kept(m.word); },
                    [&](const ipc::FilesDone& m) { shell_->on_files_done(m); },
                    [&](const ipc::AreYouThere&) { tell_master(ipc::StillHere{}); },

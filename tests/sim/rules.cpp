@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "tests/sim/profiles.hpp"
+#include "tests/sim/profiles_data.hpp"
 
 namespace hb::sim {
 
@@ -340,6 +341,64 @@ const std::vector<Rule>& verdict_rules() {
     return all;
 }
 
+const std::vector<Rule>& data_rules() {
+    using D = DataRulesDropped;
+    const auto rule = [](const char* name, const char* without, const char* shows, bool D::* drop,
+                         Profile (*profile)(), std::uint64_t from = 1) {
+        return Rule{name,    without, shows, [drop](C& c) { c.drop_resource.data.*drop = true; },
+                    profile, from};
+    };
+    constexpr const char* kLost = "D no acknowledged write is lost";
+    constexpr const char* kLacks = "D members have every acknowledged write";
+    constexpr const char* kStuck = "D writes go on";
+    constexpr const char* kFork = "D3 one record for each number";
+    static const std::vector<Rule> all = {
+        rule("d1",
+             "the primary goes on alone, and boots with a record that names its stale replica",
+             kLacks, &D::d1_disk, p::data_replica_dies),
+        rule("d2-member", "a stale copy serves", kLost, &D::d2_member, p::data_of_a_pair),
+        rule("d2-good", "an empty copy serves", kLost, &D::d2_good, p::data_only_member_is_lost),
+        rule("d2-wait", "a restarted primary acknowledges alone", kLacks, &D::d2_wait,
+             p::data_of_a_pair),
+        rule("d3-yield", "both members go on alone behind a cut", kFork, &D::d3_yield,
+             p::data_cut_without_witness),
+        rule("d3-own", "a node that has yielded goes on beside the other one", kFork, &D::d3_own,
+             p::data_yielded_node_gets_the_vote),
+        rule("d3-tie", "both have yielded, and no node ever writes again", "rest", &D::d3_tie,
+             p::data_both_yield),
+        rule("d4-advance", "without a witness, the death of the replica stops all writes", kStuck,
+             &D::d4_advance, p::data_replica_dies),
+        rule("d4-leave", "the primary is stopped in order, and its replica cannot go on", kStuck,
+             &D::d4_leave, p::data_primary_leaves),
+        rule("d5-vote", "a stale node goes on because the witness is set aside", kFork, &D::d5_vote,
+             p::data_cut_without_witness),
+        rule("d5-level", "the loser of a vote gets the next one with its old set", kFork,
+             &D::d5_level, p::data_loser_cannot_write),
+        rule("d5-met", "a fenced node boots, fences the survivor, and serves old data", kFork,
+             &D::d5_met, p::data_stale_node_boots_alone),
+        rule("d5-once", "the third node speaks for both members", kFork, &D::d5_once,
+             p::data_third_node_is_asked_twice),
+        rule("d6", "the primary acknowledges alone while its replica is still a member", kLacks,
+             &D::d6_order, p::data_of_a_pair),
+        rule("d7-wait", "a new member lacks what was acknowledged meanwhile", kLacks, &D::d7_wait,
+             p::data_of_a_pair),
+        rule("d7-probe", "a new member has not caught up", kLacks, &D::d7_probe, p::data_of_a_pair),
+        rule("d7-settled", "a late record adds a replica that is no longer waited for", kLacks,
+             &D::d7_settled, p::data_add_is_written_late),
+        rule("d8", "a diverged replica confirms writes that it has not got", kLacks,
+             &D::d8_diverged, p::data_with_witness),
+        rule("d9", "a member is half rebuilt when the primary dies", "D9 no member is rebuilt",
+             &D::d9_member, p::data),
+        rule("d10", "the survivor loses its records, and the stale node serves", kFork,
+             &D::d10_worst, p::data_survivor_loses_records),
+        rule("d11", "one cut stops all writes, because the replica's node runs another group",
+             kStuck, &D::d11_cut, p::data_nodes_are_cut),
+        rule("d12", "writes that the admin did not know of are rewound away",
+             "D12 an overruled copy is kept", &D::d12_preserve, p::data_is_forced_behind_a_cut),
+    };
+    return all;
+}
+
 }  // namespace
 
 const std::vector<Rule>& rules() {
@@ -347,7 +406,7 @@ const std::vector<Rule>& rules() {
         std::vector<Rule> joined;
         for (const auto* part :
              {&view_rules(), &table_rules(), &start_rules(), &gate_rules(), &let_go_rules(),
-              &maintenance_rules(), &witness_rules(), &verdict_rules()})
+              &maintenance_rules(), &witness_rules(), &verdict_rules(), &data_rules()})
             joined.insert(joined.end(), part->begin(), part->end());
         return joined;
     }();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "tests/sim/checkers/data_checker.hpp"
 #include "tests/sim/checkers/failure_checker.hpp"
 #include "tests/sim/checkers/files_checker.hpp"
 #include "tests/sim/checkers/leave_checker.hpp"
@@ -112,6 +113,7 @@ ReachChecker& add_checkers(Cluster& cluster) {
     cluster.add(std::make_unique<FailureChecker>(cluster));
     cluster.add(std::make_unique<TransitionChecker>(cluster));
     cluster.add(std::make_unique<FilesChecker>(cluster));
+    cluster.add(std::make_unique<DataChecker>(cluster));
     auto reach = std::make_unique<ReachChecker>(cluster);
     ReachChecker& result = *reach;
     cluster.add(std::move(reach));
@@ -157,6 +159,7 @@ class Run {
         if (options.seed % 2 == 0 && !config.watchdog && !config.slow_baud)
             config.shortest_deadtime = config.deadtime / 2;
         if (options.drop) options.drop(config);
+        config.drop_membership.data = config.drop_resource.data;
         return config;
     }
 

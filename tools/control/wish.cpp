@@ -119,6 +119,8 @@ bool Wish::is_fulfilled(const GroupSummary& group, NodeId self) const {
         case ipc::RequestKind::kFenceConfirm:
         case ipc::RequestKind::kFenceTest:
         case ipc::RequestKind::kFenceHistory:
+        case ipc::RequestKind::kDataRebuild:
+        case ipc::RequestKind::kDataForce:
             return true;
     }
     return true;

@@ -28,8 +28,11 @@ enum class RequestKind : std::uint8_t {
     kFenceHistory,
     kMaintenanceOn,  // groups are left alone, on all nodes
     kMaintenanceOff,
+    kDataRebuild,  // replace this node's copy of the group's data
+    kDataForce,    // make this node's copy the only member (D12); without `force`, say what is at
+                   // stake
 };
-HB_VALUES(RequestKind, kStandby, kMaintenanceOff)
+HB_VALUES(RequestKind, kStandby, kDataForce)
 enum class Scope : std::uint8_t { kAll = 1, kLocal, kForeign, kGroup };
 HB_VALUES(Scope, kAll, kGroup)
 

@@ -18,6 +18,7 @@
 #include "common/base/host_trouble.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ipc/check_memory.hpp"
+#include "common/base/ipc/data.hpp"
 #include "common/base/ipc/files.hpp"
 #include "common/base/ipc/program.hpp"
 #include "common/base/reload_outcome.hpp"
@@ -64,6 +65,8 @@ struct Setup {
     // hb-comm only: where the witness answered last, also before a reboot.
     std::optional<IpAddress> witness_address;
     std::vector<CheckMemory> checks = {};  // hb-health only: as its predecessor left them
+    DataMemory data = {};                  // hb-membership only
+    std::string data_password = {};        // hb-resource only, for the drivers of replicated data
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
@@ -71,7 +74,8 @@ struct Setup {
               HB_F(known_generations, Most{limits::kNodes}, Given{}, Given{}), HB_F(keys),
               HB_F(pings_known), HB_F(witness_word, Spread{}), HB_F(files, OrNone{}),
               HB_F(suite_age), HB_F(digests, Spread{}), HB_F(witness_address),
-              HB_F(checks, Most{limits::kHealthChecks}))
+              HB_F(checks, Most{limits::kHealthChecks}), HB_F(data, OrNone{}),
+              HB_F(data_password, NameOrNone{kPathBytes}))
 };
 inline std::string_view fault(const Setup& setup) {
     return rank(setup.self) < setup.settings.nodes.size() ? "" : "self: not among the nodes";
@@ -168,7 +172,7 @@ struct AreYouThere {
 using MasterToDaemon =
     std::variant<SetupPart, NeighbourChannel, ControlSocket, LogFiles, Stop, LineOpened,
                  SettingsPart, CommitSettings, AbandonSettings, ReloadAnswer, LogLevel, WitnessKept,
-                 FilesDone, CheckerChannel, ProgramsOnDisk, HostTroubles, AreYouThere>;
+                 FilesDone, CheckerChannel, ProgramsOnDisk, HostTroubles, AreYouThere, DataKept>;
 
 // ---- a daemon to hb-master
 
@@ -278,6 +282,6 @@ using DaemonToMaster =
     std::variant<Ready, RememberGeneration, Fault, CallStarted, CallFinished, LeaveDone, Alive,
                  EnlargeBuffer, OpenLine, SettingsPrepared, SettingsAdopted, ReloadRequest,
                  SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress,
-                 RememberChecks, CheckerSilent, StillHere>;
+                 RememberChecks, CheckerSilent, StillHere, RememberData>;
 
 }  // namespace hb::ipc

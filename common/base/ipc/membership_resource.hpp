@@ -9,6 +9,7 @@
 #include "common/base/fields.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ipc/admin.hpp"
+#include "common/base/ipc/data.hpp"
 #include "common/base/node_set.hpp"
 #include "common/base/time.hpp"
 #include "common/base/witness.hpp"
@@ -114,7 +115,7 @@ struct WitnessLease {
 
 using MembershipToResource =
     std::variant<MembershipReady, ViewChanged, PeerStatus, PeerReport, PeerTable, PeerPing, Lease,
-                 AdminRequest, WitnessStanding, WitnessLease>;
+                 AdminRequest, WitnessStanding, WitnessLease, DataStanding>;
 
 // ---- hb-resource to hb-membership
 
@@ -140,6 +141,6 @@ struct Publish {
                HB_F(only_starts))
 };
 
-using ResourceToMembership = std::variant<ResourceHello, Publish, AdminAnswer>;
+using ResourceToMembership = std::variant<ResourceHello, Publish, AdminAnswer, DataWishes>;
 
 }  // namespace hb::ipc

@@ -2,6 +2,8 @@
 
 #include <string>
 
+#include "common/config/call_times.hpp"
+
 namespace hb::resource {
 
 Duration monitor_interval(const config::Monitoring& monitoring, const config::Resource& resource) {
@@ -18,31 +20,9 @@ Duration monitor_interval(const config::Monitoring& monitoring, const config::Re
     return result;
 }
 
-config::CallTimes call_times(const config::Settings& settings, const config::Resource& resource,
-                             const config::CallTimes& agent) {
-    config::CallTimes result = agent;
-    // Three rounds: for all, for the type, for the word.
-    for (const std::string& name : {std::string(), resource.type, resource.word})
-        for (const config::CallTimeOverride& o : settings.call_times) {
-            if (o.resource != name) continue;
-            switch (o.kind) {
-                case config::CallKind::kStart:
-                    result.start = o.time;
-                    break;
-                case config::CallKind::kStop:
-                    result.stop = o.time;
-                    break;
-                case config::CallKind::kStatus:
-                    result.status = o.time;
-                    break;
-            }
-        }
-    return result;
-}
-
 RunnerResource configured_calls(const config::Settings& settings, const config::Resource& resource,
                                 const config::CallTimes& agent) {
-    const config::CallTimes times = call_times(settings, resource, agent);
+    const config::CallTimes times = config::call_times(settings, resource, agent);
     return {.word = resource.word,
             .monitor = {.interval = monitor_interval(settings.monitoring, resource)},
             .start_timeout = times.start,

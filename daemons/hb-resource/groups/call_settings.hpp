@@ -12,11 +12,6 @@ namespace hb::resource {
 [[nodiscard]] Duration monitor_interval(const config::Monitoring& monitoring,
                                         const config::Resource& resource);
 
-// The same for its calls; `agent`: what its agent asks for, where nothing is configured.
-[[nodiscard]] config::CallTimes call_times(const config::Settings& settings,
-                                           const config::Resource& resource,
-                                           const config::CallTimes& agent = {});
-
 // Returns a resource with its name, its monitor interval and its timeouts; its kind adds the rest.
 [[nodiscard]] RunnerResource configured_calls(const config::Settings& settings,
                                               const config::Resource& resource,

@@ -183,6 +183,12 @@ void GroupAgents::suspend_copies(const GroupName& group) {
     carry_out(actions, /*of_copies=*/true);
 }
 
+void GroupAgents::look_at_data(const GroupName& group, const DataName& name) {
+    const auto found = groups_.find(group);
+    for (std::size_t i = 0; found != groups_.end() && i < found->second.words.size(); i++)
+        if (identity_of(group, i) == name) look(group, i);
+}
+
 void GroupAgents::look_for_copy(const std::string& identity) {
     if (copies_.hurry(identity, clock_.now())) work_.arm(clock_.now());
 }

@@ -51,6 +51,11 @@ class GroupAgents {
         std::move_only_function<void(pid_t group) noexcept> call_finished;
         // runs() has changed. May be empty.
         std::move_only_function<void(const ipc::GroupRuns&) noexcept> on_runs;
+        // The core runs replicated data (data/data_set.hpp). These are empty where there is no
+        // core.
+        std::move_only_function<void(const DataOperation&) noexcept> on_data_operation;
+        std::move_only_function<void(std::uint64_t id) noexcept> on_data_cancelled;
+        std::move_only_function<void(const DriverDone&) noexcept> on_driver_done;
     };
     virtual ~GroupAgents() = default;
     GroupAgents(const GroupAgents&) = delete;
@@ -84,6 +89,13 @@ class GroupAgents {
     // The groups that have a health check with `on=owner`, for hb-health.
     [[nodiscard]] ipc::GroupRuns runs() const;
     void check_failed(const ipc::RunFailed& failure);
+
+    // ---- replicated data
+    virtual void call_driver(const DriverCall& /*call*/, const std::string& /*password*/) {}
+    virtual void end_driver_call(std::uint64_t /*id*/) {}
+    void answer_for_data(OperationDone done) { answer(std::move(done)); }
+    // The resource whose identity is this name is asked for its status now.
+    void look_at_data(const GroupName& group, const DataName& name);
 
   protected:
     GroupAgents(runtime::Clock& clock, Callbacks callbacks);

@@ -40,7 +40,9 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
             {.directories = spec.directories,
              .run_dir = spec.run_dir,
              .cgroup_tree = spec.cgroup_tree,
-             .environment = config::script_environment(settings, spec.self, spec.config_dir)},
+             .environment = config::script_environment(settings, spec.self, spec.config_dir),
+             .settings = settings,
+             .self = spec.self},
             callbacks_,
             {.on_done = [this](OperationDone done) noexcept { answer(std::move(done)); },
              .on_change = [this](const HostChange& change) noexcept { notice(change); }}),
@@ -104,6 +106,7 @@ void HostAgents::regroup(const config::Settings& settings, const config::Regroup
 void HostAgents::configure(const config::Settings& settings, bool other_ping_nodes) {
     host_.scripts().set_environment(
         config::script_environment(settings, spec_.self, spec_.config_dir));
+    host_.configure(settings);
     GroupAgents::configure(settings, other_ping_nodes);
     if (other_ping_nodes) ping_ways_ = PingWays(settings.pings);
     look_at_places();

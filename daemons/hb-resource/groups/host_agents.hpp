@@ -38,6 +38,10 @@ class HostAgents final : public GroupAgents {
 
     void regroup(const config::Settings& settings, const config::Regrouping& change) override;
     void configure(const config::Settings& settings, bool other_ping_nodes) override;
+    void call_driver(const DriverCall& call, const std::string& password) override {
+        host_.call_driver(call, password);
+    }
+    void end_driver_call(std::uint64_t id) override { host_.drivers().end(id); }
     void announce(const GroupName& group) override;
     void keep_announcing(bool on) override { host_.addresses().keep_announcing(on); }
     void leave_alone(const GroupName& group, bool on) override;

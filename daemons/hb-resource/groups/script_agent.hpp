@@ -87,6 +87,8 @@ class ScriptAgent {
     void run(ScriptOperation operation);
     // A status or a start is killed, with all that it has started. A stop is left alone.
     void cancel(std::uint64_t id);
+    // Other calls take their numbers from here, too.
+    [[nodiscard]] CallCgroups& cgroups() { return cgroups_; }
 
   private:
     struct Call;

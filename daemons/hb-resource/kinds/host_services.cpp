@@ -2,11 +2,15 @@
 
 #include <utility>
 
+#include "daemons/hb-resource/data/own_address.hpp"
+
 namespace hb::resource {
 
 HostServices::HostServices(runtime::EventLoop& loop, Spec spec, GroupAgents::Callbacks& daemon,
                            Callbacks callbacks)
     : loop_(loop),
+      settings_(std::move(spec.settings)),
+      self_(spec.self),
       directories_(std::move(spec.directories)),
       daemon_(daemon),
       callbacks_(std::move(callbacks)),
@@ -21,6 +25,13 @@ HostServices::HostServices(runtime::EventLoop& loop, Spec spec, GroupAgents::Cal
                },
            .call_finished = [this](pid_t pid) noexcept { daemon_.call_finished(pid); },
            .on_slow = [this](const GroupTrouble& line) noexcept { daemon_.on_trouble(line); }}),
+      drivers_(loop, scripts_.cgroups(),
+               {.on_done = [this](DriverDone done) noexcept { driver_done(std::move(done)); },
+                .call_started =
+                    [this](pid_t pid, std::uint32_t cgroup) noexcept {
+                        return daemon_.call_started(pid, cgroup);
+                    },
+                .call_finished = [this](pid_t pid) noexcept { daemon_.call_finished(pid); }}),
       units_(loop, {.on_done = [this](const OperationDone& done) noexcept { answer(done); },
                     .on_event = [this](const Event& event) noexcept { say(event); },
                     .on_change =
@@ -71,6 +82,32 @@ void HostServices::expect_mount(const std::string& directory) {
     if (mounts_) mounts_->expect(directory);
 }
 
+void HostServices::run_data(const DataOperation& operation) {
+    if (daemon_.on_data_operation) return daemon_.on_data_operation(operation);
+    if (operation.operation != Operation::kStop || !operation.spec.nodes.contains(self_))
+        return answer({operation.id, OperationDone::Outcome::kNotRunning, ""});
+    call_driver({.id = operation.id,
+                 .spec = operation.spec,
+                 .action = {.verb = Verb::kDemote, .is_drastic = true},
+                 .timeout = operation.timeout},
+                "");
+}
+
+void HostServices::call_driver(const DriverCall& call, const std::string& password) {
+    const bool is_status = call.action.verb == Verb::kStatus;
+    drivers_.run(call, {.program = config::driver_path(call.spec.driver, directories_),
+                        .node = settings_.node_name(self_),
+                        .password = password,
+                        .host = is_status ? own_data_address(call.spec, settings_, self_) : ""});
+}
+
+void HostServices::driver_done(DriverDone done) {
+    if (daemon_.on_driver_done) return daemon_.on_driver_done(done);
+    const bool is_ok = done.end == DriverDone::End::kOk;
+    answer({done.id, is_ok ? OperationDone::Outcome::kOk : OperationDone::Outcome::kFailed,
+            std::move(done.text)});
+}
+
 void HostServices::judge_answer(std::uint64_t id, const std::string& word,
                                 const RunOperation& operation) {
     judged_[id] = {word, operation.group, operation.operation};
@@ -88,6 +125,7 @@ void HostServices::answer(OperationDone done) {
 void HostServices::cancel(std::uint64_t id) {
     scripts_.cancel(id);
     units_.cancel(id);
+    if (daemon_.on_data_cancelled) daemon_.on_data_cancelled(id);
 }
 
 }  // namespace hb::resource

@@ -14,6 +14,7 @@
 #include "common/config/find_agent.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "daemons/hb-resource/addresses/address_service.hpp"
+#include "daemons/hb-resource/data/driver_runner.hpp"
 #include "daemons/hb-resource/groups/group_agents.hpp"
 #include "daemons/hb-resource/groups/mount_watch.hpp"
 #include "daemons/hb-resource/groups/routing_watch.hpp"
@@ -47,6 +48,8 @@ class HostServices {
         std::string run_dir;
         std::string cgroup_tree;
         std::vector<std::string> environment;
+        config::Settings settings = {};
+        NodeId self{};
     };
     struct Callbacks {
         std::move_only_function<void(OperationDone) noexcept> on_done;
@@ -62,6 +65,8 @@ class HostServices {
     [[nodiscard]] Result<void> watch_routing(const HostWatches& wanted);
 
     [[nodiscard]] const config::AgentDirectories& directories() const { return directories_; }
+    [[nodiscard]] const config::Settings& settings() const { return settings_; }
+    void configure(const config::Settings& settings) { settings_ = settings; }
     [[nodiscard]] bool knows_kernel() const { return addresses_ && addresses_->synced(); }
     [[nodiscard]] AddressService& addresses() { return *addresses_; }
     [[nodiscard]] ScriptAgent& scripts() { return scripts_; }
@@ -69,6 +74,11 @@ class HostServices {
     [[nodiscard]] StartedHere& started() { return started_; }
     // Reports a change if the directory is not mounted now.
     void expect_mount(const std::string& directory);
+
+    // Without a core, as after the death of the whole suite, the copy can only be demoted.
+    void run_data(const DataOperation& operation);
+    void call_driver(const DriverCall& call, const std::string& password);
+    [[nodiscard]] DriverRunner& drivers() { return drivers_; }
 
     // StartedHere will judge the answer of this call.
     void judge_answer(std::uint64_t id, const std::string& word, const RunOperation& operation);
@@ -83,13 +93,18 @@ class HostServices {
         Operation operation{};
     };
 
+    void driver_done(DriverDone done);
+
     runtime::EventLoop& loop_;
+    config::Settings settings_;
+    NodeId self_;
     config::AgentDirectories directories_;
     GroupAgents::Callbacks& daemon_;
     Callbacks callbacks_;
     std::map<std::uint64_t, Call> judged_;
     StartedHere started_;
     ScriptAgent scripts_;
+    DriverRunner drivers_;
     UnitAgent units_;
     std::unique_ptr<AddressService> addresses_;
     std::unique_ptr<MountWatch> mounts_;  // null while there are no file systems

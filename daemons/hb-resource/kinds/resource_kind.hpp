@@ -66,6 +66,7 @@ class ResourceKind {
 // Each of these returns null for a resource of another kind.
 std::shared_ptr<ResourceKind> make_address(HostServices& host, const config::Resource& written);
 std::shared_ptr<ResourceKind> make_file_system(HostServices& host, const config::Resource& written);
+std::shared_ptr<ResourceKind> make_replicated(HostServices& host, const config::Resource& written);
 std::shared_ptr<ResourceKind> make_route(HostServices& host, const config::Resource& written);
 std::shared_ptr<ResourceKind> make_source(HostServices& host, const config::Resource& written);
 

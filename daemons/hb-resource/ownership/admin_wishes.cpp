@@ -127,10 +127,14 @@ void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
     if (contact_.is_isolated()) return outbox_.answer(r, false, "this node is isolated");
     if (!is_in_view(r)) return;
     Count n;
+    std::string no_data;
     for (const auto& [name, g] : known_.groups) {
         if (g.is_ours() || !known_.in_scope(g, r)) continue;
         if (g.maintenance.on) {
             n.maintained++;
+        } else if (!g.copies.no_data.empty()) {
+            no_data =
+                fmt::format("this node cannot have {}: {}", g.settings.shown(), g.copies.no_data);
         } else if (g.starts.failed || !g.addresses.problem.empty()) {
             n.refused++;
         } else {
@@ -142,6 +146,7 @@ void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
         }
     }
     if (n.asked == 0 && n.maintained > 0) return outbox_.answer(r, false, kInMaintenance);
+    if (n.asked == 0 && !no_data.empty()) return outbox_.answer(r, false, no_data);
     if (n.asked == 0 && n.refused > 0)
         return outbox_.answer(r, false,
                               "their start failed here: 'hactl cleanup' allows another try");
@@ -159,6 +164,7 @@ std::string AdminWishes::refusal_of(const Group& g, const Report& there) const {
     if (there.standby) return "it is on standby or being stopped";
     if (there.isolated) return "it is isolated";
     if (has_group && it->second.start_failed) return "the start failed there";
+    if (has_group && !it->second.no_data.empty()) return it->second.no_data;
     return has_group ? "" : "its haresources does not have the group";
 }
 
@@ -248,7 +254,8 @@ void AdminWishes::drop_takeover(const Group& g, MonoTime now) {
     GroupWishes& w = wishes_[g];
     if (!w.wanted_since) w.wanted_since = now;  // from an earlier life of this process
     const bool is_done = (g.row() && g.row()->owner == known_.s.self) ||
-                         g.state() == GroupState::kRunning || g.starts.failed;
+                         g.state() == GroupState::kRunning || g.starts.failed ||
+                         !g.copies.no_data.empty();
     if (!is_done && now - *w.wanted_since < patience()) return;
     w.wanted = false;
     w.wanted_since.reset();
@@ -260,7 +267,8 @@ void AdminWishes::drop_takeover(const Group& g, MonoTime now) {
 }
 
 bool AdminWishes::can_have(NodeId node, const Group& g) const {
-    if (node == known_.s.self) return !known_.is_on_standby() && !g.starts.failed;
+    if (node == known_.s.self)
+        return !known_.is_on_standby() && !g.starts.failed && g.copies.no_data.empty();
     const Report* const report = known_.in_view(node) ? known_.report_of(node) : nullptr;
     return report != nullptr && refusal_of(g, *report).empty();
 }

@@ -51,12 +51,13 @@ std::set<MacAddress> Fencing::macs_of_the_off(MonoTime now) const {
 
 // Without quorum, two nodes that lose each other may switch each other off. The one that is named
 // later waits, unless it knows that the other one has everything and so has no reason to do it.
+// A primary of replicated data always has one (D5).
 Duration Fencing::delay_of(NodeId peer) const {
     const bool quorum = known_.s.config.has_quorum() && !contact_.quorum_ignored();
     if (quorum || rank(known_.s.self) < rank(peer)) return {};
     const std::optional<Report>& report = known_.peers.at(peer).report;
     const bool has_all =
-        report && std::ranges::all_of(known_.groups, [&](const auto& g) {
+        report && report->data.empty() && std::ranges::all_of(known_.groups, [&](const auto& g) {
             const auto it = report->groups.find(g.first);
             return it != report->groups.end() && it->second.state == GroupState::kRunning;
         });
@@ -78,11 +79,11 @@ std::string Fencing::failed_stop_of(NodeId peer) const {
         const Group& g = ours->second;
         if (g.maintenance.on) continue;  // no node could start it
         const bool we_can = !known_.standby && !g.starts.failed && g.addresses.problem.empty() &&
-                            !contact_.is_isolated();
+                            g.copies.no_data.empty() && !contact_.is_isolated();
         const bool third_can = std::ranges::any_of(members, [&](const Member& m) {
             if (m.node == known_.s.self || m.node == peer) return false;
             const GroupReport* const said = known_.said_by(m.node, name);
-            if (said == nullptr || said->start_failed) return false;
+            if (said == nullptr || said->start_failed || !said->no_data.empty()) return false;
             const Report& theirs = *known_.report_of(m.node);
             return !theirs.standby && !theirs.leaving;
         });

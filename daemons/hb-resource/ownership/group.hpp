@@ -74,6 +74,9 @@ class Group : public GroupData {
     void hide_stopping(bool on) { status_.hide_stopping = on; }
     // L10. Returns true once in each stop.
     [[nodiscard]] bool end_start() { return !std::exchange(start_ended_, true); }
+    [[nodiscard]] bool is_hurried() const {
+        return state_ == GroupState::kStopping && start_ended_;
+    }
     // ---- L9
     void mark_incomplete(bool on) { status_.incomplete = on; }
     void delay_stop() { status_.stop_waits = true; }

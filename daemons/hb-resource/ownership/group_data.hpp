@@ -69,6 +69,15 @@ struct GroupGate {
     std::string rule;                // of the gate
     bool is_fencing = false;         // `reason` tells how far that is
     std::optional<NodeId> stranger;  // a member without this group, named in the log
+    bool waits_for_data = false;     // the gate is open, and T9.6 is not met
+};
+
+// What replicated data means for the group. All of it is empty where there is none.
+struct GroupCopies {
+    std::string no_data = {};    // D2: why this node is not eligible
+    std::string waits = {};      // T9.6: why it may not start the group yet
+    std::string must_stop = {};  // D2, D11
+    NodeSet outdated = {};       // nodes that the newest known record does not name
 };
 
 // The group's maintenance, as the nodes know it (M1 to M5).
@@ -99,6 +108,7 @@ struct GroupData {
     const GroupAddresses& addresses;
     const GroupGate& gate;
     const GroupReach& reach;
+    const GroupCopies& copies;
 };
 
 }  // namespace hb::resource

@@ -5,6 +5,7 @@
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
+#include "daemons/hb-resource/ownership/replicas.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 
 namespace hb::resource {
@@ -12,12 +13,13 @@ namespace hb::resource {
 class Leaving {
   public:
     Leaving(const Situation& known, Departure& departure, Outbox& outbox, const Contact& contact,
-            const MaintenanceRules& maintenance)
+            const MaintenanceRules& maintenance, const Replicas& replicas)
         : known_(known),
           departure_(departure),
           outbox_(outbox),
           contact_(contact),
-          maintenance_(maintenance) {}
+          maintenance_(maintenance),
+          replicas_(replicas) {}
 
     void ask(MonoTime now);
     // An earlier life of this process was leaving, and has logged that.
@@ -35,6 +37,7 @@ class Leaving {
     Outbox& outbox_;
     const Contact& contact_;
     const MaintenanceRules& maintenance_;
+    const Replicas& replicas_;
     bool master_gone_ = false;
 };
 

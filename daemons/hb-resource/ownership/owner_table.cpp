@@ -16,6 +16,7 @@ void fill(Candidate& c, const GroupReport& said) {
     c.bar = said.bar;
     c.move_away = said.move_away;
     c.start_failed = said.start_failed;
+    c.no_data = !said.no_data.empty();
     c.wanted = said.wanted;
     c.move_to = said.move_to;
     c.move_back = said.move_back;
@@ -106,6 +107,7 @@ PlacementInput OwnerTable::placement_input(const Group& g, const View& members,
             c.isolated = r->isolated;
             if (const GroupReport* said = known_.said_by(m.node, g.settings.name)) fill(c, *said);
         }
+        c.no_data = c.no_data || g.copies.outdated.contains(m.node);
     }
     connectivity_.compare(in, g, now);
     return in;
@@ -239,7 +241,7 @@ bool OwnerTable::stays_at(const Group& g, NodeId owner) const {
     if (said == nullptr) return false;
     const Report& r = *known_.report_of(owner);
     return said->state == GroupState::kRunning && !said->move_away && !said->start_failed &&
-           !r.standby && !r.leaving && !r.isolated;
+           said->no_data.empty() && !r.standby && !r.leaving && !r.isolated;
 }
 
 std::map<GroupName, NodeId> OwnerTable::forecast(const View& rest, MonoTime now) const {

@@ -69,7 +69,8 @@ GroupData Impl::make_data(GroupSlot slot) {
             .starts = failed_starts.add_group(slot),
             .addresses = claims.add_group(slot),
             .gate = starting.add_group(slot),
-            .reach = connectivity.add_group(slot)};
+            .reach = connectivity.add_group(slot),
+            .copies = replicas.add_group(slot)};
 }
 
 // Acknowledgements come with every frame of every peer. When nothing waits for them they are only
@@ -120,6 +121,7 @@ Report Impl::conclude(MonoTime now) {
     for (int round = 0; round < 8; round++) {
         const std::uint64_t written_before = table.times_written();
         table.accept_rows();
+        replicas.judge(now);
         wishes.drop_what_is_over(now);
         stopping.stop_what_must(now);
         // Every row is published before there is another that follows it.
@@ -130,6 +132,7 @@ Report Impl::conclude(MonoTime now) {
         if (table.times_written() == written_before) starting.start_what_may(now);
         regrouping.stop_what_is_retired();
         regrouping.complete_what_may(now);
+        replicas.act(now);
         leaving.go_on(now);
         maintenance.note_keeping();
         Report after = publication.make(now);
@@ -186,6 +189,7 @@ MonoTime Impl::next_deadline() const {
     next.at(fencing.next_deadline(settled_at));
     next.at(claims.next_deadline(settled_at));
     next.at(watchdog.next_deadline(settled_at));
+    next.at(replicas.next_deadline(settled_at));
     next.at(groups_due);
     return next.get();
 }

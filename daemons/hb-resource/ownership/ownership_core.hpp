@@ -29,6 +29,7 @@
 #include "common/base/node_set.hpp"
 #include "common/base/time.hpp"
 #include "common/config/settings.hpp"
+#include "daemons/hb-resource/data/data_set.hpp"
 #include "daemons/hb-resource/groups/group_result.hpp"
 #include "daemons/hb-resource/ownership/rules.hpp"
 
@@ -133,6 +134,7 @@ struct FailbackAllowed {
 struct NewSettings {
     OwnershipSettings to;
     bool other_ping_nodes = false;
+    bool other_data_password = false;
     std::map<GroupName, GroupChange> changed;  // groups that stay; only where may_change() allows
 };
 struct StopRequested {};  // leave the cluster (T12)
@@ -149,7 +151,8 @@ using OwnershipInput =
                  ipc::CommStoodStill, ipc::OldHeartbeatHeard, CommGone, GroupDone, GroupsDone,
                  GroupTrouble, FailbackAllowed, GroupPlaces, NoCarrier, PingPlaces, NewSettings,
                  StopRequested, MasterGone, ipc::GroupsHealth, FenceHere, FenceGone,
-                 ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer>;
+                 ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer, ipc::DataStanding,
+                 DataOperation, DataOperationCancelled, DriverDone>;
 
 // ---- actions
 
@@ -197,7 +200,8 @@ using OwnershipAction =
     std::variant<ipc::ResourceHello, ipc::Publish, ipc::AdminAnswer, ipc::Watch, ipc::FenceWishes,
                  ipc::FenceRequest, StartGroup, StopGroup, EndStart, AskGroup, GroupReleased,
                  CompleteGroup, ForgetRestarts, LeaveAlone, Remember, AnnounceGroup, KeepAnnouncing,
-                 LeaveDone, Event>;
+                 LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer, PrimaryLost,
+                 Event>;
 
 class OwnershipCore {
   public:

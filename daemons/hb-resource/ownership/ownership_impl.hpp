@@ -23,6 +23,7 @@
 #include "daemons/hb-resource/ownership/owner_table.hpp"
 #include "daemons/hb-resource/ownership/publication.hpp"
 #include "daemons/hb-resource/ownership/regrouping.hpp"
+#include "daemons/hb-resource/ownership/replicas.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 #include "daemons/hb-resource/ownership/soonest.hpp"
 #include "daemons/hb-resource/ownership/starting.hpp"
@@ -50,6 +51,7 @@ struct OwnershipCore::Impl {
     void on(const ipc::AdminRequest& m, MonoTime now);
     void on(const ipc::WitnessStanding& m, MonoTime) { contact.witness().stands(m); }
     void on(const ipc::WitnessLease& m, MonoTime now) { contact.witness().acknowledged(m, now); }
+    void on(const ipc::DataStanding& m, MonoTime) { replicas.heard(m); }
     // ---- hb-comm
     void on(const ipc::CommReady& m, MonoTime now);
     void on(const CommGone& m, MonoTime now);
@@ -69,6 +71,9 @@ struct OwnershipCore::Impl {
     void on(const GroupDone& m, MonoTime now);
     void on(const GroupsDone& m, MonoTime now);
     void on(const GroupTrouble& m, MonoTime now);
+    void on(const DataOperation& m, MonoTime now) { replicas.take(m, now); }
+    void on(const DataOperationCancelled& m, MonoTime) { replicas.take(m); }
+    void on(const DriverDone& m, MonoTime now) { replicas.take(m, now); }
     void on(const GroupPlaces& m, MonoTime) { claims.places_are(m); }
     void on(const NoCarrier& m, MonoTime now) { connectivity.carriers_are(m, now); }
     void on(const ipc::GroupsHealth& m, MonoTime) { connectivity.health_is(m); }
@@ -104,6 +109,7 @@ struct OwnershipCore::Impl {
     AdminWishes wishes{known, outbox, contact, connectivity};
     MaintenanceRules maintenance{known, outbox, wishes};
     Fencing fencing{known, outbox, contact, maintenance};
+    Replicas replicas{known, outbox, contact, fencing};
     OwnerTable table{known, outbox, contact, connectivity};
     AddressClaims claims{known, outbox, contact, connectivity, fencing, table};
     WatchdogRules watchdog{known, contact, maintenance};
@@ -112,8 +118,8 @@ struct OwnershipCore::Impl {
     Starting starting{known, groups, outbox, contact, fencing, claims, watchdog};
     Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
                           table, stopping, failed_starts, claims};
-    Leaving leaving{known, known.departure, outbox, contact, maintenance};
-    Publication publication{known, contact, connectivity, maintenance, fencing, table};
+    Leaving leaving{known, known.departure, outbox, contact, maintenance, replicas};
+    Publication publication{known, contact, connectivity, maintenance, fencing, replicas, table};
     bool greeted = false;  // the first actions of this process were emitted
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;

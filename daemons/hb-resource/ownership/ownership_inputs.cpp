@@ -27,6 +27,7 @@ void Impl::on(const ipc::MembershipReady& m, MonoTime now) {
         p = std::move(fresh);
     }
     contact.forget_leases();
+    replicas.membership_is_there();
     if (!m.own_report || !publication.adopt(*m.own_report)) return;
     adopt(*m.own_report, now);
     if (!m.own_table) return;
@@ -239,6 +240,7 @@ void Impl::on(const NewSettings& m, MonoTime now) {
         contact.deadtime_changes(m.to.config.deadtime);
     }
     regrouping.take_groups(m.changed);
+    replicas.take_settings(m.other_data_password);
     // Of a group that comes back: what others said of it meanwhile, and in the same view its row.
     for (const auto& [id, p] : known.peers)
         if (p.report) maintenance.learn(id, *p.report);
@@ -285,6 +287,9 @@ void Impl::on(const ipc::AdminRequest& r, MonoTime now) {
             return maintenance.request(r, true);
         case ipc::RequestKind::kMaintenanceOff:
             return maintenance.request(r, false);
+        case ipc::RequestKind::kDataRebuild:
+        case ipc::RequestKind::kDataForce:
+            return replicas.request(r, now);
     }
 }
 

@@ -9,6 +9,7 @@ std::optional<CauseKind> Candidate::ineligible() const {
     if (standby) return CauseKind::kOwnerStandsBy;
     if (isolated) return CauseKind::kOwnerIsolated;
     if (move_away) return CauseKind::kOwnerGivesAway;
+    if (no_data) return CauseKind::kOwnerLacksData;
     if (start_failed) return CauseKind::kOwnerFailed;
     return {};
 }
@@ -147,8 +148,10 @@ std::optional<Placement> first_row(const PlacementInput& in, const TestOnlyRules
         return place(*c,
                      c->node == in.preferred ? CauseKind::kPreferred : CauseKind::kPreferredUnable);
     }
-    if (const Candidate* c = pick(in, [](const Candidate& m) { return m.holds(); }))
-        return place(*c, CauseKind::kNoOtherNode);
+    // A primary that was deposed behind a cut must not make its successor stop.
+    const Candidate* holder = pick(in, [](const Candidate& m) { return m.holds() && !m.no_data; });
+    if (holder == nullptr) holder = pick(in, [](const Candidate& m) { return m.holds(); });
+    if (holder != nullptr) return place(*holder, CauseKind::kNoOtherNode);
     return std::nullopt;
 }
 

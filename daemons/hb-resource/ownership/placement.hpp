@@ -39,6 +39,7 @@ struct Candidate {
     bool isolated = false;
     bool move_away = false;
     bool start_failed = false;
+    bool no_data = false;           // D2
     bool wanted = false;            // asked for there
     std::optional<NodeId> move_to;  // asked at this node, for that one
     bool move_back = false;         // ... which is the preferred one, and pins nothing

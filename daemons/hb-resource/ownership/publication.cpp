@@ -90,6 +90,7 @@ Report Publication::make(MonoTime now) const {
     r.is_removing = !known_.retired.empty();
     r.leftover = cut(leftover());
     r.no_ping_answers = contact_.no_ping_answers(now);
+    r.data = replicas_.reports(now);
     r.groups.reserve(known_.groups.size());
     const bool with_resources = names_resources();
     for (const auto& [name, g] : known_.groups) {

@@ -11,6 +11,7 @@
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/owner_table.hpp"
+#include "daemons/hb-resource/ownership/replicas.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 
 namespace hb::resource {
@@ -18,12 +19,14 @@ namespace hb::resource {
 class Publication {
   public:
     Publication(const Situation& known, const Contact& contact, const Connectivity& connectivity,
-                const MaintenanceRules& maintenance, const Fencing& fencing, OwnerTable& table)
+                const MaintenanceRules& maintenance, const Fencing& fencing,
+                const Replicas& replicas, OwnerTable& table)
         : known_(known),
           contact_(contact),
           connectivity_(connectivity),
           maintenance_(maintenance),
           fencing_(fencing),
+          replicas_(replicas),
           table_(table) {}
 
     // An hb-membership is there that may know nothing of this process.
@@ -54,6 +57,7 @@ class Publication {
     const Connectivity& connectivity_;
     const MaintenanceRules& maintenance_;
     const Fencing& fencing_;
+    const Replicas& replicas_;
     OwnerTable& table_;
     Report last_;
     bool published_ = false;

@@ -2,6 +2,8 @@
 // would see the fault. Nothing but tests sets them.
 #pragma once
 
+#include "common/base/data_record.hpp"
+
 namespace hb::resource {
 
 // Each drops one rule. For the simulator only: no configuration and no command line can set them.
@@ -65,6 +67,7 @@ struct TestOnlyRulesDropped {
     bool q7_given = false;        // ... which is as good when it gave its vote to the other node
     bool t12_standby = false;
     bool t12_no_table_after = false;
+    DataRulesDropped data;
 };
 
 }  // namespace hb::resource

@@ -54,7 +54,7 @@ bool Situation::another_is_eligible(const GroupName& name) const {
                if (there == nullptr || there->state == GroupState::kUnknown) return false;
                const Report& r = *report_of(m.node);
                return !r.standby && !r.leaving && !r.isolated && !there->move_away &&
-                      !there->start_failed;
+                      !there->start_failed && there->no_data.empty();
            });
 }
 
@@ -82,6 +82,7 @@ GroupReport Situation::own_report(const Group& g) const {
     r.bar = g.promise.bar();
     r.state = g.state();
     r.start_failed = g.starts.failed || !g.addresses.problem.empty();
+    r.no_data = g.copies.no_data;
     r.move_away = g.wishes.move_away;
     r.wanted = g.wishes.wanted;
     r.move_to = g.wishes.move_to;

@@ -29,7 +29,9 @@ void Starting::start_what_may(MonoTime now) {
     const bool claims_known = claims_.are_known(now);  // to start a group changes nothing of that
     const SignsOfLife signs = signs_of_life(now);
     for (const auto& [name, g] : known_.groups) {
+        const bool has_waited_for_data = g.gate.rule == kDataRule;
         gates_[g].rule.clear();
+        gates_[g].waits_for_data = false;
         if (!wants_to_start(g)) {
             gates_[g].reason.clear();
             continue;
@@ -40,7 +42,14 @@ void Starting::start_what_may(MonoTime now) {
             gates_[g].is_fencing = false;
             continue;
         }
-        const GateVerdict v = ask_gate(g, signs, now);
+        GateVerdict v = ask_gate(g, signs, now);
+        // The gate closes for a moment whenever it asks the network again, which is no news.
+        if (!g.copies.waits.empty() && (v.open() || (has_waited_for_data && v.fence.empty()))) {
+            gates_[g].waits_for_data = v.open();
+            v.rule = kDataRule;
+            v.reason = g.copies.waits;
+            v.a_moment = known_.view->members.size() == known_.s.config.nodes.size();
+        }
         v.open() ? start(g, v) : stay_closed(g, v);
     }
 }
@@ -53,6 +62,7 @@ std::string Starting::start_forbidden(const Group& g, MonoTime now) const {
         return s.config.has_quorum() ? "the majority is out of reach"
                                      : "neither the other node nor the witness supports this node";
     if (!known_.s.dropped.l2_l3 && contact_.is_isolated()) return "this node is isolated";
+    if (!g.copies.no_data.empty()) return g.copies.no_data;
     if (!claims_.can_claim(g)) return "waiting for hb-comm, which answers for its addresses";
     for (const Member& m : known_.view->members) {
         if (m.node == known_.s.self) continue;

@@ -91,6 +91,7 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
         return stop(g, StateCause::kMustStop, "the majority is out of reach");
     if (relies_on_contact && contact_.is_isolated() && !maintenance_.may_keep(g))
         return stop(g, StateCause::kMustStop, "this node is isolated");
+    if (!g.copies.must_stop.empty()) return stop(g, StateCause::kMustStop, g.copies.must_stop);
     // M2, M3
     if (is_leaving || (g.maintenance.on && !maintenance_.another_has_it(g))) return;
     if (g.row() && g.row()->owner != known_.s.self)

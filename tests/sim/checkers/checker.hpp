@@ -10,6 +10,8 @@
 
 namespace hb::sim {
 
+class SimData;
+
 class Checker {
   public:
     Checker() = default;
@@ -42,6 +44,12 @@ class Checker {
     virtual void let_go(const GroupName&) {}
     // The way of a node to clients and ping nodes changed: broken, or whole again.
     virtual void impaired(NodeId) {}
+    // A copy of replicated data has changed its role or its writes.
+    virtual void data_changed(const SimData&) {}
+    // A rejoin is about to discard that copy.
+    virtual void discards(const SimData&, NodeId, bool /*by_admin*/) {}
+    // The records of a node have reached its disk.
+    virtual void recorded(NodeId, const DataEntries&) {}
     // Life and death.
     virtual void powered(NodeId, bool /*on*/) {}
     virtual void born(NodeId, Kind) {}

@@ -1,5 +1,6 @@
 #include "tests/sim/checkers/rest_checker.hpp"
 
+#include "tests/sim/checkers/data_checker.hpp"
 #include "tests/sim/membership_process.hpp"
 #include "tests/sim/resource_process.hpp"
 
@@ -74,7 +75,8 @@ std::optional<std::string> group_at_rest(Cluster& cluster, const Standing& stand
         if (g.pinned && g.state == GroupState::kRunning) pinned = true;
         // Where no ping node ever answered anybody, nobody can tell that it is isolated.
         const bool isolated = report->isolated && !config.mute_pings;
-        if (!report->standby && !g.start_failed && !isolated) eligible += n->name();
+        if (!report->standby && !g.start_failed && !isolated && g.no_data.empty())
+            eligible += n->name();
     }
     if (blocked) return "a stop failed and was never cleaned up";
     if (holders.size() > 1) return fmt::format("L1: several owners of {}: {}", spec.name, holders);
@@ -99,6 +101,8 @@ std::optional<std::string> not_at_rest(Cluster& cluster) {
     if (auto problem = views(cluster, standing)) return problem;
     for (std::size_t g = 0; g < cluster.config().groups.size(); g++)
         if (auto problem = group_at_rest(cluster, standing, g)) return problem;
+    for (const SimData& data : cluster.data())
+        if (auto problem = data_not_at_rest(cluster, data)) return problem;
     return std::nullopt;
 }
 

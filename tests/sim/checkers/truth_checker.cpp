@@ -45,8 +45,11 @@ void TruthChecker::reported(NodeId node, const Report& report) {
         const bool cannot_know = (g.maintenance.on && !g.trouble.empty()) ||
                                  cluster_.world().now() - n.kernel().last_bad_status(group) <=
                                      cluster_.config().agents.timeout;
-        if (g.state == GroupState::kRunning && !n.kernel().any_up(group) && !just_died &&
-            !cannot_know)
+        const bool has_primary = std::ranges::any_of(cluster_.data(), [&](const SimData& data) {
+            return data.group() == group && data.copy(node).role == DataRole::kPrimary;
+        });
+        if (g.state == GroupState::kRunning && !n.kernel().any_up(group) && !has_primary &&
+            !just_died && !cannot_know)
             cluster_.violated(
                 "published is true",
                 fmt::format("{} says running, and has nothing of {}", n.name(), name));
@@ -83,6 +86,22 @@ bool was_asked_for(const Row& row) {
                std::array{kOwnerGivesAway, kMovedThere, kGivenAway, kTakeover, kMove},
                row.cause.kind) > 0;
 }
+
+// D2. A node that has not looked at its copy yet keeps a group that it may still have.
+bool lacks_data(const GroupName& group, NodeId node, const Report& own,
+                const std::vector<const Report*>& all) {
+    const DataName name = "sim::" + group;
+    const GroupReport& said = own.groups.at(group);
+    const DataReport* const copy = find_report(own.data, name);
+    const bool has_looked = copy == nullptr || copy->state != CopyState::kUnknown;
+    if (!said.no_data.empty() && (has_looked || said.state == GroupState::kStopped)) return true;
+    DataRecord newest;
+    for (const Report* const report : all) {
+        const DataReport* const other = find_report(report->data, name);
+        if (other != nullptr && other->entry.record.id > newest.id) newest = other->entry.record;
+    }
+    return newest.exists() && !newest.names(node);
+}
 }  // namespace
 
 std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self,
@@ -98,6 +117,7 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
         bool eligible;
     };
     std::map<NodeId, Word> words;
+    std::vector<const Report*> heard;
     for (const Member& m : view->members) {
         const Report* r = nullptr;
         if (m.node == self) {
@@ -112,7 +132,10 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
         const bool eligible = !r->standby && !r->leaving && !r->isolated && !g->second.move_away &&
                               !g->second.start_failed;
         words[m.node] = {r, &g->second, eligible};
+        heard.push_back(r);
     }
+    for (auto& [node, word] : words)
+        if (lacks_data(group, node, *word.report, heard)) word.eligible = false;
     const auto any = [&](auto test) {
         return std::ranges::any_of(words, [&](const auto& w) { return test(w.first, w.second); });
     };

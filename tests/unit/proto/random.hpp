@@ -239,6 +239,14 @@ class Random {
         v.id = {v.id.number, coordinator.node, coordinator.incarnation};
     }
     static void mend(ViewTopic& t) { t.installed = t.installed && t.accepted; }
+    void mend(DataRecord& r) {
+        in_order(r.set, &DataMember::node);
+        r.id.number = r.set.empty() ? 0 : r.id.number | 1;
+        r.yielded = {};
+        for (const DataMember& member : r.set)
+            if (coin()) r.yielded.insert(member.node);
+        if (r.lineage.empty()) r.lineage = "lineage";
+    }
     static void mend(FilesTopic& t) {
         if (!t.number) t.sealed.clear();
     }
@@ -287,11 +295,21 @@ class Random {
             std::erase_if(g.failed_before,
                           [&](const auto& e) { return rank(e.first) >= s.nodes.size(); });
             if (coin()) fill(g.failed_before[s.self]);
+            std::erase_if(g.no_data,
+                          [&](const auto& e) { return rank(e.first) >= s.nodes.size(); });
+            if (coin()) fill(g.no_data[s.self]);
             if (g.cause.node) g.cause.node = known(*g.cause.node);
             if (g.decided_by) g.decided_by = known(*g.decided_by);
             for (GroupTroubleOn& trouble : g.troubles)
                 trouble.node = known(trouble.node);
             std::ranges::transform(g.unchecked, g.unchecked.begin(), known);
+        }
+        for (DataSummary& data : s.data) {
+            for (DataMember& member : data.record.set)
+                member.node = known(member.node);
+            mend(data.record);
+            for (CopySummary& copy : data.copies)
+                copy.node = known(copy.node);
         }
         if (s.view) s.view->coordinator = known(s.view->coordinator);
         if (s.witness && s.witness->vote) s.witness->vote = known(*s.witness->vote);

@@ -54,7 +54,7 @@ struct Node {
     // One look; the other node has had all that was sent before.
     void look() {
         if (peers[1].heard()) witness.acknowledged(now - 1ns);
-        const auto word = witness.step(view, kStart, now);
+        const auto word = witness.step(view, kStart, Witness::Pace::kFree, now);
         if (word && disk_works) witness.kept(*word, now, events);
         now += 100ms;
     }
@@ -202,8 +202,10 @@ TEST(Witness, SaysNothingThatIsNotOnDisk) {
     a.witness_says(kWith1, node_id(0), false);
     a.look();
     EXPECT_EQ(a.witness.word(), kWith1);
-    EXPECT_EQ(a.witness.step(a.view, Node::kStart, a.now), std::nullopt) << "asked once";
-    EXPECT_EQ(a.witness.step(a.view, Node::kStart, a.now + 1s), kWithout1) << "and again";
+    EXPECT_EQ(a.witness.step(a.view, Node::kStart, Witness::Pace::kFree, a.now), std::nullopt)
+        << "asked once";
+    EXPECT_EQ(a.witness.step(a.view, Node::kStart, Witness::Pace::kFree, a.now + 1s), kWithout1)
+        << "and again";
 }
 
 TEST(Witness, ALineThatIsGoneEndsItInStep) {

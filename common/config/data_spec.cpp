@@ -1,0 +1,216 @@
+#include "common/config/data_spec.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "common/base/text.hpp"
+#include "common/config/address_spec.hpp"
+#include "common/config/call_times.hpp"
+#include "common/config/lexer.hpp"
+#include "common/config/suggest.hpp"
+#include "common/config/values.hpp"
+
+namespace hb::config {
+namespace {
+
+constexpr std::size_t kMostCopies = 3;
+constexpr Duration kLeastPatience = 500ms;
+constexpr std::array<std::string_view, 8> kPostgresqlOptions = {
+    "copies", "failover", "link", "nodes", "patience", "bindir", "port", "user"};
+
+bool is_identifier(std::string_view text) {
+    return !text.empty() && std::ranges::all_of(text, [](char c) {
+        return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_';
+    });
+}
+
+Result<void> read_data_nodes(std::string_view list, const Settings& settings, DataSpec& spec) {
+    for (const std::string_view name : split(list, ',')) {
+        const std::optional<NodeId> node = settings.find_node(name);
+        if (!node) return failure(fmt::format("ha.cf has no node '{}'", printable(name)));
+        spec.nodes.insert(*node);
+    }
+    if (spec.nodes.size() < 2 || spec.nodes.size() > kMostCopies)
+        return failure("name two or three nodes, with commas between them");
+    return {};
+}
+
+Result<void> read_data_option(const std::string& key, const std::string& value,
+                              const Settings& settings, DataSpec& spec) {
+    if (key == "copies") {
+        if (value != "1" && value != "2") return failure("write copies=1 or copies=2");
+        spec.needs_two = value == "2";
+    } else if (key == "failover") {
+        if (value != "safe" && value != "risky")
+            return failure("write failover=safe or failover=risky");
+        spec.is_risky = value == "risky";
+    } else if (key == "patience") {
+        const Result<Duration> time = parse_time(value);
+        if (!time) return std::unexpected(time.error());
+        if (*time < kLeastPatience)
+            return failure(fmt::format("the least is {}", hb::to_string(kLeastPatience)));
+        spec.patience = *time;
+    } else if (key == "link") {
+        if (const auto wrong = bad_interface(value)) return std::unexpected(*wrong);
+        spec.link = value;
+    } else if (key == "nodes") {
+        return read_data_nodes(value, settings, spec);
+    } else {
+        spec.options[key] = value;
+    }
+    return {};
+}
+
+Result<void> check_postgresql_option(const std::string& key, const std::string& value) {
+    if (std::ranges::find(kPostgresqlOptions, key) == kPostgresqlOptions.end())
+        return failure(fmt::format("the options are {}", fmt::join(kPostgresqlOptions, ", ")));
+    if (key == "bindir" && !value.starts_with('/')) return failure("write an absolute path");
+    if (key != "port") return {};
+    if (const auto port = parse_number(value, 1, UINT16_MAX); !port)
+        return std::unexpected(port.error());
+    return {};
+}
+
+// Debian calls a cluster VERSION/NAME.
+bool is_postgresql_instance(std::string_view instance) {
+    const std::vector<std::string_view> parts = split(instance, '/');
+    return (instance.starts_with('/') && instance.size() > 1) ||
+           (parts.size() == 2 && whole_number<unsigned>(parts[0]) && !parts[1].empty());
+}
+
+}  // namespace
+
+Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& settings) {
+    const std::vector<std::string>& args = resource.args;
+    if (args.size() < 2 || !is_identifier(args[0]) || args[1].empty())
+        return failure(
+            "write Replicated::DRIVER::INSTANCE, such as Replicated::postgresql::15/main");
+    DataSpec spec{.name = args[0] + "::" + args[1], .driver = args[0], .instance = args[1]};
+    const bool is_postgresql = spec.driver == kPostgresqlDriver;
+    std::vector<std::string> wrong;
+    if (spec.name.size() > limits::kGroupNameBytes || !is_plain_text(spec.name) ||
+        spec.name.find(' ') != std::string::npos)
+        wrong.push_back(fmt::format("driver and instance must be one word of at most {} bytes",
+                                    limits::kGroupNameBytes));
+    else if (is_postgresql && !is_postgresql_instance(spec.instance))
+        wrong.push_back(fmt::format(
+            "'{}' is neither a cluster as pg_lsclusters names it (15/main) nor an absolute path",
+            spec.instance));
+    std::set<std::string> given;
+    for (std::size_t i = 2; i < args.size(); ++i) {
+        std::string_view rest = args[i];
+        const std::string key(take_until(rest, '='));
+        const std::string value(rest);
+        Result<void> read;
+        if (!is_identifier(key) || value.empty()) read = failure("write OPTION=VALUE");
+        if (read && !given.insert(key).second) read = failure("this option is given twice");
+        if (read && is_postgresql) read = check_postgresql_option(key, value);
+        if (read) read = read_data_option(key, value, settings, spec);
+        if (!read) wrong.push_back(fmt::format("'{}': {}", printable(args[i]), read.error().text));
+    }
+    if (!given.contains("nodes") && settings.nodes.size() > kMostCopies)
+        wrong.emplace_back("name the two or three nodes that get a copy: ::nodes=NODE,NODE,NODE");
+    if (!wrong.empty()) return failure(fmt::to_string(fmt::join(wrong, "; ")));
+    for (std::size_t r = 0; !given.contains("nodes") && r < settings.nodes.size(); ++r)
+        spec.nodes.insert(node_id(r));
+    return spec;
+}
+
+std::vector<DataSpec> data_specs(const Settings& settings) {
+    std::vector<DataSpec> all;
+    for (const Group& group : settings.groups)
+        for (const Resource& resource : group.resources) {
+            if (resource.type != kReplicatedType) continue;
+            Result<DataSpec> spec = parse_data_spec(resource, settings);
+            if (!spec) continue;
+            spec->group = group.name;
+            spec->times = call_times(settings, resource, {});
+            all.push_back(std::move(*spec));
+        }
+    return all;
+}
+
+DataFailover failover_of(const DataSpec& spec, const Settings& settings, NodeId self) {
+    if (spec.nodes.size() == kMostCopies) return DataFailover::kThirdNode;
+    if (settings.nodes.size() == 2 && settings.witness) return DataFailover::kVote;
+    if (settings.nodes.size() == 2 && settings.fencing.covers(self, node_id(1 - rank(self))))
+        return DataFailover::kFencing;
+    return spec.is_risky ? DataFailover::kRisky : DataFailover::kByAdmin;
+}
+
+namespace {
+
+void check_data_failover(const DataSpec& spec, const Resource& resource, const Settings& settings,
+                         Diagnostics& diagnostics) {
+    const auto is_decided_by = [&](DataFailover how) {
+        for (const NodeId node : spec.nodes)
+            if (failover_of(spec, settings, node) == how) return true;
+        return false;
+    };
+    const char* const better = settings.nodes.size() == 2
+                                   ? "'hactl witness add HOST' or a fence device"
+                                   : "a third node in nodes=";
+    if (spec.nodes.size() > 1 && is_decided_by(DataFailover::kByAdmin))
+        diagnostics.warning(
+            resource.position,
+            fmt::format("if the primary of {} dies, only an admin can promote its replica ('hactl "
+                        "data force'); {} makes the failover automatic",
+                        spec.name, better));
+    else if (spec.is_risky)
+        diagnostics.warning(
+            resource.position,
+            fmt::format(
+                "failover=risky: the replica of {} takes over without proof that it has all "
+                "acknowledged writes, so writes can be lost; {} makes this option needless",
+                spec.name, better));
+}
+
+void check_data_neighbours(const DataSpec& spec, const Resource& resource, const Group& group,
+                           Diagnostics& diagnostics) {
+    for (const Resource& other : group.resources) {
+        if (&other < &resource && is_address_type(other.type))
+            diagnostics.warning(other.position,
+                                fmt::format("clients reach {} before {} takes writes: put the "
+                                            "address to the right of the data",
+                                            other.word, spec.name));
+        if (spec.driver == kPostgresqlDriver && other.word == kPostgresqlDriver)
+            diagnostics.warning(other.position,
+                                "the driver starts and stops PostgreSQL, and this service would "
+                                "stop the replica too: remove it from the line");
+    }
+}
+
+}  // namespace
+
+void check_data_specs(const Settings& settings, Diagnostics& diagnostics) {
+    std::map<DataName, Position> seen;
+    for (const Group& group : settings.groups)
+        for (const Resource& resource : group.resources) {
+            if (resource.type != kReplicatedType) continue;
+            const Result<DataSpec> spec = parse_data_spec(resource, settings);
+            const Position& at = resource.position;
+            if (!spec) {
+                diagnostics.error(at, fmt::format("Replicated: {}", spec.error().text));
+                continue;
+            }
+            if (const auto [first, is_new] = seen.emplace(spec->name, at); !is_new)
+                diagnostics.error(at, fmt::format("{} is replicated already, at {}", spec->name,
+                                                  to_string(first->second)));
+            else if (seen.size() > limits::kDataSets)
+                diagnostics.error_once(
+                    at, fmt::format("at most {} resources can be Replicated", limits::kDataSets));
+            else if (!spec->nodes.contains(group.preferred))
+                diagnostics.error(at,
+                                  fmt::format("the group prefers {}, which nodes= does not name",
+                                              settings.node_name(group.preferred)));
+            else
+                check_data_failover(*spec, resource, settings, diagnostics);
+            check_data_neighbours(*spec, resource, group, diagnostics);
+        }
+}
+
+}  // namespace hb::config

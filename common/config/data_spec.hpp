@@ -1,0 +1,47 @@
+// The resource `Replicated::DRIVER::INSTANCE[::OPTION=VALUE]...` of haresources, as a value
+// (docs/replication.md).
+#pragma once
+
+#include <map>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/cluster_status.hpp"
+#include "common/base/data_record.hpp"
+#include "common/base/node_set.hpp"
+#include "common/base/result.hpp"
+#include "common/config/diagnostic.hpp"
+#include "common/config/settings.hpp"
+
+namespace hb::config {
+
+inline constexpr std::string_view kReplicatedType = "Replicated";
+inline constexpr std::string_view kPostgresqlDriver = "postgresql";
+
+struct DataSpec {
+    DataName name;
+    std::string driver;
+    std::string instance;
+    NodeSet nodes;           // that have a copy
+    bool needs_two = false;  // copies=2: a primary never acknowledges alone
+    bool is_risky = false;   // failover=risky: the gate's evidence is enough for a takeover
+    Duration patience = 5s;  // for a replica that confirms nothing
+    std::string link;        // the interface for replication; empty: that of the first heartbeats
+    std::map<std::string, std::string> options;  // the driver's own
+    GroupName group;                             // empty unless it comes from data_specs()
+    CallTimes times;                             // the same
+    bool operator==(const DataSpec&) const = default;
+};
+
+// The error names every option that is wrong.
+[[nodiscard]] Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& settings);
+// Returns those that are right, in the order of haresources.
+[[nodiscard]] std::vector<DataSpec> data_specs(const Settings& settings);
+
+[[nodiscard]] DataFailover failover_of(const DataSpec& spec, const Settings& settings, NodeId self);
+
+// Finds what is wrong with these resources, and warns where only an admin can replace a primary.
+void check_data_specs(const Settings& settings, Diagnostics& diagnostics);
+
+}  // namespace hb::config

@@ -1,0 +1,192 @@
+#include "common/status/data_problems.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/words.hpp"
+
+namespace hb {
+namespace {
+
+class DataSearch {
+  public:
+    DataSearch(const ClusterStatus& status, const DataSummary& data, Problems& out)
+        : status_(status), data_(data), shown_(shown_name(status, data)), out_(out) {}
+
+    void run() {
+        const CopySummary* const primary = data_.primary();
+        if (primary != nullptr && primary->report->is_blocked) writes_wait(*primary);
+        if (data_.record.set.size() == 1) has_one_copy();
+        for (const CopySummary& copy : data_.copies)
+            if (copy.report) look_at(copy, *copy.report);
+        if (data_.copies.size() > 1) look_at_failover(primary);
+    }
+
+  private:
+    void warn(std::string id, std::string text, std::string remedy) {
+        out_.push_back({std::move(id), data_.group, std::move(text), std::move(remedy), false});
+    }
+    // The newest finding is a step of a change at first.
+    void allow(std::string progress) {
+        out_.back().grace = kStepTime;
+        out_.back().progress = std::move(progress);
+    }
+    [[nodiscard]] const std::string& name(NodeId node) const {
+        return status_.nodes.at(rank(node)).name;
+    }
+
+    void writes_wait(const CopySummary& primary) {
+        const DataMember* const other = data_.record.beside(primary.node);
+        const std::string whom = other == nullptr ? "a second copy" : name(other->node);
+        const std::string text = fmt::format("writes to {} wait for {}", shown_, whom);
+        warn("data-waits", text,
+             data_.needs_two
+                 ? "repair the other copy: with copies=2 the primary never acknowledges alone"
+                 : fmt::format("bring {} back; if it is off, on {}: hactl data force {}", whom,
+                               name(primary.node), shown_));
+        out_.back().is_outage = true;
+        allow(text);
+    }
+
+    void has_one_copy() {
+        const NodeId member = data_.record.set.front().node;
+        std::string text = fmt::format("{} has only one copy, on {}", shown_, name(member));
+        for (const CopySummary& copy : data_.copies)
+            if (copy.node != member)
+                text += fmt::format("; {}: {}", name(copy.node), copy_text(data_, copy));
+        const bool needs_admin = std::ranges::any_of(data_.copies, [](const CopySummary& copy) {
+            return copy.report && copy.report->needs_admin;
+        });
+        warn("data-one-copy", text,
+             needs_admin ? "this ends when the other copy is rebuilt"
+                         : "a node that is back and in order catches up by itself; 'hactl data' "
+                           "shows how far it is");
+    }
+
+    void look_at(const CopySummary& copy, const DataReport& report) {
+        const std::string& node = name(copy.node);
+        if (report.needs_admin)
+            return warn("data-needs-admin",
+                        fmt::format("the copy of {} on {} {}, and is not replaced unasked", shown_,
+                                    node, describe(report.state)),
+                        fmt::format("save what you need from it, then on {}: hactl data rebuild {}",
+                                    node, shown_));
+        if (report.entry.is_relearned && data_.record.names(copy.node) &&
+            !data_.record.yielded.contains(copy.node))
+            return warn(
+                "data-needs-admin",
+                fmt::format("{} has lost its records of {}, so no node can tell which copy "
+                            "is the newer one",
+                            node, shown_),
+                fmt::format("on the node with the newer copy: hactl data force {}", shown_));
+        if (report.problem.empty()) return;
+        warn("data-trouble", fmt::format("{} on {}: {}", shown_, node, report.problem),
+             "repair the cause there; the suite tries again by itself");
+        allow(fmt::format("the copy of {} on {} is being tried again", shown_, node));
+    }
+
+    void look_at_failover(const CopySummary* primary) {
+        if (data_.failover == DataFailover::kByAdmin)
+            return warn("data-no-failover",
+                        fmt::format("if the primary of {} dies, only an admin can promote its "
+                                    "replica",
+                                    shown_),
+                        status_.nodes.size() == 2
+                            ? "hactl witness add HOST, or a fence device (stonith_host)"
+                            : "name a third node in nodes=");
+        const DataMember* const other =
+            primary == nullptr ? nullptr : data_.record.beside(primary->node);
+        if (other == nullptr || data_.failover == DataFailover::kRisky ||
+            primary->report->is_blocked)
+            return;
+        const auto is_unable = [&](const CopySummary& copy) {
+            return copy.node != primary->node && copy.report &&
+                   (copy.report->entry.is_relearned ||
+                    copy.report->entry.record.id != data_.record.id);
+        };
+        if (!data_.record.yielded.contains(other->node) &&
+            std::ranges::none_of(data_.copies, is_unable))
+            return;
+        warn("data-no-failover",
+             fmt::format("if {} died now, only an admin could promote the replica of {}",
+                         name(primary->node), shown_),
+             "this ends when the witness counts, and all nodes have written the in-sync set");
+        allow(fmt::format("the in-sync set of {} is being renewed", shown_));
+    }
+
+    const ClusterStatus& status_;
+    const DataSummary& data_;
+    std::string shown_;
+    Problems& out_;
+};
+
+// The other member is not heard, and may have written a record that does not name this copy.
+bool may_be_overtaken(const DataSummary& data, const CopySummary& copy) {
+    const DataMember* const other = data.record.beside(copy.node);
+    if (other == nullptr || data.record.yielded.contains(other->node)) return false;
+    const auto theirs = std::ranges::find(data.copies, other->node, &CopySummary::node);
+    return theirs != data.copies.end() && !theirs->report;
+}
+
+std::string lag_text(const DataSummary& data, const CopySummary& copy) {
+    const std::uint64_t lag = data.lag_of(copy).value_or(0);
+    return lag == 0 ? "" : fmt::format(", {} MiB or more behind", lag >> 20);
+}
+
+}  // namespace
+
+void add_data_problems(const ClusterStatus& status, const DataSummary& data, Problems& out) {
+    DataSearch(status, data, out).run();
+}
+
+std::string shown_name(const ClusterStatus& status, const DataSummary& data) {
+    const auto group = std::ranges::find(status.groups, data.group, &GroupSummary::name);
+    return group == status.groups.end() ? data.name : group->shown();
+}
+
+std::string copy_text(const DataSummary& data, const CopySummary& copy) {
+    const bool is_in_sync = data.is_in_sync(copy);
+    if (!copy.report) return is_in_sync ? "not heard, in sync when last heard" : "not heard";
+    const DataReport& report = *copy.report;
+    if (report.state == CopyState::kRebuilding)
+        return report.progress ? fmt::format("being rebuilt, {} %", *report.progress)
+                               : "being rebuilt";
+    if (report.state == CopyState::kForeign && !report.needs_admin)
+        return "its database is empty, and will be replaced by a copy";
+    if (report.state != CopyState::kGood) return fmt::format("its copy {}", describe(report.state));
+    if (is_in_sync && report.role != DataRole::kPrimary && may_be_overtaken(data, copy))
+        return fmt::format("{}, may lack writes of the node that is not heard",
+                           to_string(report.role));
+    const bool catches_up = report.role == DataRole::kReplica && !report.token.empty();
+    return fmt::format("{}, {}{}", to_string(report.role),
+                       is_in_sync   ? "in sync"
+                       : catches_up ? "catching up"
+                                    : "not in sync",
+                       lag_text(data, copy));
+}
+
+const char* describe(DataFailover failover) {
+    using enum DataFailover;
+    return word_of(
+        failover,
+        {{kUnknown, "It is not known who replaces a dead primary."},
+         {kByAdmin, "Only an admin replaces a dead primary."},
+         {kRisky, "The replica replaces a silent primary without proof, so writes can be lost."},
+         {kVote, "The replica replaces a dead primary when it has the witness's vote."},
+         {kFencing, "The replica replaces a dead primary when that is fenced."},
+         {kThirdNode, "The replica replaces a dead primary when the third node agrees."}});
+}
+
+const char* to_string(DataFailover failover) {
+    using enum DataFailover;
+    return word_of(failover, {{kUnknown, "unknown"},
+                              {kByAdmin, "admin"},
+                              {kRisky, "risky"},
+                              {kVote, "witness"},
+                              {kFencing, "fencing"},
+                              {kThirdNode, "third-node"}});
+}
+
+}  // namespace hb

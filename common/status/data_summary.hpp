@@ -1,0 +1,14 @@
+// The part of a status that is about replicated data, from the reports of the nodes. Pure.
+#pragma once
+
+#include <vector>
+
+#include "common/base/cluster_status.hpp"
+#include "common/config/settings.hpp"
+
+namespace hb {
+
+[[nodiscard]] std::vector<DataSummary> summarize_data(const StatusView& view,
+                                                      const config::Settings& settings);
+
+}  // namespace hb

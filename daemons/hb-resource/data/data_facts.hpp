@@ -1,0 +1,72 @@
+// DataFacts: what the rest of hb-resource knows that concerns one set of replicated data. The parts
+// of this folder decide by these values alone.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "common/base/data_record.hpp"
+#include "common/config/data_spec.hpp"
+
+namespace hb::resource {
+
+// Another node that has a copy.
+struct DataPeer {
+    NodeId node{};
+    std::string name;
+    bool is_absent = false;               // this node has a view, and the peer is not in it
+    bool is_silent = false;               // it is not heard either
+    std::optional<std::uint64_t> off_in;  // the generation in which it is confirmed to be off
+    const DataReport* report = nullptr;   // null while it is absent, or has not reported
+};
+
+struct DataFacts {
+    const config::DataSpec& spec;
+    const DataRulesDropped& dropped;
+    NodeId self{};
+    MonoTime now{};
+    DataEntry entry = {};  // on disk
+    // hb-membership has all wishes of this node and writes nothing, so `entry` will not change for
+    // any reason of ours.
+    bool is_settled = false;
+    bool has_view = false;
+    std::vector<DataPeer> peers = {};
+    std::optional<NodeId> owner = {};  // by the group's row
+    bool is_preferred = false;
+    bool gate_is_open = false;  // nothing but the data keeps the group from starting here
+    bool has_arbiter = false;   // a witness that counts, fencing or a third node
+    bool is_leaving = false;    // or the resource was taken out of haresources
+    bool in_maintenance = false;
+    bool must_hurry = false;  // L10
+
+    [[nodiscard]] const DataRecord& record() const { return entry.record; }
+    [[nodiscard]] bool is_member() const { return entry.is_member(self); }
+    [[nodiscard]] bool has_yielded(NodeId node) const { return record().yielded.contains(node); }
+    [[nodiscard]] const DataPeer* peer(NodeId node) const {
+        const auto found = std::ranges::find(peers, node, &DataPeer::node);
+        return found == peers.end() ? nullptr : &*found;
+    }
+    // The other node of a set that has this one.
+    [[nodiscard]] const DataPeer* partner() const {
+        const DataMember* const other = record().beside(self);
+        return other == nullptr ? nullptr : peer(other->node);
+    }
+    // Returns the peer's report if it is about the same record.
+    [[nodiscard]] const DataReport* agreeing(const DataPeer& other) const {
+        const bool agrees = other.report != nullptr && other.report->entry.record.id == record().id;
+        return agrees ? other.report : nullptr;
+    }
+    // D8: the primary that this node may follow.
+    [[nodiscard]] const DataPeer* primary() const {
+        const auto found = std::ranges::find_if(peers, [this](const DataPeer& p) {
+            return p.report != nullptr && p.report->role == DataRole::kPrimary &&
+                   !p.report->token.empty() && !p.report->host.empty() && record().names(p.node);
+        });
+        return found == peers.end() ? nullptr : &*found;
+    }
+};
+
+}  // namespace hb::resource

@@ -1,0 +1,381 @@
+#include "daemons/hb-resource/data/data_set.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "daemons/hb-resource/ownership/soonest.hpp"
+
+namespace hb::resource {
+namespace {
+
+constexpr Duration kLongestStatusPause = 1s;
+constexpr int kStatusesInPatience = 5;
+constexpr Duration kYieldPatience = 2s;  // three writes to a disk, on two nodes
+
+void say_of_data(const DataFacts& facts, Level level, std::string id, std::string text,
+                 DataOutput& out) {
+    out.actions.emplace_back(Event{std::move(id),
+                                   level,
+                                   std::move(text),
+                                   {{"HB_GROUP", facts.spec.group}, {"HB_DATA", facts.spec.name}}});
+}
+
+void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput& out) {
+    const DriverAction& action = ended.action;
+    const DataName& name = facts.spec.name;
+    if (!ended.ok()) {
+        if (ended.was_cancelled || ended.is_repeated_failure) return;
+        const bool is_verdict =
+            ended.end == DriverDone::End::kDiverged || ended.end == DriverDone::End::kAhead;
+        return say_of_data(
+            facts, is_verdict ? Level::kWarn : Level::kError, "data-call-failed",
+            fmt::format("{} of {} has failed: {}", to_string(action.verb), name, ended.text), out);
+    }
+    std::string text;
+    if (action.verb == Verb::kPromote) text = "is the primary now";
+    if (action.verb == Verb::kDemote) text = "is no longer the primary";
+    if (action.verb == Verb::kStop) text = "is stopped";
+    if (action.verb == Verb::kRejoin) text = "was rewound or rebuilt from " + action.host;
+    if (action.verb == Verb::kFollow && !action.host.empty()) text = "follows " + action.host;
+    if (action.verb == Verb::kWait && action.name == kNoReplica) text = "acknowledges writes alone";
+    if (text.empty()) return;
+    say_of_data(facts, Level::kInfo, "data-role", fmt::format("the copy of {} here {}", name, text),
+                out);
+}
+
+}  // namespace
+
+// ---- inputs
+
+void DataSet::take(const DataOperation& operation, MonoTime now) {
+    waiting_.push_back({operation.id, operation.operation, now + operation.timeout});
+    if (operation.operation == Operation::kStatus) {
+        if (is_owner_) copy_.look_again();
+        return;
+    }
+    has_looked_ = true;
+    is_owner_ = operation.operation == Operation::kStart;
+    if (!is_owner_) primary_.reset();
+    copy_.forget_failure();
+}
+
+void DataSet::take(const DataOperationCancelled& cancelled, DataOutput& out) {
+    const auto found = std::ranges::find(waiting_, cancelled.id, &Waiting::id);
+    if (found == waiting_.end() || found->operation == Operation::kStop) return;
+    waiting_.erase(found);
+    out.actions.emplace_back(
+        DataAnswer{{cancelled.id, OperationDone::Outcome::kTimeout, "not wanted any more"}});
+}
+
+void DataSet::password_changed() {
+    if (primary_) primary_->repeat_wait();
+    replica_.repeat_follow();
+}
+
+void DataSet::take(const DriverDone& done, const DataFacts& facts, DataOutput& out) {
+    using enum OperationDone::Outcome;
+    const std::optional<LocalCopy::Ended> ended = copy_.take(done, facts.now);
+    if (!ended) return;
+    log_call(*ended, facts, out);
+    const Verb verb = ended->action.verb;
+    if (verb == Verb::kStatus) return take_status(*ended, facts, out);
+    if (primary_) primary_->ended(*ended, facts.now);
+    replica_.ended(*ended, facts.now);
+    if (ended->was_cancelled) return;
+    if (verb == Verb::kDiscard) has_discarded_ = true;
+    const auto outcome = ended->ok()                                ? kOk
+                         : ended->end == DriverDone::End::kTimedOut ? kTimeout
+                                                                    : kFailed;
+    const std::string detail = ended->ok() ? std::string() : ended->text;
+    if (verb == Verb::kDemote) answer(Operation::kStop, outcome, detail, out);
+    if (verb == Verb::kProbe && ended->ok()) answer(Operation::kStart, kOk, "", out);
+    if (verb == Verb::kPromote && !ended->ok()) answer(Operation::kStart, outcome, detail, out);
+    if (verb == Verb::kStop && !ended->ok()) leaves_until_ = kNever;
+}
+
+void DataSet::take_status(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput& out) {
+    using enum OperationDone::Outcome;
+    if (!ended.ok())
+        return answer(Operation::kStatus,
+                      ended.end == DriverDone::End::kTimedOut ? kTimeout : kUnknown, ended.text,
+                      out);
+    const DriverStatus& status = copy_.status();
+    if (!std::exchange(has_looked_, true) && status.role == DataRole::kPrimary &&
+        !status.token.empty()) {
+        is_owner_ = true;
+        primary_.emplace(status.token);
+    }
+    replica_.see(status, facts.spec.patience, facts.now);
+    if (serves()) {
+        primary_->see(status, facts.now);
+        return answer(Operation::kStatus, kRunning, "", out);
+    }
+    if (!is_owner_) return;
+    if (is_asked(Operation::kStart)) {
+        if (copy_.may_be_primary() && status.role != DataRole::kPrimary && primary_)
+            answer(Operation::kStart, kFailed, "the database has ended after its promotion", out);
+        return;
+    }
+    if (primary_) out.actions.emplace_back(PrimaryLost{facts.spec.group, facts.spec.name});
+    primary_.reset();
+    answer(Operation::kStatus, kNotRunning, "", out);
+}
+
+// ---- what holds
+
+bool DataSet::is_asked(Operation operation) const {
+    return std::ranges::find(waiting_, operation, &Waiting::operation) != waiting_.end();
+}
+
+bool DataSet::serves() const {
+    return primary_ && copy_.status().role == DataRole::kPrimary &&
+           copy_.status().token == primary_->token();
+}
+
+// A database that no record is about is not touched.
+bool DataSet::is_ours(const DataFacts& facts) const {
+    return facts.record().exists() && copy_.status().lineage == facts.record().lineage;
+}
+
+std::string DataSet::unfit(const DataFacts& facts) const {
+    const CopyState state = replica_.state(facts, copy_);
+    if (!facts.record().exists()) {
+        if (is_owner_) return {};  // it was found running, and hb-membership has not answered yet
+        const std::string why = first_record_waits(facts, standing(facts));
+        return why.empty() ? "the first in-sync set is being written" : why;
+    }
+    const bool is_usable = state == CopyState::kGood || state == CopyState::kAhead ||
+                           (state == CopyState::kMissing && facts.dropped.d2_good);
+    if (!is_usable) return fmt::format("its copy {}", describe(state));
+    if (facts.dropped.d2_member) return {};
+    if (facts.is_member()) {
+        // A primary is not stopped for a copy that may turn out to have diverged.
+        const DataPeer* const primary = facts.owner == self_ ? nullptr : facts.primary();
+        if (is_owner_ || primary == nullptr || primary->report->token == replica_.followed_token())
+            return {};
+        return fmt::format("its copy does not follow the primary on {}", primary->name);
+    }
+    return facts.entry.is_relearned && facts.record().names(self_)
+               ? "it has lost its records, so its copy may be older or newer than the other one"
+               : "its copy is not in the in-sync set";
+}
+
+OwnStanding DataSet::standing(const DataFacts& facts) const {
+    return {.state = replica_.state(facts, copy_),
+            .lineage = copy_.status().lineage,
+            .is_owner = is_owner_,
+            .is_primary = is_owner_ ? serves() : copy_.may_be_primary() && is_ours(facts),
+            .wants_drop = serves() && primary_->wants_drop(facts),
+            .wants_new_copy = !is_owner_ && !facts.is_leaving && !facts.in_maintenance &&
+                              replica_.wants_new_copy(facts, copy_),
+            .candidate = serves() ? primary_->confirmed_candidate() : std::nullopt};
+}
+
+std::optional<ipc::DataWish> DataSet::wish(const DataFacts& facts) {
+    replica_.judge(facts, copy_);
+    if (serves()) primary_->judge(facts);
+    if (forced_on_ != facts.record().id) forced_on_.reset();
+    if (!forced_on_) return next_wish(facts, standing(facts));
+    return ipc::DataWish{.name = facts.spec.name,
+                         .on = *forced_on_,
+                         .step = ipc::DataStep::kForce,
+                         .lineage = copy_.status().lineage};
+}
+
+// ---- the next call of the driver
+
+bool DataSet::must_demote(const DataFacts& facts) const {
+    if (!copy_.may_be_primary()) return is_asked(Operation::kStop) && !copy_.is_certain();
+    if (is_asked(Operation::kStop)) return true;
+    if (!is_ours(facts)) return false;
+    const bool is_deposed = !facts.is_member() && !facts.dropped.d2_member;
+    return is_deposed || (!is_owner_ && !facts.in_maintenance);
+}
+
+// Writes would wait from the stop of the replica until the primary has dropped it.
+bool DataSet::may_stop_replica(const DataFacts& facts) const {
+    if (!leaves_until_) return false;
+    const bool has_to_yield = wants_yield(facts, standing(facts)) && !facts.has_yielded(self_);
+    const bool is_awaited = facts.is_member() && facts.primary() != nullptr;
+    return facts.now >= *leaves_until_ || (!has_to_yield && !is_awaited);
+}
+
+bool DataSet::has_left(const DataFacts& facts) const {
+    if (is_owner_) return facts.in_maintenance;
+    if (!may_stop_replica(facts) || copy_.running() != nullptr) return false;
+    return leaves_until_ == kNever || facts.in_maintenance || !is_ours(facts) ||
+           copy_.status().role == DataRole::kStopped;
+}
+
+std::optional<DriverAction> DataSet::next_action(const DataFacts& facts) const {
+    if (must_demote(facts)) {
+        const DataPeer* const other = facts.partner();
+        const bool has_time = is_asked(Operation::kStop) && !facts.must_hurry &&
+                              facts.is_member() && (other == nullptr || !other->is_absent);
+        return DriverAction{.verb = Verb::kDemote, .is_drastic = !has_time};
+    }
+    if (!copy_.is_certain()) return std::nullopt;
+    if (serves()) {
+        if (!facts.is_member() && !facts.dropped.d2_member) return std::nullopt;
+        return primary_->next_action(facts, is_asked(Operation::kStart));
+    }
+    if (is_owner_) {
+        if (!primary_ || !is_asked(Operation::kStart) || !facts.record().exists() ||
+            !promotion_waits(facts).empty())
+            return std::nullopt;
+        const auto name = facts.dropped.d2_wait ? kNoReplica : primary_->awaited(facts);
+        if (!name) return std::nullopt;
+        return DriverAction{.verb = Verb::kPromote, .token = primary_->token(), .name = *name};
+    }
+    if (facts.in_maintenance) return std::nullopt;
+    if (facts.is_leaving)
+        return may_stop_replica(facts) && !has_left(facts)
+                   ? std::optional(DriverAction{Verb::kStop})
+                   : std::nullopt;
+    if (auto action = replica_.next_action(facts, copy_)) return action;
+    const bool may_discard =
+        !has_discarded_ && facts.is_member() && !replica_.followed_token().empty();
+    return may_discard ? std::optional(DriverAction{Verb::kDiscard}) : std::nullopt;
+}
+
+bool DataSet::must_cancel(const DriverAction& running, const DataFacts& facts) const {
+    const std::optional<DriverAction> next = next_action(facts);
+    const bool demotes = next && next->verb == Verb::kDemote;
+    switch (running.verb) {
+        case Verb::kStatus:
+        case Verb::kStop:
+            return false;
+        case Verb::kDemote:
+            return !running.is_drastic && demotes && next->is_drastic;
+        case Verb::kPromote:
+        case Verb::kWait:
+            return demotes;
+        case Verb::kProbe:
+            return next && next != running;
+        case Verb::kDiscard:
+            return is_owner_ || facts.is_leaving || (next && next != running);
+        case Verb::kFollow:
+        case Verb::kRejoin:
+            break;
+    }
+    if (running.host.empty()) return false;
+    if (is_owner_ || facts.is_leaving) return true;
+    // A call that talks to a dead primary would hold the takeover up. A peer whose hb-resource is
+    // being restarted may still be the primary.
+    return facts.has_view && std::ranges::none_of(facts.peers, [&](const DataPeer& peer) {
+               const DataReport* const said = peer.report;
+               if (said == nullptr) return !peer.is_absent;
+               return said->role == DataRole::kUnknown ||
+                      (said->role == DataRole::kPrimary && said->token == running.token);
+           });
+}
+
+// ---- answers to the runner
+
+void DataSet::answer(Operation operation, OperationDone::Outcome outcome, const std::string& detail,
+                     DataOutput& out) {
+    std::erase_if(waiting_, [&](const Waiting& waiting) {
+        if (waiting.operation != operation) return false;
+        out.actions.emplace_back(DataAnswer{{waiting.id, outcome, detail}});
+        return true;
+    });
+}
+
+void DataSet::answer_start(const DataFacts& facts, DataOutput& out) {
+    using enum OperationDone::Outcome;
+    if (!is_asked(Operation::kStart) || !copy_.is_known()) return;
+    if (const std::string why = unfit(facts); !why.empty())
+        return answer(Operation::kStart, kFailed, why, out);
+    if (!primary_)
+        primary_.emplace(fmt::format("{}x{:x}x{:x}x{:x}", rank(self_) + 1, incarnation_.generation,
+                                     incarnation_.respawn, ++promotions_));
+    if (!serves()) return;
+    const DataPeer* const other = facts.partner();
+    if (other != nullptr && other->report != nullptr && other->report->state == CopyState::kAhead &&
+        other->report->token == primary_->token())
+        return answer(Operation::kStart, kFailed,
+                      fmt::format("{} has writes that the copy here has lost", other->name), out);
+    // No probe can pass, and a replica can be rebuilt only from a primary that stays.
+    if (facts.spec.needs_two && primary_->is_blocked(facts))
+        answer(Operation::kStart, kOk, "", out);
+}
+
+void DataSet::answer_the_rest(const DataFacts& facts, DataOutput& out) {
+    using enum OperationDone::Outcome;
+    if (copy_.is_certain() && !copy_.may_be_primary()) answer(Operation::kStop, kOk, "", out);
+    // The first table needs to know whether this node is eligible.
+    if (!is_owner_ && copy_.is_known() && (facts.record().exists() || facts.is_settled))
+        answer(Operation::kStatus, kNotRunning, "", out);
+    for (const Waiting& waiting : std::vector(waiting_)) {
+        if (facts.now < waiting.deadline) continue;
+        std::string why = copy_.problem();
+        if (why.empty() && waiting.operation == Operation::kStart)
+            why = serves() ? "no replica has confirmed a write" : promotion_waits(facts);
+        answer(waiting.operation, kTimeout, why.empty() ? "the driver has not ended" : why, out);
+    }
+}
+
+void DataSet::act(const DataFacts& facts, DataOutput& out) {
+    if (!facts.is_member()) has_discarded_ = false;
+    if (!facts.is_leaving)
+        leaves_until_.reset();
+    else if (!leaves_until_ && !is_owner_ && !is_asked(Operation::kStop))
+        leaves_until_ = facts.now + kYieldPatience;
+    answer_start(facts, out);
+    answer_the_rest(facts, out);
+    if (const DriverAction* const running = copy_.running()) {
+        if (must_cancel(*running, facts)) copy_.cancel(out);
+    } else if (const std::optional<DriverAction> action = next_action(facts)) {
+        copy_.begin(*action, facts.spec, facts.now, out);
+        replica_.judge(facts, copy_);
+    }
+    if (copy_.is_known() && waiting_.empty() && !is_owner_ && has_left(facts)) return;
+    Duration interval = std::min(kLongestStatusPause, facts.spec.patience / kStatusesInPatience);
+    if (serves() && primary_->expects_candidate(facts)) interval /= 4;
+    copy_.poll(facts.spec, interval, facts.now, out);
+}
+
+DataReport DataSet::report(const DataFacts& facts) const {
+    const OwnStanding own = standing(facts);
+    const DriverStatus& status = copy_.status();
+    DataReport report{.entry = facts.entry,
+                      .role = status.role,
+                      .state = own.state,
+                      .lineage = own.lineage,
+                      .is_leaving = facts.is_leaving,
+                      .wants_yield = wants_yield(facts, own),
+                      .asks_yield = asks_yield(facts, own),
+                      .needs_admin = replica_.needs_admin(facts, copy_),
+                      .problem = copy_.problem().substr(0, limits::kDataProblemBytes)};
+    if (own.state == CopyState::kRebuilding) report.progress = status.progress;
+    if (serves()) {
+        report.token = primary_->token();
+        report.host = copy_.host();
+        report.is_blocked = facts.has_view && primary_->is_blocked(facts);
+        report.lags = primary_->lags(facts);
+    } else if (own.state == CopyState::kAhead) {
+        if (const DataPeer* const primary = facts.primary()) report.token = primary->report->token;
+    } else {
+        report.token = replica_.followed_token();
+    }
+    const bool is_usable = own.state == CopyState::kGood || own.state == CopyState::kUnknown;
+    const bool is_resting = facts.in_maintenance && status.role == DataRole::kStopped;
+    report.is_down = facts.is_leaving ||
+                     (!is_owner_ && (!is_usable || is_resting || replica_.has_failed(facts) ||
+                                     (facts.record().names(self_) && !facts.is_member())));
+    return report;
+}
+
+MonoTime DataSet::next_deadline(const config::DataSpec& spec, MonoTime from) const {
+    Soonest next(from);
+    next.at(copy_.next_deadline(from));
+    if (primary_) next.at(primary_->next_deadline(spec, from));
+    if (leaves_until_) next.at(*leaves_until_);
+    for (const Waiting& waiting : waiting_)
+        next.at(waiting.deadline);
+    return next.get();
+}
+
+}  // namespace hb::resource

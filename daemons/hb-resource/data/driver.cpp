@@ -1,0 +1,116 @@
+#include "daemons/hb-resource/data/driver.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/base/text.hpp"
+#include "common/base/words.hpp"
+
+namespace hb::resource {
+namespace {
+
+constexpr int kExitDiverged = 20;
+constexpr int kExitAhead = 21;
+constexpr std::size_t kMostReplicaLines = 64;
+
+template <typename Enum>
+Enum named_among(std::string_view word, std::initializer_list<std::pair<const char*, Enum>> all) {
+    for (const auto& [name, value] : all)
+        if (word == name) return value;
+    return Enum{};
+}
+
+// A database may have other replicas too, with any name; their lines are skipped.
+void read_replica_line(std::string_view value, DriverStatus& status) {
+    const std::vector<std::string_view> words = split(value, ' ');
+    const auto lag = whole_number<std::uint64_t>(words.back());
+    if (words.size() == 3 && lag && status.replicas.size() < kMostReplicaLines)
+        status.replicas.push_back({std::string(words[0]), std::string(words[1]), *lag});
+}
+
+void read_status_line(std::string_view key, std::string_view value, DriverStatus& status) {
+    const std::string word = is_data_word(value) ? std::string(value) : std::string();
+    if (key == "role")
+        status.role = named_among<DataRole>(value, {{"stopped", DataRole::kStopped},
+                                                    {"replica", DataRole::kReplica},
+                                                    {"primary", DataRole::kPrimary}});
+    if (key == "data")
+        status.data = named_among<CopyState>(value, {{"good", CopyState::kGood},
+                                                     {"none", CopyState::kMissing},
+                                                     {"broken", CopyState::kBroken}});
+    if (key == "lineage") status.lineage = word;
+    if (key == "empty") status.is_empty = value == "yes";
+    if (key == "token") status.token = word;
+    if (key == "waits") status.waits = word;
+    if (key == "replicas") status.knows_replicas = value != "unknown";
+    if (key == "replica") read_replica_line(value, status);
+    if (key == "receiving") status.is_receiving = value == "yes";
+    if (key == "problem") status.problem = plain_text(value, limits::kDataProblemBytes);
+    if (const auto percent = whole_number<std::uint32_t>(value); percent && key == "progress")
+        status.progress = std::min(*percent, 100U);
+}
+
+}  // namespace
+
+const char* to_string(Verb verb) {
+    using enum Verb;
+    return word_of(verb, {{kStatus, "status"},
+                          {kPromote, "promote"},
+                          {kWait, "wait"},
+                          {kProbe, "probe"},
+                          {kDemote, "demote"},
+                          {kFollow, "follow"},
+                          {kStop, "stop"},
+                          {kRejoin, "rejoin"},
+                          {kDiscard, "discard"}});
+}
+
+std::vector<std::string> arguments_of(const DriverAction& action) {
+    std::vector<std::string> words;
+    if (action.verb == Verb::kDemote) words.emplace_back(action.is_drastic ? "now" : "clean");
+    if (action.verb == Verb::kPromote) words.push_back(action.token);
+    if (!action.host.empty()) words.push_back(action.host);
+    if (!action.name.empty()) words.push_back(action.name);
+    if (action.verb == Verb::kRejoin && action.is_drastic) words.emplace_back("full");
+    return words;
+}
+
+std::vector<std::string> driver_environment(const config::DataSpec& spec, const std::string& node) {
+    std::vector<std::string> all = {
+        "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+        "HA_DATA_NODE=" + node};
+    for (const auto& [key, value] : spec.options)
+        all.push_back(fmt::format("HA_DATA_OPTION_{}={}", key, value));
+    return all;
+}
+
+std::string replica_name(const DataMember& member, const std::string& token) {
+    return fmt::format("ha_{}_{:x}_{}", rank(member.node) + 1, member.copy, token);
+}
+
+DriverDone::End end_of(Verb verb, int exit_code) {
+    using enum DriverDone::End;
+    if (exit_code == 0) return kOk;
+    if (verb == Verb::kFollow && exit_code == kExitDiverged) return kDiverged;
+    return verb == Verb::kFollow && exit_code == kExitAhead ? kAhead : kFailed;
+}
+
+Result<DriverStatus> parse_driver_status(std::string_view text) {
+    DriverStatus status;
+    while (!text.empty()) {
+        std::string_view line = take_until(text, '\n');
+        const std::string_view key = take_until(line, '=');
+        read_status_line(key, line, status);
+    }
+    if (status.role == DataRole::kUnknown)
+        return failure("it printed none of role=stopped, role=replica and role=primary");
+    if (status.data == CopyState::kUnknown)
+        return failure("it printed none of data=good, data=none and data=broken");
+    if (status.data == CopyState::kGood && status.lineage.empty())
+        return failure(fmt::format("it printed no lineage=WORD of at most {} characters",
+                                   limits::kDataWordBytes));
+    return status;
+}
+
+}  // namespace hb::resource

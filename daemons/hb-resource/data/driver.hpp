@@ -1,0 +1,93 @@
+// The calls of a driver for replicated data, and its answers, as values (docs/drivers.md). Pure.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/data_record.hpp"
+#include "common/base/result.hpp"
+#include "common/config/data_spec.hpp"
+
+namespace hb::resource {
+
+// Writes wait for no replica.
+inline constexpr const char* kNoReplica = "none";
+// No replica has this name, so every write waits.
+inline constexpr const char* kNobodyReplica = "nobody";
+
+enum class Verb : std::uint8_t {
+    kStatus,
+    kPromote,
+    kWait,
+    kProbe,
+    kDemote,
+    kFollow,
+    kStop,
+    kRejoin,
+    kDiscard,
+};
+HB_VALUES(Verb, kStatus, kDiscard)
+[[nodiscard]] const char* to_string(Verb verb);
+
+struct DriverAction {
+    Verb verb{};
+    std::string host = {};    // of kFollow and kRejoin
+    std::string token = {};   // of kPromote; of the primary for kFollow and kRejoin
+    std::string name = {};    // of the replica, for kPromote, kWait and kFollow
+    bool is_drastic = false;  // `demote now`, `rejoin full`
+    bool operator==(const DriverAction&) const = default;
+};
+// The words that follow the instance on the command line.
+[[nodiscard]] std::vector<std::string> arguments_of(const DriverAction& action);
+
+[[nodiscard]] std::vector<std::string> driver_environment(const config::DataSpec& spec,
+                                                          const std::string& node);
+
+// D8: a confirmation counts only for one copy and one promotion.
+[[nodiscard]] std::string replica_name(const DataMember& member, const std::string& token);
+
+// Each call is answered by one DriverDone with its id.
+struct DriverCall {
+    std::uint64_t id = 0;
+    config::DataSpec spec;
+    DriverAction action;
+    Duration timeout{};  // zero: none
+};
+// The call is killed, and answered when nothing of it is left.
+struct EndDriverCall {
+    std::uint64_t id = 0;
+};
+
+struct DriverDone {
+    enum class End : std::uint8_t { kOk, kFailed, kTimedOut, kDiverged, kAhead };
+    std::uint64_t id = 0;
+    End end{};
+    std::string text = {};  // all lines of a status that worked; otherwise the reason
+    std::string host = {};  // with a status: the address at which replicas reach this node
+};
+[[nodiscard]] DriverDone::End end_of(Verb verb, int exit_code);
+
+struct DriverStatus {
+    struct Replica {
+        std::string name;
+        std::string position;
+        std::uint64_t lag = 0;
+    };
+    DataRole role{};
+    CopyState data{};  // kGood, kMissing or kBroken
+    std::string lineage;
+    bool is_empty = false;
+    std::string token;
+    std::string waits;
+    bool knows_replicas = true;
+    std::vector<Replica> replicas;
+    bool is_receiving = false;
+    std::optional<std::uint32_t> progress;
+    std::string problem;
+};
+[[nodiscard]] Result<DriverStatus> parse_driver_status(std::string_view text);
+
+}  // namespace hb::resource

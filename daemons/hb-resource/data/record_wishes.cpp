@@ -1,0 +1,164 @@
+#include "daemons/hb-resource/data/record_wishes.hpp"
+
+#include <fmt/format.h>
+
+namespace hb::resource {
+namespace {
+
+using ipc::DataStep;
+
+ipc::DataWish wish_for(const DataFacts& facts, DataStep step) {
+    return {.name = facts.spec.name, .on = facts.record().id, .step = step};
+}
+
+// D10: such a third node gives no yield before there is a new record.
+bool third_node_needs_renewal(const DataFacts& facts) {
+    return std::ranges::any_of(facts.peers, [&](const DataPeer& peer) {
+        const DataReport* const report = facts.agreeing(peer);
+        return report != nullptr && report->entry.is_relearned && !facts.record().names(peer.node);
+    });
+}
+
+// A replica in this node's view may be cut off from its primary, and then it never hears the
+// question.
+bool may_yield_for(const DataFacts& facts, const DataPeer& member, const DataReport& asker) {
+    if (member.is_absent) return true;
+    const DataReport* const said = facts.agreeing(member);
+    return asker.role == DataRole::kPrimary && said != nullptr &&
+           said->role != DataRole::kPrimary && said->state != CopyState::kAhead &&
+           !said->asks_yield;
+}
+
+std::optional<ipc::DataWish> wish_of_third_node(const DataFacts& facts) {
+    if (facts.entry.is_relearned) return std::nullopt;
+    if (!facts.record().yielded.empty() && !facts.dropped.d5_once) return std::nullopt;
+    for (const DataPeer& asker : facts.peers) {
+        const DataMember* const named = facts.record().beside(asker.node);
+        const DataPeer* const other = named == nullptr ? nullptr : facts.peer(named->node);
+        const DataReport* const report = facts.agreeing(asker);
+        if (other == nullptr || report == nullptr || !report->asks_yield ||
+            !may_yield_for(facts, *other, *report))
+            continue;
+        ipc::DataWish wish = wish_for(facts, DataStep::kYieldForSilent);
+        wish.node = other->node;
+        return wish;
+    }
+    return std::nullopt;
+}
+
+// Returns the step for a node that has not been granted the other one's yield.
+std::optional<ipc::DataWish> wish_towards_yield(const DataFacts& facts, const OwnStanding& own,
+                                                const DataPeer& other) {
+    const DataReport* const report = facts.agreeing(other);
+    const bool is_asked = report != nullptr && report->asks_yield && !own.is_owner &&
+                          !own.is_primary && own.state != CopyState::kAhead;
+    if (wants_yield(facts, own) || is_asked) return wish_for(facts, DataStep::kYield);
+    if (!other.off_in || !asks_yield(facts, own)) return std::nullopt;
+    ipc::DataWish wish = wish_for(facts, DataStep::kYieldForFenced);
+    wish.node = other.node;
+    wish.number = *other.off_in;
+    return wish;
+}
+
+std::optional<ipc::DataWish> wish_of_pair(const DataFacts& facts, const OwnStanding& own,
+                                          const DataPeer& other) {
+    const DataEntry* const theirs = other.report == nullptr ? nullptr : &other.report->entry;
+    if (may_write_next(facts.entry, facts.self, theirs, facts.dropped)) {
+        if (own.wants_drop && facts.is_member()) return wish_for(facts, DataStep::kDrop);
+        const DataReport* const report = facts.agreeing(other);
+        const bool has_lost_reason =
+            report != nullptr && report->state != CopyState::kUnknown &&
+            (!report->wants_yield || (facts.has_yielded(facts.self) && !wants_yield(facts, own)) ||
+             third_node_needs_renewal(facts));
+        if (has_lost_reason && facts.has_yielded(other.node))
+            return wish_for(facts, DataStep::kRenew);
+    }
+    if (facts.spec.is_risky && !facts.has_arbiter && facts.gate_is_open && other.is_absent &&
+        !promotion_waits(facts).empty()) {
+        ipc::DataWish wish = wish_for(facts, DataStep::kForce);
+        wish.lineage = own.lineage;
+        return wish;
+    }
+    if (!facts.record().yielded.empty() || facts.entry.is_relearned) return std::nullopt;
+    return wish_towards_yield(facts, own, other);
+}
+
+}  // namespace
+
+bool wants_yield(const DataFacts& facts, const OwnStanding& own) {
+    const DataPeer* const other = facts.partner();
+    if (other == nullptr || own.is_owner || own.is_primary) return false;
+    if (own.state == CopyState::kUnknown || own.state == CopyState::kAhead) return false;
+    if (own.state != CopyState::kGood || !facts.is_member()) return true;
+    if (other->report == nullptr || other->report->is_down) return false;
+    if (facts.is_leaving && !facts.dropped.d4_leave) return true;
+    const bool is_replica =
+        facts.owner ? facts.owner == other->node : other->report->role == DataRole::kPrimary;
+    return is_replica && !facts.has_arbiter && !facts.is_leaving && !facts.dropped.d4_advance;
+}
+
+bool asks_yield(const DataFacts& facts, const OwnStanding& own) {
+    const DataPeer* const other = facts.partner();
+    if (other == nullptr || !facts.is_member() || !facts.record().yielded.empty()) return false;
+    if (own.is_primary && own.is_owner) return own.wants_drop || third_node_needs_renewal(facts);
+    return other->is_absent && (facts.gate_is_open || own.is_owner);
+}
+
+std::string promotion_waits(const DataFacts& facts) {
+    const DataPeer* const other = facts.partner();
+    if (other == nullptr) return {};
+    if (facts.has_yielded(facts.self) && !facts.dropped.d3_own)
+        return other->is_absent
+                   ? fmt::format("{} may have gone on alone, and then it has newer data",
+                                 other->name)
+                   : fmt::format("waiting for {} to renew the in-sync set", other->name);
+    if (facts.has_yielded(other->node) || facts.dropped.d3_yield) return {};
+    if (other->is_absent)
+        return fmt::format("nothing shows that {} has not gone on alone with newer data",
+                           other->name);
+    return facts.agreeing(*other) != nullptr
+               ? std::string()
+               : fmt::format("waiting for {} to agree on the in-sync set", other->name);
+}
+
+std::string first_record_waits(const DataFacts& facts, const OwnStanding& own) {
+    for (const DataPeer& peer : facts.peers) {
+        const DataReport* const report = peer.report;
+        if (report == nullptr || report->state == CopyState::kUnknown)
+            return fmt::format("no in-sync set is known here, and {} has not told its own",
+                               peer.name);
+        if (report->entry.record.exists()) return "it is learning the in-sync set";
+        // The records may have been lost, and the other copy may be the newer one.
+        if (!own.lineage.empty() && report->lineage == own.lineage)
+            return fmt::format("{} has the same database, and no record tells which copy is newer",
+                               peer.name);
+    }
+    if (!facts.is_preferred) return "the copy on the group's preferred node comes first";
+    return own.state == CopyState::kGood ? "" : fmt::format("its copy {}", describe(own.state));
+}
+
+std::optional<ipc::DataWish> next_wish(const DataFacts& facts, const OwnStanding& own) {
+    if (!facts.record().exists()) {
+        if (facts.is_leaving || !first_record_waits(facts, own).empty()) return std::nullopt;
+        ipc::DataWish wish = wish_for(facts, DataStep::kBegin);
+        wish.lineage = own.lineage;
+        return wish;
+    }
+    if (own.candidate) {
+        ipc::DataWish wish = wish_for(facts, DataStep::kAdd);
+        wish.node = own.candidate->node;
+        wish.number = own.candidate->copy;
+        return wish;
+    }
+    std::optional<ipc::DataWish> wish;
+    if (const DataPeer* const other = facts.partner())
+        wish = wish_of_pair(facts, own, *other);
+    else if (!facts.record().names(facts.self))
+        wish = wish_of_third_node(facts);
+    if (wish || !own.wants_new_copy) return wish;
+    wish = wish_for(facts, DataStep::kNewCopy);
+    wish->number = facts.entry.copy;
+    return wish;
+}
+
+}  // namespace hb::resource

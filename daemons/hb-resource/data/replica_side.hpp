@@ -1,0 +1,54 @@
+// ReplicaSide: what the copy on this node does while it is not the primary. It follows the primary
+// (D8), and is rewound or rebuilt when it cannot and is no member (D9).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "daemons/hb-resource/data/data_facts.hpp"
+#include "daemons/hb-resource/data/local_copy.hpp"
+
+namespace hb::resource {
+
+class ReplicaSide {
+  public:
+    void see(const DriverStatus& status, Duration patience, MonoTime now);
+    void ended(const LocalCopy::Ended& ended, MonoTime now);
+    // Notes the copy number under which a replica may have confirmed.
+    void judge(const DataFacts& facts, const LocalCopy& copy);
+    // The driver is told once more whom to follow, with the present password.
+    void repeat_follow() { followed_.reset(); }
+    void rebuild() { is_rebuild_asked_ = true; }  // by an admin
+
+    [[nodiscard]] CopyState state(const DataFacts& facts, const LocalCopy& copy) const;
+    [[nodiscard]] std::optional<DriverAction> next_action(const DataFacts& facts,
+                                                          const LocalCopy& copy) const;
+    // D9: the copy number has to change before the rejoin.
+    [[nodiscard]] bool wants_new_copy(const DataFacts& facts, const LocalCopy& copy) const;
+    // The copy cannot follow, and holds something that only an admin may give up.
+    [[nodiscard]] bool needs_admin(const DataFacts& facts, const LocalCopy& copy) const;
+    // It has crashed, or has failed to follow the present primary.
+    [[nodiscard]] bool has_failed(const DataFacts& facts) const;
+    [[nodiscard]] std::string followed_token() const {
+        return followed_ ? followed_->token : std::string();
+    }
+
+  private:
+    struct Refusal {
+        std::string token;  // of the primary; empty: the copy does not even start
+        DriverDone::End end{};
+    };
+
+    [[nodiscard]] bool may_rejoin(const DataFacts& facts, const LocalCopy& copy) const;
+    [[nodiscard]] std::optional<DriverDone::End> refusal(const DataFacts& facts) const;
+
+    std::optional<DriverAction> followed_;
+    std::optional<Refusal> refusal_;
+    MonoTime received_at_{};
+    std::optional<std::uint64_t> used_copy_;
+    bool has_crashed_ = false;
+    bool is_rebuild_asked_ = false;
+};
+
+}  // namespace hb::resource

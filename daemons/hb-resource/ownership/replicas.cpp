@@ -1,0 +1,268 @@
+#include "daemons/hb-resource/ownership/replicas.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "daemons/hb-resource/data/admin_steps.hpp"
+#include "daemons/hb-resource/ownership/soonest.hpp"
+
+namespace hb::resource {
+
+Replicas::Replicas(const Situation& known, Outbox& outbox, const Contact& contact, Fencing& fencing)
+    : known_(known), outbox_(outbox), contact_(contact), fencing_(fencing) {
+    take_settings(false);
+}
+
+// ---- inputs
+
+Replicas::Set& Replicas::set_for(const config::DataSpec& spec) {
+    const auto [at, is_new] = sets_.try_emplace(
+        spec.name, Set{spec, DataSet(known_.s.self, known_.s.incarnation), /*is_retired=*/true});
+    must_repeat_wishes_ = must_repeat_wishes_ || is_new;
+    return at->second;
+}
+
+void Replicas::take_settings(bool other_password) {
+    specs_ = config::data_specs(known_.s.config);
+    for (auto& [name, set] : sets_) {
+        set.is_retired = true;
+        if (other_password) set.data.password_changed();
+    }
+    for (const config::DataSpec& spec : specs_) {
+        if (!spec.nodes.contains(known_.s.self)) continue;
+        Set& set = set_for(spec);
+        set.spec = spec;
+        set.is_retired = false;
+    }
+}
+
+// The entries of the hb-membership before stay true, though not the newest.
+void Replicas::membership_is_there() {
+    standing_.answers = 0;
+    must_repeat_wishes_ = !sets_.empty();
+}
+
+void Replicas::take(const DataOperation& operation, MonoTime now) {
+    using enum OperationDone::Outcome;
+    if (operation.spec.nodes.contains(known_.s.self))
+        return set_for(operation.spec).data.take(operation, now);
+    const auto outcome = operation.operation == Operation::kStart  ? kFailed
+                         : operation.operation == Operation::kStop ? kOk
+                                                                   : kNotRunning;
+    outbox_.after_publish(
+        DataAnswer{{operation.id, outcome, outcome == kFailed ? "this node has no copy" : ""}});
+}
+
+void Replicas::take(const DataOperationCancelled& cancelled) {
+    for (auto& [name, set] : sets_)
+        set.data.take(cancelled, output_);
+}
+
+void Replicas::take(const DriverDone& done, MonoTime now) {
+    for (auto& [name, set] : sets_)
+        set.data.take(done, facts_of(set, now), output_);
+}
+
+void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
+    const bool is_force = r.kind == ipc::RequestKind::kDataForce;
+    std::vector<Set*> meant;
+    std::string text;
+    for (auto& [name, set] : sets_) {
+        if (set.is_retired || r.scope != ipc::Scope::kGroup || set.spec.group != r.group) continue;
+        const DataFacts facts = facts_of(set, now);
+        const DataReport own = set.data.report(facts);
+        const Result<std::string> stake =
+            is_force ? stake_of_force(facts, own) : stake_of_rebuild(facts, own);
+        if (!stake) return outbox_.answer(r, false, stake.error().text);
+        text += (text.empty() ? "" : " ") + *stake;
+        meant.push_back(&set);
+    }
+    if (meant.empty())
+        return outbox_.answer(r, false, "this node has no copy of replicated data of that group");
+    if (is_force && contact_.has_no_majority())
+        text +=
+            " Without a majority or the witness's vote the group starts only after 'hactl "
+            "quorum ignore'.";
+    if (!r.force) return outbox_.after_publish(ipc::AdminAnswer{r.id, true, std::move(text), {}});
+    for (Set* const set : meant)
+        is_force ? set->data.force(facts_of(*set, now)) : set->data.rebuild();
+    outbox_.answer(r, true, std::move(text));
+}
+
+// ---- facts
+
+const Group* Replicas::group_of(const Set& set) const {
+    for (const auto* all : {&known_.groups, &known_.retired})
+        if (const auto found = all->find(set.spec.group); found != all->end())
+            return &found->second;
+    return nullptr;
+}
+
+const DataReport* Replicas::last_report(NodeId peer, const DataName& name) const {
+    const std::optional<Report>& report = known_.peers.at(peer).report;
+    return report ? find_report(report->data, name) : nullptr;
+}
+
+DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
+    const OwnershipSettings& s = known_.s;
+    DataFacts facts{.spec = set.spec, .dropped = s.dropped.data, .self = s.self, .now = now};
+    const DataEntry* const entry = find_entry(standing_.entries, set.spec.name);
+    facts.entry = entry != nullptr ? *entry : DataEntry{.name = set.spec.name, .record = {}};
+    facts.is_settled = known_.membership_there && !must_repeat_wishes_ && !standing_.is_writing &&
+                       standing_.answers == wishes_.serial;
+    facts.has_view = known_.view.has_value();
+    facts.has_arbiter = set.spec.nodes.size() > 2 || contact_.witness().counts();
+    for (const auto& [id, p] : known_.peers) {
+        if (!set.spec.nodes.contains(id) && !facts.record().names(id)) continue;
+        const bool is_absent = facts.has_view && !known_.in_view(id);
+        facts.peers.push_back(
+            {.node = id,
+             .name = known_.name_of(id),
+             .is_absent = is_absent,
+             .is_silent = is_absent && p.status.judged && !p.is_heard(),
+             .off_in = fencing_.is_off(id, p.known_generation) ? std::optional(p.known_generation)
+                                                               : std::nullopt,
+             .report = known_.in_view(id) ? last_report(id, set.spec.name) : nullptr});
+        if (s.config.nodes.size() == 2 && fencing_.covers(id)) facts.has_arbiter = true;
+    }
+    facts.is_leaving = set.is_retired || known_.departure.is_asked();
+    const Group* const g = group_of(set);
+    if (g == nullptr) return facts;
+    if (g->row()) facts.owner = g->row()->owner;
+    facts.is_preferred = g->settings.preferred == s.self;
+    facts.gate_is_open =
+        g->gate.waits_for_data && facts.owner == s.self && g->state() == GroupState::kStopped;
+    facts.in_maintenance = g->maintenance.on;
+    facts.must_hurry = g->is_hurried();
+    return facts;
+}
+
+// ---- what the data means for groups
+
+// A node that comes back reports by its old record until the new one is on its disk.
+void Replicas::exclude_outdated(const config::DataSpec& spec, GroupCopies& copies) const {
+    const DataEntry* newest = find_entry(standing_.entries, spec.name);
+    for (const auto& [id, p] : known_.peers) {
+        const DataReport* const said = last_report(id, spec.name);
+        if (said != nullptr && (newest == nullptr || said->entry.record.id > newest->record.id))
+            newest = &said->entry;
+    }
+    if (newest == nullptr || !newest->record.exists() || known_.s.dropped.data.d2_member) return;
+    for (std::size_t r = 0; r < known_.s.config.nodes.size(); ++r)
+        if (!newest->record.names(node_id(r))) copies.outdated.insert(node_id(r));
+}
+
+// D11: the witness gives its vote to the primary's node only when this one holds nothing.
+std::string Replicas::why_let_go(MonoTime now) const {
+    if (!contact_.witness().counts() || !known_.view || known_.view->members.size() != 1 ||
+        now < known_.view_since + 2 * known_.s.config.deadtime || known_.s.dropped.data.d11_cut)
+        return {};
+    std::string why;
+    for (const auto& [name, set] : sets_) {
+        const DataFacts facts = facts_of(set, now);
+        const DataPeer* const other = facts.partner();
+        if (other == nullptr || !facts.record().yielded.empty()) continue;
+        const DataReport* const said = last_report(other->node, name);
+        if (set.data.is_owner() && facts.self < other->node) return {};
+        if (!set.data.is_owner() && said != nullptr && said->role == DataRole::kPrimary)
+            why =
+                fmt::format("the primary of {} on {} needs the witness's vote", name, other->name);
+    }
+    return why;
+}
+
+void Replicas::judge(MonoTime now) {
+    if (specs_.empty() && !has_judged_) return;
+    has_judged_ = true;
+    const std::string let_go = why_let_go(now);
+    for (const auto& [name, g] : known_.groups)
+        copies_[g] = {.must_stop = g.maintenance.on ? std::string() : let_go};
+    for (const config::DataSpec& spec : specs_) {
+        const auto g = known_.groups.find(spec.group);
+        if (g == known_.groups.end()) continue;
+        GroupCopies& copies = copies_[g->second];
+        exclude_outdated(spec, copies);
+        const auto set = sets_.find(spec.name);
+        if (set == sets_.end()) {
+            copies.no_data = "nodes= gives it no copy";
+            continue;
+        }
+        DataSet& data = set->second.data;
+        if (g->second.state() == GroupState::kStopped) data.disown();
+        const DataFacts facts = facts_of(set->second, now);
+        // A driver that has not answered yet is no reason to take a group from its owner.
+        const bool can_judge = data.knows_copy() || g->second.state() == GroupState::kStopped;
+        if (copies.no_data.empty() && can_judge) copies.no_data = data.unfit(facts);
+        if (copies.waits.empty()) copies.waits = promotion_waits(facts);
+        if (data.is_owner() && facts.record().exists() && !facts.is_member() &&
+            !known_.s.dropped.data.d2_member)
+            copies.must_stop = fmt::format("its copy of {} is not in the in-sync set", spec.name);
+    }
+}
+
+// ---- wishes and calls
+
+void Replicas::ask_for_steps(MonoTime now) {
+    std::vector<ipc::DataWish> wishes;
+    for (auto& [name, set] : sets_)
+        if (auto wish = set.data.wish(facts_of(set, now));
+            wish && wishes.size() < limits::kDataSets)
+            wishes.push_back(std::move(*wish));
+    if (!known_.membership_there || (wishes == wishes_.wishes && !must_repeat_wishes_)) return;
+    must_repeat_wishes_ = false;
+    wishes_ = {.serial = wishes_.serial + 1, .wishes = std::move(wishes)};
+    outbox_.before_publish(wishes_);
+}
+
+// D5: the gate has a node fenced only for a group that is to start, and this one runs.
+void Replicas::ask_for_fencing(const Set& set, const DataFacts& facts) {
+    const DataPeer* const other = facts.partner();
+    if (other != nullptr && other->is_silent && known_.s.config.nodes.size() == 2 &&
+        !contact_.witness().counts() && !contact_.is_lost() && set.data.report(facts).asks_yield)
+        fencing_.gate_wants(other->node, fmt::format("writes to {} wait for it", set.spec.name));
+}
+
+void Replicas::act(MonoTime now) {
+    if (sets_.empty()) return;
+    ask_for_steps(now);
+    for (auto& [name, set] : sets_) {
+        const DataFacts facts = facts_of(set, now);
+        set.data.act(facts, output_);
+        ask_for_fencing(set, facts);
+    }
+    std::erase_if(sets_, [&](const auto& entry) {
+        const Set& set = entry.second;
+        return set.is_retired && !set.data.is_owner() && set.data.is_idle() &&
+               set.data.has_left(facts_of(set, now));
+    });
+    for (DataAction& action : std::exchange(output_.actions, {}))
+        std::visit([this](auto& one) { outbox_.after_publish(std::move(one)); }, action);
+}
+
+std::vector<DataReport> Replicas::reports(MonoTime now) const {
+    std::vector<DataReport> all;
+    for (const auto& [name, set] : sets_)
+        if (all.size() < limits::kDataSets) all.push_back(set.data.report(facts_of(set, now)));
+    return all;
+}
+
+bool Replicas::have_left(MonoTime now) const {
+    return std::ranges::all_of(sets_, [&](const auto& entry) {
+        const Group* const g = group_of(entry.second);
+        return (g != nullptr && g->state() == GroupState::kFailed) ||
+               entry.second.data.has_left(facts_of(entry.second, now));
+    });
+}
+
+MonoTime Replicas::next_deadline(MonoTime from) const {
+    if (sets_.empty()) return kForever;
+    Soonest next(from);
+    for (const auto& [name, set] : sets_)
+        next.at(set.data.next_deadline(set.spec, from));
+    next.at(known_.view_since + 2 * known_.s.config.deadtime);
+    return next.get();
+}
+
+}  // namespace hb::resource

@@ -1,0 +1,74 @@
+// Replicas: the sets of replicated data of this node (data/), as a part of OwnershipCore. It gives
+// them their facts, tells the other parts what the data means for each group (D2, D11), and passes
+// wishes about records to hb-membership.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "daemons/hb-resource/data/data_set.hpp"
+#include "daemons/hb-resource/ownership/contact.hpp"
+#include "daemons/hb-resource/ownership/fencing.hpp"
+#include "daemons/hb-resource/ownership/outbox.hpp"
+#include "daemons/hb-resource/ownership/per_group.hpp"
+#include "daemons/hb-resource/ownership/situation.hpp"
+
+namespace hb::resource {
+
+class Replicas {
+  public:
+    Replicas(const Situation& known, Outbox& outbox, const Contact& contact, Fencing& fencing);
+
+    // ---- inputs
+    void take_settings(bool other_password);
+    void membership_is_there();
+    void heard(const ipc::DataStanding& standing) { standing_ = standing; }
+    void take(const DataOperation& operation, MonoTime now);
+    void take(const DataOperationCancelled& cancelled);
+    void take(const DriverDone& done, MonoTime now);
+    void request(const ipc::AdminRequest& r, MonoTime now);
+
+    // Sets GroupCopies, before the table is written and groups are started or stopped.
+    void judge(MonoTime now);
+    // Comes after that, because the gate decides whether this node asks for a yield.
+    void act(MonoTime now);
+
+    [[nodiscard]] std::vector<DataReport> reports(MonoTime now) const;
+    // T12: may this node say goodbye?
+    [[nodiscard]] bool have_left(MonoTime now) const;
+    [[nodiscard]] MonoTime next_deadline(MonoTime from) const;
+
+    const GroupCopies& add_group(GroupSlot slot) { return copies_.add(slot); }
+
+  private:
+    struct Set {
+        config::DataSpec spec;
+        DataSet data;
+        bool is_retired = false;  // no longer in haresources
+    };
+
+    Set& set_for(const config::DataSpec& spec);
+    [[nodiscard]] const Group* group_of(const Set& set) const;
+    [[nodiscard]] const DataReport* last_report(NodeId peer, const DataName& name) const;
+    [[nodiscard]] DataFacts facts_of(const Set& set, MonoTime now) const;
+    void exclude_outdated(const config::DataSpec& spec, GroupCopies& copies) const;
+    [[nodiscard]] std::string why_let_go(MonoTime now) const;
+    void ask_for_steps(MonoTime now);
+    void ask_for_fencing(const Set& set, const DataFacts& facts);
+
+    const Situation& known_;
+    Outbox& outbox_;
+    const Contact& contact_;
+    Fencing& fencing_;
+    std::vector<config::DataSpec> specs_;  // also those of which this node has no copy
+    std::map<DataName, Set> sets_;
+    PerGroup<GroupCopies> copies_;
+    bool has_judged_ = false;  // there has been replicated data in this life
+    ipc::DataStanding standing_;
+    ipc::DataWishes wishes_;
+    bool must_repeat_wishes_ = false;
+    DataOutput output_;
+};
+
+}  // namespace hb::resource

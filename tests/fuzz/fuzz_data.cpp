@@ -1,0 +1,16 @@
+// The status of a driver, which repeats what a database says, and the file of the records.
+#include "common/base/assert.hpp"
+#include "daemons/hb-master/data_file.hpp"
+#include "daemons/hb-resource/data/driver.hpp"
+
+int fuzz_data(const std::uint8_t* data, std::size_t size) {
+    const std::string_view text(reinterpret_cast<const char*>(data), size);
+    if (const auto status = hb::resource::parse_driver_status(text))
+        HB_ASSERT(status->data != hb::CopyState::kGood || hb::is_data_word(status->lineage));
+    const std::vector<std::string> nodes = {"node1", "node2", "node3"};
+    if (const auto file = hb::master::parse_data_text(text, nodes)) {
+        const auto written = hb::master::data_text(*file, nodes);
+        HB_ASSERT(written && hb::master::parse_data_text(*written, nodes) == *file);
+    }
+    return 0;
+}

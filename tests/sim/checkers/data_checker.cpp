@@ -1,0 +1,116 @@
+#include "tests/sim/checkers/data_checker.hpp"
+
+#include <algorithm>
+
+#include "tests/sim/cluster.hpp"
+
+namespace hb::sim {
+namespace {
+
+const DataEntry* entry_on(Node& node, const SimData& data) {
+    return find_entry(node.disk().data, data.name());
+}
+
+}  // namespace
+
+void DataChecker::recorded(NodeId node, const DataEntries& entries) {
+    for (SimData& data : cluster_.data()) {
+        const DataEntry* const entry = find_entry(entries, data.name());
+        if (entry == nullptr) continue;
+        Known& known = known_[data.name()];
+        const DataRecord& record = entry->record;
+        if (record.id == known.newest.id && record.set != known.newest.set)
+            cluster_.violated(
+                "D3 one record for each number",
+                fmt::format("{} has another record {} of {}", cluster_.node(node).name(),
+                            record.id.number, data.name()));
+        if (record.id <= known.newest.id) continue;
+        if (record.id.era != known.newest.id.era) {
+            for (const DataMember& member : known.newest.set)
+                if (member.node != node && known.newest.set.size() == 1)
+                    known.overruled.insert(member.node);
+            data.forfeit_all_but(node);
+        }
+        // The overruled primary has gone on acknowledging until the cut ended.
+        for (const DataMember& member : record.set)
+            if (known.overruled.erase(member.node) && cluster_.config().forces_behind_cuts)
+                data.forfeit_all_but(node);
+        known.newest = record;
+        data_changed(data);
+    }
+}
+
+// This finds a wrong record at once, where the loss of a write would need further faults.
+void DataChecker::check_members(const SimData& data, const Known& known) {
+    for (const DataMember& member : known.newest.set) {
+        Node& node = cluster_.node(member.node);
+        const DataEntry* const entry = entry_on(node, data);
+        const SimCopy& copy = data.copy(member.node);
+        if (entry != nullptr && entry->copy == member.copy && copy.data == CopyState::kGood &&
+            copy.lineage == known.newest.lineage && !copy.has_all(data.acknowledged()))
+            cluster_.violated("D members have every acknowledged write",
+                              fmt::format("record {} of {} names {}, which lacks some",
+                                          known.newest.id.number, data.name(), node.name()));
+    }
+}
+
+void DataChecker::data_changed(const SimData& data) {
+    const Known& known = known_[data.name()];
+    std::string able;
+    for (std::size_t r = 0; r < cluster_.size(); r++) {
+        if (!data.can_acknowledge(node_id(r))) continue;
+        if (known.overruled.contains(node_id(r))) return;
+        able += cluster_.node(r).name();
+    }
+    if (able.size() > 1)
+        cluster_.violated("D one primary acknowledges",
+                          fmt::format("{} can be written on {}", data.name(), able));
+    if (!known.overruled.empty() && cluster_.config().forces_behind_cuts) return;
+    for (std::size_t r = 0; r < cluster_.size(); r++)
+        if (data.can_acknowledge(node_id(r)) && !data.copy(node_id(r)).has_all(data.acknowledged()))
+            cluster_.violated("D no acknowledged write is lost",
+                              fmt::format("the primary of {} on {} lacks some", data.name(), able));
+    check_members(data, known);
+}
+
+void DataChecker::discards(const SimData& data, NodeId node, bool by_admin) {
+    const Known& known = known_[data.name()];
+    const DataEntry* const entry = entry_on(cluster_.node(node), data);
+    const std::string who = fmt::format("{} on {}", data.name(), cluster_.node(node).name());
+    if (entry != nullptr && entry->is_member(node))
+        cluster_.violated("D9 no member is rebuilt", who);
+    const bool has_records = entry != nullptr && !cluster_.node(node).disk().was_lost;
+    if (!by_admin && has_records && known.overruled.contains(node) &&
+        data.copy(node).data == CopyState::kGood)
+        cluster_.violated("D12 an overruled copy is kept", who);
+    bool is_elsewhere = false;
+    for (std::size_t r = 0; r < cluster_.size(); r++)
+        is_elsewhere = is_elsewhere ||
+                       (node_id(r) != node && data.copy(node_id(r)).has_all(data.acknowledged()));
+    if (!is_elsewhere && data.copy(node).has_all(data.acknowledged()))
+        cluster_.violated("D9 the last copy is never destroyed", who);
+}
+
+std::optional<std::string> data_not_at_rest(Cluster& cluster, const SimData& data) {
+    for (std::size_t r = 0; r < cluster.size(); r++) {
+        if (!data.can_acknowledge(node_id(r))) continue;
+        const DataEntry* const entry = entry_on(cluster.node(r), data);
+        const DataMember* const other =
+            entry == nullptr ? nullptr : entry->record.beside(node_id(r));
+        if (other == nullptr) return fmt::format("D7: {} has only one copy", data.name());
+        if (data.copy(other->node).source != node_id(r))
+            return fmt::format("D8: the replica of {} does not follow", data.name());
+        const DataEntry* const theirs = entry_on(cluster.node(other->node), data);
+        if (theirs == nullptr || theirs->record != entry->record)
+            return fmt::format("D1: the members of {} have different records", data.name());
+        const ClusterConfig& config = cluster.config();
+        const bool has_arbiter = config.witness || config.fencing || config.nodes > 2;
+        const bool yields_in_advance = !has_arbiter && !config.drop_resource.data.d4_advance;
+        if (entry->record.yielded != (yields_in_advance ? NodeSet{other->node} : NodeSet{}))
+            return fmt::format("D3, D4: the yields on {} do not fit their reasons", data.name());
+        return std::nullopt;
+    }
+    return fmt::format("D2: no primary of {} acknowledges", data.name());
+}
+
+}  // namespace hb::sim

@@ -1,0 +1,43 @@
+// The promises about replicated data: no acknowledged write is lost, and at most one primary
+// acknowledges. Neither rests on any time, so no fault excuses them.
+//
+// Not promised: writes of a copy that was lost while it was the only member; and what an admin
+// gives up by `hactl data force`. After a force behind a cut, both primaries acknowledge until they
+// meet.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "tests/sim/checkers/checker.hpp"
+
+namespace hb::sim {
+
+class Cluster;
+
+class DataChecker final : public Checker {
+  public:
+    explicit DataChecker(Cluster& cluster) : cluster_(cluster) {}
+    void data_changed(const SimData& data) override;
+    void discards(const SimData& data, NodeId node, bool by_admin) override;
+    void recorded(NodeId node, const DataEntries& entries) override;
+
+  private:
+    struct Known {
+        DataRecord newest;           // that any node has ever written
+        std::set<NodeId> overruled;  // sole members that a forced record has left out
+    };
+
+    void check_members(const SimData& data, const Known& known);
+
+    Cluster& cluster_;
+    std::map<DataName, Known> known_;
+};
+
+// Why the data is not at rest, with a primary that acknowledges and a second member that follows
+// it.
+[[nodiscard]] std::optional<std::string> data_not_at_rest(Cluster& cluster, const SimData& data);
+
+}  // namespace hb::sim

@@ -1,0 +1,106 @@
+// Faults of replicated data, and the admin who decides where the rules leave that to an admin.
+#include <algorithm>
+
+#include "tests/sim/faults.hpp"
+#include "tests/sim/resource_process.hpp"
+
+namespace hb::sim {
+namespace {
+
+const DataReport* report_on(Node& node, const SimData& data) {
+    const ResourceProcess* const resource = node.resource();
+    if (resource == nullptr || !resource->published()) return nullptr;
+    return find_report(resource->published()->data, data.name());
+}
+
+// The table in docs/replication.md: only these two losses need an admin.
+bool has_lost_something(Cluster& cluster, const SimData& data) {
+    bool has_lost = data.has_lost_a_copy();
+    for (std::size_t r = 0; r < cluster.size(); r++)
+        has_lost = has_lost || cluster.node(r).disk().was_lost;
+    return has_lost;
+}
+
+void force_best_copy(Cluster& cluster, SimData& data) {
+    const GroupSpec& group = cluster.config().groups[data.group()];
+    const auto worth = [&](NodeId node) {
+        const SimCopy& copy = data.copy(node);
+        return std::tuple(copy.data == CopyState::kGood, copy.has_all(data.acknowledged()),
+                          copy.role == DataRole::kPrimary, copy.log.size());
+    };
+    NodeId best = group.preferred;
+    for (std::size_t r = 0; r < cluster.size(); r++)
+        if (worth(node_id(r)) > worth(best)) best = node_id(r);
+    if (data.copy(best).data != CopyState::kGood) data.create(best);
+    cluster.wish(best, ipc::RequestKind::kDataForce, ipc::Scope::kGroup, group.name);
+}
+
+}  // namespace
+
+void Faults::data(FaultKind kind) {
+    World& world = cluster_.world();
+    SimData& data = cluster_.data().at(world.prng().index(cluster_.data().size()));
+    Node& node = cluster_.node(any_node());
+    const Duration lasts = a_while();
+    cluster_.disturbed();
+    if (kind == FaultKind::kDataCrash) {
+        world.say(node.name(), "the database {} CRASHES", data.name());
+        data.crash(node.id());
+    } else if (kind == FaultKind::kDataCut) {
+        world.say("world", "the replication of {} is CUT", data.name());
+        data.cut(true);
+        undo(lasts * 2, [&data] { data.cut(false); });
+    } else if (kind == FaultKind::kDataSlow) {
+        world.say("world", "the replicas of {} are SLOW", data.name());
+        data.slow_down(true);
+        undo(lasts * 2, [&data] { data.slow_down(false); });
+    } else if (kind == FaultKind::kDataFails) {
+        world.say(node.name(), "the driver of {} WILL FAIL", data.name());
+        data.let_calls_fail(node.id());
+        undo(lasts, [&data] { data.let_calls_fail(std::nullopt); });
+    } else if (kind == FaultKind::kDataLost && !data.has_lost_a_copy()) {
+        world.say(node.name(), "its copy of {} is LOST", data.name());
+        data.lose(node.id());
+    } else if (kind == FaultKind::kDataRebuild) {
+        cluster_.wish(node.id(), ipc::RequestKind::kDataRebuild, ipc::Scope::kGroup,
+                      cluster_.config().groups[data.group()].name);
+    } else if (kind == FaultKind::kStateDisk) {
+        const bool is_full = world.prng().chance(300);
+        world.say(node.name(), "its disk is {}", is_full ? "FULL" : "SLOW");
+        node.fill_disk(is_full);
+        node.set_disk(world.prng().between(0ms, cluster_.config().deadtime * 2));
+        world.after(lasts, [&node] {
+            node.fill_disk(false);
+            node.set_disk({});
+        });
+    }
+}
+
+// The admin first gives the rules time to do what they can.
+void Faults::decide_for_data() {
+    const Duration patience = cluster_.config().deadtime * 20 + 10s;
+    cluster_.world().after(patience, [this, patience] {
+        // A second copy needs the node that was still leaving, or being fenced, at the repair.
+        for (std::size_t r = 0; r < cluster_.size(); r++) {
+            Node& node = cluster_.node(r);
+            if (!node.powered())
+                node.boot();
+            else if (!node.suite_wanted() && !node.anything_runs())
+                node.kernel().clean_up([&node] { node.start_suite(); });
+        }
+        for (SimData& data : cluster_.data()) {
+            if (!has_lost_something(cluster_, data) && !cluster_.config().forces_behind_cuts)
+                continue;
+            if (cluster_.world().now() - data.acknowledged_at() >= patience / 2)
+                force_best_copy(cluster_, data);
+            for (std::size_t r = 0; r < cluster_.size(); r++)
+                if (const DataReport* const said = report_on(cluster_.node(r), data);
+                    said != nullptr && said->needs_admin)
+                    cluster_.wish(node_id(r), ipc::RequestKind::kDataRebuild, ipc::Scope::kGroup,
+                                  cluster_.config().groups[data.group()].name);
+        }
+        decide_for_data();
+    });
+}
+
+}  // namespace hb::sim

@@ -1,0 +1,349 @@
+#include "tests/sim/profiles_data.hpp"
+
+#include "tests/sim/checkers/rest_checker.hpp"
+
+namespace hb::sim::profiles {
+namespace {
+
+enum class Arbiter : std::uint8_t { kNone, kVote, kFencing, kThird };
+
+constexpr NodeId kPrimaryNode = node_id(0);
+constexpr NodeId kReplicaNode = node_id(1);
+constexpr NodeId kThirdNode = node_id(2);
+
+void give_data(ClusterConfig& c, Arbiter arbiter) {
+    c.witness = arbiter == Arbiter::kVote;
+    c.fencing = arbiter == Arbiter::kFencing;
+    c.nodes = arbiter == Arbiter::kThird ? 3 : 2;
+    c.quorum = c.nodes == 3;
+    c.keepalive = c.deadtime / 6;
+    for (GroupSpec& g : c.groups)
+        g.preferred = node_id(rank(g.preferred) % c.nodes);
+    c.groups.front().data.emplace();
+}
+
+// The variants come from values that the seed has drawn already.
+void vary_data(ClusterConfig& c) {
+    const unsigned drawn = c.link.duplicate_per_mille;
+    c.data_has_own_link = drawn % 2 == 0;
+    if (drawn % 5 == 0) c.groups.front().data->emplace_back("copies=2");
+    if (drawn % 3 == 0) c.groups.back().data = c.groups.front().data;
+    if (drawn % 7 == 0 && c.witness) c.fencing = true;
+}
+
+Profile random_faults(std::optional<Arbiter> arbiter) {
+    using F = FaultKind;
+    Profile p;
+    p.faults = weights({{F::kPowerOff, 10},
+                        {F::kStopStart, 4},
+                        {F::kLeaveTwo, 1},
+                        {F::kLoseDisk, 1},
+                        {F::kCutPair, 6},
+                        {F::kCutOneWay, 3},
+                        {F::kCutNode, 3},
+                        {F::kAllCables, 3},
+                        {F::kFlap, 1},
+                        {F::kBadLinks, 1},
+                        {F::kKillComm, 1},
+                        {F::kKillMembership, 3},
+                        {F::kKillResource, 3},
+                        {F::kKillAtAction, 3},
+                        {F::kKillAll, 1},
+                        {F::kKillAllForGood, 1},
+                        {F::kKillMaster, 1},
+                        {F::kFreezeMachine, 3},
+                        {F::kFreezeMachineAndClock, 1},
+                        {F::kFreezeOne, 2},
+                        {F::kStandby, 4},
+                        {F::kMove, 4},
+                        {F::kMaintenance, 1},
+                        {F::kUpgrade, 1},
+                        {F::kWitnessOff, 2},
+                        {F::kWitnessCut, 2},
+                        {F::kReloadGroups, 1},
+                        {F::kFenceDevicesDead, 1},
+                        {F::kDataCrash, 5},
+                        {F::kDataCut, 5},
+                        {F::kDataSlow, 3},
+                        {F::kDataFails, 2},
+                        {F::kDataLost, 1},
+                        {F::kDataRebuild, 2},
+                        {F::kStateDisk, 3}});
+    p.nodes_low = p.nodes_high = 3;
+    p.quorum = p.ping_nodes = p.fencing = false;
+    p.slow_agents = p.groups_without_address = false;
+    p.max_groups = 2;
+    p.faults_high = 16;
+    p.adjust = [arbiter](ClusterConfig& c) {
+        give_data(c, arbiter.value_or(static_cast<Arbiter>(c.service.loss_per_mille % 4)));
+        vary_data(c);
+    };
+    return p;
+}
+
+// ---- scripts
+
+void pass(Cluster& cluster, int deadtimes) {
+    World& world = cluster.world();
+    world.run_until(world.now() + cluster.config().deadtime * deadtimes);
+}
+
+template <typename Condition>
+bool wait_until(Cluster& cluster, Condition holds) {
+    World& world = cluster.world();
+    const WorldTime limit = world.now() + cluster.config().deadtime * 40 + 30s;
+    while (!holds() && !world.stopped() && world.now() < limit)
+        if (!world.step(limit)) break;
+    return holds();
+}
+
+// Node a is the primary, node b its replica, and the witness counts if there is one.
+bool come_in_sync(Cluster& cluster) {
+    const auto is_ready = [&] {
+        const DataEntry* const entry =
+            find_entry(cluster.node(kPrimaryNode).disk().data, cluster.data().front().name());
+        return entry != nullptr && entry->record.beside(kPrimaryNode) != nullptr &&
+               !not_at_rest(cluster);
+    };
+    if (!wait_until(cluster, is_ready)) cluster.violated("rest", "the data never comes in sync");
+    pass(cluster, 4);
+    return cluster.data().front().copy(kReplicaNode).source == kPrimaryNode &&
+           cluster.node(kPrimaryNode).disk().data.front().record.names(kReplicaNode);
+}
+
+void expect_writes(Cluster& cluster, NodeId node) {
+    const SimData& data = cluster.data().front();
+    pass(cluster, 1);
+    const WorldTime since = cluster.world().now();
+    if (!wait_until(cluster,
+                    [&] { return data.can_acknowledge(node) && data.acknowledged_at() > since; }))
+        cluster.violated("D writes go on",
+                         fmt::format("{} acknowledges nothing", cluster.node(node).name()));
+}
+
+using DataScript = void (*)(Cluster&);
+
+Profile scripted_data(Arbiter arbiter, DataScript script, bool has_second_group = false) {
+    Profile p = random_faults(arbiter);
+    p.faults_low = p.faults_high = 0;
+    p.failback = false;
+    p.loss_per_mille = 0;
+    p.min_groups = p.max_groups = has_second_group ? 2 : 1;
+    p.adjust = [arbiter](ClusterConfig& c) {
+        give_data(c, arbiter);
+        c.groups.back().preferred = kReplicaNode;
+        c.groups.front().preferred = kPrimaryNode;
+        c.auto_failback = c.groups.size() > 1;
+    };
+    p.script = [script](Cluster& cluster, Faults&) {
+        if (come_in_sync(cluster)) script(cluster);
+    };
+    return p;
+}
+
+void lose_replica(Cluster& cluster) {
+    cluster.node(kReplicaNode).power_off();
+    expect_writes(cluster, kPrimaryNode);
+}
+
+void cut_witness_off(Cluster& cluster, NodeId node) {
+    cluster.witness()->cut(node, false, false);
+}
+
+void force_on(Cluster& cluster, NodeId node) {
+    cluster.wish(node, ipc::RequestKind::kDataForce, ipc::Scope::kGroup,
+                 cluster.config().groups.front().name);
+}
+
+}  // namespace
+
+Profile data() {
+    return random_faults(std::nullopt);
+}
+Profile data_of_a_pair() {
+    return random_faults(Arbiter::kNone);
+}
+Profile data_with_witness() {
+    return random_faults(Arbiter::kVote);
+}
+Profile data_with_fencing() {
+    return random_faults(Arbiter::kFencing);
+}
+Profile data_of_three() {
+    return random_faults(Arbiter::kThird);
+}
+
+Profile data_replica_dies() {
+    return scripted_data(Arbiter::kNone, lose_replica);
+}
+
+Profile data_primary_leaves() {
+    return scripted_data(Arbiter::kNone, [](Cluster& cluster) {
+        cluster.data().front().cut(true);  // no other way to yield is left
+        cluster.node(kPrimaryNode).stop_suite();
+        expect_writes(cluster, kReplicaNode);
+    });
+}
+
+Profile data_primary_dies() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        cluster.node(kPrimaryNode).power_off();
+        expect_writes(cluster, kReplicaNode);
+    });
+}
+
+Profile data_nodes_are_cut() {
+    const DataScript script = [](Cluster& cluster) {
+        cluster.network().cut_both(kPrimaryNode, kReplicaNode);
+        expect_writes(cluster, kPrimaryNode);
+    };
+    return scripted_data(Arbiter::kVote, script, /*has_second_group=*/true);
+}
+
+// The witness is lost, and the nodes are cut before the replica's yield is on its disk.
+Profile data_cut_without_witness() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        cut_witness_off(cluster, kPrimaryNode);
+        cut_witness_off(cluster, kReplicaNode);
+        Node& replica = cluster.node(kReplicaNode);
+        wait_until(cluster,
+                   [&] { return replica.witness_word().step() == WitnessWord::Step::kWithout; });
+        replica.power_off();
+        cluster.network().cut_both(kPrimaryNode, kReplicaNode);
+        pass(cluster, 5);
+        cluster.node(kPrimaryNode).power_off();
+        replica.boot();
+        pass(cluster, 10);
+    });
+}
+
+Profile data_stale_node_boots_alone() {
+    return scripted_data(Arbiter::kFencing, [](Cluster& cluster) {
+        lose_replica(cluster);
+        cluster.network().cut_both(kPrimaryNode, kReplicaNode);
+        cluster.node(kReplicaNode).boot();
+        pass(cluster, 15);
+    });
+}
+
+Profile data_survivor_loses_records() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        lose_replica(cluster);
+        Node& survivor = cluster.node(kPrimaryNode);
+        survivor.power_off();
+        survivor.boot(/*lose_disk=*/true);
+        cluster.node(kReplicaNode).boot();
+        pass(cluster, 20);
+        survivor.power_off();
+        pass(cluster, 10);
+    });
+}
+
+// Both nodes die when the primary has dropped the replica, which has not heard of that yet.
+Profile data_yielded_node_gets_the_vote() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        Node& primary = cluster.node(kPrimaryNode);
+        cluster.data().front().cut(true);
+        wait_until(cluster, [&] { return primary.disk().data.front().record.set.size() == 1; });
+        primary.power_off();
+        cluster.node(kReplicaNode).power_off();
+        cluster.node(kReplicaNode).boot();
+        pass(cluster, 20);
+    });
+}
+
+// Each node is told to stop before it hears that the other one is leaving.
+Profile data_both_yield() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        for (const NodeId node : {kPrimaryNode, kReplicaNode})
+            cluster.node(node).set_disk(cluster.config().deadtime / 8);
+        cluster.network().cut_both(kPrimaryNode, kReplicaNode);
+        cut_witness_off(cluster, kPrimaryNode);
+        cut_witness_off(cluster, kReplicaNode);
+        for (const NodeId node : {kPrimaryNode, kReplicaNode})
+            cluster.node(node).stop_suite();
+        pass(cluster, 10);
+        for (const NodeId node : {kPrimaryNode, kReplicaNode})
+            cluster.node(node).set_disk({});
+    });
+}
+
+// The loser of a vote comes back, and cannot catch up. Both nodes lose power when the witness has
+// begun the next round, and only the loser boots.
+Profile data_loser_cannot_write() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        lose_replica(cluster);
+        Node& loser = cluster.node(kReplicaNode);
+        const auto round = loser.witness_word().number;
+        cluster.data().front().cut(true);
+        loser.boot();
+        wait_until(cluster, [&] { return loser.witness_word().number > round; });
+        World& world = cluster.world();
+        world.run_until(world.now() + cluster.config().deadtime / 3);
+        cluster.node(kPrimaryNode).power_off();
+        loser.power_off();
+        loser.boot();
+        pass(cluster, 20);
+    });
+}
+
+// The third node hears one member, and then only the other.
+Profile data_third_node_is_asked_twice() {
+    return scripted_data(Arbiter::kThird, [](Cluster& cluster) {
+        Node& primary = cluster.node(kPrimaryNode);
+        Node& third = cluster.node(kThirdNode);
+        cluster.node(kReplicaNode).power_off();
+        wait_until(cluster, [&] { return !primary.disk().data.front().record.yielded.empty(); });
+        cluster.network().cut_both(kPrimaryNode, kThirdNode);
+        cluster.network().cut_both(kPrimaryNode, kReplicaNode);
+        Node& replica = cluster.node(kReplicaNode);
+        replica.boot();
+        replica.fill_disk(true);  // so that it goes on asking, though it hears of its own yield
+        wait_until(cluster,
+                   [&] { return third.disk().data.front().record.yielded.contains(kPrimaryNode); });
+        replica.power_off();
+        replica.fill_disk(false);
+        replica.boot();
+        pass(cluster, 15);
+    });
+}
+
+// The record that adds the replica is slow to reach the disk, and the replica dies meanwhile.
+Profile data_add_is_written_late() {
+    return scripted_data(Arbiter::kNone, [](Cluster& cluster) {
+        lose_replica(cluster);
+        const SimData& data = cluster.data().front();
+        cluster.node(kReplicaNode).boot();
+        wait_until(cluster, [&] { return data.copy(kPrimaryNode).waits != resource::kNoReplica; });
+        cluster.node(kPrimaryNode).set_disk(cluster.config().data_patience() * 3);
+        pass(cluster, 1);
+        cluster.node(kReplicaNode).power_off();
+        pass(cluster, 12);
+        cluster.node(kPrimaryNode).set_disk({});
+    });
+}
+
+Profile data_only_member_is_lost() {
+    return scripted_data(Arbiter::kNone, [](Cluster& cluster) {
+        lose_replica(cluster);
+        cluster.data().front().lose(kPrimaryNode);
+        pass(cluster, 10);
+    });
+}
+
+Profile data_is_forced_behind_a_cut() {
+    Profile p = scripted_data(Arbiter::kNone, [](Cluster& cluster) {
+        cluster.network().cut_both(kPrimaryNode, kReplicaNode);
+        expect_writes(cluster, kPrimaryNode);
+        pass(cluster, 3);
+        force_on(cluster, kReplicaNode);
+        pass(cluster, 5);
+    });
+    p.adjust = [before = p.adjust](ClusterConfig& c) {
+        before(c);
+        c.forces_behind_cuts = true;
+    };
+    return p;
+}
+
+}  // namespace hb::sim::profiles

@@ -1,0 +1,30 @@
+// The profiles for replicated data: random faults for each way to decide a failover, and scripted
+// histories for the rules that random faults seldom need.
+#pragma once
+
+#include "tests/sim/scenario.hpp"
+
+namespace hb::sim::profiles {
+
+[[nodiscard]] Profile data();  // the seed chooses one of the next four
+[[nodiscard]] Profile data_of_a_pair();
+[[nodiscard]] Profile data_with_witness();
+[[nodiscard]] Profile data_with_fencing();
+[[nodiscard]] Profile data_of_three();
+
+[[nodiscard]] Profile data_replica_dies();
+[[nodiscard]] Profile data_primary_leaves();
+[[nodiscard]] Profile data_primary_dies();
+[[nodiscard]] Profile data_nodes_are_cut();
+[[nodiscard]] Profile data_cut_without_witness();
+[[nodiscard]] Profile data_stale_node_boots_alone();
+[[nodiscard]] Profile data_survivor_loses_records();
+[[nodiscard]] Profile data_both_yield();
+[[nodiscard]] Profile data_yielded_node_gets_the_vote();
+[[nodiscard]] Profile data_loser_cannot_write();
+[[nodiscard]] Profile data_third_node_is_asked_twice();
+[[nodiscard]] Profile data_add_is_written_late();
+[[nodiscard]] Profile data_only_member_is_lost();
+[[nodiscard]] Profile data_is_forced_behind_a_cut();
+
+}  // namespace hb::sim::profiles

@@ -1,0 +1,62 @@
+#include "common/status/data_problems.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace hb {
+namespace {
+
+using testing::ElementsAre;
+
+class DataProblems : public testing::Test {
+  protected:
+    DataProblems() {
+        status_.nodes = {{.name = "node1"}, {.name = "node2"}};
+        status_.groups = {{.name = "g", .label = "db"}};
+        data_.record = {.id = {64, 2}, .set = {{node_id(0), 1}, {node_id(1), 1}}, .lineage = "l"};
+        for (const DataRole role : {DataRole::kPrimary, DataRole::kReplica})
+            data_.copies.push_back({node_id(data_.copies.size()),
+                                    DataReport{.entry = {.record = data_.record, .copy = 1},
+                                               .role = role,
+                                               .state = CopyState::kGood,
+                                               .token = "t"}});
+    }
+    std::vector<std::string> found() {
+        Problems problems;
+        add_data_problems(status_, data_, problems);
+        std::vector<std::string> lines;
+        for (const Problem& p : problems)
+            lines.push_back(p.id + ": " + p.text);
+        return lines;
+    }
+    DataReport& report(std::size_t node) { return data_.copies.at(node).report.value(); }
+
+    ClusterStatus status_;
+    DataSummary data_{.name = "postgresql::15/main", .group = "g", .failover = DataFailover::kVote};
+};
+
+TEST_F(DataProblems, TwoCopiesInSyncAreWell) {
+    EXPECT_THAT(found(), ElementsAre());
+}
+
+TEST_F(DataProblems, ABlockedPrimaryNamesItsReplica) {
+    report(0).is_blocked = true;
+    data_.copies[1].report.reset();
+    EXPECT_THAT(found(), ElementsAre("data-waits: writes to db wait for node2"));
+}
+
+TEST_F(DataProblems, OneCopyComesWithTheProgressOfTheOther) {
+    data_.record.set.pop_back();
+    report(1).state = CopyState::kRebuilding;
+    report(1).progress = 40;
+    EXPECT_THAT(found(), ElementsAre("data-one-copy: db has only one copy, on node1; node2: being "
+                                     "rebuilt, 40 %"));
+}
+
+TEST_F(DataProblems, AReplicaThatHasYieldedIsNoReserve) {
+    data_.record.yielded = {node_id(1)};
+    EXPECT_THAT(found(), ElementsAre(testing::StartsWith("data-no-failover")));
+}
+
+}  // namespace
+}  // namespace hb

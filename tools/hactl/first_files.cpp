@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "common/config/address_spec.hpp"
+#include "common/config/data_spec.hpp"
 
 namespace hb::hactl {
 
@@ -28,7 +29,7 @@ constexpr const char* kHaCf =
     "initdead 12s\n"
     "\n"
     "# on: a group goes back to the node that haresources names, when that node returns.\n"
-    "auto_failback on\n"
+    "auto_failback {}\n"
     "\n"
     "# Groups move when fewer of these hosts answer than on the other node:\n"
     "#ping ROUTER\n"
@@ -36,6 +37,7 @@ constexpr const char* kHaCf =
 
 std::string label_of(const Wanted& wanted) {
     if (!wanted.label.empty()) return wanted.label;
+    if (!wanted.replicated.empty()) return "db";
     for (std::string_view resource : wanted.resources) {
         if (!resource.ends_with(".service")) continue;
         resource.remove_suffix(std::string_view(".service").size());
@@ -100,13 +102,24 @@ Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here,
     std::string resources;
     for (const std::string& resource : wanted.resources)
         resources += " " + resource;
-    const std::string head = fmt::format(kHeadOfHaCf, "init");
+    // The address comes when the database takes writes. A failback would end all its sessions.
+    const bool has_data = !wanted.replicated.empty();
+    const std::string data =
+        has_data ? fmt::format(" {}::{}", config::kReplicatedType, wanted.replicated) : "";
+    std::string witness = wanted.witness;
+    std::ranges::replace(witness, ',', ' ');
+    const auto ha_cf = [&](const std::vector<std::string>& links) {
+        return fmt::format(kHeadOfHaCf, "init") +
+               fmt::format(kHaCf, here.name, there.name, fmt::join(links, " "),
+                           has_data ? "off" : "on") +
+               (witness.empty() ? "" : fmt::format("\n{}\nwitness {}\n", kWitnessComment, witness));
+    };
     return FirstFiles{
-        .ha_cf = head + fmt::format(kHaCf, here.name, there.name, fmt::join(ours, " ")),
-        .ha_cf_there = head + fmt::format(kHaCf, here.name, there.name, fmt::join(theirs, " ")),
-        .haresources = kHeadOfHaresources + fmt::format("{}{} {}{}\n", here.name,
+        .ha_cf = ha_cf(ours),
+        .ha_cf_there = ha_cf(theirs),
+        .haresources = kHeadOfHaresources + fmt::format("{}{}{} {}{}\n", here.name,
                                                         label.empty() ? "" : " " + label + " =",
-                                                        wanted.address, resources)};
+                                                        data, wanted.address, resources)};
 }
 
 }  // namespace hb::hactl

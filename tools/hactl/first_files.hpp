@@ -17,6 +17,9 @@ inline constexpr const char* kHeadOfHaresources =
     "# What moves: NODE NAME = RESOURCE... It prefers NODE; the resources start from left to "
     "right.\n";
 
+inline constexpr const char* kWitnessComment =
+    "# Gives its vote to one of the two nodes when they lose sight of each other.";
+
 // What a host says of itself.
 struct HostFacts {
     std::string name;
@@ -28,6 +31,8 @@ struct Wanted {
     std::vector<std::string> resources;   // behind it
     std::string label;                    // of the group; empty: that of its first unit
     std::vector<std::string> heartbeats;  // interfaces of the first host; empty: all that fit
+    std::string replicated = {};          // DRIVER::INSTANCE, with options; empty: none
+    std::string witness = {};             // HOST or HOST,PORT; empty: none
 };
 
 // ha.cf differs in the names of interfaces only.

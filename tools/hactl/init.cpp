@@ -8,10 +8,12 @@
 #include <cstdio>
 #include <iostream>
 
+#include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/load.hpp"
 #include "common/runtime/socket_address.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/wire/witness_key.hpp"
 #include "tools/control/line_door.hpp"
 #include "tools/control/private_line.hpp"
 #include "tools/hactl/address_in_use.hpp"
@@ -19,6 +21,7 @@
 #include "tools/hactl/link_trial.hpp"
 #include "tools/hactl/set_up.hpp"
 #include "tools/hactl/wanted_checks.hpp"
+#include "tools/hactl/wanted_data.hpp"
 
 namespace hb::hactl {
 
@@ -85,6 +88,13 @@ class Invitation {
         fmt::print("Until then, the firewall of this host has to let in tcp/{}.\n", options_.port);
         if (const std::string ports = heartbeat_ports(settings_); !ports.empty())
             fmt::print("For heartbeats, both firewalls have to let in {}.\n", ports);
+        for (const config::DataSpec& data : config::data_specs(settings_)) {
+            fmt::print("For replication, each host has to reach the port of {} on the other.\n",
+                       data.name);
+            if (config::failover_of(data, settings_, node_id(0)) == DataFailover::kByAdmin)
+                fmt::print("Without --witness, only an admin can replace a dead primary of {}.\n",
+                           data.name);
+        }
         std::fflush(stdout);
     }
 
@@ -140,6 +150,11 @@ class Invitation {
                     fmt::format("{}: a resource cannot have '#' or a line end, because haresources "
                                 "would ignore what follows",
                                 config::printable(word)));
+        for (const std::string& word : {wanted.replicated, wanted.witness})
+            if (word.find_first_of("#\n\t ") != std::string::npos)
+                all.push_back(
+                    fmt::format("{}: --replicated and --witness take one word without '#'",
+                                config::printable(word)));
         if (const auto address = config::parse_address_spec(wanted.address); !address) {
             all.push_back(
                 fmt::format("--address: {}. It is written like 10.0.0.5/24", address.error().text));
@@ -154,6 +169,9 @@ class Invitation {
         settings_ = std::move(checked.settings);
         add_problems(all, checked.problems);
         add_problems(all, problems_on(here_));
+        if (checked.problems.empty())
+            add_problems(
+                all, data_problems_here(settings_, options_.config_dir, /*is_first_host=*/true));
         add_problems(all, addresses_in_use(config::group_addresses(settings_), here_));
         add_problems(all, write_problems(files->first, options_.config_dir, options_.run_dir));
         return all;
@@ -172,9 +190,12 @@ class Invitation {
         const auto made = first_files(wanted, here_, other);
         if (!made) return std::unexpected(made.error());
         const auto with = [&](const std::string& ha_cf) {
-            return Files{{"ha.cf", {ha_cf, true}},
-                         {"haresources", {made->haresources, true}},
-                         {"authkeys", {keys_, false}}};
+            Files files{{"ha.cf", {ha_cf, true}},
+                        {"haresources", {made->haresources, true}},
+                        {"authkeys", {keys_, false}}};
+            if (!wanted.witness.empty())
+                files[config::kWitnessKeyFile] = {witness_key_ + "\n", false};
+            return files;
         };
         return std::pair(with(made->ha_cf), with(made->ha_cf_there));
     }
@@ -219,12 +240,20 @@ class Invitation {
         if (!trial.empty())
             if (auto tried = try_links(line, files->first, trial, other->facts.name); !tried)
                 return tried;
-        if (is_new()) {
+        const bool is_made = is_new();
+        if (is_made) {
             if (auto written = write_files(files->first, options_.config_dir); !written)
                 return written;
             files_ = files->first;
         }
         fmt::print("{} has joined\n", other->facts.name);
+        if (is_made && !options_.wanted.witness.empty()) {
+            fmt::print(
+                "\nOn the witness, as root, once hb-witness is installed there:\n\n"
+                "  hb-witness add {} {},{} {}\n\n",
+                options_.wanted.witness, here_.name, other->facts.name, witness_key_);
+            std::fflush(stdout);
+        }
         if (!other->keeps_closed) warn_of_open_copies(other->facts.name);
         return line.send(start_message(), by());
     }
@@ -263,6 +292,7 @@ class Invitation {
     config::Settings settings_;  // of those files, as far as they are known before that
     std::string secret_;
     std::string keys_ = new_authkeys("xchacha20-poly1305", 1);
+    std::string witness_key_ = wire::new_witness_key();
 };
 
 }  // namespace
@@ -283,6 +313,9 @@ ExitCode run_init(InitOptions options) {
     if (!there.contains("ha.cf") && options.wanted.address.empty())
         return cannot_init("--address is missing: the one that moves, such as 10.0.0.5/24",
                            ExitCode::kUsage);
+    const Result<std::string> data = with_instance(options.wanted.replicated, kPostgresqlClusters);
+    if (!data) return cannot_init(data.error().text, ExitCode::kBadConfig);
+    options.wanted.replicated = *data;
     Invitation invitation(options, std::move(*here), there.contains("ha.cf") ? there : Files{});
     if (const std::vector<std::string> problems = invitation.problems(); !problems.empty()) {
         std::fflush(stdout);

@@ -14,6 +14,7 @@
 #include "tools/control/private_line.hpp"
 #include "tools/hactl/link_trial.hpp"
 #include "tools/hactl/set_up.hpp"
+#include "tools/hactl/wanted_data.hpp"
 
 namespace hb::hactl {
 
@@ -126,6 +127,9 @@ ExitCode run_join(const JoinOptions& options) {
          {write_problems(offer->files, options.config_dir, options.run_dir),
           LinkTrial(checked.settings).problems()})
         checked.problems.insert(checked.problems.end(), more.begin(), more.end());
+    if (checked.problems.empty() && !options.keeps_data)
+        checked.problems =
+            data_problems_here(checked.settings, options.config_dir, /*is_first_host=*/false);
     const auto sent = line->send(problems_message(checked.problems), runtime::now() + kTalk);
     for (const std::string& problem : checked.problems)
         fmt::print(stderr, "{}\n", problem);

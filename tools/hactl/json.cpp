@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/words.hpp"
+#include "common/status/data_problems.hpp"
 #include "common/status/incident.hpp"
 #include "common/status/verdict.hpp"
 
@@ -171,7 +172,48 @@ Json witness_json(const ClusterStatus& status) {
     };
 }
 
+Json copy_json(const ClusterStatus& status, const DataSummary& data, const CopySummary& copy) {
+    const DataReport report = copy.report.value_or(DataReport{});
+    const std::optional<std::uint64_t> lag = data.lag_of(copy);
+    return {
+        {"node", status.nodes.at(rank(copy.node)).name},
+        {"role", to_string(report.role)},
+        {"state", to_string(report.state)},
+        {"in_sync", data.is_in_sync(copy)},
+        {"yielded", data.record.yielded.contains(copy.node)},
+        {"lag_bytes", lag ? Json(*lag) : Json(nullptr)},
+        {"rebuild_percent", report.progress ? Json(*report.progress) : Json(nullptr)},
+        {"needs_admin", report.needs_admin},
+        {"problem", report.problem.empty() ? Json(nullptr) : Json(report.problem)},
+    };
+}
+
+Json all_data_json(const ClusterStatus& status) {
+    Json all = Json::array();
+    for (const DataSummary& data : status.data) {
+        const CopySummary* const primary = data.primary();
+        Json copies = Json::array();
+        for (const CopySummary& copy : data.copies)
+            copies.push_back(copy_json(status, data, copy));
+        all.push_back({
+            {"name", data.name},
+            {"group", data.group},
+            {"primary",
+             primary == nullptr ? Json(nullptr) : Json(status.nodes.at(rank(primary->node)).name)},
+            {"writes_wait", primary == nullptr || primary->report->is_blocked},
+            {"record", data.record.id.number},
+            {"failover", to_string(data.failover)},
+            {"copies", copies},
+        });
+    }
+    return all;
+}
+
 }  // namespace
+
+std::string data_json(const ClusterStatus& status) {
+    return Json{{"version", 1}, {"data", all_data_json(status)}}.dump(2);
+}
 
 std::string status_json(const ClusterStatus& status, int indent) {
     const NodeSummary& self = status.nodes.at(rank(status.self));
@@ -192,6 +234,7 @@ std::string status_json(const ClusterStatus& status, int indent) {
         {"witness", witness_json(status)},
         {"ping_nodes", pings},
         {"groups", groups},
+        {"data", all_data_json(status)},
         {"problems", problems_json(status)},
         {"in_progress", in_progress(status)},
     };

@@ -14,6 +14,9 @@ namespace hb::hactl {
 // `indent` < 0: one line.
 [[nodiscard]] std::string status_json(const ClusterStatus& status, int indent);
 
+// The members `version` and `data` of the status.
+[[nodiscard]] std::string data_json(const ClusterStatus& status);
+
 // One line. `when`: wall time, milliseconds since 1970.
 [[nodiscard]] std::string event_json(const Event& event, std::int64_t when);
 

@@ -5,6 +5,7 @@
 
 #include "common/base/version.hpp"
 #include "tools/hactl/commands.hpp"
+#include "tools/hactl/data.hpp"
 #include "tools/hactl/files.hpp"
 #include "tools/hactl/nagios.hpp"
 #include "tools/hactl/net.hpp"
@@ -68,6 +69,7 @@ struct Arguments {
     NetOptions net{.run_dir = {}, .config_dir = kConfigDir};
     WitnessOptions witness{.config_dir = kConfigDir, .words = {}};
     KeygenOptions keygen{.method = "hmac-sha256", .output = {}};
+    DataOptions data;
     ScopeArguments scope;
     unsigned timeout = 60;
     InitOptions init{.config_dir = kConfigDir, .run_dir = {}, .wanted = {}};
@@ -85,6 +87,11 @@ void add_set_up(CLI::App& app, Arguments& arguments) {
     init->add_option("--name", o.wanted.label, "of that group (default: as its first service)");
     init->add_option("--heartbeat", o.wanted.heartbeats,
                      "an interface for heartbeats (default: all networks that both hosts have)");
+    init->add_option("--replicated", o.wanted.replicated,
+                     "a database that both hosts keep a copy of: postgresql, or "
+                     "postgresql::15/main");
+    init->add_option("--witness", o.wanted.witness,
+                     "a third machine that votes: HOST or HOST,PORT");
     init->add_option("--port", o.port, "TCP, for the second host")
         ->capture_default_str()
         ->check(CLI::Range(1U, 65535U));
@@ -92,6 +99,9 @@ void add_set_up(CLI::App& app, Arguments& arguments) {
     JoinOptions& j = arguments.join;
     join->add_option("host", j.host, "HOST, or HOST:PORT")->required();
     join->add_option("secret", j.secret, "for one host and 15 minutes")->required();
+    join->add_flag(
+        "--keep-data", j.keeps_data,
+        "join although the replicated database has data of users here; that data is not touched");
     for (auto [command, directory, no_start] : {std::tuple(init, &o.config_dir, &o.no_start),
                                                 std::tuple(join, &j.config_dir, &j.no_start)}) {
         command->add_option("--config-dir", *directory, "where the files go")
@@ -136,6 +146,29 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
         ->capture_default_str();
 }
 
+void add_data(CLI::App& app, DataOptions& o) {
+    CLI::App* data =
+        app.add_subcommand("data", "the copies of replicated data, and which are in sync");
+    data->require_subcommand(0, 1);
+    data->add_flag("--json", o.json, "for scripts (docs/hactl-status-json.md)");
+    for (CLI::App* command :
+         {data->add_subcommand("rebuild",
+                               "replace the copy on this node by a new one from the primary"),
+          data->add_subcommand("force",
+                               "go on with the copy on this node alone; writes may be lost")}) {
+        command->add_option("group", o.group, "which")->required();
+        CLI::Option* yes = command->add_flag("--yes", o.is_sure, "do not ask");
+        command->add_flag("--dry-run", o.dry_run, "only say what is at stake")->excludes(yes);
+    }
+}
+
+ExitCode run_data_command(const CLI::App& data, const DataOptions& options) {
+    if (data.got_subcommand("rebuild"))
+        return run_data_change(options, ipc::RequestKind::kDataRebuild);
+    if (data.got_subcommand("force")) return run_data_change(options, ipc::RequestKind::kDataForce);
+    return run_data(options);
+}
+
 void add_force(CLI::App& command, Arguments& arguments) {
     command.add_flag("--force", arguments.request.force,
                      "also to a node where a health check fails");
@@ -172,6 +205,7 @@ int run(int argc, char** argv) {
     add_files_of_all(app, arguments);
     add_timeline(app, arguments.timeline);
     add_notify(app, arguments.notify);
+    add_data(app, arguments.data);
     CLI::App* status =
         app.add_subcommand("status", "nodes, links and groups, each with its reason");
     status->add_flag("--json", arguments.status.json, "for scripts (docs/hactl-status-json.md)");
@@ -394,7 +428,9 @@ int run(int argc, char** argv) {
             arguments.reload.run_dir = arguments.init.run_dir = arguments.join.run_dir =
                 arguments.apply.run_dir = arguments.diff.run_dir = arguments.key_rotate.run_dir =
                     arguments.run_dir;
-    arguments.notify.run_dir = arguments.run_dir;
+    arguments.notify.run_dir = arguments.data.run_dir = arguments.run_dir;
+    if (app.got_subcommand("data"))
+        return code(run_data_command(*app.get_subcommand("data"), arguments.data));
     if (app.got_subcommand("notify")) return code(run_notify_test(arguments.notify));
     if (app.got_subcommand("init")) return code(run_init(arguments.init));
     if (app.got_subcommand("join")) return code(run_join(arguments.join));

@@ -36,6 +36,7 @@ struct JoinOptions {
     std::string host;  // or HOST:PORT
     std::string secret;
     bool no_start = false;
+    bool keeps_data = false;  // a database of this host with data of users is no reason to refuse
 };
 [[nodiscard]] ExitCode run_join(const JoinOptions& options);
 

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <string_view>
 
+#include "common/status/data_problems.hpp"
+
 namespace hb::hactl {
 
 namespace {
@@ -217,7 +219,41 @@ std::string show(const ClusterStatus& status, const Look& look) {
         if (!group.reason.empty()) add("", group.reason);
     }
     if (status.groups.empty()) text += "  none: haresources is empty\n";
+    if (!status.data.empty()) text += "\nReplicated data\n";
+    for (const DataSummary& data : status.data) {
+        add(shown_name(status, data), data.name);
+        for (const CopySummary& copy : data.copies)
+            add("", fmt::format("{}: {}", name_of(status, copy.node), copy_text(data, copy)));
+    }
     return text;
+}
+
+std::string show_data(const ClusterStatus& status, const std::vector<Problem>& problems) {
+    if (status.data.empty()) return "haresources has no replicated data.\n";
+    std::size_t width = 0;
+    for (const NodeSummary& node : status.nodes)
+        width = std::max(width, node.name.size());
+    std::string text;
+    for (const DataSummary& data : status.data) {
+        text += fmt::format("{}{} ({})\n", text.empty() ? "" : "\n", shown_name(status, data),
+                            data.name);
+        for (const CopySummary& copy : data.copies)
+            text += fmt::format("  {:{}}  {}\n", name_of(status, copy.node), width,
+                                copy_text(data, copy));
+        std::vector<std::string_view> members;
+        for (const DataMember& member : data.record.set)
+            members.push_back(name_of(status, member.node));
+        text += members.empty() ? std::string("  There is no in-sync set yet.\n")
+                                : fmt::format("  The in-sync set is {} (record {}).\n",
+                                              fmt::join(members, " and "), data.record.id.number);
+        const auto group = std::ranges::find(status.groups, data.group, &GroupSummary::name);
+        if (data.primary() == nullptr && group != status.groups.end())
+            text += fmt::format("  No primary runs: {}.\n", group->reason);
+        text += fmt::format("  {}\n", members.size() == 1
+                                          ? "No other node can take over until it is in sync."
+                                          : describe(data.failover));
+    }
+    return problems.empty() ? text : text + "\n" + show_verdict(status, problems);
 }
 
 std::vector<Event> waiting_groups(const ClusterStatus& before, const ClusterStatus& after) {
@@ -274,7 +310,7 @@ std::string show_health(const ClusterStatus& status, std::uint64_t now) {
         text += check + "\n";
         for (const NodeSummary& node : status.nodes) {
             const auto one = std::ranges::find(node.checks, check, &CheckState::check);
-            const std::string said = one != node.checks.end()          ? check_text(*one, now)
+            const std::string said = one != node.checks.end()           ? check_text(*one, now)
                                      : node.status == NodeStatus::kDead ? "the node is dead"
                                                                         : "this node does not say";
             text += fmt::format("  {:{}}  {}\n", node.name, width, said);

@@ -30,6 +30,10 @@ struct Look {
 [[nodiscard]] std::string show_verdict(const ClusterStatus& status,
                                        const std::vector<Problem>& problems, const Look& look = {});
 
+// Each set of replicated data with its copies, and then these problems.
+[[nodiscard]] std::string show_data(const ClusterStatus& status,
+                                    const std::vector<Problem>& problems);
+
 // Each health check, and what it says on each node. `now`: unix time.
 [[nodiscard]] std::string show_health(const ClusterStatus& status, std::uint64_t now);
 

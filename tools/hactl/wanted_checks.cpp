@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <cstdint>
 
+#include "common/config/data_spec.hpp"
+
 namespace hb::hactl {
 
 namespace {
@@ -129,6 +131,16 @@ std::vector<std::string> not_configured(const Wanted& wanted, const config::Sett
                 return std::ranges::count(group.resources, word, &config::Resource::word) > 0;
             }))
             missing.push_back(word);
+    const auto is_replicated = [&](const config::DataSpec& spec) {
+        return (wanted.replicated + "::").starts_with(spec.name + "::");
+    };
+    if (!wanted.replicated.empty() &&
+        std::ranges::none_of(config::data_specs(settings), is_replicated))
+        missing.push_back("--replicated " + wanted.replicated);
+    if (!wanted.witness.empty() &&
+        (!settings.witness ||
+         settings.witness->host != wanted.witness.substr(0, wanted.witness.find(','))))
+        missing.push_back("--witness " + wanted.witness);
     if (!wanted.label.empty() &&
         std::ranges::count(settings.groups, wanted.label, &config::Group::label) == 0)
         missing.push_back("--name " + wanted.label);

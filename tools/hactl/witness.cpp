@@ -16,13 +16,11 @@
 #include "common/runtime/state_file.hpp"
 #include "common/wire/witness_key.hpp"
 #include "tools/hactl/files.hpp"
+#include "tools/hactl/first_files.hpp"
 
 namespace hb::hactl {
 
 namespace {
-
-constexpr const char* kWitnessComment =
-    "# Gives its vote to one of the two nodes when they lose sight of each other.";
 
 struct NewWitness {
     std::string host;

@@ -165,6 +165,7 @@ TEST(StatusJson, IsAContract) {
       "blocked_by": null
     }
   ],
+  "data": [],
   "problems": [
     {
       "id": "group-down",

@@ -1,0 +1,90 @@
+#include "tools/hactl/wanted_data.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <filesystem>
+
+#include "common/config/data_spec.hpp"
+#include "common/config/find_agent.hpp"
+#include "common/runtime/child_process.hpp"
+#include "daemons/hb-resource/data/driver.hpp"
+
+namespace hb::hactl {
+namespace {
+
+Result<resource::DriverStatus> ask_driver(const config::DataSpec& spec,
+                                          const std::string& config_dir) {
+    runtime::EventLoop loop;
+    runtime::ChildSpec child;
+    child.argv = {config::driver_path(spec.driver, config::agent_directories(config_dir)),
+                  to_string(resource::Verb::kStatus), spec.instance};
+    child.environment = resource::driver_environment(spec, "");
+    child.timeout = spec.times.status;
+    std::string lines;
+    std::string last;
+    runtime::ExitStatus end;
+    const auto process =
+        runtime::ChildProcess::start(loop, child,
+                                     {.before_exec = nullptr,
+                                      .on_line =
+                                          [&](std::string_view line) noexcept {
+                                              last = line;
+                                              lines.append(line).push_back('\n');
+                                          },
+                                      .on_exit =
+                                          [&](const runtime::ExitStatus& status) noexcept {
+                                              end = status;
+                                              loop.stop();
+                                          }});
+    if (!process) return std::unexpected(process.error());
+    loop.run();
+    if (!end.ok()) return failure(last.empty() ? "its driver " + end.to_string() : last);
+    return resource::parse_driver_status(lines);
+}
+
+}  // namespace
+
+Result<std::string> with_instance(const std::string& replicated, const std::string& clusters) {
+    namespace fs = std::filesystem;
+    if (replicated != config::kPostgresqlDriver) return replicated;
+    std::vector<std::string> found;
+    std::error_code missing;  // a directory that is not there has no clusters
+    for (const fs::directory_entry& version : fs::directory_iterator(clusters, missing))
+        for (const fs::directory_entry& cluster : fs::directory_iterator(version.path(), missing))
+            if (fs::exists(cluster.path() / "postgresql.conf", missing))
+                found.push_back(cluster.path().lexically_relative(clusters).string());
+    std::ranges::sort(found);
+    if (found.size() == 1) return fmt::format("{}::{}", replicated, found.front());
+    if (found.empty())
+        return failure(fmt::format(
+            "--replicated: {} has no cluster. Install the package postgresql, or name a data "
+            "directory: --replicated postgresql::/PATH",
+            clusters));
+    return failure(
+        fmt::format("--replicated: this host has the clusters {}. Name one: --replicated "
+                    "postgresql::{}",
+                    fmt::join(found, ", "), found.front()));
+}
+
+std::vector<std::string> data_problems_here(const config::Settings& settings,
+                                            const std::string& config_dir, bool is_first_host) {
+    std::vector<std::string> problems;
+    for (const config::DataSpec& spec : config::data_specs(settings)) {
+        const auto status = ask_driver(spec, config_dir);
+        const bool is_good = status && status->data == CopyState::kGood;
+        std::string why = status ? "" : status.error().text;
+        if (status && !is_good) why = status->problem;
+        if (why.empty() && !is_good && is_first_host) why = "this host has no such database";
+        if (is_good && !is_first_host && !status->is_empty)
+            why =
+                "the database on this host has data of users, and would be replaced by that of the "
+                "first host. Run 'hactl init' on the host whose data is to stay; or remove this "
+                "database; or join with --keep-data, and decide later with 'hactl data rebuild'";
+        if (!why.empty()) problems.push_back(fmt::format("{}: {}", spec.name, why));
+    }
+    return problems;
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,25 @@
+// Replicated data in `hactl init` and `hactl join`: which database is meant, and whether the one on
+// this host can take part.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/base/result.hpp"
+#include "common/config/settings.hpp"
+
+namespace hb::hactl {
+
+inline constexpr const char* kPostgresqlClusters = "/etc/postgresql";
+
+// Completes a bare `postgresql` with the only cluster that Debian has made under `clusters`.
+[[nodiscard]] Result<std::string> with_instance(const std::string& replicated,
+                                                const std::string& clusters);
+
+// Asks each driver for its status. The first host needs a database; a later one must not have
+// another one with data of users.
+[[nodiscard]] std::vector<std::string> data_problems_here(const config::Settings& settings,
+                                                          const std::string& config_dir,
+                                                          bool is_first_host);
+
+}  // namespace hb::hactl

@@ -4,7 +4,7 @@ groups:
   - name: ha-suite
     rules:
       - alert: HaSuiteOutage
-        expr: max by (id) (ha_suite_problems{id=~"group-down|group-failed|group-retrying|group-slow|group-unreachable|no-quorum"}) > 0
+        expr: max by (id) (ha_suite_problems{id=~"group-down|group-failed|group-retrying|group-slow|group-unreachable|no-quorum|data-waits"}) > 0
         for: 10s
         labels: { severity: critical }
         annotations:
@@ -14,6 +14,12 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "A group runs on two nodes: hactl status"
+      - alert: HaSuiteOneCopy
+        expr: max by (id) (ha_suite_problems{id="data-one-copy"}) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Replicated data has only one copy: hactl data"
       - alert: HaSuiteSilent
         expr: up{job="ha-suite"} == 0
         for: 1m
@@ -28,7 +34,7 @@ groups:
           summary: "No other node can take over now ({{ $labels.id }}): hactl status"
       - alert: HaSuiteWeakened
         expr: >-
-          max by (id) (ha_suite_problems{id!~"group-down|group-failed|group-retrying|group-slow|group-unreachable|no-quorum|group-twice|node-dead|node-stopped|node-apart|node-no-ping|no-takeover|no-carrier|not-ready|health-fails|maintenance|node-standby|quorum-ignored"}) > 0
+          max by (id) (ha_suite_problems{id!~"group-down|group-failed|group-retrying|group-slow|group-unreachable|no-quorum|data-waits|data-one-copy|group-twice|node-dead|node-stopped|node-apart|node-no-ping|no-takeover|no-carrier|not-ready|health-fails|maintenance|node-standby|quorum-ignored"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:

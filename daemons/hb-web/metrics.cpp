@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <chrono>
 #include <initializer_list>
 #include <iterator>
@@ -9,6 +10,7 @@
 #include <utility>
 
 #include "common/base/version.hpp"
+#include "common/status/data_problems.hpp"
 #include "common/status/verdict.hpp"
 
 namespace hb::web {
@@ -216,6 +218,42 @@ void write_counters(const ClusterStatus& status, const Incidents& incidents, Exp
          "program", restarts_of);
 }
 
+void write_data(const ClusterStatus& status, Exposition& out) {
+    out.metric("data_copies_in_sync", "gauge", "Members of the in-sync set of replicated data.");
+    for (const DataSummary& data : status.data)
+        out.value(static_cast<double>(data.record.set.size()),
+                  {{"group", shown_name(status, data)}, {"data", data.name}});
+    out.metric("data_writes_wait", "gauge", "1 if no primary acknowledges writes.");
+    for (const DataSummary& data : status.data) {
+        const CopySummary* const primary = data.primary();
+        out.value(primary == nullptr || primary->report->is_blocked ? 1 : 0,
+                  {{"group", shown_name(status, data)}, {"data", data.name}});
+    }
+    const auto each_copy = [&](const char* name, const char* help, auto of) {
+        out.metric(name, "gauge", help);
+        for (const DataSummary& data : status.data)
+            for (const CopySummary& copy : data.copies)
+                if (const std::optional<double> value = of(data, copy))
+                    out.value(*value, {{"group", shown_name(status, data)},
+                                       {"data", data.name},
+                                       {"node", status.nodes.at(rank(copy.node)).name}});
+    };
+    each_copy("data_in_sync", "1 if the copy on the node is in the in-sync set.",
+              [](const DataSummary& data, const CopySummary& copy) {
+                  return data.is_in_sync(copy) ? 1.0 : 0.0;
+              });
+    each_copy("data_lag_bytes", "Bytes that the replica has not confirmed, rounded down.",
+              [](const DataSummary& data, const CopySummary& copy) {
+                  return data.lag_of(copy).transform(
+                      [](std::uint64_t bytes) { return static_cast<double>(bytes); });
+              });
+    each_copy("data_rebuild_ratio", "How far the rebuild of the copy on the node has got.",
+              [](const DataSummary&, const CopySummary& copy) {
+                  const auto percent = copy.report ? copy.report->progress : std::nullopt;
+                  return percent.transform([](std::uint32_t done) { return done / 100.0; });
+              });
+}
+
 }  // namespace
 
 std::string metrics(const ClusterStatus& status, const Incidents& incidents) {
@@ -225,6 +263,7 @@ std::string metrics(const ClusterStatus& status, const Incidents& incidents) {
     write_nodes(status, out);
     write_links(status, out);
     write_groups(status, out);
+    if (!status.data.empty()) write_data(status, out);
     write_checks(status, out);
     write_evidence(status, out);
     std::map<std::string, int> problems;

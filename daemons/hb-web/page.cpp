@@ -12,6 +12,7 @@
 #include "common/base/group_name.hpp"
 #include "common/base/markup.hpp"
 #include "common/base/text.hpp"
+#include "common/status/data_problems.hpp"
 #include "common/status/obstacle.hpp"
 #include "common/status/verdict.hpp"
 
@@ -196,6 +197,10 @@ void write_now(std::string& page, const std::vector<Problem>& problems, const He
 
 std::string cover_of(const ClusterStatus& status, const GroupSummary& group) {
     if (!group.owner || !is_served(group) || group.maintenance) return {};
+    for (const DataSummary& data : status.data)
+        if (data.group == group.name && data.failover != DataFailover::kRisky &&
+            (data.failover == DataFailover::kByAdmin || !data.record.yielded.empty()))
+            return small("Not covered: only an admin would replace a dead primary", "odd");
     std::vector<std::string> able, unable;
     for (std::size_t r = 0; r < status.nodes.size(); ++r) {
         const NodeSummary& node = status.nodes[r];
@@ -240,6 +245,30 @@ void write_groups(std::string& page, const ClusterStatus& status, std::int64_t s
         if (group.maintenance) text += ", in maintenance";
         page += row(group.shown(), is_served(group) ? "good" : "bad", text,
                     small(reason_of(group, status)) + cover_of(status, group));
+    }
+    page += "</tbody>\n</table>\n</section>\n";
+}
+
+void write_data(std::string& page, const ClusterStatus& status) {
+    if (status.data.empty()) return;
+    begin_section(page, "Replicated data", "data");
+    begin_table(page, "Group", "Copies");
+    for (const DataSummary& data : status.data) {
+        const CopySummary* const primary = data.primary();
+        const bool takes_writes = primary != nullptr && !primary->report->is_blocked;
+        const bool has_two = data.record.set.size() == 2;
+        std::string copies;
+        for (const CopySummary& copy : data.copies)
+            copies += small(fmt::format("{}: {}", status.nodes.at(rank(copy.node)).name,
+                                        copy_text(data, copy)));
+        page += row(shown_name(status, data),
+                    !takes_writes ? "bad"
+                    : has_two     ? "good"
+                                  : "odd",
+                    !takes_writes ? "writes wait"
+                    : has_two     ? "two copies in sync"
+                                  : "only one copy",
+                    copies);
     }
     page += "</tbody>\n</table>\n</section>\n";
 }
@@ -356,6 +385,7 @@ std::string page(const ClusterStatus& status, std::int64_t said_ms, const Incide
     text.replace(text.find("{title}"), 7, as_markup(said.text));
     write_now(text, problems, said);
     write_groups(text, status, said_ms, now_ms);
+    write_data(text, status);
     write_story(text, incidents, now_ms);
     write_nodes(text, status);
     text += fmt::format(

@@ -56,9 +56,9 @@ Bmc::~Bmc() {
     fs::remove_all(directory_, ignored);
 }
 
-std::string Bmc::parameters(const std::string& password) const {
+std::string Bmc::parameters_of(unsigned node, const std::string& password) {
     return fmt::format("ip={} ipport={} username={} password={} lanplus=1 cipher=3",
-                       Lab::kClientAddress, port(), kUser, password);
+                       Lab::kClientAddress, port_of(node), kUser, password);
 }
 
 // ipmi_sim calls the script: `SCRIPT get power`, `SCRIPT set power 0`. It only takes notes.
@@ -93,7 +93,7 @@ void Bmc::write_files() {
                       "  chassis_control \"{}/chassis 0x20\"\n"
                       "  user 1 true \"\" \"\" user 10 none md2 md5 straight\n"
                       "  user 2 true \"{}\" \"{}\" admin 10 none md2 md5 straight\n",
-                      node_, Lab::kClientAddress, port(), directory_, kUser, kPassword));
+                      node_, Lab::kClientAddress, port_of(node_), directory_, kUser, kPassword));
     write(directory_ + "/sim.emu",
           "mc_setbmc 0x20\n"
           "mc_add 0x20 0 no-device-sdrs 0x23 9 8 0x9f 0x1291 0xf02 persist_sdr\n"

@@ -22,14 +22,15 @@ class Bmc {
     // Whether ipmi_sim and the fence agents are here; else why not, for a skipped test.
     [[nodiscard]] static std::string cannot_run();
 
-    // The parameters of fence_ipmilan that reach it.
-    [[nodiscard]] std::string parameters(const std::string& password = kPassword) const;
+    // The parameters of fence_ipmilan that reach the one of a node, also before there is a lab.
+    [[nodiscard]] static std::string parameters_of(unsigned node,
+                                                   const std::string& password = kPassword);
     [[nodiscard]] bool was_told_off() const;
     // Does what it was told since; true when it switched the node off just now.
     bool serve();
 
   private:
-    [[nodiscard]] int port() const { return 6230 + static_cast<int>(node_); }
+    [[nodiscard]] static unsigned port_of(unsigned node) { return 6230 + node; }
     void write_files();
     void start();
 

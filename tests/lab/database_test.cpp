@@ -2,8 +2,9 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <filesystem>
+
+#include "tests/lab/replicated_postgresql.hpp"
 
 namespace hb::lab {
 namespace {
@@ -45,20 +46,10 @@ case $1 in
 esac
 )sh";
 
-// The newest that Debian has put there.
-std::string find_postgresql() {
-    std::string newest;
-    std::error_code none;
-    for (const auto& each : fs::directory_iterator("/usr/lib/postgresql", none))
-        if (fs::exists(each.path() / "bin/initdb"))
-            newest = std::max(newest, (each.path() / "bin").string());
-    return newest;
-}
-
 }  // namespace
 
 void DatabaseTest::SetUp() {
-    programs_ = find_postgresql();
+    programs_ = ReplicatedPostgresql::programs();
     if (programs_.empty()) GTEST_SKIP() << "PostgreSQL is not installed (tools/install-deps test)";
     if (!fs::exists("/usr/lib/ocf/resource.d/heartbeat/pgsql"))
         GTEST_SKIP() << "resource-agents is not installed (tools/install-deps test)";

@@ -14,10 +14,10 @@ watchdog_shim = shared_library('watchdog_shim', 'watchdog_shim.cpp',
   cpp_args: get_option('fuzz') ? ['-fno-sanitize=all'] : [])
 
 lab_lib = static_library('lab',
-  'address_watch.cpp', 'arp_packet.cpp', 'arp_watch.cpp', 'bmc.cpp', 'cluster.cpp', 'disk_watch.cpp', 'heartbeat_3.cpp', 'init_link.cpp', 'lab.cpp', 'log_book.cpp', 'loop_device.cpp',
-  'net_namespace.cpp', 'node.cpp', 'node_cgroup.cpp', 'probe.cpp', 'pump.cpp', 'rtnl.cpp', 'serial_cable.cpp', 'shared_disk.cpp', 'stranger.cpp', 'vault.cpp', 'watchdog_stand_in.cpp', 'web_service.cpp', 'witness_host.cpp',
+  'address_watch.cpp', 'arp_packet.cpp', 'arp_watch.cpp', 'bmc.cpp', 'cluster.cpp', 'commit_judge.cpp', 'commit_writers.cpp', 'disk_watch.cpp', 'heartbeat_3.cpp', 'init_link.cpp', 'lab.cpp', 'log_book.cpp', 'loop_device.cpp',
+  'net_namespace.cpp', 'node.cpp', 'node_cgroup.cpp', 'probe.cpp', 'pump.cpp', 'replicated_postgresql.cpp', 'rtnl.cpp', 'serial_cable.cpp', 'shared_disk.cpp', 'sql_session.cpp', 'stranger.cpp', 'vault.cpp', 'watchdog_stand_in.cpp', 'web_service.cpp', 'witness_host.cpp',
   include_directories: root_inc, link_with: lab_os_lib,
-  dependencies: [nlohmann_dep, threads_dep, tool_dep],
+  dependencies: [nlohmann_dep, threads_dep, tool_dep, dependency('libpq')],
   cpp_args: [
     '-DLAB_NODE_INIT="@0@"'.format(lab_init.full_path()),
     '-DLAB_BUILD_ROOT="@0@"'.format(meson.project_build_root()),
@@ -28,7 +28,7 @@ lab_dep = declare_dependency(link_with: [lab_lib, lab_os_lib], include_directori
   dependencies: [nlohmann_dep, threads_dep, tool_dep])
 
 # What `ha-lab scenario` tells (tools/ha-lab).
-scenario_files = files('narrator.cpp', 'scenario_needs.cpp', 'scenarios.cpp', 'scenarios_rolling.cpp')
+scenario_files = files('narrator.cpp', 'scenario_needs.cpp', 'scenarios.cpp', 'scenarios_data.cpp', 'scenarios_rolling.cpp')
 
 # The plans and judges of `ha-lab chaos`. They need no lab, and the unit tests use them too.
 chaos_core_files = []
@@ -54,6 +54,7 @@ lab_stories = {
   'cable': {'file': 'cable_test.cpp', 'cases': 'PulledCable.*'},
   'config differs': {'file': 'config_differs_test.cpp', 'cases': 'ConfigDiffers.*'},
   'control groups': {'file': 'control_groups_test.cpp', 'cases': 'ControlGroups.*', 'timeout': 300},
+  'data faults': {'file': 'data_faults_test.cpp', 'cases': 'With/DataFaults.*:CommitJudge.*', 'timeout': 3000, 'parts': 5, 'long': true},
   'database': {'file': 'database_stories_test.cpp', 'cases': 'Database.*:Of/DatabaseMidway.*:Handovers.*', 'timeout': 600, 'parts': 4, 'long': true},
   'five nodes': {'file': 'five_nodes_test.cpp', 'cases': 'FiveNodes.*', 'parts': 2, 'long': true},
   'file system': {'file': 'file_system_test.cpp', 'cases': 'FileSystem.*'},
@@ -73,6 +74,7 @@ lab_stories = {
   'ipfail': {'file': 'ipfail_test.cpp', 'cases': 'Ipfail.*', 'timeout': 300},
   'ipv6': {'file': 'ipv6_test.cpp', 'cases': 'Ipv6.*:Each/Ipv6Firewall.*:Each/Thousand.*', 'timeout': 300, 'parts': 2},
   'ipv6 media': {'file': 'ipv6_media_test.cpp', 'cases': 'Each/Ipv6Media.*:Ipv6Interface.*', 'timeout': 300, 'parts': 2, 'long': true},
+  'journal driver': {'file': 'journal_driver_test.cpp', 'cases': 'JournalDriver.*', 'timeout': 600},
   'key rotation': {'file': 'key_rotation_test.cpp', 'cases': 'Keys.*'},
   'kill daemon': {'file': 'kill_daemon_test.cpp', 'cases': 'KillDaemon.*', 'timeout': 900, 'long': true},
   'like keepalived': {'file': 'like_keepalived_test.cpp', 'cases': 'Each/LikeKeepalived.*:KeepalivedScripts.*', 'timeout': 600, 'parts': 4, 'long': true},
@@ -86,6 +88,7 @@ lab_stories = {
   'old commands': {'file': 'old_commands_test.cpp', 'cases': 'OldCommands.*:InitScript.*'},
   'orderly stop': {'file': 'orderly_stop_test.cpp', 'cases': 'OrderlyStop.*'},
   'ping nodes': {'file': 'ping_nodes_test.cpp', 'cases': 'PingNodes.*', 'timeout': 300},
+  'postgresql': {'file': 'postgresql_test.cpp', 'cases': 'Postgresql.*:PostgresqlSetUp.*', 'timeout': 900, 'parts': 3, 'long': true},
   'power off': {'file': 'power_off_test.cpp', 'cases': 'PowerOff.*'},
   'replace heartbeat': {'file': 'replace_heartbeat_test.cpp', 'cases': 'ReplaceHeartbeat.*', 'timeout': 300, 'parts': 2, 'long': true},
   'privileges': {'file': 'privileges_test.cpp', 'cases': 'Privileges.*'},
@@ -117,13 +120,13 @@ foreach name, story : lab_stories
   lab_files += story['file']
 endforeach
 joined_stories = custom_target(output: 'stories.cpp', input: lab_files, command: join)
-lab_test = executable('lab_test', 'lab_main.cpp', 'database_test.cpp', 'nats_client.cpp', 'recipe.cpp', 'row_writer.cpp', '../../tools/ha-lab/keepalived.cpp',
+lab_test = executable('lab_test', 'lab_main.cpp', 'data_faults.cpp', 'database_test.cpp', 'fault_play.cpp', 'nats_client.cpp', 'recipe.cpp', 'row_writer.cpp', '../../tools/ha-lab/keepalived.cpp',
   get_option('unity') == 'on' ? joined_stories : lab_files,
-  dependencies: [lab_dep, gtest_dep, gmock_dep, dependency('libpq'), core_dep],
+  dependencies: [lab_dep, gtest_dep, gmock_dep, core_dep],
   cpp_pch: '../pch/gtest.h',
   cpp_args: ['-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
              '-DLAB_BUILD_ROOT="@0@"'.format(meson.project_build_root())],
-  link_depends: [lab_init, watchdog_shim, hb_agent, hb_master, hb_comm, hb_fence, hb_health, hb_ipfail, hb_membership, hb_notify, hb_resource, hb_message, hb_role, hb_web, hb_witness, hactl, heartbeat_commands])
+  link_depends: [lab_init, watchdog_shim, hb_agent, hb_master, hb_comm, hb_fence, hb_health, hb_ipfail, hb_membership, hb_notify, hb_postgresql, hb_resource, hb_message, hb_role, hb_web, hb_witness, hactl, heartbeat_commands])
 stories = []
 foreach name, story : lab_stories
   stories += story['cases']

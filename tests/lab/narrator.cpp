@@ -99,10 +99,15 @@ void Narrator::watch(Duration how_long) {
     tell_log();
 }
 
-void Narrator::show_status(unsigned n) {
+void Narrator::tell(const std::string& line) {
     tell_log();
-    const CommandResult result = cluster_.hactl(n, {"status"});
-    print("\n    node{}# hactl status\n", n);
+    print("    {}\n", line);
+}
+
+void Narrator::show(unsigned n, const std::string& hactl_command) {
+    tell_log();
+    const CommandResult result = cluster_.hactl(n, {hactl_command});
+    print("\n    node{}# hactl {}\n", n, hactl_command);
     std::size_t at = 0;
     while (at < result.out.size()) {
         const std::size_t end = std::min(result.out.find('\n', at), result.out.size());

@@ -58,7 +58,10 @@ class Narrator {
     // Lets time pass in which nothing should happen.
     void watch(Duration how_long);
 
-    void show_status(unsigned node);
+    void show_status(unsigned node) { show(node, "status"); }
+    void show(unsigned node, const std::string& hactl_command);
+    // Prints a finding of the story itself.
+    void tell(const std::string& line);
 
     // --- the end
     // Returns whether every promise about owners and order was kept.

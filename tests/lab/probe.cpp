@@ -2,6 +2,8 @@
 
 #include <arpa/inet.h>
 #include <fmt/format.h>
+#include <net/if.h>
+// <linux/icmp.h> conflicts with a <net/if.h> that comes later in a unity build.
 #include <linux/icmp.h>
 #include <netinet/icmp6.h>
 #include <netinet/in.h>

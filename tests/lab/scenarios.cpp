@@ -7,6 +7,7 @@
 
 #include "common/base/probe_window.hpp"
 #include "common/config/parser.hpp"
+#include "tests/lab/replicated_postgresql.hpp"
 #include "tests/lab/witness_host.hpp"
 
 namespace hb::lab {
@@ -385,6 +386,7 @@ bool has_programs(const Scenario& scenario, const ClusterConfig& config) {
     std::string programs = LAB_SCENARIO_PROGRAMS;
     if (scenario.needs.contains(Need::kWatchdog)) programs += ":" LAB_WATCHDOG_SHIM;
     if (scenario.tell == witness) programs += ":" LAB_WITNESS;
+    if (scenario.tell == postgresql_fails_over) programs += ":" LAB_WITNESS ":" LAB_POSTGRESQL;
     if (!config::parse_ha_cf(config.ha_cf()).settings.health.empty()) programs += ":" LAB_HEALTH;
     const std::vector<std::string> missing = find_missing(programs);
     if (missing.empty()) return true;
@@ -402,6 +404,21 @@ bool has_files(const Scenario& scenario, const std::string& directory) {
         fmt::print(stderr, "ha-lab: {} cannot be told with the files of {}\n", scenario.name,
                    directory);
     return !faults.has_errors();
+}
+
+bool can_have_database(const std::string& directory) {
+    if (!directory.empty())
+        fmt::print(stderr, "ha-lab: postgresql has files of its own, and takes no --config-dir\n");
+    else if (ReplicatedPostgresql::programs().empty())
+        fmt::print(stderr, "ha-lab: postgresql needs the server: apt install postgresql\n");
+    else
+        return true;
+    return false;
+}
+
+ClusterConfig own_files_of(const Scenario& scenario) {
+    return scenario.tell == postgresql_fails_over ? ReplicatedPostgresql::config(Arbiter::kWitness)
+                                                  : ClusterConfig{};
 }
 
 const Scenario& find_scenario(const std::string& name) {
@@ -449,6 +466,8 @@ const std::vector<Scenario>& scenarios() {
          "a third machine votes when the nodes lose sight of each other",
          witness,
          {kShortDeadtime, kTakeover, kHeartbeatLink}},
+        {"postgresql", "the primary of a replicated database loses power, and no commit is lost",
+         postgresql_fails_over},
         {"public-cable",
          "the owner's public interface loses its carrier: moved at once",
          public_cable,
@@ -520,16 +539,18 @@ const std::vector<Scenario>& scenarios() {
 
 int tell_scenario(const std::string& name, const std::string& config_dir) {
     const Scenario& scenario = find_scenario(name);
+    if (scenario.tell == postgresql_fails_over && !can_have_database(config_dir)) return kLacking;
     if (!has_files(scenario, config_dir)) return kLacking;
     const ClusterConfig config =
-        config_dir.empty() ? ClusterConfig{} : ClusterConfig::from_directory(config_dir);
+        config_dir.empty() ? own_files_of(scenario) : ClusterConfig::from_directory(config_dir);
     if (!has_programs(scenario, config)) return kLacking;
     return play(scenario, config, /*is_quiet=*/false) ? 0 : 1;
 }
 
 std::vector<Narrator::Outage> measure_scenario(const std::string& name,
                                                const std::string& programs) {
-    auto outages = play(find_scenario(name), {}, /*is_quiet=*/true, programs);
+    const Scenario& scenario = find_scenario(name);
+    auto outages = play(scenario, own_files_of(scenario), /*is_quiet=*/true, programs);
     if (!outages) throw LabError("it failed; see `ha-lab scenario " + name + "`");
     return std::move(*outages);
 }

@@ -31,6 +31,9 @@ void rolling_restart(Narrator& n);
 void rolling_change(Narrator& n);
 void rolling_reload(Narrator& n);
 
+// It has files of its own (scenarios_data.cpp).
+void postgresql_fails_over(Narrator& n);
+
 // Tells one, with the files of a directory or (empty) the lab's own; returns an exit code: 0, 1
 // when a promise was broken, or kLacking.
 int tell_scenario(const std::string& name, const std::string& config_dir);

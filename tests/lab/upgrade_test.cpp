@@ -8,6 +8,7 @@
 #include "common/base/release.hpp"
 #include "common/base/version.hpp"
 #include "tests/lab/cluster_test.hpp"
+#include "tests/lab/replicated_postgresql.hpp"
 
 namespace hb::lab {
 namespace {
@@ -197,6 +198,40 @@ TEST_F(BesideRelease, what_an_apply_has_stored_is_given_on_after_the_upgrade) {
     });
     hactl(1, {"key", "rotate"});
     unsaid({"the configuration is read as it is", "has lost its list of incidents"});
+}
+
+// The released node lacks the line of the new group, as before an upgrade of its files.
+TEST_F(BesideRelease, other_groups_go_on_beside_replicated_data) {
+    if (const auto why = ReplicatedPostgresql::cannot_run(Arbiter::kNone); !why.empty())
+        GTEST_SKIP() << why;
+    const std::string other = "10.77.0.101";
+    ClusterConfig config = ReplicatedPostgresql::config(Arbiter::kNone);
+    config.auto_failback = "on";
+    config.groups.insert(config.groups.begin(), {.preferred = 2, .resources = other + "/24/eth0"});
+    prepare_cluster(config);
+    ReplicatedPostgresql db(cluster(), Arbiter::kNone);
+    db.make_database(1);
+    node(2).write_file("/etc/ha.d/haresources", fmt::format("node2 {}/24/eth0\n", other));
+    in_node(2, fmt::format("mount --bind {} /media/libexec",
+                           file_of(kFirstReleaseWithApply, "/usr/lib/ha-suite")));
+    cluster().start_all();
+    cluster().wait_all_active();
+    cluster().wait_owner(2, other);
+
+    EXPECT_EQ(cluster().stop(2), 0);
+    cluster().wait_owner(1, other);
+    cluster().start(2);
+    cluster().wait_owner(2, other);
+    node(2).power_off();
+    cluster().wait_owner(1, other);
+
+    // The boot has ended the mount, so node2 has the programs of this build now.
+    cluster().write_config(2);
+    db.power_on(2);
+    cluster().start(2);
+    db.start_writers();
+    db.judge_whole();
+    cluster().wait_owner(2, other);
 }
 
 // One node after the other, under a client: from which release, and which node is the first.

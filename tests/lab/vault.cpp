@@ -50,8 +50,9 @@ void Vault::link_programs(const std::string& build_directory) const {
             }
         }
     }
-    // Where none is installed, hactl check looks for it beside itself.
-    fs::create_symlink("../libexec/hb-agent", path("bin/hb-agent"));
+    // Where the suite is not installed, hactl check looks for these beside itself.
+    for (const std::string name : {"hb-agent", "hb-postgresql"})
+        fs::create_symlink("../libexec/" + name, path("bin/" + name));
 }
 
 std::string Vault::path(const std::string& inside) const {

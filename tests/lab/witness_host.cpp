@@ -45,14 +45,18 @@ void WitnessHost::run(const Argv& words) const {
     network_.run(all);
 }
 
-void WitnessHost::serve(Cluster& cluster, const std::string& host) {
-    const std::string said = cluster.hactl(1, {"witness", "add", host}).out;
+std::string WitnessHost::add_from(const std::string& said) {
     const std::size_t at = said.find("hb-witness add ");
-    if (at == std::string::npos) throw LabError("hactl witness add: " + said);
-    const std::string line = said.substr(at, said.find('\n', at) - at);
+    if (at == std::string::npos) throw LabError("no line for the witness in: " + said);
+    std::string line = said.substr(at, said.find('\n', at) - at);
     std::istringstream words(line.substr(line.find("add")));
     line_.assign(std::istream_iterator<std::string>(words), {});
     run(line_);
+    return line;
+}
+
+void WitnessHost::serve(Cluster& cluster, const std::string& host) {
+    const std::string line = add_from(cluster.hactl(1, {"witness", "add", host}).out);
     cluster.ask(2, {"witness", "add", line});
     for (const unsigned n : {1U, 2U})
         cluster.ask(n, {"reload"});

@@ -34,6 +34,8 @@ class WitnessHost {
 
     // As docs/witness.md has it: the line that node1 prints sets this host and node2 up.
     void serve(Cluster& cluster, const std::string& host = address());
+    // Runs the line `hb-witness add ...` that is in the output of a command, and returns it.
+    std::string add_from(const std::string& said);
     // Until both nodes say that it counts, or that it is set aside.
     static void wait_counts(Cluster& cluster, bool counts = true);
     void remove_clusters() const;

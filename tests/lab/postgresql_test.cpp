@@ -1,0 +1,292 @@
+// An admin sets a replicated PostgreSQL up, and meets its troubles. Clients write all the time, and
+// each story ends with two copies that have every acknowledged commit.
+#include <fmt/format.h>
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <sstream>
+
+#include "tests/lab/replicated_postgresql.hpp"
+
+namespace hb::lab {
+namespace {
+
+using ::testing::HasSubstr;
+
+class Postgresql : public ::testing::Test {
+  protected:
+    static constexpr const char* kData = ReplicatedPostgresql::kData;
+    static constexpr const char* kDisk = ReplicatedPostgresql::kDisk;
+
+    void SetUp() override {
+        if (const auto why = ReplicatedPostgresql::cannot_run(Arbiter::kNone); !why.empty())
+            GTEST_SKIP() << why;
+    }
+    void TearDown() override {
+        if (db_ && HasFailure()) fmt::print("{}", db_->story());
+    }
+
+    void prepare(Arbiter arbiter, const std::string& options = {}) {
+        lab_ = std::make_unique<Lab>();
+        cluster_ = std::make_unique<Cluster>(*lab_, ReplicatedPostgresql::config(arbiter, options));
+        db_ = std::make_unique<ReplicatedPostgresql>(*cluster_, arbiter);
+    }
+    void run(Arbiter arbiter, const std::string& options = {}) {
+        prepare(arbiter, options);
+        db().make_database(1);
+        db().start();
+    }
+    std::string hactl(unsigned n, Argv words, int exit_code = 0) {
+        words.insert(words.begin(), "/media/bin/hactl");
+        const CommandResult result = node(n).run(words, ReplicatedPostgresql::kGenerous);
+        EXPECT_EQ(result.exit_code, exit_code) << join(words) << ": " << result.out << result.err;
+        return result.out + result.err;
+    }
+    void wait_logged(unsigned n, const std::string& text) {
+        db().wait(fmt::format("node{} logs \"{}\"", n, text),
+                  [&] { return lab_->log().find(node(n).name(), text).has_value(); });
+    }
+    void stop_suite(unsigned n) {
+        node(n).signal(cluster().master(n), SIGTERM);
+        db().wait("the suite has ended", [&] { return !cluster().is_running(n); });
+    }
+    void expect_no_writes() {
+        const LabTime since = LabClock::now();
+        db().pass(3s);
+        EXPECT_FALSE(db().writers().begun_after(since).has_value());
+    }
+    // The same promotion acknowledges before and after the refusal, so the owner has not stopped.
+    void expect_refused_move(const std::string& reason) {
+        db().wait_writes();
+        const std::string promotion = db().writers().acknowledged().back().promotion;
+        EXPECT_THAT(hactl(1, {"move", "db", "node2"}, 3), HasSubstr(reason));
+        EXPECT_EQ(db().wait_writes(), 1U);
+        EXPECT_EQ(db().writers().acknowledged().back().promotion, promotion);
+    }
+    void move_to(unsigned n) {
+        hactl(n, {"move", "db", node(n).name(), "--no-wait"});
+        db().wait("the group has moved", [&] { return db().replicas_of(n).has_value(); });
+    }
+
+    Cluster& cluster() { return *cluster_; }
+    Node& node(unsigned n) { return lab_->node(n); }
+    ReplicatedPostgresql& db() { return *db_; }
+
+  private:
+    std::unique_ptr<Lab> lab_;
+    std::unique_ptr<Cluster> cluster_;
+    std::unique_ptr<ReplicatedPostgresql> db_;
+};
+
+// ---- three commands
+
+class PostgresqlSetUp : public Postgresql {
+  protected:
+    // Runs `hactl init` on node1, which has a database; returns the words for the other host.
+    Argv invite() {
+        prepare(Arbiter::kWitness);
+        for (const unsigned n : {1U, 2U})
+            db().shell(n, "cd /etc/ha.d; rm ha.cf haresources authkeys");
+        db().make_database(
+            1, fmt::format("{}; INSERT INTO commits VALUES (-1)", CommitWriters::kTable));
+        db().shell(
+            1, fmt::format("/media/bin/hactl init --no-start --name db --replicated postgresql::{} "
+                           "--witness {} --address {}/24 </dev/null >/run/init.out 2>&1 &",
+                           kData, WitnessHost::address(), kVip));
+        const std::string said = wait_init_says("hactl join ");
+        Argv words(3);
+        std::istringstream(said.substr(said.find("join "))) >> words[0] >> words[1] >> words[2];
+        words.emplace_back("--no-start");
+        return words;
+    }
+    void add_witness_and_start() {
+        db().witness().add_from(wait_init_says("hb-witness add "));
+        cluster().start_all();
+        db().start_writers();
+    }
+    std::string digest_of_data(unsigned n) {
+        return db().shell(n, fmt::format("find {} -type f | sort | xargs cat | cksum", kData));
+    }
+
+  private:
+    std::string wait_init_says(const std::string& text) {
+        std::string said;
+        db().wait("hactl init prints " + text, [&] {
+            if (node(1).has_file("/run/init.out")) said = node(1).read_file("/run/init.out");
+            return said.contains(text);
+        });
+        return said;
+    }
+};
+
+TEST_F(PostgresqlSetUp, keeps_the_first_database_and_replaces_an_empty_one) {
+    const Argv join = invite();
+    db().make_database(2, "");
+    hactl(2, join);
+    add_witness_and_start();
+    db().judge_whole();
+    EXPECT_EQ(db().data(2).at("failover"), "witness");
+
+    node(1).power_off();
+    EXPECT_EQ(db().wait_writes(), 2U);
+    db().judge(2);
+    EXPECT_EQ(db().sql(2, "SELECT n FROM commits WHERE n < 0"), std::vector<std::string>{"-1"});
+}
+
+TEST_F(PostgresqlSetUp, overwrites_no_tables_of_the_second_host_unasked) {
+    Argv join = invite();
+    db().make_database(2, "");
+    const std::string pg_ctl = fmt::format("runuser -u postgres -- {}/pg_ctl -D {} -t 180 ",
+                                           ReplicatedPostgresql::programs(), kData);
+    db().shell(2, pg_ctl + "-l /tmp/server.log start");
+    db().sql(2, "CREATE TABLE precious (n int)");
+    db().shell(2, pg_ctl + "stop");
+    const std::string before = digest_of_data(2);
+    EXPECT_THAT(hactl(2, join, 6), HasSubstr("has data of users"));
+    EXPECT_FALSE(node(2).has_file("/etc/ha.d/ha.cf"));
+
+    join.emplace_back("--keep-data");
+    hactl(2, join);
+    add_witness_and_start();
+    for (const unsigned n : {1U, 2U})
+        db().wait_complaint(n, "is another database, and is not replaced unasked");
+    db().wait_complaint(1, "has only one copy");
+    expect_refused_move("another database");
+    EXPECT_THAT(hactl(2, {"data", "rebuild", "db"}, 3), HasSubstr("--yes"));
+    db().pass(2s);
+    EXPECT_EQ(digest_of_data(2), before);
+
+    EXPECT_THAT(hactl(2, {"data", "rebuild", "db", "--yes"}), HasSubstr("moved aside"));
+    db().judge_whole();
+    EXPECT_THAT(db().shell(2, fmt::format("ls {}", ReplicatedPostgresql::kDriverFiles)),
+                HasSubstr("kept-"));
+}
+
+// ---- without a witness
+
+TEST_F(Postgresql, only_an_admin_replaces_a_dead_primary_without_a_witness) {
+    run(Arbiter::kNone);
+    EXPECT_THAT(hactl(1, {"check"}), HasSubstr("only an admin can promote its replica"));
+    db().wait_complaint(2, "only an admin can promote its replica");
+    EXPECT_THAT(hactl(2, {"data", "force", "db", "--yes"}, 3), HasSubstr("loses nothing"));
+
+    node(1).power_off();
+    db().wait_complaint(2, "hactl data force db");
+    EXPECT_THAT(hactl(2, {"data", "force", "db"}, 3), HasSubstr("since then are lost"));
+    expect_no_writes();
+    hactl(2, {"data", "force", "db", "--yes"});
+    EXPECT_EQ(db().wait_writes(), 2U);
+
+    db().power_on(1);
+    cluster().start(1);
+    EXPECT_EQ(db().judge_whole().primary, 2U);
+}
+
+TEST_F(Postgresql, a_risky_failover_needs_no_admin) {
+    prepare(Arbiter::kNone, "::failover=risky");
+    EXPECT_THAT(hactl(1, {"check"}), HasSubstr("writes can be lost"));
+    db().make_database(1);
+    cluster().start_all();
+    db().start_writers();
+    db().wait("node2 is in sync", [&] { return db().replicas_of(1) == std::vector{2U}; });
+    db().wait("node2 knows that", [&] {
+        const nlohmann::json copy = db().copy(2, 2);
+        return copy.is_object() && copy.at("in_sync");
+    });
+    node(1).power_off();
+    EXPECT_EQ(db().wait_writes(), 2U);
+    db().judge(2);
+}
+
+TEST_F(Postgresql, a_primary_that_needs_two_copies_never_acknowledges_alone) {
+    run(Arbiter::kWitness, "::copies=2");
+    node(2).power_off();
+    db().wait_complaint(1, "writes to db wait for node2");
+    expect_no_writes();
+    db().power_on(2);
+    cluster().start(2);
+    db().judge_whole();
+}
+
+// ---- troubles
+
+TEST_F(Postgresql, a_full_disk_on_either_node_is_named) {
+    prepare(Arbiter::kWitness);
+    for (const unsigned n : {1U, 2U})
+        db().shell(n, fmt::format("mount -t tmpfs -o size=200M disk {0}; chown postgres {0}; "
+                                  "chmod 755 {0}",
+                                  kDisk));
+    db().make_database(1);
+    db().start();
+    for (const unsigned n : {2U, 1U}) {
+        db().shell(n, fmt::format("cat /dev/zero > {}/ballast 2>/dev/null || true", kDisk));
+        try {
+            db().sql(1, "SELECT pg_logical_emit_message(true, '', repeat('x', 20000000))");
+        } catch (const LabError&) {
+            EXPECT_EQ(n, 1U) << "the replica's disk has failed a write of the primary";
+        }
+        db().wait("the other node names the full disk", [&] {
+            const nlohmann::json copy = db().copy(3 - n, n);
+            const std::string problem = copy.is_object() ? copy.at("problem").dump() : "";
+            return problem.contains("is full") || problem.contains("No space left on device");
+        });
+        EXPECT_EQ(db().wait_writes(), 3 - n);
+        node(n).remove_file(fmt::format("{}/ballast", kDisk));
+        db().judge_whole();
+    }
+}
+
+TEST_F(Postgresql, a_wrong_password_is_named) {
+    run(Arbiter::kWitness);
+    stop_suite(2);
+    db().wait("node1 goes on alone",
+              [&] { return db().replicas_of(1) == std::vector<unsigned>{}; });
+    db().wait_writes();
+    db().sql(1, "ALTER ROLE ha_suite PASSWORD 'another one'");
+    cluster().start(2);
+    wait_logged(2, "refuses the password of the role ha_suite");
+    EXPECT_EQ(db().wait_writes(), 1U);
+
+    hactl(1, {"key", "rotate"});
+    db().judge_whole();
+}
+
+TEST_F(Postgresql, another_major_version_on_the_peer_is_named) {
+    run(Arbiter::kWitness);
+    stop_suite(2);
+    const std::string version = db().shell(2, fmt::format("printf %s $(cat {}/PG_VERSION)", kData));
+    db().shell(2, fmt::format("echo 99 > {}/PG_VERSION", kData));
+    cluster().start(2);
+    db().wait_complaint(1, "PostgreSQL 99");
+    expect_refused_move("node2");
+
+    db().shell(2, fmt::format("echo {} > {}/PG_VERSION", version, kData));
+    db().judge_whole();
+}
+
+TEST_F(Postgresql, a_replica_whose_wal_is_gone_is_rebuilt) {
+    run(Arbiter::kWitness);
+    stop_suite(2);
+    // This is more than wal_keep_size, as after weeks.
+    db().sql(1, "SELECT pg_logical_emit_message(true, '', repeat('x', 24000000))");
+    db().sql(1, "CHECKPOINT");
+    cluster().start(2);
+    wait_logged(2, "this copy is too far behind");
+    db().judge_whole();
+}
+
+TEST_F(Postgresql, replication_goes_on_with_a_new_key) {
+    run(Arbiter::kWitness);
+    const std::string file = fmt::format("{}/pgpass", ReplicatedPostgresql::kDriverFiles);
+    const std::string before = node(2).read_file(file);
+    hactl(1, {"key", "rotate"});
+    db().wait("the replica has a new password", [&] { return node(2).read_file(file) != before; });
+    // Only a new connection shows that the primary takes it.
+    node(2).kill("postgres");
+    db().judge_whole();
+    move_to(2);
+    EXPECT_EQ(db().judge_whole().primary, 2U);
+}
+
+}  // namespace
+}  // namespace hb::lab

@@ -273,6 +273,7 @@ BenchTable measure_all(const BenchOptions& options, const std::string& programs)
     measure_witness(table);
     measure_health(table);
     measure_rest(table);
+    if (programs.empty()) measure_postgresql(table);  // it is compared with others, not releases
     return table;
 }
 

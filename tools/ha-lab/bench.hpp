@@ -17,6 +17,11 @@
 //   at_rest       what a standby node with nothing to do costs, each
 //     name, unit, promised, kept
 //     ha_suite, keepalived  measured at the same time; null: there is no keepalived here
+//   comparisons   a replicated database beside one that is replicated in another way, each
+//     name, unit, other_name, kept
+//     ha_suite, other       median, values, error, and the commits `acknowledged` and `lost`;
+//                           `other` is null if it is not installed here
+//     ratio, promised       of the two medians; `more_is_better` says which way the promise goes
 #pragma once
 
 #include <string>

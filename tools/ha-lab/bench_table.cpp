@@ -6,6 +6,27 @@
 #include <nlohmann/json.hpp>
 
 namespace hb::lab {
+namespace {
+
+nlohmann::json side_json(const Comparison::Side& side) {
+    return {{"median", side.runs.at(0.5)},
+            {"values", side.runs.values},
+            {"acknowledged", side.acknowledged},
+            {"lost", side.lost},
+            {"error", side.runs.error}};
+}
+
+void print_side(const std::string& name, const Comparison::Side& side) {
+    const Measurement& m = side.runs;
+    fmt::print("    {:<40} {:>9.1f} {:>9.1f} {:>9.1f} {:>5}", name, m.at(0.5), m.at(0), m.at(1),
+               m.values.size());
+    if (side.acknowledged > 0)
+        fmt::print("  lost {} of {} acknowledged commits", side.lost, side.acknowledged);
+    fmt::print("\n");
+    if (!m.error.empty()) fmt::print("    ended early: {}\n", m.error);
+}
+
+}  // namespace
 
 double Measurement::at(double share) const {
     if (values.empty()) return 0;
@@ -23,6 +44,18 @@ void Measurement::take(const ProbeReport& report) {
     longest_pause_ms = std::max(longest_pause_ms, to_ms(report.longest_pause));
 }
 
+std::optional<double> Comparison::ratio() const {
+    if (ours.runs.values.empty() || !theirs || theirs->runs.at(0.5) <= 0) return std::nullopt;
+    return ours.runs.at(0.5) / theirs->runs.at(0.5);
+}
+
+bool Comparison::kept(unsigned runs) const {
+    if (!ours.runs.kept(runs) || ours.lost > 0) return false;
+    if (!theirs) return true;
+    const std::optional<double> found = ratio();
+    return found && (more_is_better ? *found >= promised_ratio : *found <= promised_ratio);
+}
+
 void BenchTable::show_progress(const std::string& text) {
     if (::isatty(STDERR_FILENO) == 1) fmt::print(stderr, "\r{:<60}\r{}", "", text);
 }
@@ -30,7 +63,9 @@ void BenchTable::show_progress(const std::string& text) {
 bool BenchTable::all_kept() const {
     return std::all_of(rows_.begin(), rows_.end(),
                        [&](const Measurement& m) { return m.kept(options_.runs); }) &&
-           std::ranges::all_of(at_rest_, &RestFigure::kept);
+           std::ranges::all_of(at_rest_, &RestFigure::kept) &&
+           std::ranges::all_of(comparisons_,
+                               [&](const Comparison& c) { return c.kept(options_.runs); });
 }
 
 void BenchTable::keep(RestFigure figure) {
@@ -56,8 +91,27 @@ void BenchTable::print_rest() const {
             "(tools/install-deps bench).\n");
 }
 
+void BenchTable::print_comparisons() const {
+    for (const Comparison& c : comparisons_) {
+        fmt::print("{:<44} {:>9} {:>9} {:>9} {:>5}  {}\n", c.name, "median", "least", "most",
+                   "runs", c.unit);
+        print_side("ha-suite", c.ours);
+        if (!c.theirs) {
+            fmt::print("    The comparison with {} is missing (tools/install-deps bench).\n",
+                       c.other);
+            continue;
+        }
+        print_side(c.other, *c.theirs);
+        const std::optional<double> ratio = c.ratio();
+        fmt::print("    {:<40} {:>9}  promised: at {} {:.2f}  {}\n", "ratio",
+                   ratio ? fmt::format("{:.3f}", *ratio) : "-", c.more_is_better ? "least" : "most",
+                   c.promised_ratio, c.kept(options_.runs) ? "kept" : "NOT KEPT");
+    }
+}
+
 void BenchTable::print() const {
     print_rest();
+    print_comparisons();
     if (rows_.empty()) return;
     fmt::print("{:<44} {:>9} {:>9} {:>9} {:>9} {:>5}  {}\n", "milliseconds", "median", "least",
                "most", "promised", "runs", "");
@@ -98,7 +152,8 @@ void BenchTable::write_json() const {
                           {"unit", "ms"},
                           {"runs", options_.runs},
                           {"measurements", nlohmann::json::array()},
-                          {"at_rest", nlohmann::json::array()}};
+                          {"at_rest", nlohmann::json::array()},
+                          {"comparisons", nlohmann::json::array()}};
     for (const Measurement& m : rows_)
         all["measurements"].push_back({{"name", m.name},
                                        {"median", m.at(0.5)},
@@ -117,6 +172,17 @@ void BenchTable::write_json() const {
              {"keepalived", f.keepalived ? nlohmann::json(*f.keepalived) : nlohmann::json()},
              {"promised", f.goal},
              {"kept", f.kept()}});
+    for (const Comparison& c : comparisons_)
+        all["comparisons"].push_back(
+            {{"name", c.name},
+             {"unit", c.unit},
+             {"other_name", c.other},
+             {"ha_suite", side_json(c.ours)},
+             {"other", c.theirs ? side_json(*c.theirs) : nlohmann::json()},
+             {"ratio", c.ratio() ? nlohmann::json(*c.ratio()) : nlohmann::json()},
+             {"promised", c.promised_ratio},
+             {"more_is_better", c.more_is_better},
+             {"kept", c.kept(options_.runs)}});
     std::ofstream out(options_.json_file);
     if (!(out << all.dump(2) << '\n')) throw LabError(options_.json_file + ": cannot write");
 }

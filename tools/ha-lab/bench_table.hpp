@@ -39,6 +39,27 @@ struct RestFigure {
     [[nodiscard]] bool kept() const { return goal <= 0 || ours <= goal; }
 };
 
+// One figure of a database under the suite and of one that is replicated in another way, measured
+// in the same run. The promise is about the ratio of their medians.
+struct Comparison {
+    struct Side {
+        Measurement runs = {};
+        std::size_t acknowledged = 0;  // commits
+        std::size_t lost = 0;          // of those
+    };
+
+    std::string name;
+    std::string unit;
+    std::string other;
+    double promised_ratio = 0;
+    bool more_is_better = false;
+    Side ours = {};
+    std::optional<Side> theirs = {};  // none: this machine lacks the other
+
+    [[nodiscard]] std::optional<double> ratio() const;
+    [[nodiscard]] bool kept(unsigned runs) const;
+};
+
 class BenchTable {
   public:
     // `programs` is an unpacked package; if it is empty, the programs of the build are measured.
@@ -76,8 +97,11 @@ class BenchTable {
     }
 
     void keep(RestFigure figure);  // the newest of each name
+    void keep(Comparison row) { comparisons_.push_back(std::move(row)); }
 
-    [[nodiscard]] bool empty() const { return rows_.empty() && at_rest_.empty(); }
+    [[nodiscard]] bool empty() const {
+        return rows_.empty() && at_rest_.empty() && comparisons_.empty();
+    }
     [[nodiscard]] bool all_kept() const;
     void print() const;
     void print_ratios(const BenchTable& release) const;
@@ -87,11 +111,13 @@ class BenchTable {
     // One line that is written over, for a person who waits.
     static void show_progress(const std::string& text);
     void print_rest() const;
+    void print_comparisons() const;
 
     const BenchOptions options_;
     const std::string programs_;
     std::vector<Measurement> rows_;
     std::vector<RestFigure> at_rest_;
+    std::vector<Comparison> comparisons_;
 };
 
 // bench_addresses.cpp: groups of very many addresses.
@@ -102,6 +128,8 @@ void measure_rest(BenchTable& table);
 void measure_health(BenchTable& table);
 // bench_many_nodes.cpp: one failure among sixteen nodes.
 void measure_many_nodes(BenchTable& table);
+// bench_postgresql.cpp: a replicated database, beside Patroni.
+void measure_postgresql(BenchTable& table);
 // bench_witness.cpp: two nodes and a third machine.
 void measure_witness(BenchTable& table);
 

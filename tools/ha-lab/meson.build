@@ -1,6 +1,6 @@
 # What every `ha-lab scenario` plays with, and what only some do. It looks for them before it begins.
 scenario_programs = [lab_init, hb_agent, hb_master, hb_comm, hb_fence, hb_ipfail, hb_membership, hb_notify, hb_resource, hb_message, hb_web, hactl]
-rare_programs = [hb_health, hb_witness, watchdog_shim]
+rare_programs = [hb_health, hb_postgresql, hb_witness, watchdog_shim]
 scenario_paths = []
 foreach program : scenario_programs
   scenario_paths += program.full_path()
@@ -14,11 +14,12 @@ chaos_lib = static_library('chaos',
 
 # For people, from the build directory; it is not installed.
 ha_lab = executable('ha-lab',
-  'bench.cpp', 'bench_addresses.cpp', 'bench_health.cpp', 'bench_many_nodes.cpp', 'bench_rest.cpp', 'bench_table.cpp', 'bench_witness.cpp', 'enter.cpp', 'keepalived.cpp', 'lab_commands.cpp', 'lab_server.cpp', 'main.cpp', scenario_files,
+  'bench.cpp', 'bench_addresses.cpp', 'bench_health.cpp', 'bench_many_nodes.cpp', 'bench_postgresql.cpp', 'bench_rest.cpp', 'bench_table.cpp', 'bench_witness.cpp', 'enter.cpp', 'keepalived.cpp', 'lab_commands.cpp', 'lab_server.cpp', 'main.cpp', 'patroni.cpp', scenario_files,
   cpp_args: [
     '-DLAB_BUILD_ROOT="@0@"'.format(meson.project_build_root()),
     '-DLAB_SCENARIO_PROGRAMS="@0@"'.format(':'.join(scenario_paths)),
     '-DLAB_HEALTH="@0@"'.format(hb_health.full_path()),
+    '-DLAB_POSTGRESQL="@0@"'.format(hb_postgresql.full_path()),
     '-DLAB_WITNESS="@0@"'.format(hb_witness.full_path()),
     '-DLAB_WATCHDOG_SHIM="@0@"'.format(watchdog_shim.full_path()),
   ],
@@ -28,7 +29,7 @@ alias_target('demo', ha_lab, scenario_programs, rare_programs)
 
 # Every story is judged: two owners, and the lines that tell why.
 scenarios = [
-  'orderly-stop', 'standby', 'power-off', 'witness', 'public-cable', 'ping-dead', 'both-blind', 'cables-in-turn', 'all-cables',
+  'orderly-stop', 'standby', 'power-off', 'witness', 'postgresql', 'public-cable', 'ping-dead', 'both-blind', 'cables-in-turn', 'all-cables',
   'firewall', 'firewall-start', 'kill', 'kill-master', 'kill-all', 'kill-watchdog', 'freeze', 'rolling-restart', 'rolling-change', 'rolling-reload',
 ]
 foreach name : get_option('tests') ? scenarios : []

@@ -1,0 +1,301 @@
+// Replicated PostgreSQL: the time without writes beside Patroni's, and the throughput beside
+// synchronous replication that is set up by hand. The disks of the lab are memory for all of them.
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <memory>
+#include <set>
+#include <thread>
+#include <utility>
+
+#include "tests/lab/replicated_postgresql.hpp"
+#include "tests/lab/sql_session.hpp"
+#include "tools/ha-lab/bench_table.hpp"
+#include "tools/ha-lab/patroni.hpp"
+
+namespace hb::lab {
+namespace {
+
+constexpr CommitWriters::Pace kBenchPace = {.between_commits = 10ms, .before_retry = 10ms};
+// The clients need this time to connect to a host that has come back.
+constexpr Duration kCalmBeforeFault = 3s;
+constexpr Duration kWritesAfterFault = 1s;
+
+// The tests make their databases small. These are PostgreSQL's defaults, but for wal_keep_size.
+constexpr const char* kUsualSettings = R"(
+max_connections = 100
+shared_buffers = 128MB
+min_wal_size = 80MB
+max_wal_size = 1GB
+wal_keep_size = 256MB
+autovacuum = on
+)";
+
+enum class DatabaseEvent : std::uint8_t { kPrimaryDies, kReplicaDies, kPlannedMove };
+
+std::vector<std::string> ask_database(Lab& lab, unsigned node, const std::string& sql) {
+    SqlAnswer answer;
+    lab.client().inside([&] {
+        const SqlSession::GivesUp is_late = SqlSession::after(ReplicatedPostgresql::kGenerous);
+        answer = SqlSession(lab.node(node).address(Cable::kService), is_late).ask(sql, is_late);
+    });
+    if (!answer.error.empty())
+        throw LabError(fmt::format("node{}: {}: {}", node, sql, answer.error));
+    return std::move(answer.values);
+}
+
+// A database on node1 and node2 with the clients that write to it, whichever program manages it.
+class ManagedDatabase {
+  public:
+    virtual ~ManagedDatabase() = default;
+
+    virtual Lab& lab() = 0;
+    virtual CommitWriters& writers() = 0;
+    virtual unsigned wait_two_copies() = 0;  // returns the primary
+    virtual void boot(unsigned node) = 0;
+    virtual void move(unsigned from, unsigned to) = 0;
+    // Says whether an application would have found the node of this commit.
+    virtual bool was_reachable(const AcknowledgedCommit& commit) = 0;
+};
+
+class SuiteDatabase final : public ManagedDatabase {
+  public:
+    explicit SuiteDatabase(const BenchTable& table)
+        : lab_(table.lab()),
+          cluster_(lab_, ReplicatedPostgresql::config(Arbiter::kWitness)),
+          database_(cluster_, Arbiter::kWitness) {
+        database_.make_database(1, CommitWriters::kTable, kUsualSettings);
+        database_.start(kBenchPace);
+    }
+
+    Lab& lab() override { return lab_; }
+    CommitWriters& writers() override { return database_.writers(); }
+    unsigned wait_two_copies() override { return database_.wait_whole().primary; }
+    void boot(unsigned node) override {
+        database_.power_on(node);
+        cluster_.start(node);
+    }
+    void move(unsigned from, unsigned to) override {
+        cluster_.ask(from, {"move", ReplicatedPostgresql::kGroup, lab_.node(to).name()});
+    }
+    // The clients at the nodes' own addresses count too, while their node has the group's address.
+    // With the others alone, TCP's wait of a second after a lost SYN would be measured.
+    bool was_reachable(const AcknowledgedCommit& commit) override {
+        return std::ranges::any_of(lab_.addresses().holdings(kVip), [&](const Holding& held) {
+            return held.node == commit.node && held.from <= commit.acknowledged &&
+                   commit.acknowledged <= held.until;
+        });
+    }
+
+    // Returns the number that grows with each change of the in-sync set.
+    nlohmann::json record() {
+        const nlohmann::json data = database_.data(1);
+        if (data.is_null()) throw LabError("the suite on node1 does not answer");
+        return data.at("record");
+    }
+
+  private:
+    Lab lab_;
+    Cluster cluster_;
+    ReplicatedPostgresql database_;
+};
+
+class PatroniDatabase final : public ManagedDatabase {
+  public:
+    explicit PatroniDatabase(const BenchTable& table)
+        : lab_(table.lab(Patroni::kNodes)), patroni_(lab_, ReplicatedPostgresql::programs()) {
+        ask_database(lab_, patroni_.wait_two_copies(), CommitWriters::kTable);
+        writers_ = std::make_unique<CommitWriters>(lab_, kVip, kBenchPace);
+    }
+
+    Lab& lab() override { return lab_; }
+    CommitWriters& writers() override { return *writers_; }
+    unsigned wait_two_copies() override { return patroni_.wait_two_copies(); }
+    void boot(unsigned node) override { patroni_.boot(node); }
+    void move(unsigned from, unsigned to) override { patroni_.switch_over(from, to); }
+    // Patroni has no address. It is not charged for the proxy that leads clients to its primary.
+    bool was_reachable(const AcknowledgedCommit& /*commit*/) override { return true; }
+
+  private:
+    Lab lab_;
+    Patroni patroni_;
+    std::unique_ptr<CommitWriters> writers_;
+};
+
+// Measures one event after the other in one database.
+class WriteGaps {
+  public:
+    WriteGaps(ManagedDatabase& database, unsigned runs) : database_(database), runs_(runs) {}
+
+    void measure(DatabaseEvent event, Comparison::Side& side) {
+        database_.wait_two_copies();
+        // The runs are spread over a second, which holds whole periods of both managers' timers.
+        std::this_thread::sleep_for(kCalmBeforeFault + 1000ms * side.runs.values.size() / runs_);
+        const unsigned primary = database_.wait_two_copies();
+        const unsigned replica = 3 - primary;
+        const unsigned next = event == DatabaseEvent::kReplicaDies ? primary : replica;
+        const LabTime begin = wait_commit(primary);
+        if (event == DatabaseEvent::kPlannedMove)
+            database_.move(primary, replica);
+        else
+            database_.lab().node(3 - next).power_off();
+        wait_commit(next);
+        // A manager that interrupts the writes a second time is charged for the longer pause.
+        std::this_thread::sleep_for(kWritesAfterFault);
+        side.runs.values.push_back(to_ms(longest_gap(begin, wait_commit(next))));
+        count_commits(next, side);
+        if (event != DatabaseEvent::kPlannedMove) database_.boot(3 - next);
+    }
+
+  private:
+    // Returns the time at which the node has acknowledged a commit that began after this call.
+    LabTime wait_commit(unsigned node) {
+        const LabTime since = LabClock::now();
+        std::optional<AcknowledgedCommit> commit;
+        const auto has_come = [&] {
+            commit = database_.writers().begun_after(since);
+            return commit && commit->node == node && database_.was_reachable(*commit);
+        };
+        if (!database_.lab().wakeup().wait(ReplicatedPostgresql::kGenerous, has_come, 1ms, 20ms))
+            throw LabError(fmt::format("node{} acknowledges no commit:\n{}", node,
+                                       database_.lab().log().text(0, 30)));
+        return commit->acknowledged;
+    }
+
+    Duration longest_gap(LabTime begin, LabTime end) {
+        Duration longest{};
+        LabTime last = begin;
+        for (const AcknowledgedCommit& commit : database_.writers().acknowledged()) {
+            if (commit.acknowledged <= begin || commit.acknowledged > end) continue;
+            if (!database_.was_reachable(commit)) continue;
+            longest = std::max(longest, commit.acknowledged - last);
+            last = commit.acknowledged;
+        }
+        return longest;
+    }
+
+    // All commits are looked up each time, because an event may lose those of an earlier one.
+    void count_commits(unsigned primary, Comparison::Side& side) {
+        const AcknowledgedCommits commits = database_.writers().acknowledged();
+        std::vector<long> present;
+        for (const std::string& n : ask_database(database_.lab(), primary, "SELECT n FROM commits"))
+            present.push_back(std::stol(n));
+        for (const AcknowledgedCommit& commit : lost_commits(commits, std::move(present)))
+            if (lost_.insert(commit.number).second) ++side.lost;
+        side.acknowledged += commits.size() - std::exchange(acknowledged_, commits.size());
+    }
+
+    ManagedDatabase& database_;
+    const unsigned runs_;
+    std::size_t acknowledged_ = 0;
+    std::set<long> lost_;
+};
+
+// The database is made within the first run, so that a failure of its start is kept in the row.
+template <typename Database>
+void measure_write_gaps(BenchTable& table, DatabaseEvent event, Comparison::Side& side) {
+    std::optional<Database> database;
+    std::optional<WriteGaps> gaps;
+    table.repeat({&side.runs}, [&] {
+        if (!gaps) gaps.emplace(database.emplace(table), table.runs());
+        gaps->measure(event, side);
+    });
+}
+
+void compare_with_patroni(BenchTable& table, const std::string& name, DatabaseEvent event,
+                          double promised_ratio) {
+    if (!table.wanted(name)) return;
+    Comparison row{.name = name,
+                   .unit = "ms without writes",
+                   .other = "Patroni, ttl 5",
+                   .promised_ratio = promised_ratio};
+    row.ours.runs.name = name;
+    measure_write_gaps<SuiteDatabase>(table, event, row.ours);
+    if (Patroni::is_installed()) {
+        row.theirs = Comparison::Side{};
+        row.theirs->runs.name = "the same with Patroni";
+        measure_write_gaps<PatroniDatabase>(table, event, *row.theirs);
+    }
+    table.keep(std::move(row));
+}
+
+// Returns the transactions per second.
+double run_pgbench(Lab& lab, const std::string& address) {
+    const std::string program = ReplicatedPostgresql::programs() + "/pgbench";
+    const std::string server = fmt::format("hostaddr={} user=postgres dbname=postgres", address);
+    lab.client().run({program, "--initialize", "--scale=4", "--quiet", server});
+    lab.client().run({program, "--client=4", "--time=1", server});  // this fills the caches
+    const std::string said = lab.client().run({program, "--client=4", "--time=5", server}).out;
+    constexpr std::string_view kLabel = "tps = ";
+    const std::size_t at = said.find(kLabel);
+    if (at == std::string::npos) throw LabError("pgbench prints no result: " + said);
+    return std::stod(said.substr(at + kLabel.size()));
+}
+
+double throughput_with_suite(const BenchTable& table) {
+    SuiteDatabase database(table);
+    database.writers().stop();
+    const nlohmann::json record = database.record();
+    const double result = run_pgbench(database.lab(), kVip);
+    // A primary that has dropped its replica is faster, and must not count.
+    if (database.record() != record) throw LabError("the in-sync set has changed during pgbench");
+    return result;
+}
+
+double throughput_by_hand(const BenchTable& table) {
+    Lab lab(table.lab());
+    Cluster cluster(lab, ReplicatedPostgresql::config(Arbiter::kNone));  // it is never started
+    ReplicatedPostgresql database(cluster, Arbiter::kNone);
+    database.make_database(1, CommitWriters::kTable, kUsualSettings);
+    const std::string primary = lab.node(1).address(Cable::kService);
+    const std::string as_postgres = "runuser -u postgres -- " + ReplicatedPostgresql::programs();
+    const char* const data = ReplicatedPostgresql::kData;
+    const std::string start = fmt::format("{0}/pg_ctl start -D {1} -l {1}.log", as_postgres, data);
+    database.shell(1, fmt::format(R"(echo "listen_addresses = '*'" >> {0}/postgresql.conf
+echo "synchronous_standby_names = '*'" >> {0}/postgresql.conf
+echo "host replication postgres 10.77.0.0/24 trust" >> {0}/pg_hba.conf
+{1})",
+                                  data, start));
+    database.shell(2, fmt::format("{}/pg_basebackup -h {} -D {} -R -c fast\n{}", as_postgres,
+                                  primary, data, start));
+    return run_pgbench(lab, primary);
+}
+
+// Each measurement has a lab of its own, so that the suite's daemons are no load on the other one.
+// The two take turns at being first, because the speed of a machine drifts.
+void compare_throughput(BenchTable& table) {
+    Comparison row{.name = "postgresql: pgbench",
+                   .unit = "transactions per second",
+                   .other = "synchronous replication by hand",
+                   .promised_ratio = 0.95,
+                   .more_is_better = true,
+                   .theirs = Comparison::Side{}};
+    if (!table.wanted(row.name)) return;
+    Measurement& ours = row.ours.runs;
+    Measurement& theirs = row.theirs->runs;
+    ours.name = row.name;
+    table.repeat({&ours}, [&] {
+        const bool suite_is_first = ours.values.size() % 2 == 0;
+        if (suite_is_first) ours.values.push_back(throughput_with_suite(table));
+        theirs.values.push_back(throughput_by_hand(table));
+        if (!suite_is_first) ours.values.push_back(throughput_with_suite(table));
+    });
+    table.keep(std::move(row));
+}
+
+}  // namespace
+
+void measure_postgresql(BenchTable& table) {
+    if (ReplicatedPostgresql::programs().empty()) {
+        table.keep(Measurement{
+            "postgresql", 0, {}, 0, "PostgreSQL is not installed (tools/install-deps bench)"});
+        return;
+    }
+    using enum DatabaseEvent;
+    compare_with_patroni(table, "postgresql: the primary's host dies", kPrimaryDies, 0.25);
+    compare_with_patroni(table, "postgresql: the replica's host dies", kReplicaDies, 0.25);
+    compare_with_patroni(table, "postgresql: a planned move", kPlannedMove, 0.5);
+    compare_throughput(table);
+}
+
+}  // namespace hb::lab

@@ -1,0 +1,38 @@
+// Patroni on the nodes of a lab, for comparison: PostgreSQL in synchronous mode on node1 and node2,
+// and etcd on three nodes. Its timers are the shortest that are stable: ttl 5, loop_wait 1 and
+// retry_timeout 2.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "tests/lab/lab.hpp"
+
+namespace hb::lab {
+
+class Patroni {
+  public:
+    static constexpr unsigned kNodes = 3;
+
+    [[nodiscard]] static bool is_installed();
+
+    // Boots all nodes. `programs` is the directory of PostgreSQL's programs.
+    Patroni(Lab& lab, std::string programs);
+
+    void boot(unsigned node);
+    // Waits until a primary has a synchronous replica, and returns the primary. Throws LabError.
+    unsigned wait_two_copies();
+    void switch_over(unsigned from, unsigned to);
+
+  private:
+    void start_etcd(Node& node);
+    [[nodiscard]] std::string configuration(const Node& node) const;
+    [[nodiscard]] std::optional<unsigned> primary_with_replica() const;
+    [[nodiscard]] std::string ask(unsigned node, const std::string& path,
+                                  const std::string& body = {}) const;
+
+    Lab& lab_;
+    const std::string programs_;
+};
+
+}  // namespace hb::lab

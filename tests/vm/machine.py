@@ -117,7 +117,7 @@ def put_modules(kernel, root, modules=MODULES):
 def make_initramfs(build, kernel, root, archive, init=None, modules=MODULES):
     """Without a build directory without the suite."""
     for directory in ('bin', 'dev', 'proc', 'sys', 'suite', 'etc', 'root'):
-        (root / directory).mkdir(parents=True)
+        (root / directory).mkdir(parents=True, exist_ok=True)
     put(root, '/bin/busybox', '/bin/busybox')
     put(root, init or pathlib.Path(__file__).with_name('init.sh'), '/init').chmod(0o755)
     wanted = set()

@@ -1,4 +1,5 @@
 #!/bin/busybox sh
+# shellcheck shell=dash
 # The first process of a host of postgresql_vm.py. Its disk is /var, with the database and the state
 # of the suite; everything else is in memory.
 /bin/busybox --install -s /bin

@@ -55,13 +55,18 @@ std::string port_of(const Instance& instance) {
     return value_of(admin_settings(instance), "port", "5432");
 }
 
+void make_standby(const Instance& instance) {
+    const auto signal = instance.data / "standby.signal";
+    if (is_present(signal)) return;
+    const auto settings = read_text(instance.config / "postgresql.conf").value_or("");
+    if (!settings.contains(".ha-suite/settings.conf")) write_text(instance.outside_marker(), "");
+    write_text(signal, "");
+}
+
 bool configure(const Instance& instance, const Part& part) {
     const auto main_file = instance.config / "postgresql.conf";
     const auto main_text = required_text(main_file);
-    if (!is_present(instance.data / "standby.signal") &&
-        !main_text.contains(".ha-suite/settings.conf"))
-        write_text(instance.outside_marker(), "");
-    write_text(instance.data / "standby.signal", "");
+    make_standby(instance);
     const auto admin = admin_settings(instance);
     const auto own = own_settings(admin, part, instance.options.port, instance.own);
     bool changed = write_text(instance.settings_file(), settings_text(own));

@@ -15,6 +15,9 @@ namespace hb::postgresql {
 
 [[nodiscard]] std::string port_of(const Instance& instance);
 
+// Writes standby.signal, and notes if the database has been used without the suite.
+void make_standby(const Instance& instance);
+
 // Writes all files for this part, and standby.signal. Returns true if the server has to reload.
 bool configure(const Instance& instance, const Part& part);
 

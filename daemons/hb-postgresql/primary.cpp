@@ -250,7 +250,7 @@ void stop_instance(const Instance& instance, Stop how) {
     // The server ends first, so that a full or failing disk cannot keep it running.
     Server(instance).stop(how);
     if (instance.data_state() != Data::kGood) return;
-    write_text(instance.data / "standby.signal", "");
+    make_standby(instance);
     try {
         settle_killed_promotion(instance);
         configure(instance, {});

@@ -143,6 +143,7 @@ std::string Upstream::for_tools() const {
     auto parameters = parameters_;
     parameters["dbname"] = "postgres";
     // A copy keeps the disk busy, and then answers late.
+    parameters["connect_timeout"] = "60";
     parameters["options"] = "-c wal_sender_timeout=120s -c statement_timeout=0";
     return connection_string(parameters);
 }

@@ -78,6 +78,7 @@ Result<std::string> stake_of_force(const DataFacts& facts, const DataReport& own
             return failure(fmt::format("{} has two copies in sync: nothing needs force", name));
         text += stake_at(facts, peer);
     }
+    if (facts.spec.needs_two) text += " With copies=2, writes still wait for a second copy.";
     return text;
 }
 

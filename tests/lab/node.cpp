@@ -147,12 +147,13 @@ LabTime Node::power_off() {
         if (!is_pulled(cable)) plugged.push_back(ports_.at(cable));
     if (!plugged.empty()) lab_.rtnl().set_port_states(plugged, PortState::kDisabled);
     const LabTime dead_at = LabClock::now();
+    // On a busy machine its processes can take longer to die than the peer takes to notice.
+    lab_.addresses().node_is_off(*this);
     for (const auto& disk : lab_.shared_disks())
         disk->cut(*this);
     init_->kill();
     for (const auto& disk : lab_.shared_disks())
         disk->wait_released(*this);
-    lab_.addresses().node_is_off(*this);
     lab_.log().write(name_, "powered off");
     network_.reset();
     init_.reset();

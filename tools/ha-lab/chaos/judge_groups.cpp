@@ -45,6 +45,18 @@ bool never_is_promised(const Record& record, const Run& first, const Run& second
     return has_majority_rule && !stopped_too_slowly(record, first, second.span.from);
 }
 
+// A service writes its own time, but an address has the time at which the lab read of it. If the
+// lab read both ends of a handover at once, and after the new service began, then it read late.
+bool was_read_late(const Record& record, const Run& first, const Run& second) {
+    return first.is_address && !second.is_address &&
+           std::ranges::any_of(record.runs, [&](const Run& run) {
+               return run.is_address && run.group == second.group && run.node == second.node &&
+                      run.span.from >= first.span.until &&
+                      run.span.from - first.span.until <= kClockTick &&
+                      run.span.from - second.span.from < kDeadtime;
+           });
+}
+
 bool stop_has_cause(const Record& record, const Run& run) {
     const Circumstances so_far(record, run.stop_began);
     // A failback may come long after its cause. At the start of the cluster it is the only one.
@@ -64,6 +76,7 @@ Violations judge_two_runs(const Record& record) {
             const Time until = std::min(first.span.until, second.span.until);
             if (first.span.from > second.span.from || until - second.span.from <= kClockTick)
                 continue;
+            if (was_read_late(record, first, second)) continue;
             if (!never_is_promised(record, first, second) || !told.insert(first.group).second)
                 continue;
             const std::string length =

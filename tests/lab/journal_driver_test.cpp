@@ -69,6 +69,10 @@ TEST_F(JournalDriver, fails_over_and_rejoins) {
 
     cluster().boot(1);
     wait_two_copies(2);
+    cluster().wait(
+        "the replaced journal is discarded",
+        [&] { return !node(1).run({"ls", "/var/lib/notes"}).out.contains("kept-"); },
+        kJournalPatience);
     // node1 reports that it is eligible a moment after it has the record.
     cluster().wait("the move is accepted", [&] {
         return cluster().hactl(2, {"move", "notes", "node1", "--no-wait"}).exit_code == 0;
@@ -82,10 +86,6 @@ TEST_F(JournalDriver, fails_over_and_rejoins) {
             EXPECT_THAT(journal, HasSubstr(line)) << "node" << n;
         EXPECT_THAT(journal, Not(HasSubstr("never acknowledged"))) << "node" << n;
     }
-    cluster().wait(
-        "the replaced journal is discarded",
-        [&] { return !node(1).run({"ls", "/var/lib/notes"}).out.contains("kept-"); },
-        kJournalPatience);
 }
 
 }  // namespace

@@ -259,6 +259,9 @@ TEST_F(Health, the_first_line_and_the_end_of_the_last_are_read_again) {
         config.more = lines;
         for (const unsigned n : {1U, 2U}) {
             node(n).write_file("/etc/ha.d/ha.cf", config.ha_cf());
+            cluster().wait("all daemons are ready for a reload", [&] {
+                return cluster().hactl(n, {"reload", "--dry-run"}).exit_code == 0;
+            });
             hactl(n, {"reload"});
         }
     };

@@ -192,7 +192,7 @@ void promote(const Instance& instance, const std::string& token, const std::stri
         wait_for_replica(instance, name, password);
         return;
     }
-    // Until the timeline has its mark, commits wait for nobody and no peer can log in.
+    // Until the timeline has its mark, no commit is acknowledged and no peer can log in.
     begin_timeline(server, instance, token);
     const auto part = primary_part(token, name);
     auto session = connect_patiently(server);

@@ -11,7 +11,7 @@
 
 namespace hb::resource {
 
-// What this node's copy is and needs, as far as the record depends on it.
+// The state and the needs of this node's copy, as far as the record depends on them.
 struct OwnStanding {
     CopyState state{};
     std::string lineage;

@@ -72,7 +72,7 @@ struct GroupGate {
     bool waits_for_data = false;     // the gate is open, and T9.6 is not met
 };
 
-// What replicated data means for the group. All of it is empty where there is none.
+// The conditions that replicated data sets for a group. They are empty if it has no such data.
 struct GroupCopies {
     std::string no_data = {};    // D2: why this node is not eligible
     std::string waits = {};      // T9.6: why it may not start the group yet

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "common/config/data_spec.hpp"
 #include "common/config/directives.hpp"
 
 namespace hb::config {
@@ -80,7 +81,7 @@ std::string words_of(const Settings& s, const Group& group) {
     std::string text = s.node_name(group.preferred);
     if (!group.label.empty()) text += " " + group.label + " =";
     for (const Resource& resource : group.resources)
-        text += " " + resource.word;
+        text += " " + with_data_options(resource);
     return text;
 }
 

@@ -84,6 +84,21 @@ bool is_postgresql_instance(std::string_view instance) {
 
 }  // namespace
 
+std::string_view without_data_options(std::string_view word) {
+    std::size_t end = word.find("::");
+    if (word.substr(0, end) != kReplicatedType) return word;
+    for (int parts = 0; parts < 2 && end != word.npos; ++parts)  // the driver and the instance
+        end = word.find("::", end + 2);
+    return word.substr(0, end);
+}
+
+std::string with_data_options(const Resource& resource) {
+    std::string word = resource.word;
+    for (std::size_t i = 2; resource.type == kReplicatedType && i < resource.args.size(); ++i)
+        word += "::" + resource.args[i];
+    return word;
+}
+
 Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& settings) {
     const std::vector<std::string>& args = resource.args;
     if (args.size() < 2 || !is_identifier(args[0]) || args[1].empty())

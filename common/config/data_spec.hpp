@@ -34,6 +34,11 @@ struct DataSpec {
     bool operator==(const DataSpec&) const = default;
 };
 
+// The options are no part of Resource::word, so that a changed option leaves the resource and its
+// group the same. Both functions return the word of any other resource as it is.
+[[nodiscard]] std::string_view without_data_options(std::string_view word);
+[[nodiscard]] std::string with_data_options(const Resource& resource);
+
 // The error names every option that is wrong.
 [[nodiscard]] Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& settings);
 // Returns those that are right, in the order of haresources.

@@ -337,7 +337,7 @@ bool has_backslash(std::string_view text) {
 
 std::optional<Resource> HaresourcesParser::resource_of(const Word& word) {
     Resource resource;
-    resource.word = word.text;
+    resource.word = without_data_options(word.text);
     resource.position = word.at;
     if (word.text.size() > limits::kGroupNameBytes) {
         diagnostics_.error(word.at, fmt::format("longer than {} bytes", limits::kGroupNameBytes));
@@ -441,8 +441,8 @@ void HaresourcesParser::take_group(std::vector<Word> words) {
     }
     Group group;
     group.label = std::move(label);
-    labels_[GroupName(words[1].text)] = behind_node;
-    group.name = words[1].text;
+    group.name = without_data_options(words[1].text);
+    labels_[group.name] = behind_node;
     group.position = words[0].at;
     if (words.size() - 1 > limits::kResourcesPerGroup) {
         diagnostics_.error(words[0].at, fmt::format("more than {} resources in one group",

@@ -9,6 +9,7 @@
 
 #include "common/base/fingerprint.hpp"
 #include "common/config/address_spec.hpp"
+#include "common/config/data_spec.hpp"
 
 namespace hb::config {
 
@@ -145,7 +146,7 @@ std::uint64_t groups_fingerprint(const Settings& settings) {
     for (const Group& group : settings.groups) {
         std::string line;
         for (const Resource& resource : group.resources)
-            line += resource.word + ' ';
+            line += with_data_options(resource) + ' ';
         lines.insert(std::move(line));
     }
     std::string text;

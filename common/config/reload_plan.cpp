@@ -195,7 +195,9 @@ class Planner {
                 add_group(group.name, group.position, was, is,
                           "it is started when all nodes have it");
             else if (same_resources(*old, group) && old->preferred == group.preferred)
-                add_group(group.name, group.position, was, is, "another name for people");
+                add_group(group.name, group.position, was, is,
+                          old->label == group.label ? "the database goes on with the new options"
+                                                    : "another name for people");
             else if (same_resources(*old, group))
                 add_group(group.name, group.position, was, is,
                           "another preferred node: with auto_failback the group goes there");
@@ -211,20 +213,21 @@ class Planner {
         }
     }
 
-    // The old group would demote the copy that the new one has just promoted.
+    // The old group would demote the copy that the new one has just promoted, and with other
+    // options a driver might not find the server that it has started.
     void data() {
         const std::vector<DataSpec> before = data_specs(running_.settings);
-        for (DataSpec spec : data_specs(fresh_.settings)) {
+        for (const DataSpec& spec : data_specs(fresh_.settings)) {
             const auto old = std::ranges::find(before, spec.name, &DataSpec::name);
-            if (old == before.end()) continue;
-            spec.times = old->times;
-            if (spec == *old) continue;
+            if (old == before.end() || (spec.group == old->group && spec.nodes == old->nodes &&
+                                        spec.options == old->options))
+                continue;
             found_.push_back({.at = "haresources",
                               .what = fmt::format("data {}", spec.name),
                               .before = fmt::format("in group {}", old->group),
                               .after = "with other options, or in another group",
-                              .refused = "replicated data keeps its options and its group while "
-                                         "the suite runs"});
+                              .refused = "replicated data keeps its group, its nodes and the "
+                                         "options of its driver while the suite runs"});
         }
     }
 

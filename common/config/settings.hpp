@@ -89,7 +89,7 @@ struct PingNode {
 struct Resource {
     std::string type;
     std::vector<std::string> args;
-    std::string word;  // as written, for people and logs
+    std::string word;  // as written, but without the options of replicated data
     Position position;
     HB_FIELDS(Resource, HB_F(type, Bytes{kWordBytes}),
               HB_F(args, Most{kFileLines}, Bytes{kWordBytes}), HB_F(word, Bytes{kWordBytes}),
@@ -277,17 +277,17 @@ struct StatusRange {  // HTTP status codes, both ends included
 struct HealthCheck {
     std::vector<std::string> groups;  // as written, by any name; empty: all
     CheckKind kind{};
-    std::string target;      // "127.0.0.1:80", a URL, a path, the name of a process, a command, a
-                             // server and a name, a unit
-    std::string word;        // kHttp, kHttps: the body has it
-    std::string host;        // ... and of which name it is asked; empty: the URL's address
+    std::string target;       // "127.0.0.1:80", a URL, a path, the name of a process, a command, a
+                              // server and a name, a unit
+    std::string word;         // kHttp, kHttps: the body has it
+    std::string host;         // ... and of which name it is asked; empty: the URL's address
     bool unverified = false;  // kHttps: any certificate will do
     std::string user;         // that makes it; empty: hacluster
     Duration delay{};         // for so long after the suite's start a failure says nothing
-    Duration interval = 1s;  // from the begin of one to that of the next
-    Duration timeout = 1s;   // not longer
-    std::uint32_t fall = 3;  // so many failures in a row count as one
-    std::uint32_t rise = 2;  // ... and so many successes end that
+    Duration interval = 1s;   // from the begin of one to that of the next
+    Duration timeout = 1s;    // not longer
+    std::uint32_t fall = 3;   // so many failures in a row count as one
+    std::uint32_t rise = 2;   // ... and so many successes end that
     Position position;
     std::string name = {};                      // for people; empty: it is shown by its target
     std::vector<std::string> environment = {};  // of a program: NAME=VALUE, as written

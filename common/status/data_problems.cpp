@@ -43,7 +43,7 @@ class DataSearch {
         const std::string text = fmt::format("writes to {} wait for {}", shown_, whom);
         warn("data-waits", text,
              data_.needs_two
-                 ? "repair the other copy: with copies=2 the primary never acknowledges alone"
+                 ? "repair the other copy, or remove copies=2 from haresources and reload"
                  : fmt::format("bring {} back; if it is off, on {}: hactl data force {}", whom,
                                name(primary.node), shown_));
         out_.back().is_outage = true;

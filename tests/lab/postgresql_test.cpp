@@ -208,6 +208,23 @@ TEST_F(Postgresql, a_primary_that_needs_two_copies_never_acknowledges_alone) {
     db().judge_whole();
 }
 
+TEST_F(Postgresql, an_option_is_changed_while_the_primary_runs) {
+    run(Arbiter::kWitness, "::copies=2");
+    db().wait_writes();
+    const std::string promotion = db().writers().acknowledged().back().promotion;
+    node(2).power_off();
+    db().wait_complaint(1, "writes to db wait for node2");
+    const std::string edit = "sed -i s/::copies=2// /etc/ha.d/haresources";
+    db().shell(1, edit);
+    hactl(1, {"reload"});
+    EXPECT_EQ(db().wait_writes(), 1U);
+    db().power_on(2);
+    db().shell(2, edit);
+    cluster().start(2);
+    db().judge_whole();
+    EXPECT_EQ(db().writers().acknowledged().back().promotion, promotion);
+}
+
 // ---- troubles
 
 TEST_F(Postgresql, a_full_disk_on_either_node_is_named) {

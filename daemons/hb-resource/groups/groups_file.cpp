@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/limits.hpp"
+#include "common/config/data_spec.hpp"
 #include "common/config/parser.hpp"
 #include "common/runtime/state_file.hpp"
 
@@ -49,7 +50,7 @@ std::string groups_text(const std::vector<config::Group>& groups,
     for (const config::Group& group : groups) {
         Json words = Json::array();
         for (const config::Resource& resource : group.resources)
-            words.push_back(resource.word);
+            words.push_back(config::with_data_options(resource));
         all.push_back({{"name", group.name},
                        {"preferred", nodes.at(rank(group.preferred))},
                        {"resources", std::move(words)}});

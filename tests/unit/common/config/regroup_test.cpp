@@ -41,6 +41,16 @@ TEST(Regroup, NothingComesOfTheSameGroups) {
     EXPECT_THAT(regroup(now, groups("b 10.0.0.5 web\nb 10.0.0.6\n")).changed, IsEmpty());
 }
 
+TEST(Regroup, AnOptionOfReplicatedDataStopsNothingButIsCompared) {
+    const Settings before = groups("a Replicated::postgresql::15/main::copies=2 10.0.0.5\n");
+    const Settings after = groups("a Replicated::postgresql::15/main 10.0.0.5\n");
+    const Regrouping change = regroup(before, after);
+    EXPECT_THAT(change.retired, IsEmpty());
+    EXPECT_THAT(change.added, IsEmpty());
+    EXPECT_THAT(change.changed, IsEmpty());
+    EXPECT_NE(groups_fingerprint(before), groups_fingerprint(after));
+}
+
 TEST(Regroup, GroupsComeAndGo) {
     const Regrouping change =
         regroup(groups("a 10.0.0.5 web\nb 10.0.0.6\n"), groups("b 10.0.0.6\na 10.0.0.7\n"));

@@ -68,6 +68,18 @@ TEST(ReloadPlan, LinesThatComeAndGoAreNamedOneByOne) {
                                    testing::StartsWith(": ping: '10.0.0.1' -> ''")));
 }
 
+TEST(ReloadPlan, ReplicatedDataTakesNewOptionsOfTheSuiteButNotOfItsDriver) {
+    const auto with = [](const char* options) {
+        return Files{.haresources = fmt::format("a Replicated::postgresql::15/main{}\n", options)};
+    };
+    EXPECT_THAT(
+        changes(with("::copies=2"), with("::patience=9s")),
+        ElementsAre(testing::AllOf(testing::HasSubstr("group Replicated::postgresql::15/main: "),
+                                   testing::EndsWith("::patience=9s'"))));
+    EXPECT_THAT(changes(with(""), with("::port=5433")),
+                testing::Contains(testing::EndsWith(" refused")));
+}
+
 TEST(ReloadPlan, TheFirstHealthLineStartsHbHealth) {
     const Files with{.ha_cf = std::string(kHaCf) + "health all tcp 127.0.0.1:80\n"};
     const auto begins = plan_reload(load({}), load(with));

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <array>
+#include <filesystem>
 #include <set>
 
 #include "common/base/text.hpp"
@@ -69,6 +70,7 @@ Result<void> check_postgresql_option(const std::string& key, const std::string& 
     if (std::ranges::find(kPostgresqlOptions, key) == kPostgresqlOptions.end())
         return failure(fmt::format("the options are {}", fmt::join(kPostgresqlOptions, ", ")));
     if (key == "bindir" && !value.starts_with('/')) return failure("write an absolute path");
+    if (key == "user" && value == "root") return failure("PostgreSQL does not run as root");
     if (key != "port") return {};
     if (const auto port = parse_number(value, 1, UINT16_MAX); !port)
         return std::unexpected(port.error());
@@ -184,6 +186,13 @@ void check_data_failover(const DataSpec& spec, const Resource& resource, const S
                 spec.name, better));
 }
 
+// A cluster of Debian can also be named by its directory.
+DataName database_of(const DataSpec& spec) {
+    if (spec.driver != kPostgresqlDriver) return spec.name;
+    const auto directory = std::filesystem::path("/var/lib/postgresql") / spec.instance / "";
+    return directory.lexically_normal().string();
+}
+
 void check_data_neighbours(const DataSpec& spec, const Resource& resource, const Group& group,
                            Diagnostics& diagnostics) {
     for (const Resource& other : group.resources) {
@@ -212,7 +221,7 @@ void check_data_specs(const Settings& settings, Diagnostics& diagnostics) {
                 diagnostics.error(at, fmt::format("Replicated: {}", spec.error().text));
                 continue;
             }
-            if (const auto [first, is_new] = seen.emplace(spec->name, at); !is_new)
+            if (const auto [first, is_new] = seen.emplace(database_of(*spec), at); !is_new)
                 diagnostics.error(at, fmt::format("{} is replicated already, at {}", spec->name,
                                                   to_string(first->second)));
             else if (seen.size() > limits::kDataSets)

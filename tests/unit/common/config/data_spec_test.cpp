@@ -66,6 +66,13 @@ TEST(DataSpec, OneDatabaseIsInOneGroup) {
     Settings settings = with_data({"postgresql", "15/main"});
     settings.groups.push_back(settings.groups.front());
     EXPECT_THAT(findings_on(settings), HasSubstr("is replicated already"));
+    settings.groups.back().resources.front().args.back() = "/var/lib/postgresql/15//main";
+    EXPECT_THAT(findings_on(settings), HasSubstr("is replicated already"));
+}
+
+TEST(DataSpec, PostgresqlDoesNotRunAsRoot) {
+    EXPECT_THAT(findings_on(with_data({"postgresql", "15/main", "user=root"})),
+                HasSubstr("'user=root': PostgreSQL does not run as root"));
 }
 
 }  // namespace

@@ -253,6 +253,17 @@ TEST_F(Postgresql, a_full_disk_on_either_node_is_named) {
     }
 }
 
+TEST_F(Postgresql, a_setting_that_ends_the_wait_is_logged_and_undone) {
+    run(Arbiter::kWitness);
+    db().sql(1, "ALTER SYSTEM SET synchronous_standby_names = ''");
+    db().sql(1, "SELECT pg_reload_conf()");
+    wait_logged(1, "acknowledge writes without its replica");
+    db().wait("the primary waits again", [&] {
+        return !db().sql(1, "SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'").empty();
+    });
+    db().judge_whole();
+}
+
 TEST_F(Postgresql, a_wrong_password_is_named) {
     run(Arbiter::kWitness);
     stop_suite(2);
@@ -289,6 +300,7 @@ TEST_F(Postgresql, a_replica_whose_wal_is_gone_is_rebuilt) {
     db().sql(1, "CHECKPOINT");
     cluster().start(2);
     wait_logged(2, "this copy is too far behind");
+    wait_logged(2, "is being rewound or rebuilt from");
     db().judge_whole();
 }
 

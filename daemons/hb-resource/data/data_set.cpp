@@ -109,6 +109,12 @@ void DataSet::take_status(const LocalCopy::Ended& ended, const DataFacts& facts,
     }
     replica_.see(status, facts.spec.patience, facts.now);
     if (serves()) {
+        if (primary_->was_overridden(status))
+            say_of_data(facts, Level::kWarn, "data-wait-lost",
+                        fmt::format("a changed setting has let {} acknowledge writes without its "
+                                    "replica; the suite is undoing that",
+                                    facts.spec.name),
+                        out);
         primary_->see(status, facts.now);
         return answer(Operation::kStatus, kRunning, "", out);
     }
@@ -328,7 +334,13 @@ void DataSet::act(const DataFacts& facts, DataOutput& out) {
     if (const DriverAction* const running = copy_.running()) {
         if (must_cancel(*running, facts)) copy_.cancel(out);
     } else if (const std::optional<DriverAction> action = next_action(facts)) {
+        const bool is_first_try = !copy_.has_failed(Verb::kRejoin);
         copy_.begin(*action, facts.spec, facts.now, out);
+        if (copy_.runs(Verb::kRejoin) && is_first_try)
+            say_of_data(facts, Level::kInfo, "data-role",
+                        fmt::format("the copy of {} here is being rewound or rebuilt from {}",
+                                    facts.spec.name, action->host),
+                        out);
         replica_.judge(facts, copy_);
     }
     if (copy_.is_known() && waiting_.empty() && !is_owner_ && has_left(facts)) return;

@@ -68,6 +68,9 @@ class LocalCopy {
     [[nodiscard]] const std::string& host() const { return host_; }
     // Why the newest status or action has failed; empty if it has not.
     [[nodiscard]] std::string problem() const;
+    [[nodiscard]] bool has_failed(Verb verb) const {
+        return failure_ && failure_->action.verb == verb;
+    }
     void forget_failure() { failure_.reset(); }
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;
 

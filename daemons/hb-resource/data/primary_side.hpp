@@ -31,6 +31,10 @@ class PrimarySide {
     // `wants_probe`: the start of the group waits for one.
     [[nodiscard]] std::optional<DriverAction> next_action(const DataFacts& facts,
                                                           bool wants_probe) const;
+    // Has another program told the primary to wait for no replica?
+    [[nodiscard]] bool was_overridden(const DriverStatus& status) const {
+        return applied_ && applied_ != kNoReplica && status.waits == kNoReplica;
+    }
     // D6: should the other member leave the set?
     [[nodiscard]] bool wants_drop(const DataFacts& facts) const;
     // D7: the replica that has confirmed the probe.

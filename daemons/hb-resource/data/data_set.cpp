@@ -225,7 +225,12 @@ std::optional<DriverAction> DataSet::next_action(const DataFacts& facts) const {
     if (!copy_.is_certain()) return std::nullopt;
     if (serves()) {
         if (!facts.is_member() && !facts.dropped.d2_member) return std::nullopt;
-        return primary_->next_action(facts, is_asked(Operation::kStart));
+        if (auto action = primary_->next_action(facts, is_asked(Operation::kStart))) return action;
+        // The copy may have been promoted before it could discard as a replica.
+        const bool has_two_copies = facts.record().set.size() == 2 && !primary_->is_blocked(facts);
+        return has_two_copies && !has_discarded_ && !facts.is_leaving
+                   ? std::optional(DriverAction{Verb::kDiscard})
+                   : std::nullopt;
     }
     if (is_owner_) {
         if (!primary_ || !is_asked(Operation::kStart) || !facts.record().exists() ||
@@ -261,7 +266,7 @@ bool DataSet::must_cancel(const DriverAction& running, const DataFacts& facts) c
         case Verb::kProbe:
             return next && next != running;
         case Verb::kDiscard:
-            return is_owner_ || facts.is_leaving || (next && next != running);
+            return (is_owner_ && !serves()) || facts.is_leaving || (next && next != running);
         case Verb::kFollow:
         case Verb::kRejoin:
             break;

@@ -39,7 +39,9 @@ void DriverRunner::run(const DriverCall& asked, const Surroundings& surroundings
     call.verb = asked.action.verb;
     call.group = asked.spec.group;
     call.done = {.id = asked.id, .end = DriverDone::End::kFailed, .host = surroundings.host};
-    call.place = cgroups_.make();
+    // A status starts no server. It runs every second, and making a control group can wait for a
+    // lock of the whole kernel.
+    if (call.verb != Verb::kStatus) call.place = cgroups_.make();
     runtime::ChildSpec spec = driver_process(asked, surroundings);
     spec.cgroup = call.place.cgroup;
     const auto take_line = [&call](std::string_view line) noexcept {

@@ -105,7 +105,7 @@ void take_step(DataEntry& own, const ipc::DataWish& wish, const StepContext& con
         case ipc::DataStep::kYield:
             if (is_pair && !own.is_relearned) own.record.yielded.insert(self);
             return;
-        case ipc::DataStep::kYieldForSilent:
+        case ipc::DataStep::kYieldAsThirdNode:
             if (wish.node) yield_as_third_node(own, *wish.node, context);
             return;
         case ipc::DataStep::kYieldForFenced:

@@ -14,15 +14,15 @@
 namespace hb::ipc {
 
 enum class DataStep : std::uint8_t {
-    kBegin = 1,       // write the first record
-    kYield,           // D4
-    kYieldForSilent,  // D5: as the third node, for `node`
-    kYieldForFenced,  // D5: `node` is off in the generation `number`
-    kDrop,            // D6
-    kAdd,             // D7: `node` with the copy `number`
-    kRenew,           // D3
-    kNewCopy,         // D9: in place of the copy `number`
-    kForce,           // D12
+    kBegin = 1,         // write the first record
+    kYield,             // D4
+    kYieldAsThirdNode,  // D5: for `node`
+    kYieldForFenced,    // D5: `node` is off in the generation `number`
+    kDrop,              // D6
+    kAdd,               // D7: `node` with the copy `number`
+    kRenew,             // D3
+    kNewCopy,           // D9: in place of the copy `number`
+    kForce,             // D12
 };
 HB_VALUES(DataStep, kBegin, kForce)
 

@@ -39,7 +39,7 @@ std::optional<ipc::DataWish> wish_of_third_node(const DataFacts& facts) {
         if (other == nullptr || report == nullptr || !report->asks_yield ||
             !may_yield_for(facts, *other, *report))
             continue;
-        ipc::DataWish wish = wish_for(facts, DataStep::kYieldForSilent);
+        ipc::DataWish wish = wish_for(facts, DataStep::kYieldAsThirdNode);
         wish.node = other->node;
         return wish;
     }

@@ -52,10 +52,10 @@ TEST(RecordSteps, OfTwoThatHaveYieldedTheFirstWritesOnTheOthersOwnWord) {
 }
 
 TEST(RecordSteps, TheThirdNodeSpeaksOnce) {
-    EXPECT_EQ(after_step(entry_of_pair(kThird), kThird, DataStep::kYieldForSilent).record.yielded,
+    EXPECT_EQ(after_step(entry_of_pair(kThird), kThird, DataStep::kYieldAsThirdNode).record.yielded,
               NodeSet{kSecond});
     const DataEntry spoken = entry_of_pair(kThird, {kFirst});
-    EXPECT_EQ(after_step(spoken, kThird, DataStep::kYieldForSilent), spoken);
+    EXPECT_EQ(after_step(spoken, kThird, DataStep::kYieldAsThirdNode), spoken);
 }
 
 TEST(RecordSteps, AMemberKeepsItsCopyNumber) {

@@ -34,6 +34,7 @@ Connection::Connection(const Settings& parameters, std::string peer, Millisecond
             fail("{} does not answer within {} s", peer_, limit_ / 1s);
         step = PQconnectPoll(handle_.get());
     }
+    was_open_ = true;
 }
 
 void Connection::fail_with(const char* message) const {
@@ -43,6 +44,8 @@ void Connection::fail_with(const char* message) const {
     for (const std::string_view start : {" failed: ", "FATAL:  ", "ERROR:  "})
         if (const auto at = text.find(start); at != text.npos)
             text.remove_prefix(at + start.size());
+    if (was_open_ && PQstatus(handle_.get()) == CONNECTION_BAD)
+        throw ConnectionLost(fmt::format("{}: {}", peer_, text));
     fail("{}: {}", peer_, text);
 }
 

@@ -51,6 +51,7 @@ class Connection {
     std::unique_ptr<PGconn, decltype(&PQfinish)> handle_;
     std::string peer_;
     Milliseconds limit_;
+    bool was_open_ = false;
 };
 
 }  // namespace hb::postgresql

@@ -24,6 +24,12 @@ class Failure : public std::runtime_error {
     Exit code_;
 };
 
+// A connection that had worked has ended.
+class ConnectionLost : public Failure {
+  public:
+    using Failure::Failure;
+};
+
 template <typename... Arguments>
 [[noreturn]] void fail(fmt::format_string<Arguments...> format, Arguments&&... arguments) {
     throw Failure(fmt::format(format, std::forward<Arguments>(arguments)...));

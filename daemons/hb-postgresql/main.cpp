@@ -124,11 +124,9 @@ void change(const Call& call, const Instance& instance) {
 void change_or_explain(const Call& call, const Instance& instance) {
     try {
         change(call, instance);
-    } catch (const Failure& trouble) {
+    } catch (const ConnectionLost&) {
         const Server server(instance);
-        const bool is_lost = call.action == "follow" && trouble.code() == Exit::kFailed &&
-                             std::string_view(trouble.what()).contains("closed the connection");
-        if (!is_lost || !wait_until(1s, [&] { return !server.find(); })) throw;
+        if (call.action != "follow" || !wait_until(1s, [&] { return !server.find(); })) throw;
         fail("the local server has ended: {}", server.complaint());
     }
 }

@@ -66,7 +66,8 @@ void prove_and_finish(const Instance& instance, const Upstream& primary) {
     const auto end = end_of_local_wal(instance);
     if (!end) fail("the new copy does not open without {}", primary.host());
     try {
-        Upstream(instance, primary.host()).require_can_serve(instance.history(), *end);
+        Upstream(instance, primary.host(), kRejoinConnectLimit)
+            .require_can_serve(instance.history(), *end);
     } catch (const Failure& refusal) {
         fail("the new copy cannot follow: {}", refusal.what());  // with exit code 1
     }
@@ -182,7 +183,7 @@ void copy_again(const Instance& instance, const Upstream& primary, Connection& s
 
 void rejoin(Instance instance, const std::string& host, bool full) {
     report_progress(instance, 0);
-    Upstream primary(instance, host);
+    Upstream primary(instance, host, kRejoinConnectLimit);
     instance.version = primary.version();
     if (!is_present(instance.program("pg_basebackup")))
         fail("{} runs PostgreSQL {}, and {} is missing: install the same major version", host,

@@ -132,7 +132,7 @@ void follow(const Instance& instance, const std::string& host, const std::string
         fail("the disk of {} is full: {} MB are free, and a replica needs {} MB for new WAL",
              instance.data.string(), room >> 20U, kRoomForWal >> 20U);
     const auto end = end_of_local_wal(instance);
-    Upstream primary(instance, host);
+    Upstream primary(instance, host, kFollowConnectLimit);
     if (const auto lineage = instance.control().value().lineage; lineage != primary.lineage())
         throw Failure(fmt::format("this copy is another database than that of {}: its system "
                                   "identifier is {}, not {}",

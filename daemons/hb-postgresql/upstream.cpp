@@ -8,16 +8,15 @@
 namespace hb::postgresql {
 namespace {
 
-constexpr Milliseconds kConnectLimit = 5s;
-
-Settings peer_parameters(const Instance& instance, const std::string& host) {
+Settings peer_parameters(const Instance& instance, const std::string& host,
+                         Milliseconds connect_limit) {
     return {{"host", host},
             {"port", port_of(instance)},
             {"user", std::string(kPeerRole)},
             {"passfile", instance.password_file()},
             {"application_name", "ha-suite"},  // no NAME has a hyphen
             {"gssencmode", "disable"},
-            {"connect_timeout", std::to_string(kConnectLimit / 1s)},
+            {"connect_timeout", std::to_string(connect_limit / 1s)},
             // `rejoin` has no time limit, so the kernel has to notice a dead peer.
             {"keepalives_idle", "5"},
             {"keepalives_interval", "2"},
@@ -50,7 +49,7 @@ Connection Upstream::connect(const Settings& more) const {
     parameters.insert(more.begin(), more.end());
     const auto peer = fmt::format("PostgreSQL at {} port {}", host_, value_of(parameters, "port"));
     try {
-        Connection connection(parameters, peer, kConnectLimit);
+        Connection connection(parameters, peer, connect_limit_);
         connection.set_limit(30s);
         return connection;
     } catch (const Failure& refusal) {
@@ -65,10 +64,11 @@ Connection Upstream::connect(const Settings& more) const {
     }
 }
 
-Upstream::Upstream(const Instance& instance, std::string host)
+Upstream::Upstream(const Instance& instance, std::string host, Milliseconds connect_limit)
     : host_(std::move(host)),
+      connect_limit_(connect_limit),
       local_wal_(instance.data / "pg_wal"),
-      parameters_(peer_parameters(instance, host_)),
+      parameters_(peer_parameters(instance, host_, connect_limit)),
       replication_(connect({{"replication", "true"}})),
       version_(replication_->major_version()) {
     if (const int local = local_version(instance); local != 0 && local != version_)
@@ -143,7 +143,6 @@ std::string Upstream::for_tools() const {
     auto parameters = parameters_;
     parameters["dbname"] = "postgres";
     // A copy keeps the disk busy, and then answers late.
-    parameters["connect_timeout"] = "60";
     parameters["options"] = "-c wal_sender_timeout=120s -c statement_timeout=0";
     return connection_string(parameters);
 }

@@ -10,10 +10,14 @@
 
 namespace hb::postgresql {
 
+// `follow` holds other actions up, and is soon tried again. `rejoin` can wait for a busy primary.
+inline constexpr Milliseconds kFollowConnectLimit = 5s;
+inline constexpr Milliseconds kRejoinConnectLimit = 60s;
+
 class Upstream {
   public:
     // Throws unless the host has a completely promoted primary of the instance's major version.
-    Upstream(const Instance& instance, std::string host);
+    Upstream(const Instance& instance, std::string host, Milliseconds connect_limit);
 
     [[nodiscard]] const std::string& host() const { return host_; }
     [[nodiscard]] int version() const { return version_; }
@@ -33,6 +37,7 @@ class Upstream {
     [[nodiscard]] Connection connect(const Settings& more) const;
 
     std::string host_;
+    Milliseconds connect_limit_;
     Path local_wal_;
     Settings parameters_;
     // A primary whose clients all wait for this replica has no room for an ordinary connection.

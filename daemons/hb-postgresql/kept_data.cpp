@@ -8,6 +8,26 @@
 namespace hb::postgresql {
 namespace {
 
+constexpr std::string_view kWalPrefix = "ha-suite-";
+
+std::optional<Path> linked_wal(const Path& copy) {
+    const auto link = copy / "pg_wal";
+    if (!std::filesystem::is_symlink(link)) return std::nullopt;
+    return std::filesystem::weakly_canonical(copy / std::filesystem::read_symlink(link));
+}
+
+bool is_made_by_driver(const Path& wal) {
+    return wal.filename().string().starts_with(kWalPrefix);
+}
+
+// The admin's directory may be a mount point, and holds the WAL of newer copies too.
+void remove_wal(const Path& wal) {
+    for (const auto& name : names_in(wal))
+        if (!is_made_by_driver(name) && name != "lost+found")
+            std::filesystem::remove_all(wal / name);
+    if (is_made_by_driver(wal)) ::rmdir(wal.c_str());
+}
+
 Path outer_spare(const Instance& instance) {
     return std::filesystem::weakly_canonical(instance.data).string() + ".ha-suite";
 }
@@ -50,6 +70,27 @@ Path spare_directory(const Instance& instance) {
     return instance.data / kInnerSpare;
 }
 
+std::optional<Path> new_wal_directory(const Instance& instance) {
+    // The record outlasts a swap that is killed while the data directory has no link.
+    const auto record = instance.own / "wal-directory";
+    if (const auto wal = linked_wal(instance.data))
+        write_text(record,
+                   settings_text({{"path", is_made_by_driver(*wal) ? wal->parent_path() : *wal}}));
+    else if (is_present(instance.data / "pg_wal"))
+        remove_file(record);
+    const Path chosen = value_of(read_record(record), "path");
+    if (chosen.empty()) return std::nullopt;
+    for (int number = 1;; ++number)
+        if (auto wal = chosen / fmt::format("{}{}", kWalPrefix, number); !is_present(wal))
+            return wal;
+}
+
+void remove_copy(const Instance& instance, const Path& copy) {
+    if (const auto wal = linked_wal(copy); wal && wal != linked_wal(instance.data))
+        remove_wal(*wal);
+    std::filesystem::remove_all(copy);
+}
+
 void mark_broken(const Instance& instance) {
     record_stage(instance, "rewinding", {{"lineage", lineage_of_data(instance)}});
 }
@@ -60,6 +101,8 @@ void clear_killed_swap(const Instance& instance) {
     if (stage == "moving out") {
         move_aside(instance, value_of(marker, "kept"));
     } else if (stage == "moving in" && lineage_of_data(instance) == value_of(marker, "lineage")) {
+        if (const auto wal = linked_wal(instance.data); wal && is_made_by_driver(*wal))
+            remove_wal(*wal);
         for (const auto& name : instance.data_entries())
             std::filesystem::remove_all(instance.data / name);
     } else {
@@ -91,8 +134,7 @@ void discard_kept_data(const Instance& instance) {
     const auto own_lineage = fmt::format("kept-{}-", lineage_of_data(instance));
     for (const auto& spare : {outer_spare(instance), instance.data / kInnerSpare})
         for (const auto& name : names_in(spare))
-            if (name.starts_with(own_lineage) || name == "new")
-                std::filesystem::remove_all(spare / name);
+            if (name.starts_with(own_lineage) || name == "new") remove_copy(instance, spare / name);
     ::rmdir((instance.data / kInnerSpare).c_str());
 }
 

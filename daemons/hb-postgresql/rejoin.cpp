@@ -165,14 +165,22 @@ void require_copy_fits(const Instance& instance, const Upstream& primary, Connec
 void copy_again(const Instance& instance, const Upstream& primary, Connection& sql) {
     make_directory(instance.data);
     const auto copy = spare_directory(instance) / "new";
-    std::filesystem::remove_all(copy);
+    remove_copy(instance, copy);
     require_copy_fits(instance, primary, sql, copy.parent_path());
-    run_with_progress(instance, {instance.program("pg_basebackup"), "--pgdata", copy, "--dbname",
-                                 primary.for_tools(), "--checkpoint=fast", "--wal-method=stream",
-                                 "--no-manifest", "--no-password", "--progress"});
+    Words command = {instance.program("pg_basebackup"),
+                     "--pgdata",
+                     copy,
+                     "--dbname",
+                     primary.for_tools(),
+                     "--checkpoint=fast",
+                     "--wal-method=stream",
+                     "--no-manifest",
+                     "--no-password",
+                     "--progress"};
+    if (const auto wal = new_wal_directory(instance))
+        command.insert(command.end(), {"--waldir", *wal});
+    run_with_progress(instance, command);
     Server(instance).stop(Stop::kClean);
-    if (std::filesystem::is_symlink(instance.data / "pg_wal"))
-        fmt::print("pg_wal was a link; the new copy has its WAL in the data directory\n");
     swap_in(instance, copy, primary.lineage());
     ::rmdir((instance.data / kInnerSpare).c_str());
     prove_and_finish(instance, primary);

@@ -358,6 +358,21 @@ def replica_too_far_behind():
 
 
 @case
+def wal_stays_on_its_own_disk():
+    pair()
+    b.do('stop')
+    b.sh('mv /srv/db/pg_wal /srv/wal; ln -s /srv/wal /srv/db/pg_wal')
+    for name in 'ha-suite-1', 'ha-suite-2':
+        add(a, b, 'b_t1', ['full'])
+        same(b.sh('readlink /srv/db/pg_wal'), f'/srv/wal/{name}')
+        b.sh('ls /srv/db.ha-suite/kept-*/pg_wal/archive_status')
+        b.do('discard')
+        same(b.sh('ls /srv/wal'), name)
+    move(a, b, 't2')
+    same(b.sql(ROWS), '1')
+
+
+@case
 def killed_promotions():
     pair()
     marker = b.path('/srv/db.ha-suite/promoting')

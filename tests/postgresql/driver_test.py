@@ -112,9 +112,11 @@ def first_use_and_planned_moves():
     receiver = b.pid_of('walreceiver')
     b.do('follow', a.address, 'b_t1')
     same(b.pid_of('walreceiver'), receiver)
+    a.sql("select pg_create_physical_replication_slot('backup', true)")
     for n, (old, new) in enumerate([(a, b), (b, a), (a, b)], 2):
         move(old, new, f't{n}')
         new.sql(f'insert into t values ({n})')
+    until(lambda: 'slot backup has stayed on the replica' in a.status().get('problem', ''))
     same(b.sql(ROWS), '1 2 3 4')
     same(b.sql("select count(*), bool_or(rolsuper) from pg_roles where rolname ~ '^ha_suite'"), '2|f')
     for host in a, b:
@@ -239,7 +241,7 @@ def stops_behind_a_cut_and_hung_servers():
     b.sh('ip link set eth0 down')
     commit = a.waiting_commit('insert into t values (2)')
     send(int(a.pid_file()[0]), signal.SIGSTOP)
-    a.shows(role='primary', token='t1', waits='b_t1', replicas='unknown')
+    has(a.shows(role='primary', token='t1', waits='b_t1', replicas='unknown')['problem'], 'does not answer')
     a.do('demote', 'now')
     assert commit.wait() != 0
     same(a.processes(), [])

@@ -20,7 +20,6 @@ namespace {
 
 using control::ExitCode;
 
-constexpr Duration kForcePatience = 30s;
 constexpr Duration kLookAtDataAgain = 50ms;
 
 ExitCode data_fails(const control::Trouble& trouble) {
@@ -52,8 +51,8 @@ bool is_forced(const ClusterStatus& before, const ClusterStatus& now, const Grou
 }
 
 ExitCode wait_for_force(control::Client& client, const ClusterStatus& before,
-                        const GroupSummary& group) {
-    const MonoTime until = runtime::now() + kForcePatience;
+                        const GroupSummary& group, Duration patience) {
+    const MonoTime until = runtime::now() + patience;
     for (;; std::this_thread::sleep_for(kLookAtDataAgain)) {
         const auto status = client.status();
         if (!status) return data_fails(status.error());
@@ -116,7 +115,8 @@ ExitCode run_data_change(const DataOptions& options, ipc::RequestKind kind) {
     const auto done = client->request(request);
     if (!done) return data_fails(done.error());
     if (!done->ok) return data_fails({ExitCode::kRefused, "refused: " + done->text});
-    if (kind == ipc::RequestKind::kDataForce) return wait_for_force(*client, *before, **group);
+    if (kind == ipc::RequestKind::kDataForce)
+        return wait_for_force(*client, *before, **group, std::chrono::seconds(options.timeout));
     fmt::print("The rebuild has begun; 'hactl data' shows its progress.\n");
     return ExitCode::kDone;
 }

@@ -14,6 +14,7 @@ struct DataOptions {
     bool json = false;
     bool is_sure = false;  // do not ask
     bool dry_run = false;
+    unsigned timeout = 60;  // seconds until a forced group has to run
 };
 
 [[nodiscard]] control::ExitCode run_data(const DataOptions& options);

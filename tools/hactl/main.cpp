@@ -160,6 +160,10 @@ void add_data(CLI::App& app, DataOptions& o) {
         CLI::Option* yes = command->add_flag("--yes", o.is_sure, "do not ask");
         command->add_flag("--dry-run", o.dry_run, "only say what is at stake")->excludes(yes);
     }
+    data->get_subcommand("force")
+        ->add_option("--timeout", o.timeout, "seconds to wait at most")
+        ->capture_default_str()
+        ->check(CLI::Range(1U, 86400U));
 }
 
 ExitCode run_data_command(const CLI::App& data, const DataOptions& options) {

@@ -41,7 +41,8 @@ SimData::SimData(Cluster& cluster, std::size_t group)
       group_(group),
       name_("sim::" + cluster.config().groups.at(group).name),
       copies_(cluster.config().nodes),
-      probes_(cluster.config().nodes) {
+      probes_(cluster.config().nodes),
+      deaths_(cluster.config().nodes) {
     create(cluster.config().groups[group].preferred);
     cluster.world().after(cluster.config().deadtime, [this] { tick(); });
 }
@@ -120,13 +121,19 @@ void SimData::forfeit_all_but(NodeId node) {
 
 // ---- faults
 
+void SimData::note_death(NodeId node) {
+    if (copy(node).role == DataRole::kPrimary) deaths_.at(rank(node)) = cluster_.world().now();
+}
+
 void SimData::crash(NodeId node) {
+    note_death(node);
     copies_.at(rank(node)).stop();
     changed();
 }
 
 void SimData::lose(NodeId node) {
     has_lost_ = true;
+    note_death(node);
     copies_.at(rank(node)) = {};
     changed();
 }

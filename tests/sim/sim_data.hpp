@@ -46,6 +46,10 @@ class SimData {
     [[nodiscard]] const SimCopy& copy(NodeId node) const { return copies_.at(rank(node)); }
     [[nodiscard]] const std::set<std::uint32_t>& acknowledged() const { return acknowledged_; }
     [[nodiscard]] WorldTime acknowledged_at() const { return acknowledged_at_; }
+    // Returns when a primary on this node last died by itself.
+    [[nodiscard]] std::optional<WorldTime> last_death(NodeId node) const {
+        return deaths_.at(rank(node));
+    }
     // Could this primary acknowledge a write, if its replica's frames got through?
     [[nodiscard]] bool can_acknowledge(NodeId node) const;
     // An admin has given up the writes that this copy lacks.
@@ -77,6 +81,7 @@ class SimData {
     [[nodiscard]] bool is_awake(NodeId node) const;
     [[nodiscard]] bool reaches(NodeId replica, NodeId primary) const;
     [[nodiscard]] const SimCopy* awaited_replica(NodeId primary) const;
+    void note_death(NodeId node);
     void tick();
     void stream();
     void changed();
@@ -95,6 +100,7 @@ class SimData {
     std::vector<SimCopy> copies_;
     std::list<Call> calls_;
     std::vector<std::uint32_t> probes_;  // by rank: the write of the newest probe
+    std::vector<std::optional<WorldTime>> deaths_;
     std::set<std::uint32_t> acknowledged_;
     WorldTime acknowledged_at_{};
     std::uint32_t writes_ = 0;

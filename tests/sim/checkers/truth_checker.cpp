@@ -40,8 +40,12 @@ void TruthChecker::reported(NodeId node, const Report& report) {
             cluster_.violated("I7 stopped holds nothing",
                               fmt::format("{} says stopped, and holds {}", n.name(), name));
         // What died while it was started or asked for is found out by the next look at it.
-        const bool just_died = cluster_.world().now() - n.kernel().last_death(group) <=
-                               2 * cluster_.config().agents.timeout;
+        WorldTime died_at = n.kernel().last_death(group);
+        for (const SimData& data : cluster_.data())
+            if (data.group() == group)
+                died_at = std::max(died_at, data.last_death(node).value_or(died_at));
+        const bool just_died =
+            cluster_.world().now() - died_at <= 2 * cluster_.config().agents.timeout;
         const bool cannot_know = (g.maintenance.on && !g.trouble.empty()) ||
                                  cluster_.world().now() - n.kernel().last_bad_status(group) <=
                                      cluster_.config().agents.timeout;

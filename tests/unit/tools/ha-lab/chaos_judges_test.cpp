@@ -125,6 +125,21 @@ TEST(ChaosJudges, a_slow_stop_excuses_two_runs_and_a_late_one_does_not) {
     EXPECT_EQ(web_twice(kThree, "all-cables").stopped_web({16s, 17s}).verdict(), "");
 }
 
+TEST(ChaosJudges, an_address_that_was_read_late_is_no_second_run) {
+    // The service of node2 begins at 17 s, and the address is seen to leave node1 70 ms later.
+    const auto with_new_address_at = [](Time at) {
+        Case c(kThree);
+        c.did("all-cables", 1, {12s, 19s}).stopped_web({16900ms, 16950ms});
+        c.ran("web", 2, {17s});
+        c.record.runs.push_back({"web", true, 1, {1s, 17070ms}});
+        c.record.runs.push_back({"web", true, 2, {at}});
+        return judge_two_runs(c.record).size();
+    };
+    EXPECT_EQ(with_new_address_at(17070ms), 0U);
+    EXPECT_EQ(with_new_address_at(16990ms), 1U);
+    EXPECT_EQ(with_new_address_at(17500ms), 1U);
+}
+
 TEST(ChaosJudges, only_what_came_before_in_the_same_round_excuses) {
     const auto with_copy = [](Time at, const char* group) {
         return web_twice(kThree, "all-cables").did("stray-service", 2, {at, at}, group).verdict();

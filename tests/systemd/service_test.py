@@ -508,13 +508,79 @@ def a_witness_is_set_up_as_the_readme_says(cluster):
         third.power_off()
 
 
-def invitation(node):
+def sql(node, statement):
+    return node.run('runuser', '-u', 'postgres', '--', 'psql', '-XAtq', '-c', statement).splitlines()[-1:]
+
+
+def give_fresh_postgresql(node):
+    """The host is as after `apt install postgresql ha-suite`: Debian's own unit runs the database."""
+    node.run('systemctl', 'disable', '--now', '--quiet', c.UNIT)
+    node.run('sh', '-ec', '''
+        rm -rf /etc/ha.d/ha.cf /etc/ha.d/haresources /etc/ha.d/authkeys /var/lib/ha-suite/* /run/first-host
+        rm -rf /etc/postgresql/* /var/lib/postgresql/*
+        version=$(ls /usr/lib/postgresql | sort -n | tail -n 1)
+        pg_createcluster $version main -p 5432 -o shared_buffers=8MB -- --no-sync --wal-segsize=1
+        systemctl enable --quiet postgresql
+        systemctl start postgresql@$version-main''')
+
+
+def wait_for_two_copies(cluster, primary):
+    def are_two():
+        answers = [node.call('hactl', 'data') for node in cluster.nodes.values()]
+        return all(code == 0 and f'{primary.name}  primary' in text for code, text in answers) or None
+    cluster.poll(are_two, 3 * c.PATIENCE, f'{primary.name} is primary, and its replica is in sync')
+
+
+@case
+def the_postgresql_of_debian_is_replicated_as_the_manual_says(cluster):
+    first, second = cluster.nodes.values()
+    for node in first, second:
+        if not node.is_on():
+            cluster.boot(node.name)
+    for node in first, second:
+        give_fresh_postgresql(node)
+    sql(first, 'create table t as select 1 as n')
+    witness = cluster.make_host('witness', 4)
+    (witness.root / 'etc/ha.d/ha.cf').unlink()
+    witness.boot()
+    try:
+        cluster.wait_booted(witness)
+        witness.run('systemctl', 'start', 'test-network.service', 'hb-witness')
+        first.run('systemd-run', '--quiet', '--property=StandardOutput=file:/run/first-host', 'hactl', 'init',
+                  '--name', 'db', '--replicated', 'postgresql', '--witness', '10.77.0.4',
+                  '--address', f'{c.ADDRESS}/24')
+        code, said = second.call(*invitation(first))
+        check(code == 4 and 'run it on the witness now' in said, f'{code}: {said}')
+        witness.run(*invitation(first, 'hb-witness add '))
+        wait_for_two_copies(cluster, first)
+        for node in first, second:
+            failed = node.run('systemctl', 'list-units', '--failed', '--no-legend', 'postgresql*')
+            check(not failed, f'{node.name}: {failed}')
+        sql(first, 'insert into t values (2)')
+
+        first.call('systemctl', 'poweroff', '--no-block')
+        first.wait_gone()
+        cluster.boot(first.name)
+        wait_for_two_copies(cluster, second)
+        sql(second, 'insert into t values (3)')
+
+        began = time.monotonic()
+        second.power_off()
+        cluster.address('+', began, first.name)
+        cluster.boot(second.name)
+        wait_for_two_copies(cluster, first)
+        check(sql(first, 'select sum(n) from t') == ['6'], 'a row is lost')
+    finally:
+        witness.power_off()
+
+
+def invitation(node, command='hactl join '):
     """The command that `hactl init` prints there, once it listens."""
     until = time.monotonic() + 30
     while time.monotonic() < until:
         _, said = node.call('cat', '/run/first-host')
         for line in said.splitlines():
-            if line.strip().startswith('hactl join '):
+            if line.strip().startswith(command):
                 return line.split()
         time.sleep(0.05)
     raise AssertionError(f'hactl init prints no line: {said}')

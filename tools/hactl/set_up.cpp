@@ -14,6 +14,7 @@
 #include <thread>
 
 #include "common/config/check_system.hpp"
+#include "common/config/data_spec.hpp"
 #include "common/config/find_agent.hpp"
 #include "common/config/load.hpp"
 #include "common/runtime/file_access.hpp"
@@ -61,6 +62,18 @@ void disable_units(const config::Settings& settings) {
             if (runtime::run_program({"systemctl", "disable", "--quiet", resource.word}) == 0)
                 fmt::print("{} is started by ha-suite from now on, not at boot\n", resource.word);
         }
+}
+
+// If the driver stopped the server, systemd would keep Debian's unit as failed until the next boot.
+void stop_database_units(const config::Settings& settings) {
+    for (const config::DataSpec& spec : config::data_specs(settings)) {
+        if (spec.driver != config::kPostgresqlDriver || spec.instance.starts_with('/')) continue;
+        std::string unit = fmt::format("postgresql@{}.service", spec.instance);
+        std::ranges::replace(unit, '/', '-');
+        if (runtime::run_program({"systemctl", "is-active", "--quiet", unit}) == 0 &&
+            runtime::run_program({"systemctl", "stop", unit}) == 0)
+            fmt::print("{} is stopped; ha-suite runs that database from now on\n", unit);
+    }
 }
 
 }  // namespace
@@ -158,6 +171,7 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
         return ExitCode::kDone;
     }
     disable_units(settings);
+    stop_database_units(settings);
     if (runtime::run_program({"systemctl", "enable", "--now", "--quiet", "ha-suite"}) != 0) {
         fmt::print(stderr, "hactl: ha-suite did not start: journalctl -u ha-suite\n");
         return ExitCode::kNotRunning;
@@ -182,6 +196,9 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
         if (group.state == GroupState::kRunning && group.owner)
             fmt::print("{} runs on {}. Try a takeover: hactl move {} NODE\n", group.shown(),
                        name_of(*last, *group.owner), group.shown());
+    if (last->witness && !last->witness->heard)
+        fmt::print(
+            "If 'hactl init' has printed a line 'hb-witness add', run it on the witness now.\n");
     return problems.empty() ? ExitCode::kDone : ExitCode::kNotYet;
 }
 

@@ -525,9 +525,15 @@ def give_fresh_postgresql(node):
 
 
 def wait_for_two_copies(cluster, primary):
+    """The answer has to hold for a second, because a yield shows only when it is on the disk."""
+    good_since = None
+
     def are_two():
+        nonlocal good_since
         answers = [node.call('hactl', 'data') for node in cluster.nodes.values()]
-        return all(code == 0 and f'{primary.name}  primary' in text for code, text in answers) or None
+        is_good = all(code == 0 and f'{primary.name}  primary' in text for code, text in answers)
+        good_since = (good_since or time.monotonic()) if is_good else None
+        return is_good and time.monotonic() - good_since >= 1 or None
     cluster.poll(are_two, 3 * c.PATIENCE, f'{primary.name} is primary, and its replica is in sync')
 
 

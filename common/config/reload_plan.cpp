@@ -196,7 +196,7 @@ class Planner {
                           "it is started when all nodes have it");
             else if (same_resources(*old, group) && old->preferred == group.preferred)
                 add_group(group.name, group.position, was, is,
-                          old->label == group.label ? "the database goes on with the new options"
+                          old->label == group.label ? "other options of replicated data"
                                                     : "another name for people");
             else if (same_resources(*old, group))
                 add_group(group.name, group.position, was, is,

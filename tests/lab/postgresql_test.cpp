@@ -200,6 +200,7 @@ TEST_F(Postgresql, a_risky_failover_needs_no_admin) {
 
 TEST_F(Postgresql, a_primary_that_needs_two_copies_never_acknowledges_alone) {
     run(Arbiter::kWitness, "::copies=2");
+    EXPECT_THAT(hactl(2, {"data", "rebuild", "db", "--dry-run"}), HasSubstr("writes wait"));
     node(2).power_off();
     db().wait_complaint(1, "writes to db wait for node2");
     expect_no_writes();
@@ -226,6 +227,16 @@ TEST_F(Postgresql, an_option_is_changed_while_the_primary_runs) {
 }
 
 // ---- troubles
+
+TEST_F(Postgresql, a_link_that_is_not_there_is_named) {
+    run(Arbiter::kWitness, "::link=eth1");
+    db().shell(2, "sed -i s/link=eth1/link=eth7/ /etc/ha.d/haresources");
+    hactl(2, {"reload"});
+    db().wait_complaint(1, "link=eth7 is missing or down");
+    db().shell(2, "sed -i s/link=eth7/link=eth1/ /etc/ha.d/haresources");
+    hactl(2, {"reload"});
+    db().judge_whole();
+}
 
 TEST_F(Postgresql, a_full_disk_on_either_node_is_named) {
     prepare(Arbiter::kWitness);

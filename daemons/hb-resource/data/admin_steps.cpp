@@ -46,8 +46,9 @@ Result<std::string> stake_of_rebuild(const DataFacts& facts, const DataReport& o
         own.state == CopyState::kForeign ? " The database that is here now is moved aside."
         : own.needs_admin || own.state == CopyState::kAhead
             ? " Writes that only this copy has are lost when the new copy is in the in-sync set."
-        : facts.is_member() ? " Until that is done, the data has only one copy."
-                            : "";
+        : !facts.is_member()   ? ""
+        : facts.spec.needs_two ? " Until that is done, writes wait, because of copies=2."
+                               : " Until that is done, the data has only one copy.";
     return fmt::format("The copy of {} on this node is replaced by a new one from {}.{}", name,
                        primary->name, fate);
 }

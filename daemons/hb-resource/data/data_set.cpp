@@ -366,6 +366,9 @@ DataReport DataSet::report(const DataFacts& facts) const {
                       .asks_yield = asks_yield(facts, own),
                       .needs_admin = replica_.needs_admin(facts, copy_),
                       .problem = copy_.problem().substr(0, limits::kDataProblemBytes)};
+    if (!facts.spec.link.empty() && copy_.is_known() && !IpAddress::parse(copy_.host()))
+        report.problem = fmt::format("link={} is missing or down, or has no address of its own",
+                                     facts.spec.link);
     if (own.state == CopyState::kRebuilding) report.progress = status.progress;
     if (serves()) {
         report.token = primary_->token();

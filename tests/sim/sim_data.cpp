@@ -32,7 +32,7 @@ void SimCopy::stop() {
 }
 
 // Writes are numbered as they are made, so every log is sorted.
-bool SimCopy::has_all(const std::set<std::uint32_t>& writes) const {
+bool SimCopy::has_all(const std::vector<std::uint32_t>& writes) const {
     return std::ranges::includes(log, writes);
 }
 
@@ -81,8 +81,13 @@ void SimData::changed() {
         const SimCopy* const replica = awaited_replica(node_id(r));
         std::size_t confirmed =
             replica == nullptr ? log.size() : std::min(log.size(), replica->log.size());
-        for (; confirmed > 0 && acknowledged_.insert(log[confirmed - 1]).second; confirmed--)
+        for (; confirmed > 0; confirmed--) {
+            const std::uint32_t write = log[confirmed - 1];
+            const auto place = std::ranges::lower_bound(acknowledged_, write);
+            if (place != acknowledged_.end() && *place == write) break;
+            acknowledged_.insert(place, write);
             acknowledged_at_ = cluster_.world().now();
+        }
     }
     cluster_.tell([&](Checker& c) { c.data_changed(*this); });
 }
@@ -247,7 +252,8 @@ std::optional<DriverDone::End> SimData::probe(Call& call) {
     std::uint32_t& write = probes_.at(rank(call.node));
     if (!std::exchange(call.has_begun, true)) own.log.push_back(write = ++writes_);
     stream();
-    return acknowledged_.contains(write) ? std::optional(DriverDone::End::kOk) : std::nullopt;
+    return std::ranges::binary_search(acknowledged_, write) ? std::optional(DriverDone::End::kOk)
+                                                            : std::nullopt;
 }
 
 std::optional<DriverDone::End> SimData::follow(const Call& call) {

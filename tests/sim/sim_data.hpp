@@ -8,7 +8,6 @@
 #include <functional>
 #include <list>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
@@ -32,7 +31,7 @@ struct SimCopy {
     std::string name;  // under which it confirms
 
     void stop();
-    [[nodiscard]] bool has_all(const std::set<std::uint32_t>& writes) const;
+    [[nodiscard]] bool has_all(const std::vector<std::uint32_t>& writes) const;
 };
 
 // One set of data.
@@ -44,7 +43,7 @@ class SimData {
     [[nodiscard]] const DataName& name() const { return name_; }
     [[nodiscard]] std::size_t group() const { return group_; }
     [[nodiscard]] const SimCopy& copy(NodeId node) const { return copies_.at(rank(node)); }
-    [[nodiscard]] const std::set<std::uint32_t>& acknowledged() const { return acknowledged_; }
+    [[nodiscard]] const std::vector<std::uint32_t>& acknowledged() const { return acknowledged_; }
     [[nodiscard]] WorldTime acknowledged_at() const { return acknowledged_at_; }
     // Returns when a primary on this node last died by itself.
     [[nodiscard]] std::optional<WorldTime> last_death(NodeId node) const {
@@ -101,7 +100,7 @@ class SimData {
     std::list<Call> calls_;
     std::vector<std::uint32_t> probes_;  // by rank: the write of the newest probe
     std::vector<std::optional<WorldTime>> deaths_;
-    std::set<std::uint32_t> acknowledged_;
+    std::vector<std::uint32_t> acknowledged_;  // sorted, like a log
     WorldTime acknowledged_at_{};
     std::uint32_t writes_ = 0;
     std::uint64_t next_call_ = 1;

@@ -83,10 +83,13 @@ void Faults::decide_for_data() {
         // A second copy needs the node that was still leaving, or being fenced, at the repair.
         for (std::size_t r = 0; r < cluster_.size(); r++) {
             Node& node = cluster_.node(r);
-            if (!node.powered())
-                node.boot();
-            else if (!node.suite_wanted() && !node.anything_runs())
+            if (node.powered() && (node.suite_wanted() || node.anything_runs())) continue;
+            if (node.powered())
                 node.kernel().clean_up([&node] { node.start_suite(); });
+            else
+                node.boot();
+            // That node may be the only one that knows of a maintenance.
+            cluster_.world().after(patience / 2, [this] { end_maintenance(); });
         }
         for (SimData& data : cluster_.data()) {
             if (!has_lost_something(cluster_, data) && !cluster_.config().forces_behind_cuts)

@@ -3,6 +3,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "common/base/text.hpp"
 #include "daemons/hb-postgresql/failure.hpp"
 
 namespace hb::postgresql {
@@ -10,14 +11,16 @@ namespace {
 
 constexpr std::string_view kWalPrefix = "ha-suite-";
 
-std::optional<Path> linked_wal(const Path& copy) {
+// A relative link of a kept copy was made in the data directory.
+std::optional<Path> linked_wal(const Instance& instance, const Path& copy) {
     const auto link = copy / "pg_wal";
     if (!std::filesystem::is_symlink(link)) return std::nullopt;
-    return std::filesystem::weakly_canonical(copy / std::filesystem::read_symlink(link));
+    return std::filesystem::weakly_canonical(instance.data / std::filesystem::read_symlink(link));
 }
 
 bool is_made_by_driver(const Path& wal) {
-    return wal.filename().string().starts_with(kWalPrefix);
+    const std::string name = wal.filename();
+    return name.starts_with(kWalPrefix) && whole_number<unsigned>(name.substr(kWalPrefix.size()));
 }
 
 // The admin's directory may be a mount point, and holds the WAL of newer copies too.
@@ -73,7 +76,7 @@ Path spare_directory(const Instance& instance) {
 std::optional<Path> new_wal_directory(const Instance& instance) {
     // The record outlasts a swap that is killed while the data directory has no link.
     const auto record = instance.own / "wal-directory";
-    if (const auto wal = linked_wal(instance.data))
+    if (const auto wal = linked_wal(instance, instance.data))
         write_text(record,
                    settings_text({{"path", is_made_by_driver(*wal) ? wal->parent_path() : *wal}}));
     else if (is_present(instance.data / "pg_wal"))
@@ -86,7 +89,8 @@ std::optional<Path> new_wal_directory(const Instance& instance) {
 }
 
 void remove_copy(const Instance& instance, const Path& copy) {
-    if (const auto wal = linked_wal(copy); wal && wal != linked_wal(instance.data))
+    if (const auto wal = linked_wal(instance, copy);
+        wal && wal != linked_wal(instance, instance.data))
         remove_wal(*wal);
     std::filesystem::remove_all(copy);
 }
@@ -101,7 +105,7 @@ void clear_killed_swap(const Instance& instance) {
     if (stage == "moving out") {
         move_aside(instance, value_of(marker, "kept"));
     } else if (stage == "moving in" && lineage_of_data(instance) == value_of(marker, "lineage")) {
-        if (const auto wal = linked_wal(instance.data); wal && is_made_by_driver(*wal))
+        if (const auto wal = linked_wal(instance, instance.data); wal && is_made_by_driver(*wal))
             remove_wal(*wal);
         for (const auto& name : instance.data_entries())
             std::filesystem::remove_all(instance.data / name);

@@ -363,13 +363,13 @@ def replica_too_far_behind():
 def wal_stays_on_its_own_disk():
     pair()
     b.do('stop')
-    b.sh('mv /srv/db/pg_wal /srv/wal; ln -s /srv/wal /srv/db/pg_wal')
+    b.sh('mv /srv/db/pg_wal /srv/ha-suite-wal; ln -s ../ha-suite-wal /srv/db/pg_wal')
     for name in 'ha-suite-1', 'ha-suite-2':
         add(a, b, 'b_t1', ['full'])
-        same(b.sh('readlink /srv/db/pg_wal'), f'/srv/wal/{name}')
-        b.sh('ls /srv/db.ha-suite/kept-*/pg_wal/archive_status')
+        same(b.sh('readlink /srv/db/pg_wal'), f'/srv/ha-suite-wal/{name}')
+        assert b.sh('ls /srv/ha-suite-wal') != name, 'the old WAL has gone before the old data'
         b.do('discard')
-        same(b.sh('ls /srv/wal'), name)
+        same(b.sh('ls /srv/ha-suite-wal'), name)
     move(a, b, 't2')
     same(b.sql(ROWS), '1')
 

@@ -42,16 +42,32 @@ FenceCore::FenceCore(FenceSettings settings, MonoTime now) : settings_(std::move
 }
 
 void FenceCore::handle(const FenceInput& input, MonoTime now, Out& out) {
+    notice_pause(now);
     std::visit([&](const auto& in) { on(in, now, out); }, input);
     step(now, out);
 }
 
 void FenceCore::on_deadline(MonoTime now, Out& out) {
+    notice_pause(now);
     step(now, out);
 }
 
+bool FenceCore::watches_for_pauses() const {
+    return settings_.deadtime > Duration::zero() && !settings_.drop_pause &&
+           std::ranges::any_of(
+               jobs_, [](const auto& job) { return job.second.stage != Stage::kConfirmed; });
+}
+
+// G5: the peer may have come back while this host was paused. hb-resource withdraws its wish when
+// the peer is heard, and that takes up to a deadtime.
+void FenceCore::notice_pause(MonoTime now) {
+    if (watches_for_pauses() && now - ran_at_ > settings_.deadtime)
+        no_off_until_ = now + settings_.deadtime;
+    ran_at_ = now;
+}
+
 MonoTime FenceCore::next_deadline() const {
-    MonoTime t = kForever;
+    MonoTime t = watches_for_pauses() ? ran_at_ + settings_.deadtime / 4 : kForever;
     for (const auto& [node, job] : jobs_)
         if (job.stage == Stage::kPause) t = std::min(t, job.until);
     for (const Device& d : devices_)
@@ -305,8 +321,8 @@ void FenceCore::step(MonoTime now, Out& out) {
         if (job.stage == Stage::kPause && now >= job.until) begin_try(job, now, out);
         if ((job.stage != Stage::kOff && job.stage != Stage::kStatus) || job.call) continue;
         const std::size_t d = job.devices.front();
-        if (!is_free(d, out)) continue;
         const bool off = job.stage == Stage::kOff;
+        if ((off && now < no_off_until_) || !is_free(d, out)) continue;
         if (off)
             out.emplace_back(
                 event(Level::kInfo, "fencing", name_of(node),

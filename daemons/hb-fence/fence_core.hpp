@@ -33,6 +33,8 @@ struct FenceSettings {
     Duration first_pause = 5s;  // between two tries; doubles
     Duration longest_pause = 60s;
     Duration first_check = 2s;  // of devices, after our birth
+    Duration deadtime{};        // zero: pauses of this host go unnoticed
+    bool drop_pause = false;    // for the simulator only
 };
 
 // ---- inputs
@@ -130,6 +132,8 @@ class FenceCore {
     void on(const ipc::FenceRequest& in, MonoTime now, Out& out);
     void on(const CallDone& in, MonoTime now, Out& out);
     void confirm_by_human(const ipc::FenceRequest& in, MonoTime now, Out& out);
+    [[nodiscard]] bool watches_for_pauses() const;
+    void notice_pause(MonoTime now);
     void step(MonoTime now, Out& out);
     void begin_try(Job& job, MonoTime now, Out& out);
     void next_level(Job& job, MonoTime now, Out& out);
@@ -163,6 +167,8 @@ class FenceCore {
     std::deque<Past> past_;  // newest first
     std::string trouble_;
     std::uint64_t next_call_ = 1;
+    MonoTime ran_at_{};
+    MonoTime no_off_until_ = kNever;
 };
 
 }  // namespace hb::fence

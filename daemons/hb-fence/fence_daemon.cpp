@@ -11,6 +11,7 @@ namespace {
 FenceSettings core_settings(const ipc::Setup& setup, FenceSettings s) {
     s.self = setup.self;
     s.node_names = setup.settings.nodes;
+    s.deadtime = setup.settings.deadtime;
     s.fencing = setup.settings.fencing;
     for (config::FenceDevice& d : s.fencing.devices)
         d.parameters.clear();  // the core needs none

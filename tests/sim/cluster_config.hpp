@@ -129,6 +129,7 @@ struct ClusterConfig {
     resource::TestOnlyRulesDropped drop_resource;
     witness::TestOnlyRulesDropped drop_witness;
     WorldRulesDropped drop_world;
+    bool drop_fence_pause = false;
 
     [[nodiscard]] Timings timings() const { return {keepalive, warntime, deadtime, {}}; }
     // What a holder may count on at least, whatever was reloaded.

@@ -99,7 +99,9 @@ std::unique_ptr<Process> Node::make(Kind k, ipc::Setup given) {
                     const Duration d = cluster_.config().deadtime;
                     return std::make_unique<fence::FenceDaemon>(
                         host, setup, std::make_unique<FenceAgents>(*this),
-                        fence::FenceSettings{.first_pause = d / 2, .longest_pause = d * 4});
+                        fence::FenceSettings{.first_pause = d / 2,
+                                             .longest_pause = d * 4,
+                                             .drop_pause = cluster_.config().drop_fence_pause});
                 });
         case Kind::kHealth:
             return std::make_unique<Process>(

@@ -513,6 +513,13 @@ Profile fenced() {
     return p;
 }
 
+Profile paused_while_fencing() {
+    Profile p = fenced();
+    p.faults_low = p.faults_high = 0;
+    p.script = scripts::paused_while_fencing;
+    return p;
+}
+
 Profile fencing_in_trouble() {
     Profile p = base(2, 3,
                      {{F::kAllCables, 4},

@@ -48,6 +48,7 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile leaving_with_groups();
 [[nodiscard]] Profile fenced();
 [[nodiscard]] Profile fencing_in_trouble();
+[[nodiscard]] Profile paused_while_fencing();
 [[nodiscard]] Profile watchdogs_without_quorum();
 [[nodiscard]] Profile maintenance();
 [[nodiscard]] Profile maintenance_and_islands();

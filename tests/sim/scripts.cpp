@@ -91,6 +91,20 @@ void off_and_back_behind_a_cut(Cluster& cluster, Faults&) {
     wait(cluster, part(cluster, 200, 300));
 }
 
+void paused_while_fencing(Cluster& cluster, Faults&) {
+    settle(cluster);
+    cluster.disturbed();
+    cluster.fence().set_dead(true);
+    cluster.node(kA).power_off();
+    wait(cluster, part(cluster, 120, 200));
+    cluster.node(kB).freeze(Freeze::kMachine);
+    cluster.node(kA).boot();
+    wait(cluster, part(cluster, 270, 400));
+    cluster.node(kB).thaw();
+    wait(cluster, part(cluster, 200, 300));
+    cluster.fence().set_dead(false);
+}
+
 void there_and_back(Cluster& cluster, Faults&) {
     settle(cluster);
     Prng& prng = cluster.world().prng();

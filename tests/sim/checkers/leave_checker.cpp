@@ -80,7 +80,7 @@ void LeaveChecker::expect_successor(NodeId node, std::size_t group, WorldTime re
         if (g.gate_reason.find("asks for") != std::string::npos ||
             g.gate_reason.find("is held") != std::string::npos)
             return;
-        somebody = somebody || (!g.start_failed && !g.move_away);
+        somebody = somebody || (!g.start_failed && !g.move_away && g.no_data.empty());
     }
     if (!somebody) return;
     cluster_.violated("V6, T12 hand-over",

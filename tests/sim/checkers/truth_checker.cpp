@@ -138,6 +138,9 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
         words[m.node] = {r, &g->second, eligible};
         heard.push_back(r);
     }
+    // A node that has woken up can hear a newer record before its view has the sender.
+    for (const auto& [node, report] : author.seen().reports)
+        if (!view->contains(node)) heard.push_back(&report);
     for (auto& [node, word] : words)
         if (lacks_data(group, node, *word.report, heard)) word.eligible = false;
     const auto any = [&](auto test) {

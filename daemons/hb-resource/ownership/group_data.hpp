@@ -74,10 +74,11 @@ struct GroupGate {
 
 // The conditions that replicated data sets for a group. They are empty if it has no such data.
 struct GroupCopies {
-    std::string no_data = {};    // D2: why this node is not eligible
-    std::string waits = {};      // T9.6: why it may not start the group yet
-    std::string must_stop = {};  // D2, D11
-    NodeSet outdated = {};       // nodes that the newest known record does not name
+    std::string no_data = {};     // D2: why this node is not eligible
+    std::string waits = {};       // T9.6: why it may not start the group yet
+    std::string must_stop = {};   // D2, D11
+    NodeSet outdated = {};        // nodes that the newest known record does not name
+    bool holds_failback = false;  // the preferred node does not follow the owner's primary
 };
 
 // The group's maintenance, as the nodes know it (M1 to M5).

@@ -84,6 +84,7 @@ PlacementInput OwnerTable::placement_input(const Group& g, const View& members,
     PlacementInput in;
     in.preferred = g.settings.preferred;
     in.auto_failback = s.auto_failback() && failback_allowed_;
+    in.holds_failback = g.copies.holds_failback;
     in.row = g.row();
     in.maintenance = g.maintenance.on && !s.dropped.m1_no_start;
     in.holds_still = contact_.witness().holds_groups_still();

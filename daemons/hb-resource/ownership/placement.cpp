@@ -184,8 +184,9 @@ std::optional<Placement> better_than(const Candidate& owner, const PlacementInpu
         return p;
     }
     const Candidate* preferred = find(in, in.preferred);
-    if (in.auto_failback && preferred != nullptr && preferred->node != owner.node &&
-        can_get(*preferred) && (preferred->no_worse_reach || drop.t4_failback_no_worse) &&
+    if (in.auto_failback && !in.holds_failback && preferred != nullptr &&
+        preferred->node != owner.node && can_get(*preferred) &&
+        (preferred->no_worse_reach || drop.t4_failback_no_worse) &&
         !pin_holds(in.row->pinned, in.row->pinned_generation, in))
         return place(*preferred, CauseKind::kFailback);
     return std::nullopt;

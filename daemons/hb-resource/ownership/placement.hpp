@@ -66,9 +66,10 @@ struct PlacementInput {
     std::vector<Candidate> members;          // by rank
     std::optional<Row> row;                  // of this view; none: the first is to be chosen
     bool auto_failback = false;
-    bool maintenance = false;  // left alone (M1): the row only follows the group
-    bool holds_still = false;  // Q11: an owner that may keep the group loses it only by a wish
-    bool may_reissue = true;   // T5: the cause of an early release is gone here
+    bool holds_failback = false;  // D2
+    bool maintenance = false;     // left alone (M1): the row only follows the group
+    bool holds_still = false;     // Q11: an owner that may keep the group loses it only by a wish
+    bool may_reissue = true;      // T5: the cause of an early release is gone here
 };
 
 struct Placement {

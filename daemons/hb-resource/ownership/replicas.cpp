@@ -154,6 +154,22 @@ void Replicas::exclude_outdated(const config::DataSpec& spec, GroupCopies& copie
         if (!newest->record.names(node_id(r))) copies.outdated.insert(node_id(r));
 }
 
+// Only a copy that follows the present primary is known not to have diverged from it. A failback
+// that began earlier would stop the owner, and might then have to be undone.
+bool Replicas::is_followed(const config::DataSpec& spec, const Group& g, MonoTime now) const {
+    if (!g.row() || g.row()->owner == g.settings.preferred) return true;
+    const auto report_of = [&](NodeId node) {
+        if (const auto own = sets_.find(spec.name); node == known_.s.self)
+            return own == sets_.end() ? DataReport{}
+                                      : own->second.data.report(facts_of(own->second, now));
+        const DataReport* const said = last_report(node, spec.name);
+        return said == nullptr ? DataReport{} : *said;
+    };
+    const DataReport owner = report_of(g.row()->owner);
+    return owner.role == DataRole::kPrimary && !owner.token.empty() &&
+           report_of(g.settings.preferred).token == owner.token;
+}
+
 // D11: the witness gives its vote to the primary's node only when this one holds nothing.
 std::string Replicas::why_let_go(MonoTime now) const {
     if (!contact_.witness().counts() || !known_.view || known_.view->members.size() != 1 ||
@@ -184,6 +200,7 @@ void Replicas::judge(MonoTime now) {
         if (g == known_.groups.end()) continue;
         GroupCopies& copies = copies_[g->second];
         exclude_outdated(spec, copies);
+        if (!is_followed(spec, g->second, now)) copies.holds_failback = true;
         const auto set = sets_.find(spec.name);
         if (set == sets_.end()) {
             copies.no_data = "nodes= gives it no copy";

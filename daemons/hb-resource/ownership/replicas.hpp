@@ -53,6 +53,8 @@ class Replicas {
     [[nodiscard]] const DataReport* last_report(NodeId peer, const DataName& name) const;
     [[nodiscard]] DataFacts facts_of(const Set& set, MonoTime now) const;
     void exclude_outdated(const config::DataSpec& spec, GroupCopies& copies) const;
+    [[nodiscard]] bool is_followed(const config::DataSpec& spec, const Group& g,
+                                   MonoTime now) const;
     [[nodiscard]] std::string why_let_go(MonoTime now) const;
     void ask_for_steps(MonoTime now);
     void ask_for_fencing(const Set& set, const DataFacts& facts);

@@ -8,6 +8,7 @@ DIRECTORY has the package (build_package.py), RELEASES those of earlier releases
 line is "N passed, N failed"; exit code 77, with the reason, where this machine cannot do it.
 """
 import pathlib
+import re
 import shutil
 import sys
 import time
@@ -138,7 +139,8 @@ def installs_on_a_clean_host(root):
     check(not root.has('/etc/ha.d/ha.cf'), 'a configuration that nobody wrote')
     for package in ('resource-agents', 'curl'):
         check(package in root.field('Suggests'), f'{package} is not suggested')
-        check(package not in root.field('Depends') + root.field('Recommends'), f'apt would install {package}')
+        wanted = re.split(r'[\s,|]+', f"{root.field('Depends')} {root.field('Recommends')}")
+        check(package not in wanted, f'apt would install {package}')
 
 
 @offline

@@ -29,7 +29,9 @@ core_sources += files(
   'hb-resource/addresses/address_words.cpp', 'hb-resource/addresses/announce_schedule.cpp',
   'hb-resource/addresses/announce_rounds.cpp',
   'hb-resource/addresses/findif.cpp',
-  'hb-resource/data/admin_steps.cpp', 'hb-resource/data/data_set.cpp', 'hb-resource/data/local_copy.cpp', 'hb-resource/data/primary_side.cpp',
+  'hb-resource/data/admin_steps.cpp', 'hb-resource/data/data_log.cpp', 'hb-resource/data/data_operations.cpp',
+  'hb-resource/data/database_set.cpp', 'hb-resource/data/mirror_rules.cpp', 'hb-resource/data/mirror_set.cpp',
+  'hb-resource/data/local_copy.cpp', 'hb-resource/data/primary_side.cpp',
   'hb-resource/data/record_wishes.cpp', 'hb-resource/data/replica_side.cpp',
   'hb-resource/ownership/replicas.cpp',
   'hb-resource/groups/call_pacer.cpp', 'hb-resource/groups/copy_watch.cpp',
@@ -186,3 +188,4 @@ subdir('hb-message')
 subdir('hb-role')
 subdir('hb-witness')
 subdir('hb-postgresql')
+subdir('hb-drbd')

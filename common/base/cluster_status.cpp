@@ -458,12 +458,18 @@ std::vector<NodeId> nodes_named_by(const GroupSummary& g) {
 const CopySummary* DataSummary::primary() const {
     const auto found = std::ranges::find_if(copies, [this](const CopySummary& copy) {
         return copy.report && copy.report->role == DataRole::kPrimary &&
-               !copy.report->token.empty() && is_in_sync(copy);
+               !copy.report->token.empty() && (copy.report->mirror || is_in_sync(copy));
     });
     return found == copies.end() ? nullptr : &*found;
 }
 
 bool DataSummary::is_in_sync(const CopySummary& copy) const {
+    if (copy.report && copy.report->mirror) {
+        // A mirror knows better than the record, which follows it, and may not exist yet.
+        const DataReport& report = *copy.report;
+        if (report.state != CopyState::kGood) return false;
+        if (report.mirror->is_in_sync() || report.role == DataRole::kPrimary) return true;
+    }
     const DataMember* const named = record.find(copy.node);
     return named != nullptr && (!copy.report || copy.report->entry.copy == named->copy ||
                                 copy.report->state == CopyState::kUnknown);

@@ -82,7 +82,10 @@ const char* to_string(CopyState state) {
                            {kForeign, "foreign"},
                            {kDiverged, "diverged"},
                            {kAhead, "ahead"},
-                           {kRebuilding, "rebuilding"}});
+                           {kRebuilding, "rebuilding"},
+                           {kOutdated, "outdated"},
+                           {kDown, "down"},
+                           {kSplit, "split-brain"}});
 }
 
 const char* describe(CopyState state) {
@@ -94,7 +97,10 @@ const char* describe(CopyState state) {
                            {kForeign, "is another database"},
                            {kDiverged, "cannot follow the primary"},
                            {kAhead, "has writes that the primary has lost"},
-                           {kRebuilding, "is being rebuilt"}});
+                           {kRebuilding, "is being rebuilt"},
+                           {kOutdated, "is outdated"},
+                           {kDown, "is not up"},
+                           {kSplit, "is one side of a split brain"}});
 }
 
 }  // namespace hb

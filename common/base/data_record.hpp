@@ -1,4 +1,4 @@
-// The record of the in-sync set of replicated data (docs/protocol.md, D1 to D12), and each node's
+// The record of the in-sync set of replicated data (docs/protocol.md, D1 to D19), and each node's
 // report about its own copy.
 #pragma once
 
@@ -12,6 +12,7 @@
 
 #include "common/base/fields.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/mirror.hpp"
 #include "common/base/node_set.hpp"
 
 namespace hb {
@@ -76,28 +77,36 @@ using DataEntries = std::vector<DataEntry>;  // by name
 // Each drops one rule, for the simulator only. hb-resource asks for a step and hb-membership checks
 // it, so both get the same switches.
 struct DataRulesDropped {
-    bool d1_disk = false;       // a record is used and published before it is on disk
-    bool d2_member = false;     // any good copy may become primary
-    bool d2_good = false;       // a member without data is promoted
-    bool d2_wait = false;       // a new primary waits for no replica at first
-    bool d3_yield = false;      // a member writes the next record without the other's yield
-    bool d3_own = false;        // ... or although it has yielded itself
-    bool d3_tie = false;        // no node writes when both have yielded
-    bool d4_advance = false;    // no replica yields in advance
-    bool d4_leave = false;      // a primary that leaves does not yield
-    bool d5_vote = false;       // the word `without` counts as the other node's yield
-    bool d5_level = false;      // the word about the witness changes whatever the records are
-    bool d5_met = false;        // fencing counts also before the nodes have met
-    bool d5_once = false;       // the third node speaks for both members
-    bool d6_order = false;      // the primary stops waiting before the record is on disk
-    bool d7_wait = false;       // a replica is added without being waited for
-    bool d7_probe = false;      // ... or without a probe
-    bool d7_settled = false;    // the primary stops waiting while an add may still be written
-    bool d8_diverged = false;   // the simulated driver follows although it has diverged
-    bool d9_member = false;     // a member is rebuilt
-    bool d10_worst = false;     // a node without records assumes that it has not gone on alone
-    bool d11_cut = false;       // behind a cut the replica's node keeps its other groups
-    bool d12_preserve = false;  // a copy with a record that the forcing node lacked is rebuilt
+    bool d1_disk = false;        // a record is used and published before it is on disk
+    bool d2_member = false;      // any good copy may become primary
+    bool d2_good = false;        // a member without data is promoted
+    bool d2_wait = false;        // a new primary waits for no replica at first
+    bool d3_yield = false;       // a member writes the next record without the other's yield
+    bool d3_own = false;         // ... or although it has yielded itself
+    bool d3_tie = false;         // no node writes when both have yielded
+    bool d4_advance = false;     // no replica yields in advance
+    bool d4_leave = false;       // a primary that leaves does not yield
+    bool d5_vote = false;        // the word `without` counts as the other node's yield
+    bool d5_level = false;       // the word about the witness changes whatever the records are
+    bool d5_met = false;         // fencing counts also before the nodes have met
+    bool d5_once = false;        // the third node speaks for both members
+    bool d6_order = false;       // the primary stops waiting before the record is on disk
+    bool d7_wait = false;        // a replica is added without being waited for
+    bool d7_probe = false;       // ... or without a probe
+    bool d7_settled = false;     // the primary stops waiting while an add may still be written
+    bool d8_diverged = false;    // the simulated driver follows although it has diverged
+    bool d9_member = false;      // a member is rebuilt
+    bool d10_worst = false;      // a node without records assumes that it has not gone on alone
+    bool d11_cut = false;        // behind a cut the replica's node keeps its other groups
+    bool d12_preserve = false;   // a copy with a record that the forcing node lacked is rebuilt
+    bool d13_mark = false;       // the handler lets a primary go on before the record is on disk
+    bool d14_armed = false;      // a mirror's peer is added while the handler would still release
+    bool d15_read_back = false;  // the owner goes on before its peer has read back Outdated
+    bool d15_asked = false;      // a standby outdates itself whenever the link is down
+    bool d16_fit = false;        // an outdated mirror asks for the vote, and fences its peer
+    bool d16_booted = false;     // a mirror that has booted alone takes over
+    bool d17_answered = false;   // a standby ignores that its silent owner answers for the address
+    bool d18_abandon = false;    // a frozen primary that has to let go waits for its writes
 };
 
 // D3: may this node write the record after its present one? `of_other` is the entry that the other
@@ -118,8 +127,11 @@ enum class CopyState : std::uint8_t {
     kDiverged,    // it cannot follow the present primary
     kAhead,       // it has writes from the present primary that this one has lost
     kRebuilding,  // it is being rewound or rebuilt, or an admin has asked for that
+    kOutdated,    // a mirror that lacks writes of its peer, or may
+    kDown,        // a mirror that is not up
+    kSplit,       // a mirror that has been written, as its peer has, since the two parted
 };
-HB_VALUES(CopyState, kUnknown, kRebuilding)
+HB_VALUES(CopyState, kUnknown, kSplit)
 
 struct DataReport {
     DataEntry entry;  // as hb-resource knows it
@@ -138,13 +150,18 @@ struct DataReport {
     std::map<NodeId, std::uint64_t> lags;   // of this primary's replicas, in bytes, rounded
     std::optional<std::uint32_t> progress;  // of a rebuild, in per cent
     std::string problem;
+    // Only a mirror has these.
+    std::optional<MirrorState> mirror;
+    bool wants_alone = false;  // the owner asks the other member to outdate its copy (D15)
+    std::string weakness;      // a setting with which acknowledged writes can be lost
     HB_FIELDS(DataReport, HB_F(entry), HB_F(role, OrUnknown{}), HB_F(state, OrUnknown{}),
               HB_F(lineage, NameOrNone{limits::kDataWordBytes}),
               HB_F(token, NameOrNone{limits::kDataWordBytes}),
               HB_F(host, NameOrNone{limits::kDataWordBytes}), HB_F(is_down), HB_F(is_leaving),
               HB_F(wants_yield), HB_F(asks_yield), HB_F(is_blocked), HB_F(needs_admin),
               HB_F(lags, Most{limits::kNodes}, Given{}), HB_F(progress),
-              HB_F(problem, Sentence{limits::kDataProblemBytes}))
+              HB_F(problem, Sentence{limits::kDataProblemBytes}), HB_F(mirror), HB_F(wants_alone),
+              HB_F(weakness, Sentence{limits::kDataProblemBytes}))
 };
 [[nodiscard]] const DataReport* find_report(const std::vector<DataReport>& reports,
                                             const DataName& name);

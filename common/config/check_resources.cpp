@@ -69,7 +69,7 @@ std::optional<Thing> disk_of(const Resource& resource) {
 // Nothing: several groups may have it, or what they share is looked at elsewhere.
 std::optional<Thing> thing_of(const Resource& resource) {
     if (resource.type == "Filesystem") return disk_of(resource);
-    if (is_address_type(resource.type) || resource.type == kReplicatedType ||
+    if (is_address_type(resource.type) || is_replicated(resource) ||
         find_built_in(resource.type) != nullptr)
         return std::nullopt;
     // A unit and its script of /etc/init.d are one service.

@@ -21,6 +21,7 @@
 #include "common/config/check_messages.hpp"
 #include "common/config/command_words.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/drbd_words.hpp"
 #include "common/config/fence_types.hpp"
 #include "common/config/interpreter.hpp"
 #include "common/config/lexer.hpp"
@@ -75,27 +76,6 @@ void check_clients(const Settings& settings, Diagnostics& diagnostics) {
             diagnostics.error(line.position,
                               fmt::format("Client child command [{}] is not executable", program));
     }
-}
-
-// These lines are accepted, but a pair that relies on them is less safe than its admin believes.
-void check_drbd(const Settings& settings, Diagnostics& diagnostics) {
-    for (const RespawnLine& line : settings.respawn) {
-        const std::string program = line.command.substr(0, line.command.find_first_of(" \t"));
-        if (program.substr(program.rfind('/') + 1) != "dopd") continue;
-        diagnostics.warning(line.position,
-                            "dopd is not started, and ha-suite has no drbd-peer-outdater: if that "
-                            "is the fence-peer handler in drbd.conf, DRBD refuses every takeover "
-                            "from a dead node. Keep Heartbeat on such a pair, or give DRBD another "
-                            "handler");
-    }
-    for (const Group& group : settings.groups)
-        for (const Resource& resource : group.resources)
-            if (resource.type == "drbddisk")
-                diagnostics.warning(
-                    resource.position,
-                    "drbddisk is run as a plain script: ha-suite does not know which copy of DRBD "
-                    "is up to date, and may start the group on an old one. Look at 'drbdadm "
-                    "status' before a move, and set 'auto_failback off'");
 }
 
 // What an agent of ours finds odd about this host: at the resource's word.
@@ -201,10 +181,11 @@ void check_driver(const Resource& resource, const Settings& settings,
     if (!spec) return;  // the parser has said why
     const std::string path = driver_path(spec->driver, directories);
     if (!is_executable_file(path))
-        diagnostics.error(resource.position,
-                          fmt::format("the driver '{}' is not there: {} is no program; only '{}' "
-                                      "is built in",
-                                      spec->driver, path, kPostgresqlDriver));
+        diagnostics.error(
+            resource.position,
+            fmt::format("the driver '{}' is not there: {} is no program; only '{}' and '{}' "
+                        "are built in",
+                        spec->driver, path, kPostgresqlDriver, kDrbdDriver));
     const auto warn = [&](const std::string& text) {
         diagnostics.warning(resource.position, text);
     };
@@ -224,7 +205,7 @@ void check_agents(const Settings& settings, const AgentDirectories& directories,
                   Diagnostics& diagnostics) {
     for (const Group& group : settings.groups)
         for (const Resource& resource : group.resources) {
-            if (resource.type == kReplicatedType) {
+            if (is_replicated(resource)) {
                 check_driver(resource, settings, directories, diagnostics);
                 continue;
             }
@@ -357,7 +338,7 @@ void check_port(const Settings& settings, Diagnostics& diagnostics) {
 void check_system(const Settings& settings, const AgentDirectories& directories,
                   Diagnostics& diagnostics) {
     check_clients(settings, diagnostics);
-    check_drbd(settings, diagnostics);
+    check_drbd_words(settings, directories, diagnostics);
     check_access(settings, diagnostics);
     check_hooks(settings, directories.rc_d, diagnostics);
     check_health(settings, directories, diagnostics);

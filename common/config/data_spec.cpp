@@ -77,6 +77,20 @@ Result<void> check_postgresql_option(const std::string& key, const std::string& 
     return {};
 }
 
+Result<void> check_drbd_option(const std::string& key) {
+    if (key == "failover" || key == "patience") return {};
+    return failure("the options are failover and patience");
+}
+
+// The words of Heartbeat's days stand for Replicated::drbd::RESOURCE.
+std::vector<std::string> data_arguments(const Resource& resource) {
+    if (!resource.is_drbd) return resource.args;
+    std::vector<std::string> args = resource.args;
+    if (args.empty()) args.emplace_back(kAllOfDrbd);
+    args.emplace(args.begin(), kDrbdDriver);
+    return args;
+}
+
 // Debian calls a cluster VERSION/NAME.
 bool is_postgresql_instance(std::string_view instance) {
     const std::vector<std::string_view> parts = split(instance, '/');
@@ -102,7 +116,7 @@ std::string with_data_options(const Resource& resource) {
 }
 
 Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& settings) {
-    const std::vector<std::string>& args = resource.args;
+    const std::vector<std::string> args = data_arguments(resource);
     if (args.size() < 2 || !is_identifier(args[0]) || args[1].empty())
         return failure(
             "write Replicated::DRIVER::INSTANCE, such as Replicated::postgresql::15/main");
@@ -117,6 +131,13 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
         wrong.push_back(fmt::format(
             "'{}' is neither a cluster as pg_lsclusters names it (15/main) nor an absolute path",
             spec.instance));
+    if (spec.is_mirror() && (spec.instance.starts_with('-') || spec.instance.contains('/')))
+        wrong.push_back(
+            fmt::format("'{}' is no name of a resource of drbd.conf", printable(spec.instance)));
+    if (spec.is_mirror() && settings.nodes.size() > 2)
+        return failure("DRBD needs a cluster of two nodes");
+    // A pair of DRBD has always failed over without proof, so it goes on doing that.
+    spec.is_risky = spec.is_mirror();
     std::set<std::string> given;
     for (std::size_t i = 2; i < args.size(); ++i) {
         std::string_view rest = args[i];
@@ -126,6 +147,7 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
         if (!is_identifier(key) || value.empty()) read = failure("write OPTION=VALUE");
         if (read && !given.insert(key).second) read = failure("this option is given twice");
         if (read && is_postgresql) read = check_postgresql_option(key, value);
+        if (read && spec.is_mirror()) read = check_drbd_option(key);
         if (read) read = read_data_option(key, value, settings, spec);
         if (!read) wrong.push_back(fmt::format("'{}': {}", printable(args[i]), read.error().text));
     }
@@ -134,6 +156,12 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
     if (!wrong.empty()) return failure(fmt::to_string(fmt::join(wrong, "; ")));
     for (std::size_t r = 0; !given.contains("nodes") && r < settings.nodes.size(); ++r)
         spec.nodes.insert(node_id(r));
+    const auto has_proof = [&](NodeId node) {
+        return failover_of(spec, settings, node) != DataFailover::kRisky;
+    };
+    if (spec.is_mirror() && settings.nodes.size() == 2 && has_proof(node_id(0)) &&
+        has_proof(node_id(1)))
+        spec.is_risky = false;
     return spec;
 }
 
@@ -141,7 +169,7 @@ std::vector<DataSpec> data_specs(const Settings& settings) {
     std::vector<DataSpec> all;
     for (const Group& group : settings.groups)
         for (const Resource& resource : group.resources) {
-            if (resource.type != kReplicatedType) continue;
+            if (!is_replicated(resource)) continue;
             Result<DataSpec> spec = parse_data_spec(resource, settings);
             if (!spec) continue;
             spec->group = group.name;
@@ -149,6 +177,10 @@ std::vector<DataSpec> data_specs(const Settings& settings) {
             all.push_back(std::move(*spec));
         }
     return all;
+}
+
+bool needs_data_password(const Settings& settings) {
+    return !std::ranges::all_of(data_specs(settings), &DataSpec::is_mirror);
 }
 
 DataFailover failover_of(const DataSpec& spec, const Settings& settings, NodeId self) {
@@ -177,6 +209,13 @@ void check_data_failover(const DataSpec& spec, const Resource& resource, const S
             fmt::format("if the primary of {} dies, only an admin can promote its replica ('hactl "
                         "data force'); {} makes the failover automatic",
                         spec.name, better));
+    else if (spec.is_risky && spec.is_mirror())
+        diagnostics.warning(
+            resource.position,
+            fmt::format(
+                "{} fails over without proof that the other copy has every write: if all cables "
+                "between the nodes fail, there is a split brain; {} prevents that",
+                spec.name, better));
     else if (spec.is_risky)
         diagnostics.warning(
             resource.position,
@@ -196,7 +235,7 @@ DataName database_of(const DataSpec& spec) {
 void check_data_neighbours(const DataSpec& spec, const Resource& resource, const Group& group,
                            Diagnostics& diagnostics) {
     for (const Resource& other : group.resources) {
-        if (&other < &resource && is_address_type(other.type))
+        if (&other < &resource && is_address_type(other.type) && !spec.is_mirror())
             diagnostics.warning(other.position,
                                 fmt::format("clients reach {} before {} takes writes: put the "
                                             "address to the right of the data",
@@ -212,18 +251,25 @@ void check_data_neighbours(const DataSpec& spec, const Resource& resource, const
 
 void check_data_specs(const Settings& settings, Diagnostics& diagnostics) {
     std::map<DataName, Position> seen;
+    std::size_t mirrors = 0;
+    const DataName all_of_drbd = fmt::format("{}::{}", kDrbdDriver, kAllOfDrbd);
     for (const Group& group : settings.groups)
         for (const Resource& resource : group.resources) {
-            if (resource.type != kReplicatedType) continue;
+            if (!is_replicated(resource)) continue;
             const Result<DataSpec> spec = parse_data_spec(resource, settings);
             const Position& at = resource.position;
             if (!spec) {
-                diagnostics.error(at, fmt::format("Replicated: {}", spec.error().text));
+                diagnostics.error(at, fmt::format("{}: {}", resource.type, spec.error().text));
                 continue;
             }
             if (const auto [first, is_new] = seen.emplace(database_of(*spec), at); !is_new)
                 diagnostics.error(at, fmt::format("{} is replicated already, at {}", spec->name,
                                                   to_string(first->second)));
+            else if (spec->is_mirror() && ++mirrors > 1 && seen.contains(all_of_drbd))
+                diagnostics.error(
+                    at,
+                    "DRBD without the name of a resource means all of them, and another word names "
+                    "one too: name each resource, as in drbddisk::r0");
             else if (seen.size() > limits::kDataSets)
                 diagnostics.error_once(
                     at, fmt::format("at most {} resources can be Replicated", limits::kDataSets));

@@ -18,6 +18,7 @@ namespace hb::config {
 
 inline constexpr std::string_view kReplicatedType = "Replicated";
 inline constexpr std::string_view kPostgresqlDriver = "postgresql";
+inline constexpr std::string_view kDrbdDriver = "drbd";
 
 struct DataSpec {
     DataName name;
@@ -31,8 +32,16 @@ struct DataSpec {
     std::map<std::string, std::string> options;  // the driver's own
     GroupName group;                             // empty unless it comes from data_specs()
     CallTimes times;                             // the same
+    // The kernel replicates it, and the suite only decides who may go on alone.
+    [[nodiscard]] bool is_mirror() const { return driver == kDrbdDriver; }
     bool operator==(const DataSpec&) const = default;
 };
+
+[[nodiscard]] inline bool is_replicated(const Resource& resource) {
+    return resource.type == kReplicatedType || resource.is_drbd;
+}
+// The password comes from the signing key, which therefore has to be a secret.
+[[nodiscard]] bool needs_data_password(const Settings& settings);
 
 // The options are no part of Resource::word, so that a changed option leaves the resource and its
 // group the same. Both functions return the word of any other resource as it is.

@@ -74,14 +74,6 @@ bool is_masked(const std::string& path) {
            (::stat(path.c_str(), &status) == 0 && S_ISREG(status.st_mode) && status.st_size == 0);
 }
 
-std::optional<std::string> find_script(const std::string& type, const AgentDirectories& in) {
-    for (const std::string& directory : {in.resource_d, in.init_d}) {
-        std::string path = directory + "/" + type;
-        if (is_executable_file(path)) return path;
-    }
-    return std::nullopt;
-}
-
 // ---- OCF
 
 struct OcfName {
@@ -333,6 +325,14 @@ bool is_executable_file(const std::string& path) {
            (status.st_mode & 0111) != 0;
 }
 
+std::optional<std::string> find_script(const std::string& type, const AgentDirectories& in) {
+    for (const std::string& directory : {in.resource_d, in.init_d}) {
+        std::string path = directory + "/" + type;
+        if (is_executable_file(path)) return path;
+    }
+    return std::nullopt;
+}
+
 std::optional<UnitFile> find_unit(const std::string& type, const AgentDirectories& in) {
     const auto ends = [&](std::string_view ending) { return type.ends_with(ending); };
     const std::string name = std::ranges::any_of(kUnitEndings, ends) ? type : type + ".service";
@@ -367,10 +367,14 @@ AgentDirectories agent_directories(const std::string& config_dir) {
     for (const char* name : {"hb-postgresql", "../hb-postgresql/hb-postgresql"})
         if (const std::string beside = program_beside_this(name); is_executable_file(beside))
             result.hb_postgresql = beside;
+    for (const char* name : {"hb-drbd", "../hb-drbd/hb-drbd", "../../daemons/hb-drbd/hb-drbd"})
+        if (const std::string beside = program_beside_this(name); is_executable_file(beside))
+            result.hb_drbd = beside;
     return result;
 }
 
 std::string driver_path(const std::string& driver, const AgentDirectories& directories) {
+    if (driver == kDrbdDriver) return directories.hb_drbd;
     return driver == kPostgresqlDriver ? directories.hb_postgresql
                                        : directories.replication_d + "/" + driver;
 }

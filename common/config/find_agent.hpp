@@ -30,6 +30,7 @@ struct AgentDirectories {
     std::string rc_d = "/etc/ha.d/rc.d";  // hooks (rc_scripts.hpp)
     std::string replication_d = "/etc/ha.d/replication.d";
     std::string hb_postgresql = std::string(kLibexecDir) + "/hb-postgresql";
+    std::string hb_drbd = std::string(kLibexecDir) + "/hb-drbd";
     std::string ocf_root = "/usr/lib/ocf";
     std::string ocf_instances = "/etc/ha.d/conf/OCF";  // OCF::TYPE::INSTANCE
     std::string hb_agent = std::string(kLibexecDir) + "/hb-agent";
@@ -65,6 +66,10 @@ struct FoundAgent {
 // The error says what was looked for, where, or why what was found cannot be used.
 [[nodiscard]] Result<FoundAgent> find_agent(const Resource& resource,
                                             const AgentDirectories& directories);
+
+// The path of the script of that name in RESOURCE_D or INIT_D.
+[[nodiscard]] std::optional<std::string> find_script(const std::string& type,
+                                                     const AgentDirectories& in);
 
 // The program of a driver for replicated data (docs/drivers.md). It may not exist.
 [[nodiscard]] std::string driver_path(const std::string& driver,

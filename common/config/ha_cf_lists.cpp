@@ -8,6 +8,7 @@
 #include "common/base/limits.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/command_words.hpp"
+#include "common/config/drbd_words.hpp"
 #include "common/config/ha_cf_parser.hpp"
 #include "common/config/redaction.hpp"
 #include "common/config/values.hpp"
@@ -229,7 +230,7 @@ void HaCfParser::take_respawn(const Statement& s) {
                                          to_string(first->position)));
         return;
     }
-    if (line.is_heartbeat_client)
+    if (line.is_heartbeat_client && !is_dopd(line.command))
         diagnostics_.note(line.position,
                           fmt::format("'{}' speaks Heartbeat's own programming interface, which is "
                                       "not offered: accepted, not started",

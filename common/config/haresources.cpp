@@ -13,6 +13,7 @@
 #include "common/config/check_health.hpp"
 #include "common/config/check_resources.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/drbd_words.hpp"
 #include "common/config/encoding.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/look_alikes.hpp"
@@ -72,7 +73,7 @@ class HaresourcesParser {
   public:
     HaresourcesParser(Settings& settings, Diagnostics& diagnostics)
         : settings_(settings), diagnostics_(diagnostics) {}
-    void parse(std::string_view text, std::string_view file);
+    void parse(std::string_view text, std::string_view file, const AgentDirectories* agents);
 
   private:
     struct Place {
@@ -159,11 +160,13 @@ bool looks_like_ipv6(std::string_view word, std::string_view type) {
            (type.size() == 4 && type.find_first_of("0123456789") != std::string_view::npos);
 }
 
-void HaresourcesParser::parse(std::string_view text, std::string_view file) {
+void HaresourcesParser::parse(std::string_view text, std::string_view file,
+                              const AgentDirectories* agents) {
     const std::vector<Line> lines = split_lines(text, file, Comments::kAnywhere, diagnostics_);
     for (const LogicalLine& line : logical_lines(lines, diagnostics_))
         if (!is_cut_off(line)) take_group(line.words);
     name_look_alikes(lines, Comments::kAnywhere, diagnostics_);
+    if (agents != nullptr) choose_built_in_drbd(settings_, *agents);
     check_labels();
     leave_out_own_pings();
     if (settings_.groups.empty() && !diagnostics_.has_errors())
@@ -474,9 +477,9 @@ void HaresourcesParser::take_group(std::vector<Word> words) {
 }  // namespace
 
 void parse_haresources(std::string_view text, Settings& settings, Diagnostics& diagnostics,
-                       std::string_view file) {
+                       std::string_view file, const AgentDirectories* agents) {
     const std::optional<std::string> decoded = decode(text, file, Comments::kAnywhere, diagnostics);
-    HaresourcesParser(settings, diagnostics).parse(decoded ? *decoded : text, file);
+    HaresourcesParser(settings, diagnostics).parse(decoded ? *decoded : text, file, agents);
 }
 
 }  // namespace hb::config

@@ -16,6 +16,7 @@
 #include "common/config/data_spec.hpp"
 #include "common/config/encoding.hpp"
 #include "common/config/fence_types.hpp"
+#include "common/config/find_agent.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/public_keys.hpp"
 #include "common/config/secrets.hpp"
@@ -219,7 +220,7 @@ void warn_of_passwords(const Settings& settings, const std::string& path,
 // The password of replication comes from the signing key, and opens the whole database.
 void check_key_of_data(const Loaded& loaded, Diagnostics& diagnostics) {
     const auto key = loaded.keys.keys.find(loaded.keys.sign_with);
-    if (key == loaded.keys.keys.end() || data_specs(loaded.settings).empty()) return;
+    if (key == loaded.keys.keys.end() || !needs_data_password(loaded.settings)) return;
     if (const std::string_view why = why_public(key->second); !why.empty())
         diagnostics.error({"authkeys", 0, 0},
                           fmt::format("key {} {}, so strangers could read replicated data: {}",
@@ -246,7 +247,7 @@ bool LoadedKeys::ok() const {
     return no_errors(diagnostics);
 }
 
-Loaded load_directory(const std::string& dir, std::string_view own_node) {
+Loaded load_directory(const std::string& dir, std::string_view own_node, const std::string& home) {
     Loaded result;
     result.own_node = own_node.empty() ? find_own_node(dir) : to_lower(own_node);
     Diagnostics diagnostics;
@@ -269,7 +270,8 @@ Loaded load_directory(const std::string& dir, std::string_view own_node) {
     }
     if (const Result<std::string> text = read_file(dir + "/haresources")) {
         result.texts.put({.name = "haresources", .text = *text});
-        parse_haresources(*text, result.settings, diagnostics);
+        const AgentDirectories agents = agent_directories(home.empty() ? dir : home);
+        parse_haresources(*text, result.settings, diagnostics, "haresources", &agents);
     } else {
         diagnostics.error({"haresources", 0, 0}, text.error().text);
     }

@@ -26,8 +26,10 @@ struct Loaded {
 
 void wipe(Loaded& loaded);  // its keys, and the texts that have them
 
-// `own_node` empty: the first line of `dir`/nodeinfo, or what uname(2) says.
-[[nodiscard]] Loaded load_directory(const std::string& dir, std::string_view own_node = {});
+// `own_node` empty: the first line of `dir`/nodeinfo, or what uname(2) says. `home` is the
+// directory with resource.d, if `dir` has only files that are to be installed there.
+[[nodiscard]] Loaded load_directory(const std::string& dir, std::string_view own_node = {},
+                                    const std::string& home = {});
 
 // authkeys alone, for a reread on SIGHUP.
 struct LoadedKeys {

@@ -19,6 +19,8 @@
 
 namespace hb::config {
 
+struct AgentDirectories;
+
 // Where values were written that Settings keeps without a position.
 struct Places {
     std::string file;                            // as people know it: "ha.cf"
@@ -52,9 +54,10 @@ struct Parsed {
 [[nodiscard]] bool uses_udpport(const Medium& medium);
 
 // haresources: appends to settings.groups. With no nodes in `settings` (ha.cf could not be read)
-// node names are not looked up.
+// node names are not looked up. Without `agents`, drbddisk is taken for a script.
 void parse_haresources(std::string_view text, Settings& settings, Diagnostics& diagnostics,
-                       std::string_view file = "haresources");
+                       std::string_view file = "haresources",
+                       const AgentDirectories* agents = nullptr);
 
 // The file of a `stonith` line: one device a line; appends to settings.fencing. With no nodes in
 // `settings` nothing is looked up. No diagnostic ever quotes a parameter's value.

@@ -213,9 +213,25 @@ class Planner {
         }
     }
 
+    [[nodiscard]] bool has_changed_its_agent(const Resource& fresh) const {
+        return std::ranges::any_of(running_.settings.groups, [&](const Group& group) {
+            const auto old = std::ranges::find(group.resources, fresh.word, &Resource::word);
+            return old != group.resources.end() && old->is_drbd != fresh.is_drbd;
+        });
+    }
+
     // The old group would demote the copy that the new one has just promoted, and with other
     // options a driver might not find the server that it has started.
     void data() {
+        for (const Group& group : fresh_.settings.groups)
+            for (const Resource& resource : group.resources)
+                if (has_changed_its_agent(resource))
+                    found_.push_back(
+                        {.at = "haresources",
+                         .what = resource.word,
+                         .before = resource.is_drbd ? "a script" : "built in",
+                         .after = resource.is_drbd ? "built in" : "a script",
+                         .refused = "a resource keeps its agent while the suite runs"});
         const std::vector<DataSpec> before = data_specs(running_.settings);
         for (const DataSpec& spec : data_specs(fresh_.settings)) {
             const auto old = std::ranges::find(before, spec.name, &DataSpec::name);

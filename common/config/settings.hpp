@@ -91,9 +91,10 @@ struct Resource {
     std::vector<std::string> args;
     std::string word;  // as written, but without the options of replicated data
     Position position;
+    bool is_drbd = false;  // drbddisk or datadisk, and the built-in driver runs it
     HB_FIELDS(Resource, HB_F(type, Bytes{kWordBytes}),
               HB_F(args, Most{kFileLines}, Bytes{kWordBytes}), HB_F(word, Bytes{kWordBytes}),
-              HB_F(position))
+              HB_F(position), HB_F(is_drbd))
 };
 
 // One logical line of haresources.

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 #include <utility>
 
 #include "common/base/words.hpp"
@@ -18,7 +19,7 @@ class DataSearch {
     void run() {
         const CopySummary* const primary = data_.primary();
         if (primary != nullptr && primary->report->is_blocked) writes_wait(*primary);
-        if (data_.record.set.size() == 1) has_one_copy();
+        if (data_.record.set.size() == 1 || has_lone_mirror()) has_one_copy();
         for (const CopySummary& copy : data_.copies)
             if (copy.report) look_at(copy, *copy.report);
         if (data_.copies.size() > 1) look_at_failover(primary);
@@ -50,8 +51,17 @@ class DataSearch {
         allow(text);
     }
 
+    // No copy leaves the in-sync set while there is no record, or while the primary's disk has
+    // failed.
+    [[nodiscard]] bool has_lone_mirror() const {
+        const CopySummary* const primary = data_.primary();
+        const auto mirror = primary == nullptr ? std::nullopt : primary->report->mirror;
+        return mirror && mirror->peer_disk != DiskState::kUpToDate && !mirror->is_frozen;
+    }
+
     void has_one_copy() {
-        const NodeId member = data_.record.set.front().node;
+        const NodeId member =
+            data_.record.set.size() == 1 ? data_.record.set.front().node : data_.primary()->node;
         std::string text = fmt::format("{} has only one copy, on {}", shown_, name(member));
         for (const CopySummary& copy : data_.copies)
             if (copy.node != member)
@@ -65,8 +75,46 @@ class DataSearch {
                            "shows how far it is");
     }
 
+    void split_brain(const CopySummary& copy) {
+        const std::string text =
+            fmt::format("{} has a split brain: both copies were written since they parted", shown_);
+        if (std::ranges::find(out_, text, &Problem::text) != out_.end()) return;
+        const std::string& node = name(copy.node);
+        warn("data-split-brain", text,
+             data_.primary() == nullptr
+                 ? fmt::format("on the node whose data is to stay: hactl data force {0}; then on "
+                               "the other one: hactl data rebuild {0}",
+                               shown_)
+                 : fmt::format("to discard the writes of {0}, there: hactl data rebuild {1}; "
+                               "drbd.md says how to keep them",
+                               node, shown_));
+    }
+
+    void look_at_mirror(const std::string& node, CopyState state, const MirrorState& mirror) {
+        const auto is_split = [](const CopySummary& copy) {
+            return copy.report && copy.report->state == CopyState::kSplit;
+        };
+        if (state == CopyState::kUnknown || std::ranges::any_of(data_.copies, is_split)) return;
+        const char* what = nullptr;
+        const char* command = "connect";
+        if (mirror.link == MirrorLink::kStandAlone)
+            what = "DRBD is StandAlone, and does not try to connect";
+        if (mirror.disk == DiskState::kDiskless)
+            std::tie(what, command) = std::pair("DRBD has lost its disk", "attach");
+        if (mirror.disk == DiskState::kDown)
+            std::tie(what, command) = std::pair("DRBD is not up", "up");
+        if (what == nullptr) return;
+        warn("data-trouble", fmt::format("{} on {}: {}", shown_, node, what),
+             fmt::format("the kernel's log there says why; after the repair: drbdadm {} {}",
+                         command, data_.name.substr(data_.name.rfind(':') + 1)));
+        allow(fmt::format("DRBD on {} is changing its state", node));
+    }
+
     void look_at(const CopySummary& copy, const DataReport& report) {
         const std::string& node = name(copy.node);
+        if (report.state == CopyState::kSplit) return split_brain(copy);
+        if (report.mirror && report.problem.empty())
+            look_at_mirror(node, report.state, *report.mirror);
         if (report.needs_admin)
             return warn("data-needs-admin",
                         fmt::format("the copy of {} on {} {}, and is not replaced unasked", shown_,
@@ -132,7 +180,25 @@ bool may_be_overtaken(const DataSummary& data, const CopySummary& copy) {
 
 std::string lag_text(const DataSummary& data, const CopySummary& copy) {
     const std::uint64_t lag = data.lag_of(copy).value_or(0);
-    return lag == 0 ? "" : fmt::format(", {} MiB or more behind", lag >> 20);
+    if (lag == 0) return {};
+    return lag >> 20 == 0 ? fmt::format(", {} KiB or more behind", lag >> 10)
+                          : fmt::format(", {} MiB or more behind", lag >> 20);
+}
+
+std::string mirror_text(const DataSummary& data, const CopySummary& copy, const DataReport& report,
+                        const MirrorState& mirror) {
+    if (mirror.disk <= DiskState::kDown) return fmt::format("its copy {}", describe(report.state));
+    std::string text =
+        fmt::format("{}, {}, {}", report.role == DataRole::kPrimary ? "primary" : "secondary",
+                    to_string(mirror.disk), to_string(mirror.link));
+    if (mirror.is_frozen) return text + ", writes are frozen";
+    if (report.state == CopyState::kSplit) return text + ", split brain";
+    if (report.progress) return text + fmt::format(", resync at {} %", *report.progress);
+    if (mirror.is_in_sync()) return text + ", in sync";
+    if (report.role == DataRole::kPrimary) return text;
+    if (!data.is_in_sync(copy)) return text + lag_text(data, copy) + ", cannot take over";
+    return may_be_overtaken(data, copy) ? text + ", may lack writes of the node that is not heard"
+                                        : text;
 }
 
 }  // namespace
@@ -150,6 +216,7 @@ std::string copy_text(const DataSummary& data, const CopySummary& copy) {
     const bool is_in_sync = data.is_in_sync(copy);
     if (!copy.report) return is_in_sync ? "not heard, in sync when last heard" : "not heard";
     const DataReport& report = *copy.report;
+    if (report.mirror) return mirror_text(data, copy, report, *report.mirror);
     if (report.state == CopyState::kRebuilding)
         return report.progress ? fmt::format("being rebuilt, {} %", *report.progress)
                                : "being rebuilt";
@@ -165,6 +232,20 @@ std::string copy_text(const DataSummary& data, const CopySummary& copy) {
                        : catches_up ? "catching up"
                                     : "not in sync",
                        lag_text(data, copy));
+}
+
+std::vector<std::string> not_covered(const DataSummary& data) {
+    std::vector<std::string> all;
+    for (const CopySummary& copy : data.copies) {
+        if (!copy.report || !copy.report->mirror) continue;
+        if (all.empty() && data.failover == DataFailover::kRisky)
+            all.emplace_back(
+                "without witness or fencing, a failure of all cables makes a split brain");
+        if (copy.report->weakness.empty()) continue;
+        all.push_back(copy.report->weakness);
+        break;
+    }
+    return all;
 }
 
 const char* describe(DataFailover failover) {

@@ -20,7 +20,8 @@ HostSettings::HostSettings(Suite& suite, LogControl& logs, OnTaken on_taken)
 SettingsHost::Fresh HostSettings::read_fresh(const std::string& directory, bool dry_run) {
     const Options& options = suite_.prepared.options;
     fresh_ = directory.empty() ? config::load_directory(options.config_dir, options.node)
-                               : config::load_directory(directory, suite_.prepared.loaded.own_node);
+                               : config::load_directory(directory, suite_.prepared.loaded.own_node,
+                                                        options.config_dir);
     Fresh result{.outcome = check_fresh(!dry_run), .supervised = {}};
     if (result.outcome.ok) {
         fresh_clients_ = clients_of(options, fresh_, suite_.prepared.accounts, suite_.log);

@@ -81,7 +81,7 @@ ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
         setup.data = data.memory();
         setup.digests = config::digests(loaded.settings);
     }
-    if (program == Program::kResource && !config::data_specs(loaded.settings).empty())
+    if (program == Program::kResource && config::needs_data_password(loaded.settings))
         setup.data_password = wire::data_password(loaded.keys);
     if (program == Program::kHealth) setup.checks = checks;
     if (program != Program::kComm) return setup;

@@ -22,6 +22,7 @@ endforeach
 readers = []
 foreach folder, names : {
   'common': ['status/incident', 'runtime/interface_names'],
+  'daemons/hb-drbd': ['events', 'options'],
   'daemons/hb-health': ['answers', 'dns_verdict'],
   'daemons/hb-postgresql': ['config_text', 'history', 'server_files'],
   'daemons/hb-web': ['content_policy', 'http_reply', 'incidents', 'page'],
@@ -35,7 +36,7 @@ foreach folder, names : {
     readers += files('../..' / folder / name + '.cpp')
   endforeach
 endforeach
-readers_dep = [tool_dep, health_dep, postgresql_dep]
+readers_dep = [tool_dep, drbd_dep, health_dep, postgresql_dep]
 if get_option('fuzz')
   readers_dep = declare_dependency(dependencies: [common_dep, cares_dep],
     link_with: static_library('hb_readers', readers, dependencies: [common_dep, cares_dep, fuzzed_dep]))

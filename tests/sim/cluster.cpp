@@ -31,8 +31,13 @@ Cluster::Cluster(World& world, ClusterConfig config)
                               prng.between(std::int64_t{-4900}, std::int64_t{4900}));
         nodes_.push_back(std::make_unique<Node>(*this, node_id(r), clock));
     }
-    for (std::size_t g = 0; g < config_.groups.size(); g++)
-        if (config_.groups[g].data) data_.emplace_back(*this, g);
+    for (std::size_t g = 0; g < config_.groups.size(); g++) {
+        if (!config_.groups[g].data) continue;
+        if (config_.has_mirrors)
+            stores_.push_back(&mirrors_.emplace_back(*this, g));
+        else
+            stores_.push_back(&data_.emplace_back(*this, g));
+    }
     if (config_.witness) witness_ = std::make_unique<SimWitness>(*this);
     if (witness_) witness_->boot();
     service_.set_far_from(static_cast<std::uint32_t>(config_.near_hosts()));
@@ -69,10 +74,10 @@ void Cluster::repair(bool keep_start_failures) {
     network_.heal_all();
     if (witness_) witness_->repair();
     mend_ping_hosts();
-    for (SimData& data : data_) {
-        data.cut(false);
-        data.slow_down(false);
-        data.let_calls_fail(std::nullopt);
+    for (SimStore* const store : stores_) {
+        store->cut(false);
+        store->slow_down(false);
+        store->let_calls_fail(std::nullopt);
     }
     for (const auto& n : nodes_) {
         set_service_cable(n->id(), true, true);

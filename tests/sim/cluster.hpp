@@ -13,6 +13,7 @@
 #include "tests/sim/node.hpp"
 #include "tests/sim/service_net.hpp"
 #include "tests/sim/sim_data.hpp"
+#include "tests/sim/sim_mirror.hpp"
 #include "tests/sim/sim_network.hpp"
 #include "tests/sim/sim_witness.hpp"
 #include "tests/sim/world.hpp"
@@ -42,6 +43,8 @@ class Cluster {
     [[nodiscard]] FenceDevice& fence() { return fence_; }
     [[nodiscard]] SimWitness* witness() { return witness_.get(); }  // null: none
     [[nodiscard]] std::deque<SimData>& data() { return data_; }
+    [[nodiscard]] std::deque<SimMirror>& mirrors() { return mirrors_; }
+    [[nodiscard]] const std::vector<SimStore*>& stores() const { return stores_; }  // both kinds
 
     // All nodes at once.
     void boot_all();
@@ -86,6 +89,8 @@ class Cluster {
     std::unique_ptr<SimWitness> witness_;
     std::vector<std::unique_ptr<Node>> nodes_;
     std::deque<SimData> data_;
+    std::deque<SimMirror> mirrors_;
+    std::vector<SimStore*> stores_;
     std::vector<std::unique_ptr<Checker>> checkers_;
     std::optional<Violation> violation_;
     std::uint64_t next_request_ = 1;

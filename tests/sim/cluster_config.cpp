@@ -26,8 +26,8 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
         if (g.data) {
             config::Resource data{
                 .type = std::string(config::kReplicatedType),
-                .args = {"sim", g.name, "patience=" + to_string(c.data_patience())},
-                .word = "Replicated::sim::" + g.name};
+                .args = {c.data_driver(), g.name, "patience=" + to_string(c.data_patience())},
+                .word = "Replicated::" + c.data_name(c.group_index(g.name))};
             data.args.insert(data.args.end(), g.data->begin(), g.data->end());
             group.resources.push_back(std::move(data));
         }

@@ -107,6 +107,7 @@ struct ClusterConfig {
     bool always_one_owner = false;
     bool health = false;       // every node checks the services of all groups
     bool owner_check = false;  // with `health`: the owner asks the first service of the first group
+    bool has_mirrors = false;  // all replicated data is DRBD
     bool data_has_own_link = false;   // replication goes on while the heartbeats are cut
     bool forces_behind_cuts = false;  // an admin or `failover=risky` overrules a living primary
     bool fencing = false;
@@ -139,6 +140,10 @@ struct ClusterConfig {
     }
     [[nodiscard]] bool has_data() const {
         return std::ranges::any_of(groups, [](const GroupSpec& g) { return g.data.has_value(); });
+    }
+    [[nodiscard]] const char* data_driver() const { return has_mirrors ? "drbd" : "sim"; }
+    [[nodiscard]] DataName data_name(std::size_t group) const {
+        return data_driver() + ("::" + groups.at(group).name);
     }
     [[nodiscard]] Duration data_patience() const { return std::max<Duration>(deadtime * 3, 500ms); }
     [[nodiscard]] bool pings_answer() const { return ping_nodes && !mute_pings; }

@@ -432,7 +432,7 @@ void Faults::end(bool keep_start_failures) {
             holds = holds || n.kernel().holds(g);
         const bool drawn = prng.chance(200);
         const bool stays_down =
-            drawn && !holds && cluster_.data().empty() && (somebody || r + 1 < cluster_.size());
+            drawn && !holds && cluster_.stores().empty() && (somebody || r + 1 < cluster_.size());
         if (!n.powered()) {
             if (!stays_down) n.boot();
         } else if (n.suite_wanted() && !n.master_alive() && !n.anything_runs()) {
@@ -443,7 +443,7 @@ void Faults::end(bool keep_start_failures) {
         }
         somebody = somebody || n.suite_wanted();
     }
-    if (!cluster_.data().empty()) decide_for_data();
+    if (!cluster_.stores().empty()) decide_for_data();
     end_maintenance();
     for (const Duration later : {cluster_.config().deadtime * 3, cluster_.config().deadtime * 12})
         cluster_.world().after(later, [this] { end_maintenance(); });

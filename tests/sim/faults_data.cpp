@@ -39,13 +39,18 @@ void force_best_copy(Cluster& cluster, SimData& data) {
 
 void Faults::data(FaultKind kind) {
     World& world = cluster_.world();
-    SimData& data = cluster_.data().at(world.prng().index(cluster_.data().size()));
+    const std::size_t index = world.prng().index(cluster_.stores().size());
+    SimStore& data = *cluster_.stores().at(index);
+    SimData* const database = cluster_.data().empty() ? nullptr : &cluster_.data().at(index);
     Node& node = cluster_.node(any_node());
     const Duration lasts = a_while();
     cluster_.disturbed();
-    if (kind == FaultKind::kDataCrash) {
+    if (kind == FaultKind::kDataCrash && database == nullptr) {
+        world.say("world", "the connection of {} BREAKS", data.name());
+        cluster_.mirrors().at(index).break_connection();
+    } else if (kind == FaultKind::kDataCrash) {
         world.say(node.name(), "the database {} CRASHES", data.name());
-        data.crash(node.id());
+        database->crash(node.id());
     } else if (kind == FaultKind::kDataCut) {
         world.say("world", "the replication of {} is CUT", data.name());
         data.cut(true);
@@ -58,9 +63,10 @@ void Faults::data(FaultKind kind) {
         world.say(node.name(), "the driver of {} WILL FAIL", data.name());
         data.let_calls_fail(node.id());
         undo(lasts, [&data] { data.let_calls_fail(std::nullopt); });
-    } else if (kind == FaultKind::kDataLost && !data.has_lost_a_copy()) {
+    } else if (kind == FaultKind::kDataLost && database != nullptr &&
+               !database->has_lost_a_copy()) {
         world.say(node.name(), "its copy of {} is LOST", data.name());
-        data.lose(node.id());
+        database->lose(node.id());
     } else if (kind == FaultKind::kDataRebuild) {
         cluster_.wish(node.id(), ipc::RequestKind::kDataRebuild, ipc::Scope::kGroup,
                       cluster_.config().groups[data.group()].name);

@@ -132,8 +132,8 @@ void KernelAgents::call_driver(const resource::DriverCall& call, const std::stri
     const std::int32_t group = kFirstDriverGroup + static_cast<std::int32_t>(call.id);
     if (!acts()) return;
     node_.tell_master(Kind::kResource, ipc::CallStarted{.group = group});
-    std::deque<SimData>& all = node_.cluster().data();
-    std::ranges::find(all, call.spec.name, &SimData::name)
+    const std::vector<SimStore*>& all = node_.cluster().stores();
+    (*std::ranges::find(all, call.spec.name, &SimStore::name))
         ->call(node_.id(), call,
                [this, group, &node = node_,
                 life = node_.life(Kind::kResource)](const resource::DriverDone& done) {
@@ -149,8 +149,8 @@ void KernelAgents::call_driver(const resource::DriverCall& call, const std::stri
 
 void KernelAgents::end_driver_call(std::uint64_t id) {
     if (!acts()) return;
-    for (SimData& data : node_.cluster().data())
-        data.end_call(node_.id(), id);
+    for (SimStore* const store : node_.cluster().stores())
+        store->end_call(node_.id(), id);
 }
 
 // ---- places

@@ -52,6 +52,8 @@ constexpr std::pair<const char*, Profile (*)()> kProfiles[] = {
     {"data-witness", profiles::data_with_witness},
     {"data-fencing", profiles::data_with_fencing},
     {"data-three", profiles::data_of_three},
+    {"drbd", profiles::drbd},
+    {"drbd-primary-dies", profiles::drbd_primary_dies},
     {"data-primary-dies", profiles::data_primary_dies}};
 
 const Cell& cell_for(const Arguments& args, std::uint64_t seed) {

@@ -1,19 +1,20 @@
 # The simulator: the same cores as the daemons, whole clusters in one process.
 sim_lib = static_library(
   'hb_sim',
-  'checkers/data_checker.cpp', 'faults_data.cpp', 'profiles_data.cpp', 'sim_data.cpp',
+  'checkers/data_checker.cpp', 'faults_data.cpp', 'profiles_data.cpp', 'sim_data.cpp', 'sim_mirror.cpp',
+  'sim_store.cpp',
   'checkers/failure_checker.cpp', 'checkers/files_checker.cpp', 'checkers/leave_checker.cpp', 'checkers/maintenance_checker.cpp', 'checkers/order_checker.cpp', 'checkers/owner_checker.cpp', 'checkers/promise.cpp', 'checkers/reach_checker.cpp', 'checkers/rest_checker.cpp',
   'checkers/start_checker.cpp', 'checkers/transition_checker.cpp', 'checkers/truth_checker.cpp', 'checkers/view_checker.cpp', 'checkers/verdict_trial.cpp',
   'cluster.cpp', 'cluster_config.cpp', 'comm_process.cpp', 'faults.cpp', 'faults_cables.cpp', 'fence_agents.cpp', 'fence_device.cpp', 'health_checks.cpp', 'kernel_agents.cpp', 'master_files.cpp', 'master_process.cpp', 'matrix.cpp', 'membership_process.cpp',
   'node.cpp', 'node_suite.cpp', 'old_heartbeat.cpp', 'process.cpp', 'profiles.cpp', 'resource_process.cpp', 'rules.cpp', 'scenario.cpp', 'scripts.cpp', 'scripts_witness.cpp',
   'service_net.cpp', 'sim_kernel.cpp', 'sim_network.cpp', 'sim_witness.cpp', 'world.cpp',
   include_directories: root_inc,
-  dependencies: health_dep,
+  dependencies: [health_dep, drbd_dep],
   override_options: core_options,
 )
 sim_dep = declare_dependency(
   link_with: sim_lib, include_directories: root_inc,
-  dependencies: health_dep,
+  dependencies: [health_dep, drbd_dep],
 )
 
 ha_sim = executable(
@@ -51,5 +52,6 @@ test('sim_five_nodes', ha_sim, args: ['--jobs', '1', '--seeds', '1..60', '--node
 test('sim_reloads', ha_sim, args: ['--jobs', '1', '--profile', 'reloads', '--seeds', many['seeds']], suite: 'sim', timeout: 120)
 # Replicated data, with a witness, with fencing, with three nodes, and with none of these.
 test('sim_data', ha_sim, args: ['--jobs', '1', '--profile', 'data', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
+test('sim_drbd', ha_sim, args: ['--jobs', '1', '--profile', 'drbd', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
 # These seeds take longer than others; they reach the code for large clusters.
 test('sim_many_groups', ha_sim, args: ['--jobs', '1', '--profile', 'many-groups', '--seeds', get_option('fuzz') ? '1..5' : '1..30'], suite: 'sim', timeout: 120)

@@ -67,9 +67,9 @@ void Node::power_off() {
     for (Kind k : kAllKinds)
         die(k, false);
     kernel_.power_off();
-    for (SimData& data : cluster_.data()) {
-        data.kill_calls(id_);
-        data.crash(id_);
+    for (SimStore* const store : cluster_.stores()) {
+        store->kill_calls(id_);
+        store->power_off(id_);
     }
     on_host_ = {};
     cluster_.tell([&](Checker& c) { c.powered(id_, false); });

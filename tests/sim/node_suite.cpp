@@ -66,8 +66,8 @@ void Node::begin_suite() {
 
 void Node::kill_calls() {
     kernel_.kill_calls();
-    for (SimData& data : cluster_.data())
-        data.kill_calls(id_);
+    for (SimStore* const store : cluster_.stores())
+        store->kill_calls(id_);
 }
 
 void Node::end_master() {
@@ -226,11 +226,11 @@ void Node::systemd_after(Duration delay) {
         if (anything_runs()) machine_.killed_at = world_.now();
         die_all();
         world_.say(name_, "systemd cleans up");
-        for (SimData& data : cluster_.data()) {
-            data.kill_calls(id_);
-            if (data.copy(id_).role == DataRole::kPrimary &&
-                !in_maintenance(cluster_.config().groups[data.group()].name))
-                data.crash(id_);
+        for (SimStore* const store : cluster_.stores()) {
+            store->kill_calls(id_);
+            if (store->is_primary(id_) &&
+                !in_maintenance(cluster_.config().groups[store->group()].name))
+                store->clean_up(id_);
         }
         kernel_.clean_up([this, master] {
             if (master == suite_.master) start_suite();

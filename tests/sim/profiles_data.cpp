@@ -101,18 +101,18 @@ bool wait_until(Cluster& cluster, Condition holds) {
 bool come_in_sync(Cluster& cluster) {
     const auto is_ready = [&] {
         const DataEntry* const entry =
-            find_entry(cluster.node(kPrimaryNode).disk().data, cluster.data().front().name());
+            find_entry(cluster.node(kPrimaryNode).disk().data, cluster.stores().front()->name());
         return entry != nullptr && entry->record.beside(kPrimaryNode) != nullptr &&
                !not_at_rest(cluster);
     };
     if (!wait_until(cluster, is_ready)) cluster.violated("rest", "the data never comes in sync");
     pass(cluster, 4);
-    return cluster.data().front().copy(kReplicaNode).source == kPrimaryNode &&
+    return cluster.stores().front()->can_acknowledge(kPrimaryNode) &&
            cluster.node(kPrimaryNode).disk().data.front().record.names(kReplicaNode);
 }
 
 void expect_writes(Cluster& cluster, NodeId node) {
-    const SimData& data = cluster.data().front();
+    const SimStore& data = *cluster.stores().front();
     pass(cluster, 1);
     const WorldTime since = cluster.world().now();
     if (!wait_until(cluster,
@@ -148,6 +148,29 @@ void lose_replica(Cluster& cluster) {
 
 void cut_witness_off(Cluster& cluster, NodeId node) {
     cluster.witness()->cut(node, false, false);
+}
+
+// A pair without witness or fencing would take risks, and then nothing is promised.
+Profile with_mirrors(Profile p, bool takes_risks = false) {
+    p.adjust = [before = p.adjust, takes_risks](ClusterConfig& c) {
+        before(c);
+        c.has_mirrors = true;
+        for (GroupSpec& g : c.groups)
+            if (g.data)
+                g.data = takes_risks ? std::vector<std::string>()
+                                     : std::vector<std::string>{"failover=safe"};
+    };
+    return p;
+}
+
+SimStore& store_of(Cluster& cluster) {
+    return *cluster.stores().front();
+}
+
+// The standby is outdated, and the primary goes on alone.
+void cut_replication(Cluster& cluster) {
+    store_of(cluster).cut(true);
+    expect_writes(cluster, kPrimaryNode);
 }
 
 void force_on(Cluster& cluster, NodeId node) {
@@ -344,6 +367,116 @@ Profile data_is_forced_behind_a_cut() {
         c.forces_behind_cuts = true;
     };
     return p;
+}
+
+// ---- DRBD
+
+Profile drbd() {
+    Profile p = random_faults(Arbiter::kNone);
+    p.adjust = [](ClusterConfig& c) {
+        give_data(c, static_cast<Arbiter>(c.service.loss_per_mille % 3));
+        vary_data(c);
+    };
+    return with_mirrors(std::move(p));
+}
+
+Profile drbd_primary_dies() {
+    const DataScript script = [](Cluster& cluster) {
+        cluster.node(kPrimaryNode).power_off();
+        expect_writes(cluster, kReplicaNode);
+    };
+    return with_mirrors(scripted_data(Arbiter::kNone, script), /*takes_risks=*/true);
+}
+
+// The primary dies at the first moment at which it has gone on alone, and its last frames are lost.
+Profile drbd_primary_dies_after_a_cut() {
+    const DataScript script = [](Cluster& cluster) {
+        SimMirror& mirror = cluster.mirrors().front();
+        mirror.cut(true);
+        cluster.node(kReplicaNode).set_disk(cluster.config().deadtime * 2);
+        const auto is_alone = [&] {
+            return cluster.node(kPrimaryNode).disk().data.front().record.set.size() == 1;
+        };
+        wait_until(cluster, is_alone);
+        cluster.network().cut_both(kPrimaryNode, kReplicaNode);
+        wait_until(cluster, [&] {
+            return mirror.copy(kPrimaryNode).newest > mirror.copy(kReplicaNode).newest;
+        });
+        cluster.node(kPrimaryNode).power_off();
+        cluster.node(kReplicaNode).set_disk({});
+        pass(cluster, 15);
+    };
+    return with_mirrors(scripted_data(Arbiter::kNone, script), /*takes_risks=*/true);
+}
+
+// The record that adds the peer is slow to reach the disk, and the link breaks meanwhile.
+Profile drbd_add_is_written_late() {
+    return with_mirrors(scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        cut_replication(cluster);
+        SimMirror& mirror = cluster.mirrors().front();
+        cluster.node(kPrimaryNode).set_disk(cluster.config().deadtime * 6);
+        cluster.node(kReplicaNode).set_disk(cluster.config().deadtime * 6);
+        mirror.cut(false);
+        wait_until(cluster, [&] { return mirror.copy(kReplicaNode).disk == DiskState::kUpToDate; });
+        pass(cluster, 1);
+        mirror.let_calls_fail(kReplicaNode);
+        mirror.cut(true);
+        pass(cluster, 15);
+        for (const NodeId node : {kPrimaryNode, kReplicaNode})
+            cluster.node(node).set_disk({});
+    }));
+}
+
+Profile drbd_only_good_copy_is_restarted() {
+    return with_mirrors(scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        cut_replication(cluster);
+        Node& primary = cluster.node(kPrimaryNode);
+        primary.power_off();
+        primary.boot();
+        expect_writes(cluster, kPrimaryNode);
+    }));
+}
+
+Profile drbd_stale_node_is_cut_off() {
+    return with_mirrors(scripted_data(Arbiter::kFencing, [](Cluster& cluster) {
+        cut_replication(cluster);
+        cluster.network().cut_both(kPrimaryNode, kReplicaNode);
+        pass(cluster, 10);
+        expect_writes(cluster, kPrimaryNode);
+    }));
+}
+
+// The standby takes over and writes, and dies too. The old primary boots alone.
+Profile drbd_old_primary_boots_alone() {
+    const DataScript script = [](Cluster& cluster) {
+        cluster.node(kPrimaryNode).power_off();
+        expect_writes(cluster, kReplicaNode);
+        cluster.node(kReplicaNode).power_off();
+        cluster.node(kPrimaryNode).boot();
+        pass(cluster, 15);
+    };
+    return with_mirrors(scripted_data(Arbiter::kNone, script), /*takes_risks=*/true);
+}
+
+// One cable carries heartbeats and replication. It breaks, and later the primary dies.
+Profile drbd_crossover_cable_breaks() {
+    const DataScript script = [](Cluster& cluster) {
+        cluster.network().cut_both(kPrimaryNode, kReplicaNode);
+        cut_replication(cluster);
+        pass(cluster, 8);
+        cluster.node(kPrimaryNode).power_off();
+        pass(cluster, 15);
+    };
+    return with_mirrors(scripted_data(Arbiter::kNone, script), /*takes_risks=*/true);
+}
+
+Profile drbd_primary_loses_all_cables() {
+    return with_mirrors(scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        cluster.network().cut_both(kPrimaryNode, kReplicaNode);
+        cut_witness_off(cluster, kPrimaryNode);
+        store_of(cluster).cut(true);
+        expect_writes(cluster, kReplicaNode);
+    }));
 }
 
 }  // namespace hb::sim::profiles

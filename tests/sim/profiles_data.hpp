@@ -27,4 +27,15 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile data_only_member_is_lost();
 [[nodiscard]] Profile data_is_forced_behind_a_cut();
 
+// DRBD: random faults with a witness, with fencing or with neither; then scripts.
+[[nodiscard]] Profile drbd();
+[[nodiscard]] Profile drbd_primary_dies();
+[[nodiscard]] Profile drbd_primary_dies_after_a_cut();
+[[nodiscard]] Profile drbd_add_is_written_late();
+[[nodiscard]] Profile drbd_only_good_copy_is_restarted();
+[[nodiscard]] Profile drbd_stale_node_is_cut_off();
+[[nodiscard]] Profile drbd_old_primary_boots_alone();
+[[nodiscard]] Profile drbd_crossover_cable_breaks();
+[[nodiscard]] Profile drbd_primary_loses_all_cables();
+
 }  // namespace hb::sim::profiles

@@ -398,6 +398,23 @@ const std::vector<Rule>& data_rules() {
              kStuck, &D::d11_cut, p::data_nodes_are_cut),
         rule("d12", "writes that the admin did not know of are rewound away",
              "D12 an overruled copy is kept", &D::d12_preserve, p::data_is_forced_behind_a_cut),
+        rule("d13", "a primary goes on behind a cut, and its peer takes over", kLacks, &D::d13_mark,
+             p::drbd_primary_loses_all_cables),
+        rule("d14", "a primary goes on without a peer that is in the in-sync set", kLacks,
+             &D::d14_armed, p::drbd_add_is_written_late),
+        rule("d15-read-back", "the standby takes over before it knows that it is outdated", kLost,
+             &D::d15_read_back, p::drbd_primary_dies_after_a_cut),
+        rule("d15-asked", "the only good copy outdates itself", kStuck, &D::d15_asked,
+             p::drbd_only_good_copy_is_restarted),
+        {"d16-fit", "an outdated node fences the only good copy", kStuck,
+         [](C& c) { c.drop_resource.data.d16_fit = c.drop_resource.data.d2_member = true; },
+         p::drbd_stale_node_is_cut_off},
+        rule("d16-booted", "the old primary boots alone, and serves its old data", kLost,
+             &D::d16_booted, p::drbd_old_primary_boots_alone),
+        rule("d17", "the standby takes over long after its cable has broken", kLost,
+             &D::d17_answered, p::drbd_crossover_cable_breaks),
+        rule("d18", "a primary that is cut off can never stop", kStuck, &D::d18_abandon,
+             p::drbd_primary_loses_all_cables),
     };
     return all;
 }

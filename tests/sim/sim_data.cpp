@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "tests/sim/checkers/data_checker.hpp"
 #include "tests/sim/cluster.hpp"
 
 namespace hb::sim {
@@ -37,9 +38,7 @@ bool SimCopy::has_all(const std::vector<std::uint32_t>& writes) const {
 }
 
 SimData::SimData(Cluster& cluster, std::size_t group)
-    : cluster_(cluster),
-      group_(group),
-      name_("sim::" + cluster.config().groups.at(group).name),
+    : SimStore(cluster, group),
       copies_(cluster.config().nodes),
       probes_(cluster.config().nodes),
       deaths_(cluster.config().nodes) {
@@ -49,16 +48,8 @@ SimData::SimData(Cluster& cluster, std::size_t group)
 
 // ---- writes
 
-bool SimData::is_awake(NodeId node) const {
-    const Node& host = cluster_.node(node);
-    return host.powered() && host.freeze_state() == Freeze::kNone;
-}
-
 bool SimData::reaches(NodeId replica, NodeId primary) const {
-    const SimNetwork& network = cluster_.network();
-    const bool has_way = cluster_.config().data_has_own_link ||
-                         (network.reaches(replica, primary) && network.reaches(primary, replica));
-    return has_way && !is_cut_ && is_awake(replica) && is_awake(primary) &&
+    return has_cable(replica, primary) && is_awake(replica) && is_awake(primary) &&
            copy(primary).role == DataRole::kPrimary;
 }
 
@@ -136,6 +127,10 @@ void SimData::crash(NodeId node) {
     changed();
 }
 
+std::optional<std::string> SimData::not_at_rest() const {
+    return data_not_at_rest(cluster_, *this);
+}
+
 void SimData::lose(NodeId node) {
     has_lost_ = true;
     note_death(node);
@@ -149,64 +144,6 @@ void SimData::create(NodeId node) {
 
 // ---- the driver
 
-void SimData::call(NodeId node, const resource::DriverCall& asked, Done done) {
-    const std::uint64_t number = next_call_++;
-    calls_.push_back({number, node, asked, std::move(done)});
-    World& world = cluster_.world();
-    const AgentTimes& times = cluster_.config().agents;
-    const bool is_status = asked.action.verb == Verb::kStatus;
-    if (!is_status)
-        world.say(cluster_.node(node).name() + " driver", "{} {} {}", to_string(asked.action.verb),
-                  name_, fmt::join(arguments_of(asked.action), " "));
-    plan(number, (is_status ? times.status : times.start).draw(world.prng()));
-    if (asked.timeout == Duration::zero() || is_status) return;
-    world.after(asked.timeout, [this, number] {
-        const auto call = std::ranges::find(calls_, number, &Call::number);
-        if (call != calls_.end()) finish(call, DriverDone::End::kTimedOut);
-    });
-}
-
-void SimData::plan(std::uint64_t number, Duration delay) {
-    cluster_.world().after(delay, [this, number] { work(number); });
-}
-
-void SimData::work(std::uint64_t number) {
-    const auto call = std::ranges::find(calls_, number, &Call::number);
-    if (call == calls_.end()) return;
-    const std::optional<DriverDone::End> end = is_awake(call->node) ? act(*call) : std::nullopt;
-    if (!end) return plan(number, cluster_.config().deadtime / 10);
-    if (call->asked.action.verb != Verb::kStatus) changed();
-    finish(call, *end);
-}
-
-void SimData::finish(std::list<Call>::iterator call, DriverDone::End end) {
-    const bool is_status = call->asked.action.verb == Verb::kStatus;
-    const DriverDone done{.id = call->asked.id,
-                          .end = end,
-                          .text = is_status ? status(call->node) : "it went wrong",
-                          .host = cluster_.node(call->node).name()};
-    const Done tell = std::move(call->done);
-    calls_.erase(call);
-    tell(done);
-}
-
-// A promotion that is killed may have been signalled to the database already.
-void SimData::end_call(NodeId node, std::uint64_t id) {
-    const auto call = std::ranges::find_if(
-        calls_, [&](const Call& c) { return c.node == node && c.asked.id == id; });
-    if (call == calls_.end()) return;
-    const Verb verb = call->asked.action.verb;
-    if ((verb == Verb::kPromote || verb == Verb::kWait) && cluster_.world().prng().chance(500) &&
-        act(*call))
-        changed();
-    finish(call, DriverDone::End::kFailed);
-}
-
-void SimData::kill_calls(NodeId node) {
-    std::erase_if(calls_, [node](const Call& call) { return call.node == node; });
-}
-
-// Returns nothing while the call goes on.
 std::optional<DriverDone::End> SimData::act(Call& call) {
     using enum DriverDone::End;
     const resource::DriverAction& action = call.asked.action;
@@ -242,6 +179,11 @@ std::optional<DriverDone::End> SimData::act(Call& call) {
             return follow(call);
         case Verb::kRejoin:
             return rejoin(call);
+        case Verb::kWatch:
+        case Verb::kBringUp:
+        case Verb::kOutdate:
+        case Verb::kAbandon:
+            break;
     }
     return kFailed;
 }

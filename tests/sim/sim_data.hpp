@@ -5,18 +5,13 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
-#include <list>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "daemons/hb-resource/data/driver.hpp"
-#include "tests/sim/world.hpp"
+#include "tests/sim/sim_store.hpp"
 
 namespace hb::sim {
-
-class Cluster;
 
 struct SimCopy {
     // ---- on disk
@@ -34,81 +29,51 @@ struct SimCopy {
     [[nodiscard]] bool has_all(const std::vector<std::uint32_t>& writes) const;
 };
 
-// One set of data.
-class SimData {
+class SimData final : public SimStore {
   public:
-    using Done = std::function<void(const resource::DriverDone&)>;
     SimData(Cluster& cluster, std::size_t group);
 
-    [[nodiscard]] const DataName& name() const { return name_; }
-    [[nodiscard]] std::size_t group() const { return group_; }
     [[nodiscard]] const SimCopy& copy(NodeId node) const { return copies_.at(rank(node)); }
     [[nodiscard]] const std::vector<std::uint32_t>& acknowledged() const { return acknowledged_; }
-    [[nodiscard]] WorldTime acknowledged_at() const { return acknowledged_at_; }
-    // Returns when a primary on this node last died by itself.
-    [[nodiscard]] std::optional<WorldTime> last_death(NodeId node) const {
+    [[nodiscard]] bool is_primary(NodeId node) const override {
+        return copy(node).role == DataRole::kPrimary;
+    }
+    [[nodiscard]] std::optional<WorldTime> last_death(NodeId node) const override {
         return deaths_.at(rank(node));
     }
-    // Could this primary acknowledge a write, if its replica's frames got through?
-    [[nodiscard]] bool can_acknowledge(NodeId node) const;
+    [[nodiscard]] bool can_acknowledge(NodeId node) const override;
+    [[nodiscard]] std::optional<std::string> not_at_rest() const override;
     // An admin has given up the writes that this copy lacks.
     void forfeit_all_but(NodeId node);
-
-    // ---- the driver
-    void call(NodeId node, const resource::DriverCall& call, Done done);
-    void end_call(NodeId node, std::uint64_t id);
-    void kill_calls(NodeId node);  // without an answer
+    void clean_up(NodeId node) override { crash(node); }
 
     // ---- faults
-    void crash(NodeId node);  // the database, or the whole host
+    void power_off(NodeId node) override { crash(node); }
+    void crash(NodeId node);
     void lose(NodeId node);
     void create(NodeId node);  // an admin makes a new database
-    void cut(bool is_cut) { is_cut_ = is_cut; }
-    void let_calls_fail(std::optional<NodeId> node) { failing_ = node; }
-    void slow_down(bool is_slow) { is_slow_ = is_slow; }  // replicas get one write at a time
     [[nodiscard]] bool has_lost_a_copy() const { return has_lost_; }
 
   private:
-    struct Call {
-        std::uint64_t number = 0;
-        NodeId node{};
-        resource::DriverCall asked;
-        Done done;
-        bool has_begun = false;
-    };
-
-    [[nodiscard]] bool is_awake(NodeId node) const;
     [[nodiscard]] bool reaches(NodeId replica, NodeId primary) const;
     [[nodiscard]] const SimCopy* awaited_replica(NodeId primary) const;
     void note_death(NodeId node);
     void tick();
     void stream();
-    void changed();
-    void plan(std::uint64_t number, Duration delay);
-    void work(std::uint64_t number);
-    [[nodiscard]] std::optional<resource::DriverDone::End> act(Call& call);
+    void changed() override;
+    [[nodiscard]] std::optional<resource::DriverDone::End> act(Call& call) override;
     [[nodiscard]] std::optional<resource::DriverDone::End> follow(const Call& call);
     [[nodiscard]] std::optional<resource::DriverDone::End> rejoin(Call& call);
     [[nodiscard]] std::optional<resource::DriverDone::End> probe(Call& call);
-    [[nodiscard]] std::string status(NodeId node) const;
-    void finish(std::list<Call>::iterator call, resource::DriverDone::End end);
+    [[nodiscard]] std::string status(NodeId node) const override;
 
-    Cluster& cluster_;
-    std::size_t group_;
-    DataName name_;
     std::vector<SimCopy> copies_;
-    std::list<Call> calls_;
     std::vector<std::uint32_t> probes_;  // by rank: the write of the newest probe
     std::vector<std::optional<WorldTime>> deaths_;
     std::vector<std::uint32_t> acknowledged_;  // sorted, like a log
-    WorldTime acknowledged_at_{};
     std::uint32_t writes_ = 0;
-    std::uint64_t next_call_ = 1;
     unsigned lineages_ = 0;
-    bool is_cut_ = false;
-    bool is_slow_ = false;
     bool has_lost_ = false;
-    std::optional<NodeId> failing_;
 };
 
 }  // namespace hb::sim

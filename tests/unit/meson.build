@@ -80,6 +80,7 @@ pure_tests = files(
   'daemons/hb-resource/departure_test.cpp', 'daemons/hb-resource/owner_table_test.cpp',
   'daemons/hb-resource/publication_test.cpp', 'daemons/hb-resource/watchdog_rules_test.cpp',
   'daemons/hb-membership/witness_test.cpp', 'daemons/hb-resource/witness_support_test.cpp',
+  'daemons/hb-drbd/events_test.cpp', 'daemons/hb-drbd/options_test.cpp', 'daemons/hb-resource/data/mirror_rules_test.cpp',
   'daemons/hb-postgresql/config_text_test.cpp', 'daemons/hb-postgresql/history_test.cpp',
   'daemons/hb-postgresql/server_files_test.cpp', 'common/config/data_spec_test.cpp',
   'common/status/data_problems_test.cpp', 'daemons/hb-master/data_file_test.cpp',
@@ -110,7 +111,7 @@ unit_test = executable('unit_test', joined_tests,
   override_options: 'unity=off',
   build_by_default: false,  # tools/check builds it for the sanitizers
   cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root())],
-  dependencies: [tool_dep, health_dep, postgresql_dep, chaos_core_dep, codecs_dep, gtest_main_dep, gmock_dep],
+  dependencies: [tool_dep, drbd_dep, health_dep, postgresql_dep, chaos_core_dep, codecs_dep, gtest_main_dep, gmock_dep],
 )
 foreach part : range(4)
   test('unit @0@'.format(part + 1), unit_test, suite: 'unit', protocol: 'gtest', timeout: 120,

@@ -9,6 +9,7 @@
 #include "common/config/compare.hpp"
 #include "common/config/coverage.hpp"
 #include "common/config/load.hpp"
+#include "tools/hactl/ask_driver.hpp"
 #include "tools/hactl/check_agents.hpp"
 #include "tools/hactl/check_pings.hpp"
 #include "tools/hactl/check_rights.hpp"
@@ -107,6 +108,7 @@ ExitCode run_check(const CheckOptions& given) {
         config::check_any_medium(loaded.settings, system);
         check_pings(loaded.settings, system);
         check_rights_of_checks(loaded.settings, system);
+        check_drbd_options(loaded.settings, options.config_dir, system);
         config::check_exposure(loaded, options.config_dir, system);
     }
     if (options.agents && loaded.ok())

@@ -185,6 +185,10 @@ Json copy_json(const ClusterStatus& status, const DataSummary& data, const CopyS
         {"rebuild_percent", report.progress ? Json(*report.progress) : Json(nullptr)},
         {"needs_admin", report.needs_admin},
         {"problem", report.problem.empty() ? Json(nullptr) : Json(report.problem)},
+        {"drbd", report.mirror ? Json{{"disk", to_string(report.mirror->disk)},
+                                      {"peer_disk", to_string(report.mirror->peer_disk)},
+                                      {"connection", to_string(report.mirror->link)}}
+                               : Json(nullptr)},
     };
 }
 
@@ -203,6 +207,7 @@ Json all_data_json(const ClusterStatus& status) {
             {"writes_wait", primary == nullptr || primary->report->is_blocked},
             {"record", data.record.id.number},
             {"failover", to_string(data.failover)},
+            {"not_covered", not_covered(data)},
             {"copies", copies},
         });
     }

@@ -224,6 +224,8 @@ std::string show(const ClusterStatus& status, const Look& look) {
         add(shown_name(status, data), data.name);
         for (const CopySummary& copy : data.copies)
             add("", fmt::format("{}: {}", name_of(status, copy.node), copy_text(data, copy)));
+        for (const std::string& sentence : not_covered(data))
+            add("", "not covered: " + sentence);
     }
     return text;
 }
@@ -252,6 +254,8 @@ std::string show_data(const ClusterStatus& status, const std::vector<Problem>& p
         text += fmt::format("  {}\n", members.size() == 1
                                           ? "No other node can take over until it is in sync."
                                           : describe(data.failover));
+        for (const std::string& sentence : not_covered(data))
+            text += fmt::format("  Not covered: {}.\n", sentence);
     }
     return problems.empty() ? text : text + "\n" + show_verdict(status, problems);
 }

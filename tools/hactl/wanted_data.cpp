@@ -8,40 +8,18 @@
 
 #include "common/config/data_spec.hpp"
 #include "common/config/find_agent.hpp"
-#include "common/runtime/child_process.hpp"
 #include "daemons/hb-resource/data/driver.hpp"
+#include "tools/hactl/ask_driver.hpp"
 
 namespace hb::hactl {
 namespace {
 
-Result<resource::DriverStatus> ask_driver(const config::DataSpec& spec,
-                                          const std::string& config_dir) {
-    runtime::EventLoop loop;
-    runtime::ChildSpec child;
-    child.argv = {config::driver_path(spec.driver, config::agent_directories(config_dir)),
-                  to_string(resource::Verb::kStatus), spec.instance};
-    child.environment = resource::driver_environment(spec, "");
-    child.timeout = spec.times.status;
-    std::string lines;
-    std::string last;
-    runtime::ExitStatus end;
-    const auto process =
-        runtime::ChildProcess::start(loop, child,
-                                     {.before_exec = nullptr,
-                                      .on_line =
-                                          [&](std::string_view line) noexcept {
-                                              last = line;
-                                              lines.append(line).push_back('\n');
-                                          },
-                                      .on_exit =
-                                          [&](const runtime::ExitStatus& status) noexcept {
-                                              end = status;
-                                              loop.stop();
-                                          }});
-    if (!process) return std::unexpected(process.error());
-    loop.run();
-    if (!end.ok()) return failure(last.empty() ? "its driver " + end.to_string() : last);
-    return resource::parse_driver_status(lines);
+Result<resource::DriverStatus> status_of_copy(const config::DataSpec& spec,
+                                              const std::string& config_dir) {
+    const Result<std::string> lines =
+        ask_driver(to_string(resource::Verb::kStatus), spec, config_dir);
+    if (!lines) return std::unexpected(lines.error());
+    return resource::parse_driver_status(*lines);
 }
 
 }  // namespace
@@ -72,7 +50,7 @@ std::vector<std::string> data_problems_here(const config::Settings& settings,
                                             const std::string& config_dir, bool is_first_host) {
     std::vector<std::string> problems;
     for (const config::DataSpec& spec : config::data_specs(settings)) {
-        const auto status = ask_driver(spec, config_dir);
+        const auto status = status_of_copy(spec, config_dir);
         const bool is_good = status && status->data == CopyState::kGood;
         std::string why = status ? "" : status.error().text;
         if (status && !is_good) why = status->problem;

@@ -44,6 +44,8 @@ Result<std::string> stake_of_rebuild(const DataFacts& facts, const DataReport& o
             name));
     const char* const fate =
         own.state == CopyState::kForeign ? " The database that is here now is moved aside."
+        : own.state == CopyState::kSplit
+            ? " Everything that was written to this copy since the split brain is lost at once."
         : own.needs_admin || own.state == CopyState::kAhead
             ? " Writes that only this copy has are lost when the new copy is in the in-sync set."
         : !facts.is_member()   ? ""
@@ -58,7 +60,8 @@ Result<std::string> stake_of_force(const DataFacts& facts, const DataReport& own
     if (!facts.is_settled || !facts.has_view)
         return failure("this node is starting, or is just writing its records; ask again");
     if (own.lineage.empty() || own.state == CopyState::kMissing ||
-        own.state == CopyState::kBroken || own.state == CopyState::kRebuilding)
+        own.state == CopyState::kBroken || own.state == CopyState::kRebuilding ||
+        own.state == CopyState::kDown)
         return failure(fmt::format("the copy of {} on this node {}", name, describe(own.state)));
     if (facts.is_member() && facts.record().set.size() == 1 && own.state == CopyState::kGood)
         return failure(

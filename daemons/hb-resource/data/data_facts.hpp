@@ -21,6 +21,7 @@ struct DataPeer {
     bool is_silent = false;               // it is not heard either
     std::optional<std::uint64_t> off_in;  // the generation in which it is confirmed to be off
     const DataReport* report = nullptr;   // null while it is absent, or has not reported
+    bool is_older = false;  // it runs the group without these rules, as an earlier release does
 };
 
 struct DataFacts {
@@ -40,7 +41,11 @@ struct DataFacts {
     bool has_arbiter = false;   // a witness that counts, fencing or a third node
     bool is_leaving = false;    // or the resource was taken out of haresources
     bool in_maintenance = false;
+    bool is_stopping = false;
     bool must_hurry = false;  // L10
+    bool is_cut_off = false;  // this node has lost its majority, or is isolated
+    bool witness_counts = false;
+    MonoTime address_answered = kNever;  // by another host, for an address of the group
 
     [[nodiscard]] const DataRecord& record() const { return entry.record; }
     [[nodiscard]] bool is_member() const { return entry.is_member(self); }

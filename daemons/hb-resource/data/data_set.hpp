@@ -1,96 +1,60 @@
 // DataSet: one set of replicated data on this node. The group's start and stop are a promotion and
 // a demotion; at all other times the copy runs as a replica, outside the group's state. It owns no
-// process and no clock: facts come in, and calls of the driver go out (docs/protocol.md, D1 to
-// D12).
+// process and no clock: facts come in, and calls of the driver go out (docs/protocol.md, section
+// 14).
+//
+// The records, and the wishes for their steps, are the same for all data. A database has to be told
+// whom to follow and for whom to wait (DatabaseSet); a mirror does that by itself (MirrorSet).
 #pragma once
 
-#include <cstdint>
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "common/base/ipc/data.hpp"
 #include "daemons/hb-resource/data/data_facts.hpp"
-#include "daemons/hb-resource/data/local_copy.hpp"
-#include "daemons/hb-resource/data/primary_side.hpp"
-#include "daemons/hb-resource/data/record_wishes.hpp"
-#include "daemons/hb-resource/data/replica_side.hpp"
+#include "daemons/hb-resource/data/data_operations.hpp"
 
 namespace hb::resource {
 
-// A start, stop or status of the resource, from the group's runner. One DataAnswer follows.
-struct DataOperation {
-    std::uint64_t id = 0;
-    config::DataSpec spec;
-    Operation operation{};
-    Duration timeout{};
-};
-// The runner no longer waits for this start or status.
-struct DataOperationCancelled {
-    std::uint64_t id = 0;
-};
-
 class DataSet {
   public:
-    DataSet(NodeId self, Incarnation incarnation) : self_(self), incarnation_(incarnation) {}
+    DataSet() = default;
+    DataSet(const DataSet&) = delete;
+    DataSet& operator=(const DataSet&) = delete;
+    virtual ~DataSet() = default;
 
     // ---- inputs
-    void take(const DataOperation& operation, MonoTime now);
-    void take(const DataOperationCancelled& cancelled, DataOutput& out);
-    void take(const DriverDone& done, const DataFacts& facts, DataOutput& out);
-    void password_changed();
+    virtual void take(const DataOperation& operation, MonoTime now) = 0;
+    virtual void take(const DataOperationCancelled& cancelled, DataOutput& out) = 0;
+    virtual void take(const DriverDone& done, const DataFacts& facts, DataOutput& out) = 0;
+    virtual void password_changed() {}
     // The group is stopped, so a primary that was found here is not wanted.
-    void disown() { is_owner_ = is_owner_ && !waiting_.empty(); }
-    void rebuild() { replica_.rebuild(); }
-    void force(const DataFacts& facts) { forced_on_ = facts.record().id; }
+    virtual void disown() {}
+    virtual void rebuild() = 0;
+    virtual void force(const DataFacts& facts) = 0;
 
     // ---- conclusions. wish() comes first, because act() has to know whether it is answered.
-    [[nodiscard]] std::optional<ipc::DataWish> wish(const DataFacts& facts);
-    void act(const DataFacts& facts, DataOutput& out);
+    [[nodiscard]] virtual std::optional<ipc::DataWish> wish(const DataFacts& facts) = 0;
+    virtual void act(const DataFacts& facts, DataOutput& out) = 0;
 
-    [[nodiscard]] DataReport report(const DataFacts& facts) const;
+    [[nodiscard]] virtual DataReport report(const DataFacts& facts) const = 0;
     // D2: why the copy cannot become or stay primary; empty if it can.
-    [[nodiscard]] std::string unfit(const DataFacts& facts) const;
-    [[nodiscard]] bool knows_copy() const { return copy_.is_known(); }
-    [[nodiscard]] bool is_owner() const { return is_owner_; }
+    [[nodiscard]] virtual std::string unfit(const DataFacts& facts) const = 0;
+    // D2: why it may not be promoted yet, although it is fit; empty if it may.
+    [[nodiscard]] virtual std::string start_waits(const DataFacts& facts) const = 0;
+    // D19: a mirror can do without a record for a while.
+    [[nodiscard]] virtual bool goes_by_record(const DataFacts& /*facts*/) const { return true; }
+    [[nodiscard]] virtual bool knows_copy() const = 0;
+    [[nodiscard]] virtual bool is_owner() const = 0;
     // This node is leaving, and has done what it can for the data before it goes.
-    [[nodiscard]] bool has_left(const DataFacts& facts) const;
-    [[nodiscard]] bool is_idle() const { return waiting_.empty() && copy_.is_idle(); }
-    [[nodiscard]] MonoTime next_deadline(const config::DataSpec& spec, MonoTime from) const;
+    [[nodiscard]] virtual bool has_left(const DataFacts& facts) const = 0;
+    [[nodiscard]] virtual bool is_idle() const = 0;
+    [[nodiscard]] virtual MonoTime next_deadline(const config::DataSpec& spec,
+                                                 MonoTime from) const = 0;
 
-  private:
-    struct Waiting {
-        std::uint64_t id = 0;
-        Operation operation{};
-        MonoTime deadline{};
-    };
-
-    [[nodiscard]] OwnStanding standing(const DataFacts& facts) const;
-    [[nodiscard]] bool is_asked(Operation operation) const;
-    [[nodiscard]] bool serves() const;
-    [[nodiscard]] bool is_ours(const DataFacts& facts) const;
-    [[nodiscard]] bool must_demote(const DataFacts& facts) const;
-    [[nodiscard]] bool may_stop_replica(const DataFacts& facts) const;
-    [[nodiscard]] std::optional<DriverAction> next_action(const DataFacts& facts) const;
-    [[nodiscard]] bool must_cancel(const DriverAction& running, const DataFacts& facts) const;
-    void take_status(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput& out);
-    void answer(Operation operation, OperationDone::Outcome outcome, const std::string& detail,
-                DataOutput& out);
-    void answer_start(const DataFacts& facts, DataOutput& out);
-    void answer_the_rest(const DataFacts& facts, DataOutput& out);
-
-    NodeId self_;
-    Incarnation incarnation_;
-    std::uint64_t promotions_ = 0;
-    LocalCopy copy_;
-    std::optional<PrimarySide> primary_;  // from before a promotion until the demotion
-    ReplicaSide replica_;
-    std::vector<Waiting> waiting_;
-    bool is_owner_ = false;
-    bool has_looked_ = false;     // a primary that an earlier life has left was taken over
-    bool has_discarded_ = false;  // since the copy became a member
-    std::optional<RecordId> forced_on_;
-    std::optional<MonoTime> leaves_until_;  // it waits so long for its yield to take effect
+  protected:
+    // A node that leaves waits this long for its yield: three writes to a disk, on two nodes.
+    static constexpr Duration kYieldPatience = 2s;
 };
 
 }  // namespace hb::resource

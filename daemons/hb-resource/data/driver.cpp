@@ -51,6 +51,20 @@ void read_status_line(std::string_view key, std::string_view value, DriverStatus
         status.progress = std::min(*percent, 100U);
 }
 
+void read_mirror_line(std::string_view key, std::string_view value, DriverStatus& status) {
+    MirrorState& mirror = status.mirror;
+    if (key == "disk") mirror.disk = mirror_value<DiskState>(value).value_or(DiskState::kUnknown);
+    if (key == "peer_disk")
+        mirror.peer_disk = mirror_value<DiskState>(value).value_or(DiskState::kUnknown);
+    if (key == "link") mirror.link = mirror_value<MirrorLink>(value).value_or(MirrorLink::kUnknown);
+    if (key == "peer_role") mirror.peer_is_primary = value == "primary";
+    if (key == "frozen") mirror.is_frozen = value == "yes";
+    if (key == "own_writes") mirror.has_own_writes = value == "yes";
+    if (key == "behind") status.behind = whole_number<std::uint64_t>(value).value_or(0);
+    if (key == "state" && is_data_word(value)) status.state = value;
+    if (key == "weakness") status.weakness = plain_text(value, limits::kDataProblemBytes);
+}
+
 }  // namespace
 
 const char* to_string(Verb verb) {
@@ -63,16 +77,23 @@ const char* to_string(Verb verb) {
                           {kFollow, "follow"},
                           {kStop, "stop"},
                           {kRejoin, "rejoin"},
-                          {kDiscard, "discard"}});
+                          {kDiscard, "discard"},
+                          {kWatch, "watch"},
+                          {kBringUp, "up"},
+                          {kOutdate, "outdate"},
+                          {kAbandon, "abandon"}});
 }
 
 std::vector<std::string> arguments_of(const DriverAction& action) {
     std::vector<std::string> words;
     if (action.verb == Verb::kDemote) words.emplace_back(action.is_drastic ? "now" : "clean");
-    if (action.verb == Verb::kPromote) words.push_back(action.token);
+    const bool takes_token = action.verb == Verb::kPromote || action.verb == Verb::kWatch;
+    if (takes_token && !action.token.empty()) words.push_back(action.token);
     if (!action.host.empty()) words.push_back(action.host);
     if (!action.name.empty()) words.push_back(action.name);
     if (action.verb == Verb::kRejoin && action.is_drastic) words.emplace_back("full");
+    const bool takes_force = action.verb == Verb::kPromote || action.verb == Verb::kOutdate;
+    if (takes_force && action.is_drastic) words.emplace_back("force");
     return words;
 }
 
@@ -102,6 +123,7 @@ Result<DriverStatus> parse_driver_status(std::string_view text) {
         std::string_view line = take_until(text, '\n');
         const std::string_view key = take_until(line, '=');
         read_status_line(key, line, status);
+        read_mirror_line(key, line, status);
     }
     if (status.role == DataRole::kUnknown)
         return failure("it printed none of role=stopped, role=replica and role=primary");

@@ -28,16 +28,22 @@ enum class Verb : std::uint8_t {
     kStop,
     kRejoin,
     kDiscard,
+    // The rest is for mirrors only.
+    kWatch,
+    kBringUp,
+    kOutdate,
+    kAbandon,
 };
-HB_VALUES(Verb, kStatus, kDiscard)
+HB_VALUES(Verb, kStatus, kAbandon)
 [[nodiscard]] const char* to_string(Verb verb);
 
 struct DriverAction {
     Verb verb{};
-    std::string host = {};    // of kFollow and kRejoin
-    std::string token = {};   // of kPromote; of the primary for kFollow and kRejoin
+    std::string host = {};  // of kFollow and kRejoin
+    std::string token =
+        {};  // of kPromote; of the primary for kFollow and kRejoin; the state for kWatch
     std::string name = {};    // of the replica, for kPromote, kWait and kFollow
-    bool is_drastic = false;  // `demote now`, `rejoin full`
+    bool is_drastic = false;  // `demote now`, `rejoin full`, `promote force`, `outdate force`
     bool operator==(const DriverAction&) const = default;
 };
 // The words that follow the instance on the command line.
@@ -87,6 +93,11 @@ struct DriverStatus {
     bool is_receiving = false;
     std::optional<std::uint32_t> progress;
     std::string problem;
+    // Only a mirror has these.
+    MirrorState mirror;
+    std::uint64_t behind = 0;  // the bytes that a resync has to copy
+    std::string state;         // a word that changes whenever `role` or `mirror` does
+    std::string weakness;
 };
 [[nodiscard]] Result<DriverStatus> parse_driver_status(std::string_view text);
 

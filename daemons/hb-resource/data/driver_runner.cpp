@@ -41,7 +41,7 @@ void DriverRunner::run(const DriverCall& asked, const Surroundings& surroundings
     call.done = {.id = asked.id, .end = DriverDone::End::kFailed, .host = surroundings.host};
     // A status starts no server. It runs every second, and making a control group can wait for a
     // lock of the whole kernel.
-    if (call.verb != Verb::kStatus) call.place = cgroups_.make();
+    if (call.verb != Verb::kStatus && call.verb != Verb::kWatch) call.place = cgroups_.make();
     runtime::ChildSpec spec = driver_process(asked, surroundings);
     spec.cgroup = call.place.cgroup;
     const auto take_line = [&call](std::string_view line) noexcept {

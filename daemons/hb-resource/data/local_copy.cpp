@@ -60,6 +60,11 @@ void LocalCopy::look_again() {
     is_poll_stale_ = true;
 }
 
+void LocalCopy::doubt() {
+    is_in_doubt_ = true;
+    look_again();
+}
+
 std::optional<LocalCopy::Ended> LocalCopy::take_status(const DriverDone& done, MonoTime now) {
     poll_id_.reset();
     if (is_poll_stale_) return std::nullopt;
@@ -101,10 +106,7 @@ std::optional<LocalCopy::Ended> LocalCopy::take(const DriverDone& done, MonoTime
     const Verb verb = call.action.verb;
     Ended ended{.action = call.action, .end = done.end, .text = done.text};
     ended.was_cancelled = call.is_cancelled && !ended.ok();
-    if (verb == Verb::kRejoin || (!ended.ok() && changes_copy(verb))) {
-        is_in_doubt_ = true;
-        look_again();
-    }
+    if (verb == Verb::kRejoin || (!ended.ok() && changes_copy(verb))) doubt();
     if (ended.ok()) {
         note_effect(call.action);
         if (failure_ &&

@@ -50,6 +50,8 @@ class LocalCopy {
     void poll(const config::DataSpec& spec, Duration interval, MonoTime now, DataOutput& out);
     // The next status that counts is one that begins after this call.
     void look_again();
+    // As look_again(), and the copy is not certain until then.
+    void doubt();
     // Returns nothing for the call of another set of data, and for a status that is out of date.
     [[nodiscard]] std::optional<Ended> take(const DriverDone& done, MonoTime now);
 
@@ -68,6 +70,7 @@ class LocalCopy {
     [[nodiscard]] const std::string& host() const { return host_; }
     // Why the newest status or action has failed; empty if it has not.
     [[nodiscard]] std::string problem() const;
+    [[nodiscard]] bool has_failed_status() const { return !status_problem_.empty(); }
     [[nodiscard]] bool has_failed(Verb verb) const {
         return failure_ && failure_->action.verb == verb;
     }

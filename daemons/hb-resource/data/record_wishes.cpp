@@ -74,7 +74,7 @@ std::optional<ipc::DataWish> wish_of_pair(const DataFacts& facts, const OwnStand
             return wish_for(facts, DataStep::kRenew);
     }
     if (facts.spec.is_risky && !facts.has_arbiter && facts.gate_is_open && other.is_absent &&
-        !promotion_waits(facts).empty()) {
+        own.may_take_risk && !promotion_waits(facts).empty()) {
         ipc::DataWish wish = wish_for(facts, DataStep::kForce);
         wish.lineage = own.lineage;
         return wish;
@@ -100,7 +100,8 @@ bool wants_yield(const DataFacts& facts, const OwnStanding& own) {
 bool asks_yield(const DataFacts& facts, const OwnStanding& own) {
     const DataPeer* const other = facts.partner();
     if (other == nullptr || !facts.is_member() || !facts.record().yielded.empty()) return false;
-    if (own.is_primary && own.is_owner) return own.wants_drop || third_node_needs_renewal(facts);
+    if (own.is_owner && own.wants_drop) return true;
+    if (own.is_primary && own.is_owner) return third_node_needs_renewal(facts);
     return other->is_absent && (facts.gate_is_open || own.is_owner);
 }
 

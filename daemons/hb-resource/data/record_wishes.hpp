@@ -19,6 +19,7 @@ struct OwnStanding {
     bool is_primary = false;  // or may be
     bool wants_drop = false;
     bool wants_new_copy = false;
+    bool may_take_risk = true;            // nothing shows that a silent primary is alive
     std::optional<DataMember> candidate;  // it has confirmed the probe of D7
 };
 

@@ -38,7 +38,7 @@ class Replicated final : public ResourceKind {
 }  // namespace
 
 std::shared_ptr<ResourceKind> make_replicated(HostServices& host, const config::Resource& written) {
-    if (written.type != config::kReplicatedType) return nullptr;
+    if (!config::is_replicated(written)) return nullptr;
     Result<config::DataSpec> spec = config::parse_data_spec(written, host.settings());
     return spec ? std::make_shared<Replicated>(host, written, std::move(*spec)) : nullptr;
 }

@@ -175,6 +175,7 @@ bool AddressClaims::is_worth_asking(const Group& g, Prospect& p, MonoTime now) c
 // When the gate of a group that is asked for could open at the earliest: when the first member that
 // is late falls silent; at any moment, once only the address is missing.
 MonoTime AddressClaims::decided_from(const Group& g, MonoTime now) const {
+    if (g.gate.rule == kDataRule && g.copies.keeps_asking) return kNever;
     if (!g.gate.rule.empty()) return g.gate.rule == "G8" ? kNever : kForever;
     if (known_.view->members.size() < known_.s.config.nodes.size() || known_.has_no_owner_yet(g))
         return kNever;

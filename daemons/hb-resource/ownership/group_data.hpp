@@ -78,6 +78,7 @@ struct GroupCopies {
     std::string waits = {};       // T9.6: why it may not start the group yet
     std::string must_stop = {};   // D2, D11
     NodeSet outdated = {};        // nodes that the newest known record does not name
+    bool keeps_asking = false;    // the gate has to be open at the moment when `waits` ends
     bool holds_failback = false;  // the preferred node does not follow the owner's primary
 };
 

@@ -109,9 +109,9 @@ struct OwnershipCore::Impl {
     AdminWishes wishes{known, outbox, contact, connectivity};
     MaintenanceRules maintenance{known, outbox, wishes};
     Fencing fencing{known, outbox, contact, maintenance};
-    Replicas replicas{known, outbox, contact, fencing};
     OwnerTable table{known, outbox, contact, connectivity};
     AddressClaims claims{known, outbox, contact, connectivity, fencing, table};
+    Replicas replicas{known, outbox, contact, fencing, claims.questions()};
     WatchdogRules watchdog{known, contact, maintenance};
     FailedStarts failed_starts{known, outbox};
     Stopping stopping{known, groups, outbox, contact, maintenance, table};

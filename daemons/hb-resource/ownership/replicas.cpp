@@ -6,29 +6,36 @@
 #include <utility>
 
 #include "daemons/hb-resource/data/admin_steps.hpp"
+#include "daemons/hb-resource/data/database_set.hpp"
+#include "daemons/hb-resource/data/mirror_set.hpp"
 #include "daemons/hb-resource/ownership/soonest.hpp"
 
 namespace hb::resource {
 
-Replicas::Replicas(const Situation& known, Outbox& outbox, const Contact& contact, Fencing& fencing)
-    : known_(known), outbox_(outbox), contact_(contact), fencing_(fencing) {
+Replicas::Replicas(const Situation& known, Outbox& outbox, const Contact& contact, Fencing& fencing,
+                   const AddressQuestions& questions)
+    : known_(known), outbox_(outbox), contact_(contact), fencing_(fencing), questions_(questions) {
     take_settings(false);
 }
 
 // ---- inputs
 
 Replicas::Set& Replicas::set_for(const config::DataSpec& spec) {
-    const auto [at, is_new] = sets_.try_emplace(
-        spec.name, Set{spec, DataSet(known_.s.self, known_.s.incarnation), /*is_retired=*/true});
-    must_repeat_wishes_ = must_repeat_wishes_ || is_new;
-    return at->second;
+    if (const auto found = sets_.find(spec.name); found != sets_.end()) return found->second;
+    must_repeat_wishes_ = true;
+    Set& set = sets_[spec.name] = {spec, nullptr, /*is_retired=*/true};
+    if (spec.is_mirror())
+        set.data = std::make_unique<MirrorSet>();
+    else
+        set.data = std::make_unique<DatabaseSet>(known_.s.self, known_.s.incarnation);
+    return set;
 }
 
 void Replicas::take_settings(bool other_password) {
     specs_ = config::data_specs(known_.s.config);
     for (auto& [name, set] : sets_) {
         set.is_retired = true;
-        if (other_password) set.data.password_changed();
+        if (other_password) set.data->password_changed();
     }
     for (const config::DataSpec& spec : specs_) {
         if (!spec.nodes.contains(known_.s.self)) continue;
@@ -47,7 +54,7 @@ void Replicas::membership_is_there() {
 void Replicas::take(const DataOperation& operation, MonoTime now) {
     using enum OperationDone::Outcome;
     if (operation.spec.nodes.contains(known_.s.self))
-        return set_for(operation.spec).data.take(operation, now);
+        return set_for(operation.spec).data->take(operation, now);
     const auto outcome = operation.operation == Operation::kStart  ? kFailed
                          : operation.operation == Operation::kStop ? kOk
                                                                    : kNotRunning;
@@ -57,12 +64,12 @@ void Replicas::take(const DataOperation& operation, MonoTime now) {
 
 void Replicas::take(const DataOperationCancelled& cancelled) {
     for (auto& [name, set] : sets_)
-        set.data.take(cancelled, output_);
+        set.data->take(cancelled, output_);
 }
 
 void Replicas::take(const DriverDone& done, MonoTime now) {
     for (auto& [name, set] : sets_)
-        set.data.take(done, facts_of(set, now), output_);
+        set.data->take(done, facts_of(set, now), output_);
 }
 
 void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
@@ -72,7 +79,7 @@ void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
     for (auto& [name, set] : sets_) {
         if (set.is_retired || r.scope != ipc::Scope::kGroup || set.spec.group != r.group) continue;
         const DataFacts facts = facts_of(set, now);
-        const DataReport own = set.data.report(facts);
+        const DataReport own = set.data->report(facts);
         const Result<std::string> stake =
             is_force ? stake_of_force(facts, own) : stake_of_rebuild(facts, own);
         if (!stake) return outbox_.answer(r, false, stake.error().text);
@@ -87,7 +94,7 @@ void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
             "quorum ignore'.";
     if (!r.force) return outbox_.after_publish(ipc::AdminAnswer{r.id, true, std::move(text), {}});
     for (Set* const set : meant)
-        is_force ? set->data.force(facts_of(*set, now)) : set->data.rebuild();
+        is_force ? set->data->force(facts_of(*set, now)) : set->data->rebuild();
     outbox_.answer(r, true, std::move(text));
 }
 
@@ -105,6 +112,11 @@ const DataReport* Replicas::last_report(NodeId peer, const DataName& name) const
     return report ? find_report(report->data, name) : nullptr;
 }
 
+bool Replicas::is_older(NodeId peer, const config::DataSpec& spec) const {
+    const std::optional<Report>& report = known_.peers.at(peer).report;
+    return report && report->groups.contains(spec.group) && last_report(peer, spec.name) == nullptr;
+}
+
 DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
     const OwnershipSettings& s = known_.s;
     DataFacts facts{.spec = set.spec, .dropped = s.dropped.data, .self = s.self, .now = now};
@@ -113,7 +125,9 @@ DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
     facts.is_settled = known_.membership_there && !must_repeat_wishes_ && !standing_.is_writing &&
                        standing_.answers == wishes_.serial;
     facts.has_view = known_.view.has_value();
-    facts.has_arbiter = set.spec.nodes.size() > 2 || contact_.witness().counts();
+    facts.witness_counts = contact_.witness().counts();
+    facts.has_arbiter = set.spec.nodes.size() > 2 || facts.witness_counts;
+    facts.is_cut_off = contact_.is_lost();
     for (const auto& [id, p] : known_.peers) {
         if (!set.spec.nodes.contains(id) && !facts.record().names(id)) continue;
         const bool is_absent = facts.has_view && !known_.in_view(id);
@@ -124,7 +138,8 @@ DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
              .is_silent = is_absent && p.status.judged && !p.is_heard(),
              .off_in = fencing_.is_off(id, p.known_generation) ? std::optional(p.known_generation)
                                                                : std::nullopt,
-             .report = known_.in_view(id) ? last_report(id, set.spec.name) : nullptr});
+             .report = known_.in_view(id) ? last_report(id, set.spec.name) : nullptr,
+             .is_older = set.spec.is_mirror() && is_older(id, set.spec)});
         if (s.config.nodes.size() == 2 && fencing_.covers(id)) facts.has_arbiter = true;
     }
     facts.is_leaving = set.is_retired || known_.departure.is_asked();
@@ -135,7 +150,11 @@ DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
     facts.gate_is_open =
         g->gate.waits_for_data && facts.owner == s.self && g->state() == GroupState::kStopped;
     facts.in_maintenance = g->maintenance.on;
+    facts.is_stopping = g->state() == GroupState::kStopping;
     facts.must_hurry = g->is_hurried();
+    for (const PlacedAddress& place : g->addresses.places)
+        facts.address_answered =
+            std::max(facts.address_answered, questions_.answered(place).value_or(kNever));
     return facts;
 }
 
@@ -161,13 +180,32 @@ bool Replicas::is_followed(const config::DataSpec& spec, const Group& g, MonoTim
     const auto report_of = [&](NodeId node) {
         if (const auto own = sets_.find(spec.name); node == known_.s.self)
             return own == sets_.end() ? DataReport{}
-                                      : own->second.data.report(facts_of(own->second, now));
+                                      : own->second.data->report(facts_of(own->second, now));
         const DataReport* const said = last_report(node, spec.name);
         return said == nullptr ? DataReport{} : *said;
     };
     const DataReport owner = report_of(g.row()->owner);
     return owner.role == DataRole::kPrimary && !owner.token.empty() &&
            report_of(g.settings.preferred).token == owner.token;
+}
+
+void Replicas::judge_peers(const config::DataSpec& spec, const Group& g, MonoTime now) {
+    GroupCopies& copies = copies_[g];
+    const auto set = sets_.find(spec.name);
+    const bool is_pair = known_.s.config.nodes.size() == 2;
+    if (set != sets_.end() && spec.is_mirror() && is_pair &&
+        is_older(node_id(1 - rank(known_.s.self)), spec)) {
+        // D19: an older peer does not say that it is unfit, so the primary's DRBD has to.
+        const DataReport own = set->second.data->report(facts_of(set->second, now));
+        if (own.role == DataRole::kPrimary && own.mirror &&
+            own.mirror->peer_disk != DiskState::kUpToDate) {
+            copies.outdated = spec.nodes;
+            copies.outdated.erase(known_.s.self);
+        }
+        return;
+    }
+    exclude_outdated(spec, copies);
+    if (!is_followed(spec, g, now)) copies.holds_failback = true;
 }
 
 // D11: the witness gives its vote to the primary's node only when this one holds nothing.
@@ -180,9 +218,12 @@ std::string Replicas::why_let_go(MonoTime now) const {
         const DataFacts facts = facts_of(set, now);
         const DataPeer* const other = facts.partner();
         if (other == nullptr || !facts.record().yielded.empty()) continue;
+        // A mirror with a link of its own needs no vote while that link holds.
+        if (const auto mirror = set.data->report(facts).mirror; mirror && mirror->is_in_sync())
+            continue;
         const DataReport* const said = last_report(other->node, name);
-        if (set.data.is_owner() && facts.self < other->node) return {};
-        if (!set.data.is_owner() && said != nullptr && said->role == DataRole::kPrimary)
+        if (set.data->is_owner() && facts.self < other->node) return {};
+        if (!set.data->is_owner() && said != nullptr && said->role == DataRole::kPrimary)
             why =
                 fmt::format("the primary of {} on {} needs the witness's vote", name, other->name);
     }
@@ -199,22 +240,24 @@ void Replicas::judge(MonoTime now) {
         const auto g = known_.groups.find(spec.group);
         if (g == known_.groups.end()) continue;
         GroupCopies& copies = copies_[g->second];
-        exclude_outdated(spec, copies);
-        if (!is_followed(spec, g->second, now)) copies.holds_failback = true;
+        judge_peers(spec, g->second, now);
         const auto set = sets_.find(spec.name);
         if (set == sets_.end()) {
             copies.no_data = "nodes= gives it no copy";
             continue;
         }
-        DataSet& data = set->second.data;
+        DataSet& data = *set->second.data;
         if (g->second.state() == GroupState::kStopped) data.disown();
         const DataFacts facts = facts_of(set->second, now);
         // A driver that has not answered yet is no reason to take a group from its owner.
         const bool can_judge = data.knows_copy() || g->second.state() == GroupState::kStopped;
         if (copies.no_data.empty() && can_judge) copies.no_data = data.unfit(facts);
-        if (copies.waits.empty()) copies.waits = promotion_waits(facts);
-        if (data.is_owner() && facts.record().exists() && !facts.is_member() &&
-            !known_.s.dropped.data.d2_member)
+        if (copies.waits.empty()) copies.waits = data.start_waits(facts);
+        if (spec.is_mirror() && !copies.waits.empty())
+            copies.keeps_asking =
+                spec.is_risky || data.report(facts).mirror.value_or(MirrorState{}).is_connected();
+        if (data.is_owner() && data.goes_by_record(facts) && facts.record().exists() &&
+            !facts.is_member() && !known_.s.dropped.data.d2_member)
             copies.must_stop = fmt::format("its copy of {} is not in the in-sync set", spec.name);
     }
 }
@@ -224,7 +267,7 @@ void Replicas::judge(MonoTime now) {
 void Replicas::ask_for_steps(MonoTime now) {
     std::vector<ipc::DataWish> wishes;
     for (auto& [name, set] : sets_)
-        if (auto wish = set.data.wish(facts_of(set, now));
+        if (auto wish = set.data->wish(facts_of(set, now));
             wish && wishes.size() < limits::kDataSets)
             wishes.push_back(std::move(*wish));
     if (!known_.membership_there || (wishes == wishes_.wishes && !must_repeat_wishes_)) return;
@@ -237,7 +280,7 @@ void Replicas::ask_for_steps(MonoTime now) {
 void Replicas::ask_for_fencing(const Set& set, const DataFacts& facts) {
     const DataPeer* const other = facts.partner();
     if (other != nullptr && other->is_silent && known_.s.config.nodes.size() == 2 &&
-        !contact_.witness().counts() && !contact_.is_lost() && set.data.report(facts).asks_yield)
+        !contact_.witness().counts() && !contact_.is_lost() && set.data->report(facts).asks_yield)
         fencing_.gate_wants(other->node, fmt::format("writes to {} wait for it", set.spec.name));
 }
 
@@ -246,13 +289,13 @@ void Replicas::act(MonoTime now) {
     ask_for_steps(now);
     for (auto& [name, set] : sets_) {
         const DataFacts facts = facts_of(set, now);
-        set.data.act(facts, output_);
+        set.data->act(facts, output_);
         ask_for_fencing(set, facts);
     }
     std::erase_if(sets_, [&](const auto& entry) {
         const Set& set = entry.second;
-        return set.is_retired && !set.data.is_owner() && set.data.is_idle() &&
-               set.data.has_left(facts_of(set, now));
+        return set.is_retired && !set.data->is_owner() && set.data->is_idle() &&
+               set.data->has_left(facts_of(set, now));
     });
     for (DataAction& action : std::exchange(output_.actions, {}))
         std::visit([this](auto& one) { outbox_.after_publish(std::move(one)); }, action);
@@ -261,7 +304,7 @@ void Replicas::act(MonoTime now) {
 std::vector<DataReport> Replicas::reports(MonoTime now) const {
     std::vector<DataReport> all;
     for (const auto& [name, set] : sets_)
-        if (all.size() < limits::kDataSets) all.push_back(set.data.report(facts_of(set, now)));
+        if (all.size() < limits::kDataSets) all.push_back(set.data->report(facts_of(set, now)));
     return all;
 }
 
@@ -269,7 +312,7 @@ bool Replicas::have_left(MonoTime now) const {
     return std::ranges::all_of(sets_, [&](const auto& entry) {
         const Group* const g = group_of(entry.second);
         return (g != nullptr && g->state() == GroupState::kFailed) ||
-               entry.second.data.has_left(facts_of(entry.second, now));
+               entry.second.data->has_left(facts_of(entry.second, now));
     });
 }
 
@@ -277,7 +320,7 @@ MonoTime Replicas::next_deadline(MonoTime from) const {
     if (sets_.empty()) return kForever;
     Soonest next(from);
     for (const auto& [name, set] : sets_)
-        next.at(set.data.next_deadline(set.spec, from));
+        next.at(set.data->next_deadline(set.spec, from));
     next.at(known_.view_since + 2 * known_.s.config.deadtime);
     return next.get();
 }

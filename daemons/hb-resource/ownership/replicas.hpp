@@ -4,10 +4,12 @@
 #pragma once
 
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "daemons/hb-resource/data/data_set.hpp"
+#include "daemons/hb-resource/ownership/address_questions.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/fencing.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
@@ -18,7 +20,8 @@ namespace hb::resource {
 
 class Replicas {
   public:
-    Replicas(const Situation& known, Outbox& outbox, const Contact& contact, Fencing& fencing);
+    Replicas(const Situation& known, Outbox& outbox, const Contact& contact, Fencing& fencing,
+             const AddressQuestions& questions);
 
     // ---- inputs
     void take_settings(bool other_password);
@@ -44,7 +47,7 @@ class Replicas {
   private:
     struct Set {
         config::DataSpec spec;
-        DataSet data;
+        std::unique_ptr<DataSet> data;
         bool is_retired = false;  // no longer in haresources
     };
 
@@ -52,6 +55,8 @@ class Replicas {
     [[nodiscard]] const Group* group_of(const Set& set) const;
     [[nodiscard]] const DataReport* last_report(NodeId peer, const DataName& name) const;
     [[nodiscard]] DataFacts facts_of(const Set& set, MonoTime now) const;
+    [[nodiscard]] bool is_older(NodeId peer, const config::DataSpec& spec) const;
+    void judge_peers(const config::DataSpec& spec, const Group& g, MonoTime now);
     void exclude_outdated(const config::DataSpec& spec, GroupCopies& copies) const;
     [[nodiscard]] bool is_followed(const config::DataSpec& spec, const Group& g,
                                    MonoTime now) const;
@@ -63,6 +68,7 @@ class Replicas {
     Outbox& outbox_;
     const Contact& contact_;
     Fencing& fencing_;
+    const AddressQuestions& questions_;
     std::vector<config::DataSpec> specs_;  // also those of which this node has no copy
     std::map<DataName, Set> sets_;
     PerGroup<GroupCopies> copies_;

@@ -91,24 +91,31 @@ void DataChecker::discards(const SimData& data, NodeId node, bool by_admin) {
         cluster_.violated("D9 the last copy is never destroyed", who);
 }
 
+std::optional<std::string> record_not_at_rest(Cluster& cluster, const DataName& name,
+                                              NodeId primary) {
+    const DataEntry* const entry = find_entry(cluster.node(primary).disk().data, name);
+    const DataMember* const other = entry == nullptr ? nullptr : entry->record.beside(primary);
+    if (other == nullptr) return fmt::format("D7: {} has only one copy", name);
+    const DataEntry* const theirs = find_entry(cluster.node(other->node).disk().data, name);
+    if (theirs == nullptr || theirs->record != entry->record)
+        return fmt::format("D1: the members of {} have different records", name);
+    const ClusterConfig& config = cluster.config();
+    const bool has_arbiter = config.witness || config.fencing || config.nodes > 2;
+    const bool yields_in_advance = !has_arbiter && !config.drop_resource.data.d4_advance;
+    if (entry->record.yielded != (yields_in_advance ? NodeSet{other->node} : NodeSet{}))
+        return fmt::format("D3, D4: the yields on {} do not fit their reasons", name);
+    return std::nullopt;
+}
+
 std::optional<std::string> data_not_at_rest(Cluster& cluster, const SimData& data) {
     for (std::size_t r = 0; r < cluster.size(); r++) {
         if (!data.can_acknowledge(node_id(r))) continue;
         const DataEntry* const entry = entry_on(cluster.node(r), data);
         const DataMember* const other =
             entry == nullptr ? nullptr : entry->record.beside(node_id(r));
-        if (other == nullptr) return fmt::format("D7: {} has only one copy", data.name());
-        if (data.copy(other->node).source != node_id(r))
+        if (other != nullptr && data.copy(other->node).source != node_id(r))
             return fmt::format("D8: the replica of {} does not follow", data.name());
-        const DataEntry* const theirs = entry_on(cluster.node(other->node), data);
-        if (theirs == nullptr || theirs->record != entry->record)
-            return fmt::format("D1: the members of {} have different records", data.name());
-        const ClusterConfig& config = cluster.config();
-        const bool has_arbiter = config.witness || config.fencing || config.nodes > 2;
-        const bool yields_in_advance = !has_arbiter && !config.drop_resource.data.d4_advance;
-        if (entry->record.yielded != (yields_in_advance ? NodeSet{other->node} : NodeSet{}))
-            return fmt::format("D3, D4: the yields on {} do not fit their reasons", data.name());
-        return std::nullopt;
+        return record_not_at_rest(cluster, data.name(), node_id(r));
     }
     return fmt::format("D2: no primary of {} acknowledges", data.name());
 }

@@ -36,6 +36,9 @@ class DataChecker final : public Checker {
     std::map<DataName, Known> known_;
 };
 
+// Says what is missing of one record with two members, and only the yields that have a reason.
+[[nodiscard]] std::optional<std::string> record_not_at_rest(Cluster& cluster, const DataName& name,
+                                                            NodeId primary);
 // Why the data is not at rest, with a primary that acknowledges and a second member that follows
 // it.
 [[nodiscard]] std::optional<std::string> data_not_at_rest(Cluster& cluster, const SimData& data);

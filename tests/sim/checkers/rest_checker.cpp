@@ -1,6 +1,5 @@
 #include "tests/sim/checkers/rest_checker.hpp"
 
-#include "tests/sim/checkers/data_checker.hpp"
 #include "tests/sim/membership_process.hpp"
 #include "tests/sim/resource_process.hpp"
 
@@ -101,8 +100,8 @@ std::optional<std::string> not_at_rest(Cluster& cluster) {
     if (auto problem = views(cluster, standing)) return problem;
     for (std::size_t g = 0; g < cluster.config().groups.size(); g++)
         if (auto problem = group_at_rest(cluster, standing, g)) return problem;
-    for (const SimData& data : cluster.data())
-        if (auto problem = data_not_at_rest(cluster, data)) return problem;
+    for (const SimStore* const store : cluster.stores())
+        if (auto problem = store->not_at_rest()) return problem;
     return std::nullopt;
 }
 

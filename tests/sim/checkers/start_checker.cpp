@@ -133,7 +133,7 @@ void StartChecker::watches(NodeId node) {
         if (!spec.has_address || claims(*process.watch(), spec.address)) continue;
         // Reports about data can fill the way to a frozen hb-membership, so that a newer one waits.
         // Then the kernel tells.
-        if (!cluster_.data().empty() && process.queued_bytes(Kind::kMembership) > 0 &&
+        if (!cluster_.stores().empty() && process.queued_bytes(Kind::kMembership) > 0 &&
             !n.kernel().address_up(cluster_.config().group_index(spec.name)))
             continue;
         const GroupState state = process.state(spec.name);

@@ -41,16 +41,16 @@ void TruthChecker::reported(NodeId node, const Report& report) {
                               fmt::format("{} says stopped, and holds {}", n.name(), name));
         // What died while it was started or asked for is found out by the next look at it.
         WorldTime died_at = n.kernel().last_death(group);
-        for (const SimData& data : cluster_.data())
-            if (data.group() == group)
-                died_at = std::max(died_at, data.last_death(node).value_or(died_at));
+        for (const SimStore* const store : cluster_.stores())
+            if (store->group() == group)
+                died_at = std::max(died_at, store->last_death(node).value_or(died_at));
         const bool just_died =
             cluster_.world().now() - died_at <= 2 * cluster_.config().agents.timeout;
         const bool cannot_know = (g.maintenance.on && !g.trouble.empty()) ||
                                  cluster_.world().now() - n.kernel().last_bad_status(group) <=
                                      cluster_.config().agents.timeout;
-        const bool has_primary = std::ranges::any_of(cluster_.data(), [&](const SimData& data) {
-            return data.group() == group && data.copy(node).role == DataRole::kPrimary;
+        const bool has_primary = std::ranges::any_of(cluster_.stores(), [&](const SimStore* store) {
+            return store->group() == group && store->is_primary(node);
         });
         if (g.state == GroupState::kRunning && !n.kernel().any_up(group) && !has_primary &&
             !just_died && !cannot_know)
@@ -92,9 +92,8 @@ bool was_asked_for(const Row& row) {
 }
 
 // D2. A node that has not looked at its copy yet keeps a group that it may still have.
-bool lacks_data(const GroupName& group, NodeId node, const Report& own,
+bool lacks_data(const GroupName& group, const DataName& name, NodeId node, const Report& own,
                 const std::vector<const Report*>& all) {
-    const DataName name = "sim::" + group;
     const GroupReport& said = own.groups.at(group);
     const DataReport* const copy = find_report(own.data, name);
     const bool has_looked = copy == nullptr || copy->state != CopyState::kUnknown;
@@ -142,7 +141,9 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
     for (const auto& [node, report] : author.seen().reports)
         if (!view->contains(node)) heard.push_back(&report);
     for (auto& [node, word] : words)
-        if (lacks_data(group, node, *word.report, heard)) word.eligible = false;
+        if (lacks_data(group, config.data_name(config.group_index(group)), node, *word.report,
+                       heard))
+            word.eligible = false;
     const auto any = [&](auto test) {
         return std::ranges::any_of(words, [&](const auto& w) { return test(w.first, w.second); });
     };

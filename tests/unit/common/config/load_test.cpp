@@ -11,6 +11,8 @@
 
 #include "common/config/check_exposure.hpp"
 #include "common/config/check_system.hpp"
+#include "common/config/data_spec.hpp"
+#include "common/config/drbd_words.hpp"
 #include "tests/test_directory.hpp"
 
 namespace hb::config {
@@ -141,20 +143,57 @@ TEST_F(Directory, InterfacesThatAreNotHereAreNamedOnce) {
     EXPECT_TRUE(found.has_errors());
 }
 
-TEST_F(Directory, LinesOfDrbdGetAWarning) {
+class DrbdWords : public Directory {
+  protected:
+    DrbdWords() {
+        write("ha.cf",
+              "node node1 node2\nbcast eth1\nauto_failback on\nrespawn hacluster "
+              "/usr/lib/heartbeat/dopd -d\n");
+    }
+    // Returns the names of the replicated data.
+    std::string built_in(const std::string& haresources) {
+        write("haresources", haresources);
+        const Loaded loaded = load_directory(dir_, "node1");
+        Diagnostics found;
+        check_drbd_words(loaded.settings, agent_directories(dir_), found);
+        said_ = listing(loaded.diagnostics) + listing(found.sorted());
+        std::string names;
+        for (const DataSpec& spec : data_specs(loaded.settings))
+            names += spec.name + " ";
+        return names;
+    }
+    std::string said_;
+};
+
+TEST_F(DrbdWords, AreBuiltInAlsoBesideTheScriptOfDrbdUtils) {
+    EXPECT_EQ(built_in("node1 drbddisk::r0 datadisk::drbd1\n"), "drbd::r0 drbd::drbd1 ");
+    EXPECT_FALSE(said_.contains("dopd")) << said_;
+    EXPECT_TRUE(said_.contains("drbd::r0 fails over without proof")) << said_;
+    write("resource.d/drbddisk",
+          "#!/bin/bash\n# This script is inteded to be used as resource script by heartbeat\n"
+          "# Copright 2003-2008 LINBIT Information Technologies\n",
+          0755);
+    EXPECT_EQ(built_in("node1 drbddisk\n"), "drbd::all ");
+}
+
+TEST_F(DrbdWords, GiveWayToTheScriptOfAnAdmin) {
     write("resource.d/drbddisk", "#!/bin/sh\n", 0755);
-    Settings s = parse_ha_cf(
-                     "node node1\nrespawn hacluster /usr/lib/heartbeat/dopd -d\n"
-                     "respawn hacluster /usr/lib/heartbeat/ccm\n")
-                     .settings;
-    Diagnostics found;
-    parse_haresources("node1 drbddisk::r0\n", s, found);
-    check_system(s, {.resource_d = dir_ + "/resource.d"}, found);
-    const std::string said = listing(found.sorted());
-    EXPECT_TRUE(said.contains("ha.cf:2:19: warning: dopd is not started")) << said;
-    EXPECT_TRUE(said.contains("haresources:1:7: warning: drbddisk is run as")) << said;
-    EXPECT_FALSE(said.contains("ha.cf:3")) << said;
-    EXPECT_FALSE(found.has_errors()) << said;
+    EXPECT_EQ(built_in("node1 drbddisk::r0\n"), "");
+    EXPECT_TRUE(said_.contains("ha.cf:4:19: warning: dopd is not started")) << said_;
+    EXPECT_TRUE(said_.contains("haresources:1:7: warning: drbddisk is run as")) << said_;
+}
+
+TEST_F(DrbdWords, MustNotNameAResourceTwice) {
+    built_in("node1 drbddisk::r0\nnode2 Replicated::drbd::r0\n");
+    EXPECT_TRUE(said_.contains("haresources:2:7: error: drbd::r0 is replicated already")) << said_;
+    built_in("node1 drbddisk\nnode2 drbddisk::r1\n");
+    EXPECT_TRUE(said_.contains("haresources:2:7: error: DRBD without the name")) << said_;
+}
+
+TEST_F(DrbdWords, NeedNoSecretKey) {
+    write("authkeys", "auth 1\n1 crc\n", 0600);
+    built_in("node1 drbddisk::r0\n");
+    EXPECT_FALSE(said_.contains("replicated data")) << said_;
 }
 
 TEST(Unit, IsOrderedAfterWhatHeartbeatsUnitIs) {

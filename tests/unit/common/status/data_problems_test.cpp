@@ -58,5 +58,26 @@ TEST_F(DataProblems, AReplicaThatHasYieldedIsNoReserve) {
     EXPECT_THAT(found(), ElementsAre(testing::StartsWith("data-no-failover")));
 }
 
+TEST_F(DataProblems, AMirrorNamesItsLinkAndItsResync) {
+    using enum DiskState;
+    report(0).mirror = report(1).mirror = {kUpToDate, kUpToDate, MirrorLink::kConnected};
+    EXPECT_THAT(found(), ElementsAre());
+    report(0).mirror = {kUpToDate, kInconsistent, MirrorLink::kConnected};
+    report(1).mirror = {kInconsistent, kUpToDate, MirrorLink::kConnected};
+    report(1).state = CopyState::kRebuilding;
+    report(1).progress = 40;
+    EXPECT_THAT(found(), ElementsAre("data-one-copy: db has only one copy, on node1; node2: "
+                                     "secondary, Inconsistent, Connected, resync at 40 %"));
+}
+
+TEST_F(DataProblems, ASplitBrainIsNamedOnce) {
+    for (const std::size_t node : {0U, 1U}) {
+        report(node).role = DataRole::kReplica;
+        report(node).state = CopyState::kSplit;
+        report(node).mirror = {DiskState::kUpToDate, DiskState::kOutdated, MirrorLink::kStandAlone};
+    }
+    EXPECT_THAT(found(), ElementsAre(testing::StartsWith("data-split-brain")));
+}
+
 }  // namespace
 }  // namespace hb

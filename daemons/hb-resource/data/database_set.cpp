@@ -1,10 +1,11 @@
-#include "daemons/hb-resource/data/data_set.hpp"
+#include "daemons/hb-resource/data/database_set.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <utility>
 
+#include "daemons/hb-resource/data/data_log.hpp"
 #include "daemons/hb-resource/ownership/soonest.hpp"
 
 namespace hb::resource {
@@ -12,45 +13,13 @@ namespace {
 
 constexpr Duration kLongestStatusPause = 1s;
 constexpr int kStatusesInPatience = 5;
-constexpr Duration kYieldPatience = 2s;  // three writes to a disk, on two nodes
-
-void say_of_data(const DataFacts& facts, Level level, std::string id, std::string text,
-                 DataOutput& out) {
-    out.actions.emplace_back(Event{std::move(id),
-                                   level,
-                                   std::move(text),
-                                   {{"HB_GROUP", facts.spec.group}, {"HB_DATA", facts.spec.name}}});
-}
-
-void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput& out) {
-    const DriverAction& action = ended.action;
-    const DataName& name = facts.spec.name;
-    if (!ended.ok()) {
-        if (ended.was_cancelled || ended.is_repeated_failure) return;
-        const bool is_verdict =
-            ended.end == DriverDone::End::kDiverged || ended.end == DriverDone::End::kAhead;
-        return say_of_data(
-            facts, is_verdict ? Level::kWarn : Level::kError, "data-call-failed",
-            fmt::format("{} of {} has failed: {}", to_string(action.verb), name, ended.text), out);
-    }
-    std::string text;
-    if (action.verb == Verb::kPromote) text = "is the primary now";
-    if (action.verb == Verb::kDemote) text = "is no longer the primary";
-    if (action.verb == Verb::kStop) text = "is stopped";
-    if (action.verb == Verb::kRejoin) text = "was rewound or rebuilt from " + action.host;
-    if (action.verb == Verb::kFollow && !action.host.empty()) text = "follows " + action.host;
-    if (action.verb == Verb::kWait && action.name == kNoReplica) text = "acknowledges writes alone";
-    if (text.empty()) return;
-    say_of_data(facts, Level::kInfo, "data-role", fmt::format("the copy of {} here {}", name, text),
-                out);
-}
 
 }  // namespace
 
 // ---- inputs
 
-void DataSet::take(const DataOperation& operation, MonoTime now) {
-    waiting_.push_back({operation.id, operation.operation, now + operation.timeout});
+void DatabaseSet::take(const DataOperation& operation, MonoTime now) {
+    operations_.add(operation, now);
     if (operation.operation == Operation::kStatus) {
         if (is_owner_) copy_.look_again();
         return;
@@ -61,20 +30,16 @@ void DataSet::take(const DataOperation& operation, MonoTime now) {
     copy_.forget_failure();
 }
 
-void DataSet::take(const DataOperationCancelled& cancelled, DataOutput& out) {
-    const auto found = std::ranges::find(waiting_, cancelled.id, &Waiting::id);
-    if (found == waiting_.end() || found->operation == Operation::kStop) return;
-    waiting_.erase(found);
-    out.actions.emplace_back(
-        DataAnswer{{cancelled.id, OperationDone::Outcome::kTimeout, "not wanted any more"}});
+void DatabaseSet::take(const DataOperationCancelled& cancelled, DataOutput& out) {
+    operations_.cancel(cancelled, out);
 }
 
-void DataSet::password_changed() {
+void DatabaseSet::password_changed() {
     if (primary_) primary_->repeat_wait();
     replica_.repeat_follow();
 }
 
-void DataSet::take(const DriverDone& done, const DataFacts& facts, DataOutput& out) {
+void DatabaseSet::take(const DriverDone& done, const DataFacts& facts, DataOutput& out) {
     using enum OperationDone::Outcome;
     const std::optional<LocalCopy::Ended> ended = copy_.take(done, facts.now);
     if (!ended) return;
@@ -89,18 +54,20 @@ void DataSet::take(const DriverDone& done, const DataFacts& facts, DataOutput& o
                          : ended->end == DriverDone::End::kTimedOut ? kTimeout
                                                                     : kFailed;
     const std::string detail = ended->ok() ? std::string() : ended->text;
-    if (verb == Verb::kDemote) answer(Operation::kStop, outcome, detail, out);
-    if (verb == Verb::kProbe && ended->ok()) answer(Operation::kStart, kOk, "", out);
-    if (verb == Verb::kPromote && !ended->ok()) answer(Operation::kStart, outcome, detail, out);
+    if (verb == Verb::kDemote) operations_.answer(Operation::kStop, outcome, detail, out);
+    if (verb == Verb::kProbe && ended->ok()) operations_.answer(Operation::kStart, kOk, "", out);
+    if (verb == Verb::kPromote && !ended->ok())
+        operations_.answer(Operation::kStart, outcome, detail, out);
     if (verb == Verb::kStop && !ended->ok()) leaves_until_ = kNever;
 }
 
-void DataSet::take_status(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput& out) {
+void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& facts,
+                              DataOutput& out) {
     using enum OperationDone::Outcome;
     if (!ended.ok())
-        return answer(Operation::kStatus,
-                      ended.end == DriverDone::End::kTimedOut ? kTimeout : kUnknown, ended.text,
-                      out);
+        return operations_.answer(Operation::kStatus,
+                                  ended.end == DriverDone::End::kTimedOut ? kTimeout : kUnknown,
+                                  ended.text, out);
     const DriverStatus& status = copy_.status();
     if (!std::exchange(has_looked_, true) && status.role == DataRole::kPrimary &&
         !status.token.empty()) {
@@ -116,36 +83,33 @@ void DataSet::take_status(const LocalCopy::Ended& ended, const DataFacts& facts,
                                     facts.spec.name),
                         out);
         primary_->see(status, facts.now);
-        return answer(Operation::kStatus, kRunning, "", out);
+        return operations_.answer(Operation::kStatus, kRunning, "", out);
     }
     if (!is_owner_) return;
-    if (is_asked(Operation::kStart)) {
+    if (operations_.has(Operation::kStart)) {
         if (copy_.may_be_primary() && status.role != DataRole::kPrimary && primary_)
-            answer(Operation::kStart, kFailed, "the database has ended after its promotion", out);
+            operations_.answer(Operation::kStart, kFailed,
+                               "the database has ended after its promotion", out);
         return;
     }
     if (primary_) out.actions.emplace_back(PrimaryLost{facts.spec.group, facts.spec.name});
     primary_.reset();
-    answer(Operation::kStatus, kNotRunning, "", out);
+    operations_.answer(Operation::kStatus, kNotRunning, "", out);
 }
 
 // ---- what holds
 
-bool DataSet::is_asked(Operation operation) const {
-    return std::ranges::find(waiting_, operation, &Waiting::operation) != waiting_.end();
-}
-
-bool DataSet::serves() const {
+bool DatabaseSet::serves() const {
     return primary_ && copy_.status().role == DataRole::kPrimary &&
            copy_.status().token == primary_->token();
 }
 
 // A database that no record is about is not touched.
-bool DataSet::is_ours(const DataFacts& facts) const {
+bool DatabaseSet::is_ours(const DataFacts& facts) const {
     return facts.record().exists() && copy_.status().lineage == facts.record().lineage;
 }
 
-std::string DataSet::unfit(const DataFacts& facts) const {
+std::string DatabaseSet::unfit(const DataFacts& facts) const {
     const CopyState state = replica_.state(facts, copy_);
     if (!facts.record().exists()) {
         if (is_owner_) return {};  // it was found running, and hb-membership has not answered yet
@@ -168,7 +132,7 @@ std::string DataSet::unfit(const DataFacts& facts) const {
                : "its copy is not in the in-sync set";
 }
 
-OwnStanding DataSet::standing(const DataFacts& facts) const {
+OwnStanding DatabaseSet::standing(const DataFacts& facts) const {
     return {.state = replica_.state(facts, copy_),
             .lineage = copy_.status().lineage,
             .is_owner = is_owner_,
@@ -179,7 +143,7 @@ OwnStanding DataSet::standing(const DataFacts& facts) const {
             .candidate = serves() ? primary_->confirmed_candidate() : std::nullopt};
 }
 
-std::optional<ipc::DataWish> DataSet::wish(const DataFacts& facts) {
+std::optional<ipc::DataWish> DatabaseSet::wish(const DataFacts& facts) {
     replica_.judge(facts, copy_);
     if (serves()) primary_->judge(facts);
     if (forced_on_ != facts.record().id) forced_on_.reset();
@@ -192,40 +156,41 @@ std::optional<ipc::DataWish> DataSet::wish(const DataFacts& facts) {
 
 // ---- the next call of the driver
 
-bool DataSet::must_demote(const DataFacts& facts) const {
-    if (!copy_.may_be_primary()) return is_asked(Operation::kStop) && !copy_.is_certain();
-    if (is_asked(Operation::kStop)) return true;
+bool DatabaseSet::must_demote(const DataFacts& facts) const {
+    if (!copy_.may_be_primary()) return operations_.has(Operation::kStop) && !copy_.is_certain();
+    if (operations_.has(Operation::kStop)) return true;
     if (!is_ours(facts)) return false;
     const bool is_deposed = !facts.is_member() && !facts.dropped.d2_member;
     return is_deposed || (!is_owner_ && !facts.in_maintenance);
 }
 
 // Writes would wait from the stop of the replica until the primary has dropped it.
-bool DataSet::may_stop_replica(const DataFacts& facts) const {
+bool DatabaseSet::may_stop_replica(const DataFacts& facts) const {
     if (!leaves_until_) return false;
     const bool has_to_yield = wants_yield(facts, standing(facts)) && !facts.has_yielded(self_);
     const bool is_awaited = facts.is_member() && facts.primary() != nullptr;
     return facts.now >= *leaves_until_ || (!has_to_yield && !is_awaited);
 }
 
-bool DataSet::has_left(const DataFacts& facts) const {
+bool DatabaseSet::has_left(const DataFacts& facts) const {
     if (is_owner_) return facts.in_maintenance;
     if (!may_stop_replica(facts) || copy_.running() != nullptr) return false;
     return leaves_until_ == kNever || facts.in_maintenance || !is_ours(facts) ||
            copy_.status().role == DataRole::kStopped;
 }
 
-std::optional<DriverAction> DataSet::next_action(const DataFacts& facts) const {
+std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) const {
     if (must_demote(facts)) {
         const DataPeer* const other = facts.partner();
-        const bool has_time = is_asked(Operation::kStop) && !facts.must_hurry &&
+        const bool has_time = operations_.has(Operation::kStop) && !facts.must_hurry &&
                               facts.is_member() && (other == nullptr || !other->is_absent);
         return DriverAction{.verb = Verb::kDemote, .is_drastic = !has_time};
     }
     if (!copy_.is_certain()) return std::nullopt;
     if (serves()) {
         if (!facts.is_member() && !facts.dropped.d2_member) return std::nullopt;
-        if (auto action = primary_->next_action(facts, is_asked(Operation::kStart))) return action;
+        if (auto action = primary_->next_action(facts, operations_.has(Operation::kStart)))
+            return action;
         // The copy may have been promoted before it could discard as a replica.
         const bool has_two_copies = facts.record().set.size() == 2 && !primary_->is_blocked(facts);
         return has_two_copies && !has_discarded_ && !facts.is_leaving
@@ -233,7 +198,7 @@ std::optional<DriverAction> DataSet::next_action(const DataFacts& facts) const {
                    : std::nullopt;
     }
     if (is_owner_) {
-        if (!primary_ || !is_asked(Operation::kStart) || !facts.record().exists() ||
+        if (!primary_ || !operations_.has(Operation::kStart) || !facts.record().exists() ||
             !promotion_waits(facts).empty())
             return std::nullopt;
         const auto name = facts.dropped.d2_wait ? kNoReplica : primary_->awaited(facts);
@@ -251,12 +216,16 @@ std::optional<DriverAction> DataSet::next_action(const DataFacts& facts) const {
     return may_discard ? std::optional(DriverAction{Verb::kDiscard}) : std::nullopt;
 }
 
-bool DataSet::must_cancel(const DriverAction& running, const DataFacts& facts) const {
+bool DatabaseSet::must_cancel(const DriverAction& running, const DataFacts& facts) const {
     const std::optional<DriverAction> next = next_action(facts);
     const bool demotes = next && next->verb == Verb::kDemote;
     switch (running.verb) {
         case Verb::kStatus:
         case Verb::kStop:
+        case Verb::kWatch:
+        case Verb::kBringUp:
+        case Verb::kOutdate:
+        case Verb::kAbandon:
             return false;
         case Verb::kDemote:
             return !running.is_drastic && demotes && next->is_drastic;
@@ -285,20 +254,11 @@ bool DataSet::must_cancel(const DriverAction& running, const DataFacts& facts) c
 
 // ---- answers to the runner
 
-void DataSet::answer(Operation operation, OperationDone::Outcome outcome, const std::string& detail,
-                     DataOutput& out) {
-    std::erase_if(waiting_, [&](const Waiting& waiting) {
-        if (waiting.operation != operation) return false;
-        out.actions.emplace_back(DataAnswer{{waiting.id, outcome, detail}});
-        return true;
-    });
-}
-
-void DataSet::answer_start(const DataFacts& facts, DataOutput& out) {
+void DatabaseSet::answer_start(const DataFacts& facts, DataOutput& out) {
     using enum OperationDone::Outcome;
-    if (!is_asked(Operation::kStart) || !copy_.is_known()) return;
+    if (!operations_.has(Operation::kStart) || !copy_.is_known()) return;
     if (const std::string why = unfit(facts); !why.empty())
-        return answer(Operation::kStart, kFailed, why, out);
+        return operations_.answer(Operation::kStart, kFailed, why, out);
     if (!primary_)
         primary_.emplace(fmt::format("{}x{:x}x{:x}x{:x}", rank(self_) + 1, incarnation_.generation,
                                      incarnation_.respawn, ++promotions_));
@@ -306,33 +266,36 @@ void DataSet::answer_start(const DataFacts& facts, DataOutput& out) {
     const DataPeer* const other = facts.partner();
     if (other != nullptr && other->report != nullptr && other->report->state == CopyState::kAhead &&
         other->report->token == primary_->token())
-        return answer(Operation::kStart, kFailed,
-                      fmt::format("{} has writes that the copy here has lost", other->name), out);
+        return operations_.answer(
+            Operation::kStart, kFailed,
+            fmt::format("{} has writes that the copy here has lost", other->name), out);
     // No probe can pass, and a replica can be rebuilt only from a primary that stays.
     if (facts.spec.needs_two && primary_->is_blocked(facts))
-        answer(Operation::kStart, kOk, "", out);
+        operations_.answer(Operation::kStart, kOk, "", out);
 }
 
-void DataSet::answer_the_rest(const DataFacts& facts, DataOutput& out) {
+void DatabaseSet::answer_the_rest(const DataFacts& facts, DataOutput& out) {
     using enum OperationDone::Outcome;
-    if (copy_.is_certain() && !copy_.may_be_primary()) answer(Operation::kStop, kOk, "", out);
+    if (copy_.is_certain() && !copy_.may_be_primary())
+        operations_.answer(Operation::kStop, kOk, "", out);
     // The first table needs to know whether this node is eligible.
     if (!is_owner_ && copy_.is_known() && (facts.record().exists() || facts.is_settled))
-        answer(Operation::kStatus, kNotRunning, "", out);
-    for (const Waiting& waiting : std::vector(waiting_)) {
-        if (facts.now < waiting.deadline) continue;
-        std::string why = copy_.problem();
-        if (why.empty() && waiting.operation == Operation::kStart)
-            why = serves() ? "no replica has confirmed a write" : promotion_waits(facts);
-        answer(waiting.operation, kTimeout, why.empty() ? "the driver has not ended" : why, out);
-    }
+        operations_.answer(Operation::kStatus, kNotRunning, "", out);
+    operations_.expire(
+        facts.now,
+        [&](Operation operation) {
+            if (std::string why = copy_.problem(); !why.empty() || operation != Operation::kStart)
+                return why;
+            return serves() ? "no replica has confirmed a write" : promotion_waits(facts);
+        },
+        out);
 }
 
-void DataSet::act(const DataFacts& facts, DataOutput& out) {
+void DatabaseSet::act(const DataFacts& facts, DataOutput& out) {
     if (!facts.is_member()) has_discarded_ = false;
     if (!facts.is_leaving)
         leaves_until_.reset();
-    else if (!leaves_until_ && !is_owner_ && !is_asked(Operation::kStop))
+    else if (!leaves_until_ && !is_owner_ && !operations_.has(Operation::kStop))
         leaves_until_ = facts.now + kYieldPatience;
     answer_start(facts, out);
     answer_the_rest(facts, out);
@@ -348,13 +311,13 @@ void DataSet::act(const DataFacts& facts, DataOutput& out) {
                         out);
         replica_.judge(facts, copy_);
     }
-    if (copy_.is_known() && waiting_.empty() && !is_owner_ && has_left(facts)) return;
+    if (copy_.is_known() && operations_.is_empty() && !is_owner_ && has_left(facts)) return;
     Duration interval = std::min(kLongestStatusPause, facts.spec.patience / kStatusesInPatience);
     if (serves() && primary_->expects_candidate(facts)) interval /= 4;
     copy_.poll(facts.spec, interval, facts.now, out);
 }
 
-DataReport DataSet::report(const DataFacts& facts) const {
+DataReport DatabaseSet::report(const DataFacts& facts) const {
     const OwnStanding own = standing(facts);
     const DriverStatus& status = copy_.status();
     DataReport report{.entry = facts.entry,
@@ -388,13 +351,12 @@ DataReport DataSet::report(const DataFacts& facts) const {
     return report;
 }
 
-MonoTime DataSet::next_deadline(const config::DataSpec& spec, MonoTime from) const {
+MonoTime DatabaseSet::next_deadline(const config::DataSpec& spec, MonoTime from) const {
     Soonest next(from);
     next.at(copy_.next_deadline(from));
     if (primary_) next.at(primary_->next_deadline(spec, from));
     if (leaves_until_) next.at(*leaves_until_);
-    for (const Waiting& waiting : waiting_)
-        next.at(waiting.deadline);
+    next.at(operations_.next_deadline(from));
     return next.get();
 }
 

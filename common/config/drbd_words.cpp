@@ -1,0 +1,71 @@
+#include "common/config/drbd_words.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/config/data_spec.hpp"
+#include "common/config/script_facts.hpp"
+
+namespace hb::config {
+namespace {
+
+bool is_drbd_word(const Resource& resource) {
+    return resource.type == "drbddisk" || resource.type == "datadisk";
+}
+
+// Every release of drbd-utils has had these two phrases in the head of its script.
+bool is_stock_script(const std::string& path) {
+    const std::string text = script_text(path);
+    return text.contains("to be used as resource script by heartbeat") &&
+           text.contains("LINBIT Information Technologies");
+}
+
+// Returns the empty text if the built-in driver can run the resource.
+std::string why_plain_script(const Resource& resource, const Settings& settings,
+                             const AgentDirectories& directories) {
+    if (const auto path = find_script(resource.type, directories); path && !is_stock_script(*path))
+        return fmt::format("{} is not the script of drbd-utils; remove it to get the built-in DRBD",
+                           *path);
+    if (settings.nodes.size() != 2) return "the built-in DRBD needs a cluster of two nodes";
+    return resource.args.size() > 1 ? "the built-in DRBD takes the name of one resource" : "";
+}
+
+}  // namespace
+
+void choose_built_in_drbd(Settings& settings, const AgentDirectories& directories) {
+    for (Group& group : settings.groups)
+        for (Resource& resource : group.resources)
+            resource.is_drbd =
+                is_drbd_word(resource) && why_plain_script(resource, settings, directories).empty();
+}
+
+void check_drbd_words(const Settings& settings, const AgentDirectories& directories,
+                      Diagnostics& diagnostics) {
+    for (const Group& group : settings.groups)
+        for (const Resource& resource : group.resources)
+            if (const auto path = find_script(resource.type, directories); resource.is_drbd && path)
+                diagnostics.note(resource.position,
+                                 fmt::format("{} is built in, so {} of drbd-utils is not run",
+                                             resource.type, *path));
+            else if (is_drbd_word(resource) && !resource.is_drbd)
+                diagnostics.warning(
+                    resource.position,
+                    fmt::format(
+                        "{} is run as a plain script, so the group may start on an outdated copy, "
+                        "and drbd-peer-outdater refuses every takeover from a dead node: {}",
+                        resource.type, why_plain_script(resource, settings, directories)));
+    if (std::ranges::any_of(data_specs(settings), &DataSpec::is_mirror)) return;
+    for (const RespawnLine& line : settings.respawn)
+        if (is_dopd(line.command))
+            diagnostics.warning(line.position,
+                                "dopd is not started, and no group has the built-in DRBD that does "
+                                "its work: write drbddisk::RESOURCE in haresources");
+}
+
+bool is_dopd(std::string_view command) {
+    const std::string_view program = command.substr(0, command.find_first_of(" \t"));
+    return program.substr(program.rfind('/') + 1) == "dopd";
+}
+
+}  // namespace hb::config

@@ -1,0 +1,53 @@
+#include "daemons/hb-drbd/handler.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <thread>
+
+#include "common/base/time.hpp"
+#include "daemons/hb-drbd/tools.hpp"
+#include "daemons/hb-drbd/verdict_file.hpp"
+
+namespace hb::drbd {
+namespace {
+
+constexpr Duration kLookAtVerdict = 20ms;
+constexpr int kLooksForOneState = 100;
+
+// Heartbeat's options -t and -p are accepted. No time limit holds, because giving up would leave
+// the writes frozen just as waiting does.
+std::string asked_resource(const Words& arguments) {
+    const auto option = std::ranges::find(arguments, "-r");
+    if (option != arguments.end() && option + 1 != arguments.end()) return *(option + 1);
+    const char* const name = std::getenv("DRBD_RESOURCE");
+    return name == nullptr ? "" : name;
+}
+
+}  // namespace
+
+int run_handler(const Words& arguments) {
+    const std::string resource = asked_resource(arguments);
+    if (resource.empty() || resource.contains('/')) {
+        fmt::print(stderr,
+                   "usage: drbd-peer-outdater [-t SECONDS] [-p PEER] [-r RESOURCE]; DRBD runs it, "
+                   "and sets DRBD_RESOURCE\n");
+        return 1;
+    }
+    for (;;) {
+        const std::optional<PeerVerdict> verdict = read_verdict(resource);
+        if (const auto code = handler_exit(verdict, present_state({resource}).value_or(State{}))) {
+            if (!releases(verdict))
+                fmt::print(stderr,
+                           "drbd-peer-outdater: ha-suite does not let {} go on without its peer; "
+                           "see 'hactl data'\n",
+                           resource);
+            return *code;
+        }
+        for (int look = 0; look < kLooksForOneState && read_verdict(resource) == verdict; ++look)
+            std::this_thread::sleep_for(kLookAtVerdict);
+    }
+}
+
+}  // namespace hb::drbd

@@ -1,0 +1,12 @@
+// drbd-peer-outdater, the fence-peer handler of drbd.conf. DRBD runs it to ask whether this node
+// may go on without its peer. It passes the suite's answer on, and waits as long as there is none.
+#pragma once
+
+#include "daemons/hb-drbd/events.hpp"
+
+namespace hb::drbd {
+
+// Returns the exit code.
+[[nodiscard]] int run_handler(const Words& arguments);
+
+}  // namespace hb::drbd

@@ -1,0 +1,105 @@
+#include "daemons/hb-drbd/options.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/base/text.hpp"
+
+namespace hb::drbd {
+namespace {
+
+constexpr const char* kHandlerLine =
+    "handlers { fence-peer \"/usr/lib/heartbeat/drbd-peer-outdater\"; }";
+
+// Takes a word, a quoted text, or one of { } ; from the beginning of `text`.
+std::string_view take_token(std::string_view& text) {
+    text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n"), text.size()));
+    if (text.starts_with('#')) {
+        static_cast<void>(take_until(text, '\n'));
+        return {};
+    }
+    std::size_t end = std::max<std::size_t>(text.find_first_of(" \t\r\n{};"), 1);
+    if (text.starts_with('"')) {
+        for (end = 1; end < text.size() && text[end] != '"'; ++end)
+            if (text[end] == '\\') ++end;
+        ++end;
+    }
+    const std::string_view token = text.substr(0, end);
+    text.remove_prefix(token.size());
+    return token;
+}
+
+std::string option_or(const Options& options, const std::string& key, const char* usual) {
+    const auto found = options.find(key);
+    return found == options.end() ? usual : plain_text(found->second, 100);
+}
+
+}  // namespace
+
+Options parse_options(std::string_view text) {
+    Options of_common;
+    Options of_resource;
+    std::vector<std::string_view> words;
+    std::size_t depth = 0;
+    bool is_common = false;
+    while (!text.empty()) {
+        const std::string_view token = take_token(text);
+        if (token == "{" && depth++ == 0) is_common = !words.empty() && words.front() == "common";
+        if (token == "}" && depth > 0) --depth;
+        if (token == ";" && !words.empty())
+            (is_common ? of_common : of_resource)[std::string(words[0])] =
+                words.size() > 1 ? words[1] : "yes";
+        if (token == "{" || token == "}" || token == ";")
+            words.clear();
+        else if (!token.empty())
+            words.push_back(token);
+    }
+    of_resource.merge(of_common);
+    return of_resource;
+}
+
+std::vector<std::string> weaknesses(const Options& options, bool is_drbd_9) {
+    std::vector<std::string> found;
+    const auto expect = [&](const char* section, const char* key, const char* usual,
+                            const char* right, const char* harm) {
+        if (const std::string value = option_or(options, key, usual); value != right)
+            found.push_back(fmt::format("with '{0} {1}' {2}: write '{3} {{ {0} {4}; }}'", key,
+                                        value, harm, section, right));
+    };
+    expect("net", "allow-two-primaries", "no", "no", "both nodes can write at once");
+    expect("net", "protocol", "C", "C", "a write is acknowledged before it is on the peer's disk");
+    expect(is_drbd_9 ? "net" : "disk", "fencing", "dont-care", "resource-and-stonith",
+           "the writes right after a break of the link can be lost");
+    expect("net", "on-congestion", "block", "block", "a busy primary acknowledges writes alone");
+    if (is_drbd_9) expect("options", "auto-promote", "yes", "no", "a mount makes any node primary");
+    for (const char* key : {"after-sb-0pri", "after-sb-1pri", "after-sb-2pri"})
+        if (option_or(options, key, "") != "discard-zero-changes" &&
+            option_or(options, key, "") != "consensus")
+            expect("net", key, "disconnect", "disconnect",
+                   "DRBD throws one side of a split brain away");
+    for (const char* key : {"disk-flushes", "md-flushes"})
+        expect("disk", key, "yes", "yes",
+               "a power failure loses writes unless the disk's cache has a battery");
+    return found;
+}
+
+std::vector<std::string> weaknesses_of_file(const Options& options) {
+    std::vector<std::string> found;
+    if (options.contains("become-primary-on"))
+        found.emplace_back(
+            "with 'become-primary-on' a node becomes primary at boot without the suite: remove "
+            "that line");
+    const std::string handler = option_or(options, "fence-peer", "");
+    if (handler.empty())
+        found.push_back(fmt::format(
+            "without a fence-peer handler a fencing policy refuses every takeover: write '{}'",
+            kHandlerLine));
+    else if (!options.at("fence-peer").contains("drbd-peer-outdater"))
+        found.push_back(fmt::format(
+            "the handler {} decides without the suite whether a node goes on alone: write '{}'",
+            handler, kHandlerLine));
+    return found;
+}
+
+}  // namespace hb::drbd

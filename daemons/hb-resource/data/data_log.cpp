@@ -1,0 +1,46 @@
+#include "daemons/hb-resource/data/data_log.hpp"
+
+#include <fmt/format.h>
+
+#include <utility>
+
+namespace hb::resource {
+
+void say_of_data(const DataFacts& facts, Level level, std::string id, std::string text,
+                 DataOutput& out) {
+    out.actions.emplace_back(Event{std::move(id),
+                                   level,
+                                   std::move(text),
+                                   {{"HB_GROUP", facts.spec.group}, {"HB_DATA", facts.spec.name}}});
+}
+
+void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput& out) {
+    const DriverAction& action = ended.action;
+    const DataName& name = facts.spec.name;
+    if (!ended.ok()) {
+        if (ended.was_cancelled || ended.is_repeated_failure) return;
+        const bool is_verdict =
+            ended.end == DriverDone::End::kDiverged || ended.end == DriverDone::End::kAhead;
+        return say_of_data(
+            facts, is_verdict ? Level::kWarn : Level::kError, "data-call-failed",
+            fmt::format("{} of {} has failed: {}", to_string(action.verb), name, ended.text), out);
+    }
+    std::string text;
+    if (action.verb == Verb::kPromote) text = "is the primary now";
+    if (action.verb == Verb::kDemote) text = "is no longer the primary";
+    if (action.verb == Verb::kStop) text = "is stopped";
+    if (action.verb == Verb::kRejoin) text = "was rewound or rebuilt from " + action.host;
+    if (action.verb == Verb::kFollow && !action.host.empty()) text = "follows " + action.host;
+    if (action.verb == Verb::kWait && action.name == kNoReplica) text = "acknowledges writes alone";
+    if (action.verb == Verb::kBringUp) text = "is up";
+    if (action.verb == Verb::kAbandon)
+        text = "is detached, so that the writes which were frozen fail";
+    if (action.verb == Verb::kRejoin && action.host.empty()) text = "is replaced from its peer";
+    if (action.verb == Verb::kWait && releases(mirror_value<PeerVerdict>(action.name)))
+        text = "may be written without its peer, which is " + action.name;
+    if (text.empty()) return;
+    say_of_data(facts, Level::kInfo, "data-role", fmt::format("the copy of {} here {}", name, text),
+                out);
+}
+
+}  // namespace hb::resource

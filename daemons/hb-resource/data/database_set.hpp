@@ -1,0 +1,72 @@
+// DatabaseSet: a set of data whose driver is told whom to follow and for whom to wait
+// (docs/drivers.md; docs/protocol.md, D1 to D12).
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "daemons/hb-resource/data/data_set.hpp"
+#include "daemons/hb-resource/data/local_copy.hpp"
+#include "daemons/hb-resource/data/primary_side.hpp"
+#include "daemons/hb-resource/data/record_wishes.hpp"
+#include "daemons/hb-resource/data/replica_side.hpp"
+
+namespace hb::resource {
+
+class DatabaseSet final : public DataSet {
+  public:
+    DatabaseSet(NodeId self, Incarnation incarnation) : self_(self), incarnation_(incarnation) {}
+
+    void take(const DataOperation& operation, MonoTime now) override;
+    void take(const DataOperationCancelled& cancelled, DataOutput& out) override;
+    void take(const DriverDone& done, const DataFacts& facts, DataOutput& out) override;
+    void password_changed() override;
+    void disown() override { is_owner_ = is_owner_ && !operations_.is_empty(); }
+    void rebuild() override { replica_.rebuild(); }
+    void force(const DataFacts& facts) override { forced_on_ = facts.record().id; }
+
+    [[nodiscard]] std::optional<ipc::DataWish> wish(const DataFacts& facts) override;
+    void act(const DataFacts& facts, DataOutput& out) override;
+
+    [[nodiscard]] DataReport report(const DataFacts& facts) const override;
+    [[nodiscard]] std::string unfit(const DataFacts& facts) const override;
+    [[nodiscard]] std::string start_waits(const DataFacts& facts) const override {
+        return promotion_waits(facts);
+    }
+    [[nodiscard]] bool knows_copy() const override { return copy_.is_known(); }
+    [[nodiscard]] bool is_owner() const override { return is_owner_; }
+    [[nodiscard]] bool has_left(const DataFacts& facts) const override;
+    [[nodiscard]] bool is_idle() const override {
+        return operations_.is_empty() && copy_.is_idle();
+    }
+    [[nodiscard]] MonoTime next_deadline(const config::DataSpec& spec,
+                                         MonoTime from) const override;
+
+  private:
+    [[nodiscard]] OwnStanding standing(const DataFacts& facts) const;
+    [[nodiscard]] bool serves() const;
+    [[nodiscard]] bool is_ours(const DataFacts& facts) const;
+    [[nodiscard]] bool must_demote(const DataFacts& facts) const;
+    [[nodiscard]] bool may_stop_replica(const DataFacts& facts) const;
+    [[nodiscard]] std::optional<DriverAction> next_action(const DataFacts& facts) const;
+    [[nodiscard]] bool must_cancel(const DriverAction& running, const DataFacts& facts) const;
+    void take_status(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput& out);
+    void answer_start(const DataFacts& facts, DataOutput& out);
+    void answer_the_rest(const DataFacts& facts, DataOutput& out);
+
+    NodeId self_;
+    Incarnation incarnation_;
+    std::uint64_t promotions_ = 0;
+    LocalCopy copy_;
+    std::optional<PrimarySide> primary_;  // from before a promotion until the demotion
+    ReplicaSide replica_;
+    DataOperations operations_;
+    bool is_owner_ = false;
+    bool has_looked_ = false;     // a primary that an earlier life has left was taken over
+    bool has_discarded_ = false;  // since the copy became a member
+    std::optional<RecordId> forced_on_;
+    std::optional<MonoTime> leaves_until_;  // it waits so long for its yield to take effect
+};
+
+}  // namespace hb::resource

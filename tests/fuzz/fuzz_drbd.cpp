@@ -1,0 +1,19 @@
+// The output of drbdsetup and drbdadm, in part of which the peer has a say.
+#include "common/base/assert.hpp"
+#include "daemons/hb-drbd/events.hpp"
+#include "daemons/hb-drbd/options.hpp"
+#include "daemons/hb-resource/data/driver.hpp"
+
+int fuzz_drbd(const std::uint8_t* data, std::size_t size) {
+    namespace drbd = hb::drbd;
+    const std::string_view text(reinterpret_cast<const char*>(data), size);
+    const drbd::State state = drbd::state_of(text, {"r0"});
+    const auto status = hb::resource::parse_driver_status(drbd::status_lines(state));
+    HB_ASSERT(status && status->mirror == state.mirror && status->progress == state.progress);
+    static_cast<void>(drbd::concerns(text, {"r0"}));
+    static_cast<void>(drbd::has_own_writes(text));
+    const drbd::Options options = drbd::parse_options(text);
+    static_cast<void>(drbd::weaknesses(options, size % 2 == 0));
+    static_cast<void>(drbd::weaknesses_of_file(options));
+    return 0;
+}

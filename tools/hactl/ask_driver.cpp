@@ -1,0 +1,59 @@
+#include "tools/hactl/ask_driver.hpp"
+
+#include <fmt/format.h>
+
+#include "common/base/text.hpp"
+#include "common/config/find_agent.hpp"
+#include "common/runtime/child_process.hpp"
+#include "daemons/hb-resource/data/driver.hpp"
+
+namespace hb::hactl {
+
+Result<std::string> ask_driver(const char* action, const config::DataSpec& spec,
+                               const std::string& config_dir) {
+    runtime::EventLoop loop;
+    runtime::ChildSpec child;
+    child.argv = {config::driver_path(spec.driver, config::agent_directories(config_dir)), action,
+                  spec.instance};
+    child.environment = resource::driver_environment(spec, "");
+    child.timeout = spec.times.status;
+    std::string lines;
+    std::string last;
+    runtime::ExitStatus end;
+    const auto process =
+        runtime::ChildProcess::start(loop, child,
+                                     {.before_exec = nullptr,
+                                      .on_line =
+                                          [&](std::string_view line) noexcept {
+                                              last = line;
+                                              lines.append(line).push_back('\n');
+                                          },
+                                      .on_exit =
+                                          [&](const runtime::ExitStatus& status) noexcept {
+                                              end = status;
+                                              loop.stop();
+                                          }});
+    if (!process) return std::unexpected(process.error());
+    loop.run();
+    if (!end.ok()) return failure(last.empty() ? "its driver " + end.to_string() : last);
+    return lines;
+}
+
+void check_drbd_options(const config::Settings& settings, const std::string& config_dir,
+                        config::Diagnostics& diagnostics) {
+    for (const config::Group& group : settings.groups)
+        for (const config::Resource& resource : group.resources) {
+            if (!config::is_replicated(resource)) continue;
+            const Result<config::DataSpec> spec = config::parse_data_spec(resource, settings);
+            if (!spec || !spec->is_mirror()) continue;
+            const Result<std::string> found = ask_driver("check", *spec, config_dir);
+            if (!found)
+                diagnostics.warning(resource.position,
+                                    fmt::format("DRBD cannot start here: {}", found.error().text));
+            const std::string lines = found.value_or("");
+            for (const std::string_view line : split(lines, '\n'))
+                if (!line.empty()) diagnostics.warning(resource.position, std::string(line));
+        }
+}
+
+}  // namespace hb::hactl

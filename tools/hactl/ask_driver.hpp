@@ -1,0 +1,18 @@
+// Runs an action of a driver for replicated data that changes nothing, without the suite.
+#pragma once
+
+#include <string>
+
+#include "common/config/data_spec.hpp"
+
+namespace hb::hactl {
+
+// Returns the driver's output.
+[[nodiscard]] Result<std::string> ask_driver(const char* action, const config::DataSpec& spec,
+                                             const std::string& config_dir);
+
+// Warns of each option of drbd.conf that weakens the suite's promises.
+void check_drbd_options(const config::Settings& settings, const std::string& config_dir,
+                        config::Diagnostics& diagnostics);
+
+}  // namespace hb::hactl

@@ -325,6 +325,11 @@ class Story {
             "; tried again every few minutes, at once after 'hactl cleanup {}'", group_.shown());
     }
 
+    void name_unfit_nodes(GroupSummary& summary) const {
+        for (const auto& [id, why] : summary.no_data)
+            remark(summary, fmt::format("{} cannot have it: {}", name(id), why));
+    }
+
     // Nobody that is heard has it, and no table names anybody.
     void nobody(GroupSummary& summary) const {
         summary.state = heard_.empty() ? GroupState::kUnknown : GroupState::kStopped;
@@ -332,6 +337,7 @@ class Story {
         if (!silent_holders_.empty()) {
             summary.state = GroupState::kUnknown;
             say(summary, CauseKind::kOwnerSilent, silent_says());
+            name_unfit_nodes(summary);
         } else if (!view_.accepted) {
             summary.reason = "no view yet" + waiting_for_nodes();
         } else if (heard_.empty()) {
@@ -340,8 +346,7 @@ class Story {
             summary.reason = "not all members have accepted the new view yet";
         } else if (has_table_) {
             summary.reason = fmt::format("the table of {} has no row for it", author_->name);
-            for (const auto& [id, why] : summary.no_data)
-                remark(summary, fmt::format("{} cannot have it: {}", name(id), why));
+            name_unfit_nodes(summary);
         } else {
             summary.reason = "no table for the present view yet" + waiting_for_reports();
         }

@@ -302,9 +302,16 @@ void MembershipCore::Impl::tell_of_witness(MonoTime now, Actions& out) {
         };
         const auto waits = [](const auto& group) { return !group.second.gate_reason.empty(); };
         const Report* const report = resource_there && own.report() ? &*own.report() : nullptr;
+        // D16: the vote is given once, and the node with the good copy may come back behind a cut.
+        const auto lacks_data = [&](const auto& group) {
+            return is_stopped(group) && !group.second.no_data.empty();
+        };
+        const bool has_no_use_for_vote = report != nullptr && !report->groups.empty() &&
+                                         std::ranges::all_of(report->groups, lacks_data);
         const ipc::AskWitness ask{
             .word = witness.word(),
-            .alone = views.accepted() && views.accepted()->members.size() == 1,
+            .alone =
+                views.accepted() && views.accepted()->members.size() == 1 && !has_no_use_for_vote,
             .deadtime = longest,
             .is_idle = report != nullptr && std::ranges::all_of(report->groups, is_stopped),
             .waits =

@@ -130,7 +130,7 @@ Result<Words> resources_of(const std::string& instance) {
     if (instance != kAllOfDrbd && !may_be_device) return Words{instance};
     const Result<std::string> listed = run_tool({"drbdadm", "sh-resources"});
     if (!listed) return std::unexpected(listed.error());
-    const Words all = words_in(*listed);
+    Words all = words_in(*listed);
     if (all.empty()) return failure("drbd.conf has no resource for this host");
     if (instance == kAllOfDrbd) return all;
     // The script datadisk took the name of a resource, which was usually that of its device.

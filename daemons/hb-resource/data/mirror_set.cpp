@@ -158,7 +158,7 @@ std::optional<ipc::DataWish> MirrorSet::wish(const DataFacts& facts) {
 
 std::optional<DriverAction> MirrorSet::next_action(const DataFacts& facts) const {
     const bool must_stop = operations_.has(Operation::kStop);
-    const DriverAction demote{.verb = Verb::kDemote, .is_drastic = facts.must_hurry};
+    DriverAction demote{.verb = Verb::kDemote, .is_drastic = facts.must_hurry};
     if (!copy_.is_certain())
         return must_stop && copy_.has_failed_status() ? std::optional(demote) : std::nullopt;
     const MirrorRules now = rules(facts);

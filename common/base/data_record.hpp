@@ -107,6 +107,7 @@ struct DataRulesDropped {
     bool d16_booted = false;     // a mirror that has booted alone takes over
     bool d17_answered = false;   // a standby ignores that its silent owner answers for the address
     bool d18_abandon = false;    // a frozen primary that has to let go waits for its writes
+    bool d19_unheard = false;    // a mirror without a record goes on without its absent peer
 };
 
 // D3: may this node write the record after its present one? `of_other` is the entry that the other

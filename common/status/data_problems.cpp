@@ -69,10 +69,16 @@ class DataSearch {
         const bool needs_admin = std::ranges::any_of(data_.copies, [](const CopySummary& copy) {
             return copy.report && copy.report->needs_admin;
         });
+        const auto stands_alone = [](const CopySummary& copy) {
+            return copy.report && copy.report->mirror &&
+                   copy.report->mirror->link == MirrorLink::kStandAlone;
+        };
         warn("data-one-copy", text,
              needs_admin ? "this ends when the other copy is rebuilt"
-                         : "a node that is back and in order catches up by itself; 'hactl data' "
-                           "shows how far it is");
+             : std::ranges::any_of(data_.copies, stands_alone)
+                 ? "this ends when DRBD is connected again on both nodes"
+                 : "a node that is back and in order catches up by itself; 'hactl data' shows how "
+                   "far it is");
     }
 
     void split_brain(const CopySummary& copy) {

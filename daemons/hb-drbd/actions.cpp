@@ -46,6 +46,15 @@ std::string weakness_line(const Words& resources) {
     return {};
 }
 
+// The state comes from the kernel, so a broken drbd.conf would otherwise show only in a failover.
+std::string problem_line(const Words& resources) {
+    for (const std::string& resource : resources)
+        if (const Result<void> read = drbdadm({"sh-dev"}, resource); !read)
+            return fmt::format("problem=a failover would fail, because of drbd.conf: {}\n",
+                               read.error().text);
+    return {};
+}
+
 }  // namespace
 
 // ---- looking
@@ -65,7 +74,7 @@ Result<std::string> status_of(const std::string& instance) {
             state.mirror.has_own_writes = true;
     }
     return status_lines(state) + (verdict ? fmt::format("waits={}\n", to_string(*verdict)) : "") +
-           (state.mirror.is_in_sync() ? weakness_line(*resources) : "");
+           (state.mirror.is_in_sync() ? weakness_line(*resources) + problem_line(*resources) : "");
 }
 
 Result<std::string> check_options(const Words& resources) {
@@ -129,9 +138,13 @@ Result<void> demote(const std::string& resource) {
     if (const Result<State> state = present_state({resource}); state && !state->has_primary)
         return {};
     // udev opens the device for a moment after each unmount.
-    for (int tries = 1;; ++tries, std::this_thread::sleep_for(kLookAtState))
-        if (Result<void> done = drbdadm({"secondary"}, resource); done || tries == kTriesToDemote)
-            return done;
+    for (int tries = 1;; ++tries, std::this_thread::sleep_for(kLookAtState)) {
+        const Result<void> done = drbdadm({"secondary"}, resource);
+        if (done) return {};
+        if (tries == kTriesToDemote)
+            return failure(fmt::format("{} ('fuser -vm $(drbdadm sh-dev {})' shows who uses it)",
+                                       done.error().text, resource));
+    }
 }
 
 Result<void> outdate(const std::string& resource, bool may_disconnect) {

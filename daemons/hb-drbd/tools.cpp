@@ -51,15 +51,15 @@ bool read_lines(int input, const std::function<bool(std::string_view)>& take_lin
 
 // drbdadm indents its advice on the rights that dopd needed, and ends by repeating the command.
 std::string complaint_in(int errors) {
-    std::string complaint = "it gave no reason";
+    Words lines;
     ::lseek(errors, 0, SEEK_SET);
     read_lines(errors, [&](std::string_view line) {
         const bool is_noise = line.empty() || line.starts_with(' ') || line.starts_with("WARN") ||
                               line.starts_with("Command '");
-        if (!is_noise) complaint = line;
+        if (!is_noise) lines.emplace_back(line.substr(line.starts_with('\t') ? 1 : 0));
         return true;
     });
-    return complaint;
+    return lines.empty() ? "it gave no reason" : fmt::format("{}", fmt::join(lines, " "));
 }
 
 Words words_in(std::string_view text) {

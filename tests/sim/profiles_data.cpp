@@ -479,4 +479,25 @@ Profile drbd_primary_loses_all_cables() {
     }));
 }
 
+// The standby has lost its records, and takes over from a primary whose suite is stopped. The link
+// breaks, the new primary dies, and the old one comes back with a record of itself alone.
+Profile drbd_standby_loses_records() {
+    return with_mirrors(scripted_data(Arbiter::kNone, [](Cluster& cluster) {
+        SimMirror& mirror = cluster.mirrors().front();
+        Node& primary = cluster.node(kPrimaryNode);
+        Node& standby = cluster.node(kReplicaNode);
+        lose_replica(cluster);
+        primary.stop_suite();
+        wait_until(cluster, [&] { return !primary.anything_runs(); });
+        standby.boot(/*lose_disk=*/true);
+        wait_until(cluster, [&] { return mirror.is_primary(kReplicaNode); });
+        pass(cluster, 2);
+        mirror.cut(true);
+        pass(cluster, 10);
+        standby.power_off();
+        primary.start_suite();
+        expect_writes(cluster, kPrimaryNode);
+    }));
+}
+
 }  // namespace hb::sim::profiles

@@ -37,5 +37,6 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile drbd_old_primary_boots_alone();
 [[nodiscard]] Profile drbd_crossover_cable_breaks();
 [[nodiscard]] Profile drbd_primary_loses_all_cables();
+[[nodiscard]] Profile drbd_standby_loses_records();
 
 }  // namespace hb::sim::profiles

@@ -415,6 +415,8 @@ const std::vector<Rule>& data_rules() {
              &D::d17_answered, p::drbd_crossover_cable_breaks),
         rule("d18", "a primary that is cut off can never stop", kStuck, &D::d18_abandon,
              p::drbd_primary_loses_all_cables),
+        rule("d19", "a node without records writes alone, and its peer starts by an old record",
+             kLost, &D::d19_unheard, p::drbd_standby_loses_records),
     };
     return all;
 }

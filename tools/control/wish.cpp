@@ -201,6 +201,11 @@ std::string Wish::failed(const ClusterStatus& now) const {
             state_here(g, now.self) == GroupState::kFailed)
             return fmt::format("{} has failed again: {}", g.shown(), g.reason);
         if (!moves_groups(request_.kind)) continue;
+        for (const auto& [node, state] : g.by_node)
+            if (state == GroupState::kFailed)
+                return fmt::format(
+                    "{0} could not stop {1}: {2}. Remove the cause, and run 'hactl cleanup' on {0}",
+                    now.nodes.at(rank(node)).name, g.shown(), g.reason);
         if (std::string why = failed_start(g, now); !why.empty()) return why;
         if (g.maintenance && is_at_rest(g))
             return fmt::format("{}, and is in maintenance: 'hactl maintenance off' comes first",

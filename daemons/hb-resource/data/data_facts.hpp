@@ -22,6 +22,7 @@ struct DataPeer {
     std::optional<std::uint64_t> off_in;  // the generation in which it is confirmed to be off
     const DataReport* report = nullptr;   // null while it is absent, or has not reported
     bool is_older = false;  // it runs the group without these rules, as an earlier release does
+    bool ran_heartbeat = false;  // it was last heard running Heartbeat itself
 };
 
 struct DataFacts {

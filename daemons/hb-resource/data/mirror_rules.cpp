@@ -56,6 +56,18 @@ bool MirrorRules::is_learning() const {
            peer_.report->entry.record.exists();
 }
 
+bool MirrorRules::is_peer_behind() const {
+    return mirror_.disk == DiskState::kUpToDate && mirror_.peer_disk != DiskState::kUnknown &&
+           mirror_.peer_disk < DiskState::kConsistent;
+}
+
+// D19: a peer that has a record would later start by it, without the writes that were made here.
+bool MirrorRules::may_go_on_without_record() const {
+    if (peer_.is_older || peer_.ran_heartbeat || facts_.dropped.d19_unheard) return true;
+    if (peer_.report != nullptr) return !is_learning();
+    return facts_.spec.is_risky && !facts_.has_arbiter;
+}
+
 bool MirrorRules::sees_silent_primary() const {
     return peer_.is_absent && mirror_.is_connected() && mirror_.peer_is_primary;
 }
@@ -133,20 +145,19 @@ std::string MirrorRules::unfit_alone() const {
 // D19: DRBD's own state decides, as it did under Heartbeat.
 std::string MirrorRules::unfit_without_record() const {
     if (is_learning()) return "it is learning the in-sync set";
-    const bool is_peer_behind =
-        mirror_.disk == DiskState::kUpToDate && mirror_.peer_disk != DiskState::kUnknown;
     // A peer that is heard tells whether it has writes of its own, if it can read its disk.
     const bool has_peer_told = peer_.report != nullptr && peer_.report->mirror &&
                                peer_.report->mirror->disk > DiskState::kDiskless;
-    if (mirror_.is_connected() || is_peer_behind || has_peer_told) return {};
-    if (peer_.is_absent && is_current() && (facts_.spec.is_risky || peer_.is_older)) return {};
+    if (mirror_.is_connected() || is_peer_behind() || has_peer_told) return {};
+    if (peer_.is_absent && is_current() && may_go_on_without_record()) return {};
     return fmt::format("DRBD is not connected, and {} may have newer data", peer_.name);
 }
 
 std::string MirrorRules::start_waits() const {
     if (sees_silent_primary())
         return fmt::format("DRBD is still connected to the primary on {}", peer_.name);
-    return goes_by_record() ? promotion_waits(facts_) : std::string();
+    if (goes_by_record()) return promotion_waits(facts_);
+    return is_owner_ && !is_primary() ? unfit_without_record() : std::string();
 }
 
 // A promotion that relies on the link fails if the link has broken unnoticed, because the handler
@@ -154,7 +165,8 @@ std::string MirrorRules::start_waits() const {
 bool MirrorRules::may_promote() const {
     if (applied_ != verdict()) return false;
     if (releases(applied_)) return true;
-    return mirror_.is_in_sync() && (!goes_by_record() || promotion_waits(facts_).empty());
+    if (!goes_by_record()) return mirror_.is_in_sync() || is_peer_behind();
+    return mirror_.is_in_sync() && promotion_waits(facts_).empty();
 }
 
 // ---- D13, D14: the handler's answer
@@ -180,7 +192,7 @@ std::optional<PeerVerdict> MirrorRules::verdict() const {
     if (!facts_.is_settled) return std::nullopt;
     if (is_sole_member()) return release();
     const bool needs_release = is_primary() || (is_owner_ && !mirror_.is_in_sync());
-    return needs_release && !is_learning() ? release() : PeerVerdict::kAwaited;
+    return needs_release && may_go_on_without_record() ? release() : PeerVerdict::kAwaited;
 }
 
 std::optional<DataMember> MirrorRules::candidate() const {
@@ -248,7 +260,9 @@ bool MirrorRules::goes_on_by_risk() const {
 bool MirrorRules::must_abandon() const {
     if (!mirror_.is_frozen || !is_primary() || facts_.dropped.d18_abandon) return false;
     if (applied_ == PeerVerdict::kAbandoned) return true;
-    if (!facts_.is_stopping || is_sole_member() || !goes_by_record()) return false;
+    if (!facts_.is_stopping || is_sole_member()) return false;
+    if (!goes_by_record()) return !may_go_on_without_record();
+    if (facts_.has_yielded(facts_.self) && !goes_on_by_risk()) return true;
     const bool may_get_yield =
         !peer_.is_absent || facts_.has_yielded(peer_.node) || goes_on_by_risk();
     return !wants_alone() || !may_get_yield;

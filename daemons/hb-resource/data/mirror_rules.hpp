@@ -63,6 +63,8 @@ class MirrorRules {
     [[nodiscard]] bool is_current() const;
     [[nodiscard]] bool is_peer_in_sync() const;
     [[nodiscard]] bool is_learning() const;
+    [[nodiscard]] bool is_peer_behind() const;
+    [[nodiscard]] bool may_go_on_without_record() const;
     [[nodiscard]] bool is_peer_rebuilding() const;
     [[nodiscard]] bool sees_silent_primary() const;
     [[nodiscard]] bool wants_add() const;

@@ -34,7 +34,11 @@ class MirrorSet final : public DataSet {
     [[nodiscard]] bool goes_by_record(const DataFacts& facts) const override {
         return rules(facts).goes_by_record();
     }
-    [[nodiscard]] bool knows_copy() const override { return copy_.is_known(); }
+    // An abandoned disk shows its state again when the stop has ended.
+    [[nodiscard]] bool knows_copy() const override {
+        return copy_.is_known() &&
+               mirror_value<PeerVerdict>(copy_.status().waits) != PeerVerdict::kAbandoned;
+    }
     [[nodiscard]] bool is_owner() const override {
         return is_primary() || operations_.has(Operation::kStart);
     }

@@ -222,7 +222,7 @@ void Impl::found_in_part(Group& g, const GroupDone& m) {
     } else {
         // Something is here: let go of it in order.
         g.enter(GroupState::kRunning, StateCause::kPartlyUnwanted);
-        stopping.stop(g, StateCause::kMustStop, "found half started after a respawn");
+        stopping.stop(g, StateCause::kMustStop, "only a part of it was found running");
     }
 }
 

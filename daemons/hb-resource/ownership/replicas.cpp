@@ -139,7 +139,8 @@ DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
              .off_in = fencing_.is_off(id, p.known_generation) ? std::optional(p.known_generation)
                                                                : std::nullopt,
              .report = known_.in_view(id) ? last_report(id, set.spec.name) : nullptr,
-             .is_older = set.spec.is_mirror() && is_older(id, set.spec)});
+             .is_older = set.spec.is_mirror() && is_older(id, set.spec),
+             .ran_heartbeat = p.old_heartbeat.hold > Duration::zero() && p.known_generation == 0});
         if (s.config.nodes.size() == 2 && fencing_.covers(id)) facts.has_arbiter = true;
     }
     facts.is_leaving = set.is_retired || known_.departure.is_asked();

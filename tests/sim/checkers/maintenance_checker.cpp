@@ -162,6 +162,10 @@ bool MaintenanceChecker::may_stop(NodeId node, const GroupName& group) const {
         if (heard && !knows && !report.leaving) heard_know = false;
         if (own.view && report.view == own.view && holds(g.state)) another = true;
     }
+    // D2: a primary that is no member is demoted also in maintenance.
+    const DataReport* const copy =
+        find_report(own.data, cluster_.config().data_name(cluster_.config().group_index(group)));
+    if (copy != nullptr && copy->entry.record.exists() && !copy->entry.is_member(node)) return true;
     const ClusterConfig& c = cluster_.config();
     const bool agreed = c.quorum ? 2 * know > c.nodes : know == c.nodes;
     // Also when its master died: it leaves.

@@ -106,12 +106,33 @@ TEST_F(Mirror, AFrozenPrimaryGivesUpItsDiskOnlyToStop) {
     EXPECT_FALSE(in("primary-in-sync").must_abandon());
 }
 
+TEST_F(Mirror, AFrozenPrimaryThatHasYieldedDoesNotWaitToStop) {
+    facts_.is_stopping = true;
+    EXPECT_FALSE(in("primary-frozen").must_abandon());
+    facts_.entry.record.yielded.insert(kSelf);
+    EXPECT_TRUE(in("primary-frozen").must_abandon());
+}
+
 TEST_F(Mirror, ASplitBrainIsShownAndNotResolved) {
     said_.mirror = status_in("split-brain-primary", "split-brain-primary").mirror;
     EXPECT_EQ(in("split-brain-secondary", "split-brain-secondary").state(), CopyState::kSplit);
     EXPECT_EQ(in("secondary-link-lost").state(), CopyState::kOutdated);
     leave_only(kSelf);
     EXPECT_EQ(in("split-brain-secondary", "split-brain-secondary").state(), CopyState::kGood);
+}
+
+TEST_F(Mirror, WithoutARecordAPrimaryGoesOnOnlyIfThePeerHasNone) {
+    facts_.entry = {};
+    EXPECT_EQ(in("primary-frozen").verdict(), PeerVerdict::kAwaited);
+    said_.entry = {};
+    EXPECT_TRUE(releases(in("primary-frozen").verdict()));
+    peer_falls_silent();
+    EXPECT_EQ(in("primary-frozen").verdict(), PeerVerdict::kAwaited);
+    facts_.is_stopping = true;
+    EXPECT_TRUE(in("primary-frozen").must_abandon());
+    facts_.peers.front().ran_heartbeat = true;
+    EXPECT_TRUE(releases(in("primary-frozen").verdict()));
+    EXPECT_FALSE(in("primary-frozen").must_abandon());
 }
 
 TEST_F(Mirror, WithoutARecordDrbdsOwnStateDecides) {
@@ -121,7 +142,6 @@ TEST_F(Mirror, WithoutARecordDrbdsOwnStateDecides) {
     EXPECT_TRUE(in("both-secondary-in-sync").may_promote());
     EXPECT_NE(in("consistent-alone").unfit(), "");
     EXPECT_NE(in("secondary-link-lost").unfit(), "");
-    EXPECT_TRUE(releases(in("primary-frozen").verdict()));
     facts_.peers.front().is_older = true;
     EXPECT_EQ(in("secondary-link-lost").unfit(), "");
 }

@@ -77,8 +77,8 @@ class DataSearch {
              needs_admin ? "this ends when the other copy is rebuilt"
              : std::ranges::any_of(data_.copies, stands_alone)
                  ? "this ends when DRBD is connected again on both nodes"
-                 : "a node that is back and in order catches up by itself; 'hactl data' shows how "
-                   "far it is");
+                 : "bring back a node or link that is missing; the copy then catches up by itself, "
+                   "as 'hactl data' shows");
     }
 
     void split_brain(const CopySummary& copy) {
@@ -127,6 +127,13 @@ class DataSearch {
                                     node, describe(report.state)),
                         fmt::format("save what you need from it, then on {}: hactl data rebuild {}",
                                     node, shown_));
+        if (report.entry.is_relearned && data_.record.names(copy.node) && report.mirror &&
+            report.mirror->is_connected())
+            return warn(
+                "data-trouble",
+                fmt::format("{} has lost its records of {}, which return when DRBD is in sync",
+                            node, shown_),
+                "wait for the resync; 'hactl data' shows its progress");
         if (report.entry.is_relearned && data_.record.names(copy.node) &&
             !data_.record.yielded.contains(copy.node))
             return warn(

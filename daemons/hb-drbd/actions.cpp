@@ -46,8 +46,13 @@ std::string weakness_line(const Words& resources) {
     return {};
 }
 
-// The state comes from the kernel, so a broken drbd.conf would otherwise show only in a failover.
-std::string problem_line(const Words& resources) {
+// For copies that DRBD calls in sync. A broken drbd.conf would otherwise show only in a failover.
+std::string problem_line(const Words& resources, const State& state) {
+    if (state.behind > 0)
+        return fmt::format(
+            "problem='drbdadm verify' has found {} KiB that differ; 'drbdadm disconnect' and "
+            "'drbdadm connect' copy them from the primary\n",
+            state.behind / 1024);
     for (const std::string& resource : resources)
         if (const Result<void> read = drbdadm({"sh-dev"}, resource); !read)
             return fmt::format("problem=a failover would fail, because of drbd.conf: {}\n",
@@ -74,7 +79,8 @@ Result<std::string> status_of(const std::string& instance) {
             state.mirror.has_own_writes = true;
     }
     return status_lines(state) + (verdict ? fmt::format("waits={}\n", to_string(*verdict)) : "") +
-           (state.mirror.is_in_sync() ? weakness_line(*resources) + problem_line(*resources) : "");
+           (state.mirror.is_in_sync() ? weakness_line(*resources) + problem_line(*resources, state)
+                                      : "");
 }
 
 Result<std::string> check_options(const Words& resources) {
@@ -127,11 +133,11 @@ Result<void> give_verdict(const std::string& resource, PeerVerdict verdict) {
                       [](const State& state) { return !state.mirror.is_frozen; }))
         return {};
     // The handler has ended without an answer, or drbd.conf names another one.
-    return drbdadm({"resume-io"}, resource);
+    return tell_kernel({"resume-io"}, resource);
 }
 
 Result<void> promote(const std::string& resource, bool by_force) {
-    return by_force ? drbdadm({"primary", "--force"}, resource) : drbdadm({"primary"}, resource);
+    return tell_kernel(by_force ? Words{"primary", "--force"} : Words{"primary"}, resource);
 }
 
 Result<void> demote(const std::string& resource) {
@@ -139,7 +145,7 @@ Result<void> demote(const std::string& resource) {
         return {};
     // udev opens the device for a moment after each unmount.
     for (int tries = 1;; ++tries, std::this_thread::sleep_for(kLookAtState)) {
-        const Result<void> done = drbdadm({"secondary"}, resource);
+        const Result<void> done = tell_kernel({"secondary"}, resource);
         if (done) return {};
         if (tries == kTriesToDemote)
             return failure(fmt::format("{} ('fuser -vm $(drbdadm sh-dev {})' shows who uses it)",
@@ -167,11 +173,11 @@ Result<void> abandon(const std::string& resource) {
     if (const Result<void> written = write_verdict(resource, PeerVerdict::kAbandoned); !written)
         return written;
     if (is_drbd_9()) return drbdadm({"secondary", "--force"}, resource);
-    const Result<void> detached = drbdadm({"detach", "--force"}, resource);
+    const Result<void> detached = tell_kernel({"detach", "--force"}, resource);
     if (!comes_to_hold(resource, kLooksForDetach,
                        [](const State& state) { return state.is_detached; }))
         return detached ? failure("the disk is still attached") : detached;
-    return drbdadm({"resume-io"}, resource);
+    return tell_kernel({"resume-io"}, resource);
 }
 
 Result<void> rejoin(const std::string& resource) {

@@ -97,6 +97,8 @@ class StateReader {
             keep_worst(disk_, disk_named(line["disk"]));
             if (line["disk"] != "Diskless") state_.is_detached = false;
             size_ += line.kibibytes("size");
+            if (const auto minor = whole_number<unsigned>(line["minor"]))
+                state_.minors.push_back(*minor);
         } else if (line.object == "peer-device") {
             read_peer_device(line);
         }

@@ -21,6 +21,7 @@ struct State {
     bool is_detached = false;               // every disk is gone, and not only on its way out
     std::uint64_t behind = 0;               // bytes
     std::optional<std::uint32_t> progress;  // of a resync to this node, in per cent
+    std::vector<unsigned> minors = {};      // of the devices
 };
 
 // `events` is the output of `events2 --now`. A resource that it does not have is down.

@@ -107,6 +107,17 @@ Result<void> drbdadm(Words words, const std::string& resource) {
     return follow_tool(words, [](std::string_view) { return true; });
 }
 
+Result<void> tell_kernel(const Words& words, const std::string& resource) {
+    const Result<State> state = present_state({resource});
+    if (is_drbd_9() || !state || state->minors.empty()) return drbdadm(words, resource);
+    for (const unsigned minor : state->minors) {
+        Words command = {"drbdsetup", words.front(), std::to_string(minor)};
+        command.insert(command.end(), words.begin() + 1, words.end());
+        if (const auto done = run_tool(command); !done) return std::unexpected(done.error());
+    }
+    return {};
+}
+
 bool is_drbd_9() {
     std::string line;
     std::getline(std::ifstream(kModuleFile), line);

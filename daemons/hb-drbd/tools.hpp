@@ -17,6 +17,8 @@ namespace hb::drbd {
 [[nodiscard]] Result<std::string> run_tool(const Words& command);
 // Runs `drbdadm WORDS RESOURCE`.
 [[nodiscard]] Result<void> drbdadm(Words words, const std::string& resource);
+// The same for an order that needs no drbd.conf, so that it also works while that has an error.
+[[nodiscard]] Result<void> tell_kernel(const Words& words, const std::string& resource);
 
 [[nodiscard]] bool is_drbd_9();
 // Returns the output of `events2 --now`, which is empty while the module is not loaded.

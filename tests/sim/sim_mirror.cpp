@@ -69,8 +69,11 @@ void SimMirror::write(NodeId node) {
     }
     // This finds a wrong record at once, where the loss of a write would need further faults.
     const DataEntry* const entry = find_entry(cluster_.node(node).disk().data, name_);
+    // D10: a peer that has yielded to a node without records cannot be promoted.
+    const bool has_peer_yielded = entry != nullptr && entry->is_relearned &&
+                                  entry->record.yielded == NodeSet{other_than(node)};
     if (!is_connected_ && entry != nullptr && entry->record.names(other_than(node)) &&
-        peer(node).disk >= DiskState::kConsistent)
+        !has_peer_yielded && peer(node).disk >= DiskState::kConsistent)
         cluster_.violated(
             "D members have every acknowledged write",
             fmt::format("{} is written without a member that could be promoted", name_));

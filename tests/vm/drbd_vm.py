@@ -210,6 +210,20 @@ def move(pair):
     yield from is_whole(pair)
 
 
+def broken_file(pair):
+    """An error in drbd.conf is shown, and stops neither a move nor the writes after a cut."""
+    yield 'drbd.conf is broken on both', all(pair.does(n, 'echo "x {" >> /etc/drbd.conf') for n in NODES)
+    yield 'the status says so', reports(pair, 'node1', 'data-trouble')
+    yield 'the group is moved to node2', pair.does('node1', 'hactl move files node2') and serves(pair, 'node2')
+    yield 'drbd.conf is repaired on node1', pair.does('node1', "sed -i '$d' /etc/drbd.conf")
+    pair.cut('node1', REPLICATION)
+    yield 'the link is cut, and node2 writes on', pair.reaches('node2', 'ro:Primary/Unknown') and pair.writes('node2')
+    yield 'drbd.conf is repaired on node2', pair.does('node2', "sed -i '$d' /etc/drbd.conf")
+    pair.mend('node1', REPLICATION)
+    yield 'the group goes home', pair.gets_two_copies('node2') and pair.does('node1', 'hactl failback')
+    yield from is_whole(pair)
+
+
 def takeover(pair):
     """Every resource of drbd.conf follows the group."""
     yield 'all resources are primary on node1', not pair.shows('node1', 'ro:Secondary/')
@@ -256,7 +270,7 @@ def with_heartbeats_beside_replication(files):
 ROWS = [power, cut, stale_boot, blackout, disk]
 # Each pair has the arguments of Pair, the way in which it starts, and its faults.
 PAIRS = {
-    'witness': ({'files': configuration(FAILBACK), 'witness': True}, start, [*ROWS, isolation, move]),
+    'witness': ({'files': configuration(FAILBACK), 'witness': True}, start, [*ROWS, isolation, move, broken_file]),
     'plain': ({'files': configuration(FAILBACK + DOPD)}, start, [*ROWS, split_brain]),
     'witness-one-cable': ({'files': with_heartbeats_beside_replication(configuration(FAILBACK)), 'witness': True},
                           start, [crossover]),

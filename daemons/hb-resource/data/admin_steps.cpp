@@ -46,6 +46,8 @@ Result<std::string> stake_of_rebuild(const DataFacts& facts, const DataReport& o
         own.state == CopyState::kForeign ? " The database that is here now is moved aside."
         : own.state == CopyState::kSplit
             ? " Everything that was written to this copy since the split brain is lost at once."
+        : own.mirror && !own.mirror->is_connected()
+            ? " DRBD is not connected, and any writes that only this copy has are lost at once."
         : own.needs_admin || own.state == CopyState::kAhead
             ? " Writes that only this copy has are lost when the new copy is in the in-sync set."
         : !facts.is_member()   ? ""

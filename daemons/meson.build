@@ -133,6 +133,8 @@ daemon_sources += files(
   'hb-master/files_watch.cpp', 'hb-master/trouble_watch.cpp', 'hb-message/command_pipe.cpp',
   'hb-message/outbox.cpp', 'hb-notify/program_record.cpp', 'hb-role/role_memory.cpp', 'hb-web/healthz.cpp',
   'skeleton/supervisor_link.cpp',
+  'control/client.cpp', 'hb-master/errands.cpp',
+  'hb-finish/change_steps.cpp', 'hb-finish/main.cpp', 'hb-finish/way_home.cpp',
 )
 foreach file : hb_agent_files
   daemon_sources += files('hb-resource/agents/@0@.cpp'.format(file))
@@ -183,6 +185,7 @@ subdir('hb-fence')
 subdir('hb-health')
 subdir('hb-notify')
 subdir('hb-master')
+subdir('hb-finish')
 subdir('hb-web')
 subdir('hb-message')
 subdir('hb-role')

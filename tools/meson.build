@@ -1,6 +1,6 @@
 tool_sources = files()
 tool_sources += files(
-  'control/client.cpp', 'control/local_interfaces.cpp', 'control/names.cpp', 'control/private_line.cpp',
+  'control/local_interfaces.cpp', 'control/names.cpp', 'control/private_line.cpp',
   'control/line_cipher.cpp', 'control/line_door.cpp', 'control/subscription.cpp',
   'control/wish.cpp',
 )
@@ -9,7 +9,8 @@ tool_sources += files(
   'hactl/ask_driver.cpp', 'hactl/data.cpp', 'hactl/diff.cpp', 'hactl/wanted_data.cpp', 'hactl/explain.cpp', 'hactl/first_files.cpp', 'hactl/init.cpp', 'hactl/join.cpp', 'hactl/journal.cpp', 'hactl/json.cpp', 'hactl/key_rotate.cpp', 'hactl/keygen.cpp', 'hactl/main.cpp', 'hactl/net.cpp', 'hactl/net_filter.cpp',
   'hactl/check_rights.cpp',
   'hactl/address_in_use.cpp', 'hactl/link_trial.cpp', 'hactl/link_verdict.cpp', 'hactl/wanted_checks.cpp',
-  'hactl/notify.cpp',
+  'hactl/notify.cpp', 'hactl/candidate.cpp', 'hactl/change_run.cpp', 'hactl/consent.cpp', 'hactl/invitation.cpp',
+  'hactl/log_file.cpp', 'hactl/node.cpp', 'hactl/node_edits.cpp',
   'hactl/join_talk.cpp', 'hactl/journal_entry.cpp', 'hactl/timeline_command.cpp',
   'hactl/net_listen.cpp', 'hactl/net_packets.cpp', 'hactl/net_report.cpp', 'hactl/reload.cpp', 'hactl/set_up.cpp',
   'hactl/health.cpp', 'hactl/import.cpp', 'hactl/nagios.cpp', 'hactl/proposal.cpp', 'hactl/show.cpp', 'hactl/timeline.cpp', 'hactl/usage.cpp', 'hactl/why.cpp', 'hactl/why_json.cpp', 'hactl/witness.cpp',
@@ -25,6 +26,9 @@ tool_sources += files(
   'heartbeat/cl_status.cpp', 'heartbeat/cl_status_main.cpp', 'heartbeat/cl_status_question.cpp',
   'heartbeat/send_arp.cpp', 'heartbeat/send_arp_main.cpp', 'heartbeat/standby_main.cpp',
   'heartbeat/standby_words.cpp',
+)
+tool_sources += files(
+  'rehearsal/host.cpp', 'rehearsal/plan.cpp', 'rehearsal/player.cpp', 'rehearsal/rehearse.cpp', 'rehearsal/report.cpp',
 )
 tool_lib = static_library('hb_tool', tool_sources, cpp_pch: pch, include_directories: root_inc,
   dependencies: [daemon_dep, cli11_dep])

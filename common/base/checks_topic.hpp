@@ -1,4 +1,4 @@
-// What the health checks of one node say, for people. Nothing is decided by it.
+// What the health checks and hb-master of one node say. No daemon decides anything by it.
 #pragma once
 
 #include <cstdint>
@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "common/base/fields.hpp"
+#include "common/base/host_record.hpp"
 #include "common/base/host_trouble.hpp"
 #include "common/base/limits.hpp"
 #include "common/base/time.hpp"
@@ -30,8 +31,9 @@ struct ChecksTopic {
     std::vector<CheckState> checks;  // in the order of ha.cf
     // hb-membership adds these from hb-master. 0.1.0 would refuse a frame with a new topic.
     std::vector<HostTrouble> troubles = {};
+    HostRecord record = {};
     HB_MESSAGE(ChecksTopic, checks_topic, HB_F(checks, Most{limits::kHealthChecks}),
-               HB_F(troubles, Most{HostTrouble::kMost}))
+               HB_F(troubles, Most{HostTrouble::kMost}), HB_F(record, Spread{}))
 };
 
 }  // namespace hb

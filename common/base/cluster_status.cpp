@@ -410,6 +410,7 @@ NodeSummary compose_node(const NodeView& from, const StatusView& view, MonoTime 
         to.config_differs = difference(self->config, from.config);
     to.checks = from.checks;
     to.troubles = from.troubles;
+    to.record = from.record;
     if (from.status != NodeStatus::kDead) to.release = from.release;
     if (from.node != view.self) to.heard_ago = ago(from.last_heard, now);
     for (std::size_t i = 0; i < from.links.size(); ++i) {

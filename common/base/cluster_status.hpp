@@ -50,12 +50,13 @@ struct NodeSummary {
     std::string leftover = {};
     bool no_ping_answers = false;
     std::vector<HostTrouble> troubles = {};  // none of a node that is not heard
+    HostRecord record = {};                  // empty for a node that is not heard
     HB_FIELDS(NodeSummary, HB_F(name, Name{limits::kNodeNameBytes}), HB_F(status), HB_F(in_view),
               HB_F(standby), HB_F(leaving), HB_F(isolated), HB_F(heard_ago),
               HB_F(links, Most{limits::kMedia}), HB_F(fence_trouble),
               HB_F(config_differs, Spread{}), HB_F(checks, Most{limits::kHealthChecks}),
               HB_F(release, Spread{}), HB_F(is_removing), HB_F(leftover), HB_F(no_ping_answers),
-              HB_F(troubles, Most{HostTrouble::kMost}))
+              HB_F(troubles, Most{HostTrouble::kMost}), HB_F(record, Spread{}))
 };
 
 // A ping node, as the node that was asked sees it.

@@ -19,12 +19,13 @@ struct ReloadChange {
     std::string after;
     std::string refused;  // why that needs a restart; empty: it takes effect
     std::string note;     // what that does, or what it does not touch; may be empty
+    bool is_new_address = false;  // a named group has another first resource
     HB_FIELDS(ReloadChange, HB_F(at, Sentence{limits::kReloadTextBytes}),
               HB_F(what, Sentence{limits::kReloadTextBytes}),
               HB_F(before, Sentence{limits::kReloadTextBytes}),
               HB_F(after, Sentence{limits::kReloadTextBytes}),
               HB_F(refused, Sentence{limits::kReloadTextBytes}),
-              HB_F(note, Sentence{limits::kReloadTextBytes}))
+              HB_F(note, Sentence{limits::kReloadTextBytes}), HB_F(is_new_address))
 };
 
 // What the reading of the files found.

@@ -36,6 +36,7 @@ struct NodeView {
     std::vector<CheckState> checks;
     Release release;
     std::vector<HostTrouble> troubles = {};
+    HostRecord record = {};
 };
 struct WitnessView {
     bool is_heard = false;

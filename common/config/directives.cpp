@@ -17,8 +17,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = lines(&HaCfParser::take_nodes, print_nodes),
      .repeat = kOften,
      .on_reload =
-         needs_restart("nodes with different lists do not talk to each other: stop the suite on "
-                       "all nodes, change the files, start it"),
+         needs_restart("nodes with different lists do not talk to each other; 'hactl node add' "
+                       "and 'hactl node remove' change all nodes together"),
      .help = "The nodes of the cluster, each as `uname -n` (or the first line of the file "
              "nodeinfo) says on it, in any letter case. The order counts and has to be the same on "
              "all nodes: the first node has the lowest rank and coordinates."},

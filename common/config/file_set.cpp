@@ -45,6 +45,20 @@ bool read_file_words(std::string_view line, SharedFile& file) {
     return true;
 }
 
+std::optional<ChangeNotice> read_change_words(std::string_view line) {
+    ChangeNotice notice{.id = next_number(line).value_or(0), .author = {}};
+    while (!line.empty()) {
+        std::string_view value = take_until(line, ' ');
+        const std::string_view name = take_until(value, '=');
+        if (!is_plain_text(value) || value.size() > limits::kNodeNameBytes) return std::nullopt;
+        if (name == "author") notice.author = value;
+        if (name == "joining") notice.joining = value;
+        if (name == "leaving") notice.leaving = value;
+        if (name == "away") notice.is_leaver_away = value == "1";
+    }
+    return notice.id == 0 ? std::nullopt : std::optional(std::move(notice));
+}
+
 // For ha-suite 0.1.0, which copies every file with a greater count.
 std::uint64_t count_in_place(const FileSet& set) {
     std::uint64_t count = set.in_force.count;
@@ -88,6 +102,9 @@ std::string to_text(const FileSet& set) {
         fmt::format("{}\nin-force {} {}\nseen {} {}\nin-place {} forced={:d}\n", kFirstLine,
                     set.in_force.count, rank(set.in_force.by), set.seen.count, rank(set.seen.by),
                     count_in_place(set), set.is_forced);
+    if (const auto& c = set.change)
+        text += fmt::format("change {} author={} joining={} leaving={} away={:d}\n", c->id,
+                            c->author, c->joining, c->leaving, c->is_leaver_away);
     for (const SharedFile& file : set.files)
         text += fmt::format(
             "file {} {} {} closed={:d} group={} edited={} history={} pending={:d}\n{}\n", file.name,
@@ -105,6 +122,11 @@ Result<FileSet> parse_file_set(std::string_view text) {
         const std::string_view kind = take_until(line, ' ');
         if (kind == "in-force" && read_number(line, set.in_force)) continue;
         if (kind == "seen" && read_number(line, set.seen)) continue;
+        if (kind == "change") {
+            set.change = read_change_words(line);
+            if (!set.change) return failure("the change cannot be understood");
+            continue;
+        }
         if (kind == "in-place") {
             const auto count = next_number(line);
             if (!count) return failure("in-place: no number");

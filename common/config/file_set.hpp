@@ -7,6 +7,7 @@
 
 #include <array>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -44,11 +45,22 @@ struct SharedFile {
     bool operator==(const SharedFile&) const = default;
 };
 
+// These files come into effect by a restart of all nodes (docs/protocol.md, N1 to N6).
+struct ChangeNotice {
+    std::uint64_t id = 0;
+    std::string author;
+    std::string joining = {};  // the node that is added, if there is one
+    std::string leaving = {};
+    bool is_leaver_away = false;  // the admin has said that the leaving node is off for good
+    bool operator==(const ChangeNotice&) const = default;
+};
+
 struct FileSet {
     FilesNumber in_force;
     FilesNumber seen;        // F1
     bool is_forced = false;  // root wants the files of this apply to replace newer ones, too
     std::vector<SharedFile> files;
+    std::optional<ChangeNotice> change = {};  // 0.1.0 refuses a set that has one
     bool operator==(const FileSet&) const = default;
 
     void put(SharedFile file);  // instead of the one of that name

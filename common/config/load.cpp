@@ -247,9 +247,13 @@ bool LoadedKeys::ok() const {
     return no_errors(diagnostics);
 }
 
+std::string own_node_name(const std::string& dir, std::string_view given) {
+    return given.empty() ? find_own_node(dir) : to_lower(given);
+}
+
 Loaded load_directory(const std::string& dir, std::string_view own_node, const std::string& home) {
     Loaded result;
-    result.own_node = own_node.empty() ? find_own_node(dir) : to_lower(own_node);
+    result.own_node = own_node_name(dir, own_node);
     Diagnostics diagnostics;
     if (const Result<std::string> text = read_file(dir + "/ha.cf")) {
         result.texts.put({.name = "ha.cf", .text = *text});

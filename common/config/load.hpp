@@ -31,6 +31,9 @@ void wipe(Loaded& loaded);  // its keys, and the texts that have them
 [[nodiscard]] Loaded load_directory(const std::string& dir, std::string_view own_node = {},
                                     const std::string& home = {});
 
+// The name under which load_directory() reads the files.
+[[nodiscard]] std::string own_node_name(const std::string& dir, std::string_view given = {});
+
 // authkeys alone, for a reread on SIGHUP.
 struct LoadedKeys {
     AuthKeys keys;

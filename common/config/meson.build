@@ -7,7 +7,7 @@ common_sources += files(
   'reload_plan.cpp', 'script_environment.cpp', 'script_facts.cpp', 'settings.cpp',
   'check_messages.cpp', 'role_words.cpp',
   'suggest.cpp', 'validate.cpp', 'values.cpp', 'agents/signals.cpp',
-  'check_health.cpp', 'check_target.cpp',
+  'check_health.cpp', 'check_target.cpp', 'cluster_change.cpp', 'rehearsal_note.cpp',
 )
 
 # The built-in agents. daemons/meson.build has their other files.

@@ -59,7 +59,25 @@ std::set<GroupName> groups_with(const std::string& what, const Settings& setting
     return names;
 }
 
+// Gives each group of `last` that has only changed its first resource the name that it has `now`.
+std::set<GroupName> follow_labels(Settings& last, const Settings& now) {
+    std::set<GroupName> renamed;
+    for (Group& group : last.groups) {
+        const Group* const same = under_other_name(group, last, now);
+        if (same == nullptr) continue;
+        group.name = same->name;
+        renamed.insert(group.name);
+    }
+    return renamed;
+}
+
 }  // namespace
+
+const Group* under_other_name(const Group& group, const Settings& own, const Settings& other) {
+    if (group.label.empty() || find(other, group.name) != nullptr) return nullptr;
+    const auto same = std::ranges::find(other.groups, group.label, &Group::label);
+    return same == other.groups.end() || find(own, same->name) != nullptr ? nullptr : &*same;
+}
 
 bool Regrouping::adds() const {
     return !added.empty() ||
@@ -97,14 +115,15 @@ Regrouping regroup(const Settings& before, const Settings& after) {
     return result;
 }
 
-std::vector<Group> left_behind(const Settings& last, const Settings& now) {
+std::vector<Group> left_behind(Settings last, const Settings& now) {
+    const std::set<GroupName> renamed = follow_labels(last, now);
     // In its own group it may be there in another way: a device, elsewhere mounted. But an address
-    // is one wherever it is.
+    // is one wherever it is, unless its mask or interface is the very thing that has changed.
     const auto is_there = [&](const Group& of, const Resource& resource) {
         const std::set<GroupName> where = groups_with(identity(resource), now);
         return std::ranges::any_of(where, [&](const GroupName& name) {
             const bool same = name == of.name || removed_part(name) == of.name;
-            return !same || address_of(resource);
+            return !same || (address_of(resource) && !renamed.contains(name));
         });
     };
     std::vector<Group> left = join_parts(regroup(last, now).retired);

@@ -25,9 +25,14 @@ struct Regrouping {
 };
 [[nodiscard]] Regrouping regroup(const Settings& before, const Settings& after);
 
+// Returns the group of `other` that has the label of this group of `own`, and another first
+// resource. Returns null if there is none.
+[[nodiscard]] const Group* under_other_name(const Group& group, const Settings& own,
+                                            const Settings& other);
+
 // Of what ran last, as far as it is known, that which is in no group of `now`: to be stopped at a
-// start. A resource that is in one is looked for there.
-[[nodiscard]] std::vector<Group> left_behind(const Settings& last, const Settings& now);
+// start. A resource that is in one is looked for there. A group keeps its identity by its label.
+[[nodiscard]] std::vector<Group> left_behind(Settings last, const Settings& now);
 
 // Fingerprints of the resources of a group. Two words that mean the same thing have the same one.
 [[nodiscard]] std::vector<std::uint64_t> resource_fingerprints(const Group& group);

@@ -164,6 +164,15 @@ class Planner {
 
     // ---- haresources
 
+    // The first resource names a group between the nodes. A group that is only an address can be
+    // removed and added, but one that keeps a resource would start it twice.
+    static bool is_readdressed(const Group& old, const Settings& before, const Settings& after) {
+        const Group* const fresh = under_other_name(old, before, after);
+        if (fresh == nullptr) return false;
+        const std::vector<std::uint64_t> had = resource_fingerprints(old);
+        return std::ranges::find_first_of(had, resource_fingerprints(*fresh)) != had.end();
+    }
+
     void groups() {
         const Settings& before = running_.settings;
         const Settings& after = fresh_.settings;
@@ -182,10 +191,21 @@ class Planner {
                                       &Resource::word);
         };
         for (const Group& group : before.groups)
-            if (std::ranges::find(after.groups, group.name, &Group::name) == after.groups.end())
+            if (std::ranges::find(after.groups, group.name, &Group::name) == after.groups.end() &&
+                !is_readdressed(group, before, after))
                 add_group(group.name, {}, words_of(before, group), "",
                           "it is stopped where it runs; no other node starts it");
         for (const Group& group : after.groups) {
+            if (const Group* const former = under_other_name(group, after, before);
+                former != nullptr && is_readdressed(*former, before, after)) {
+                add_group(group.label, group.position, words_of(before, *former),
+                          words_of(after, group),
+                          "where it runs, the address is replaced, and the rest is not touched");
+                found_.back().refused =
+                    "all nodes have to rename the group together: 'hactl apply' does that";
+                found_.back().is_new_address = true;
+                continue;
+            }
             const auto old = std::ranges::find(before.groups, group.name, &Group::name);
             const std::string is = words_of(after, group);
             const std::string was =

@@ -61,4 +61,17 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
     HB_UNREACHABLE();
 }
 
+Problem open_change_on(const std::string& node) {
+    return {.id = "change-open",
+            .about = node,
+            .text = fmt::format("a change of all nodes has not ended on {}, and until then there "
+                                "is no failover",
+                                node),
+            .remedy =
+                "bring the missing node back; if it is lost, run on each other node: hactl "
+                "apply --cancel",
+            .grace = kLongCall,
+            .progress = fmt::format("{} is changing to a new configuration", node)};
+}
+
 }  // namespace hb

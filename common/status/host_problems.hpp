@@ -10,5 +10,6 @@ namespace hb {
 
 // The problem is about `node`, the name of the host that has the trouble.
 [[nodiscard]] Problem problem_of(const HostTrouble& trouble, const std::string& node);
+[[nodiscard]] Problem open_change_on(const std::string& node);
 
 }  // namespace hb

@@ -92,9 +92,9 @@ std::vector<Event> news_of(const ClusterStatus& before, const ClusterStatus& aft
 
 bool is_incident(const Event& event) {
     static const std::set<std::string_view> kStory = {
-        "group-runs",   "group-runs-there", "group-failed", "node-dead",
-        "node-restart", "link-dead",        "link-up",      "after-partition",
-        "witness-lost", "view-accepted",    "unwatched",    "data-record",
+        "group-runs", "group-runs-there", "group-failed",    "node-dead",    "node-restart",
+        "link-dead",  "link-up",          "after-partition", "witness-lost", "view-accepted",
+        "unwatched",  "data-record",      "log-line",
     };
     return event.level >= Level::kWarn || kStory.contains(event.id);
 }

@@ -39,6 +39,7 @@ class NodeSearch {
         look_at_checks();
         for (const HostTrouble& trouble : node_.troubles)
             out_.push_back(problem_of(trouble, n));
+        if (is_open(node_.record.change_phase)) out_.push_back(open_change_on(n));
         if (!is_self_ && status_.view)
             for (const LinkStatus& link : node_.links)
                 look_at(link);

@@ -51,7 +51,20 @@ Peer* CommCore::Impl::sender_of(LinkId link, const FrameHeader& header, MonoTime
             complain_of_twin(now, out);
         return nullptr;
     }
-    return &peers.at(header.sender);
+    Peer& peer = peers.at(header.sender);
+    const Duration fresh = std::max(settings.keepalive * 3 / 2, settings.deadtime / 2);
+    return silence.drops(link, peer.received > now - fresh, now) ? nullptr : &peer;
+}
+
+void CommCore::Impl::take(const ipc::SilenceLink& wanted, MonoTime now, Out& out) {
+    if (wanted.link >= settings.link_interfaces.size()) return;
+    silence.begin(wanted, now);
+    if (wanted.lasts == Duration::zero()) return;
+    const std::string& interface = settings.link_interfaces[wanted.link];
+    out.emplace_back(Event{"link-silenced",
+                           Level::kNotice,
+                           fmt::format("a rehearsal ignores the heartbeats on {}", interface),
+                           {{"HB_LINK", interface}}});
 }
 
 void CommCore::Impl::complain_of_twin(MonoTime now, Out& out) {

@@ -22,6 +22,7 @@
 #include "daemons/hb-comm/links/frame_news.hpp"
 #include "daemons/hb-comm/links/link_figures.hpp"
 #include "daemons/hb-comm/links/link_losses.hpp"
+#include "daemons/hb-comm/links/link_silence.hpp"
 #include "daemons/hb-comm/links/link_watch.hpp"
 #include "daemons/hb-comm/links/own_topics.hpp"
 #include "daemons/hb-comm/links/peer_topics.hpp"
@@ -88,6 +89,7 @@ struct CommCore::Impl {
     void take(const ipc::WitnessSilent& silent, MonoTime, Out& out) { to_membership(silent, out); }
     void take(const WitnessArrived& arrived, MonoTime now, Out& out);
     void take(const ipc::AskWitness& ask, MonoTime now, Out& out);
+    void take(const ipc::SilenceLink& wanted, MonoTime now, Out& out);
 
     // ---- frames in
 
@@ -172,6 +174,7 @@ struct CommCore::Impl {
     std::optional<WitnessLink> witness;  // none is configured
     LinkFigures figures;
     LinkLosses losses;
+    LinkSilence silence;
     MonoTime measure_next{};
     AddressWatch addresses;
     IgnoredAnswers ignored;

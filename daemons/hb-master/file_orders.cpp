@@ -67,12 +67,17 @@ void FileOrders::begin() {
     if (order_.task == FilesTask::kTake && order_.number == stored_.in_force)
         return answer({.ok = true});
     const bool only_seals = order_.task == FilesTask::kShow || order_.task == FilesTask::kGive;
+    if (!only_seals && order_.task != FilesTask::kTake && files_.has_open_change())
+        return refuse("a change of all nodes has not ended yet: see 'hactl status'");
     const Result<void> begun = order_.task == FilesTask::kShow    ? show()
                                : order_.task == FilesTask::kGive  ? give()
                                : order_.task == FilesTask::kOffer ? offer()
                                                                   : open_sealed();
     if (!begun) return refuse(begun.error().text);
     if (only_seals) return answer({.ok = true});
+    // The new files do not name this node, so it cannot try them.
+    if (plan_.to_run.change && plan_.to_run.change->leaving == files_.running().own_node)
+        return tried({.ok = true});
     reload_staged(true, [this](const ReloadOutcome& outcome) { tried(outcome); });
 }
 
@@ -112,6 +117,7 @@ Result<void> FileOrders::offer() {
     FileSet offered = stored_;
     offered.in_force = order_.number;
     offered.is_forced = proposal->is_forced;
+    offered.change = proposal->change;
     FileHistory history = files_.history();
     for (const std::string_view name : config::kSharedFiles) {
         if (!is_asked_for(name, order_.names)) continue;
@@ -121,13 +127,18 @@ Result<void> FileOrders::offer() {
         SharedFile file = *here;
         file.count = order_.number.count;
         history.note(file);
-        if (const SharedFile* const proposed = proposal->find(name)) file.text = proposed->text;
+        if (const SharedFile* const proposed = proposal->find(name)) {
+            file.text = proposed->text;
+            file.edited_ms = std::max(file.edited_ms, proposed->edited_ms);
+        }
         history.note(file);
         offered.put(std::move(file));
     }
     offered = with_history(std::move(offered), history);
-    done_.needs_all = shuts_out_others(offered, files_.running().keys) ||
-                      removes_a_medium(offered, files_.running().settings.media);
+    // A change that a node misses is taken back (N4).
+    done_.needs_all =
+        !offered.change && (shuts_out_others(offered, files_.running().keys) ||
+                            removes_a_medium(offered, files_.running().settings.media));
     Result<void> done = seal(offered);
     if (done) done = plan(offered, *on_disk);
     for (FileSet* set : {&offered, &*on_disk, &*proposal})
@@ -213,8 +224,14 @@ void FileOrders::reload_staged(bool dry_run, Reload::Then then) {
 
 void FileOrders::tried(const ReloadOutcome& outcome) {
     done_.outcome = outcome;
-    const bool restarts = order_.may_restart && config::is_refused(outcome.changes);
+    const bool is_change = plan_.to_run.change.has_value();
+    const bool restarts = (order_.may_restart || is_change) && config::is_refused(outcome.changes);
     if (!outcome.ok && !restarts) return answer(outcome);
+    if (is_change) {
+        done_.outcome.ok = true;
+        for (ReloadChange& change : done_.outcome.changes)
+            change.refused.clear();
+    }
     write(FilesHost::Write::kTrial, plan_.to_store,
           [this] { order_.task == FilesTask::kTake ? take() : remember_number(); });
 }
@@ -235,8 +252,11 @@ void FileOrders::take() {
         wipe(stored_);
         stored_ = plan_.to_store;
         mark_in_place(stored_);
-        files_.note_texts(plan_.to_run);
         files_.renew_reader();  // F6
+        if (plan_.to_run.change)
+            return write(FilesHost::Write::kChange, plan_.to_run,
+                         [this] { answer(done_.outcome); });
+        files_.note_texts(plan_.to_run);
         if (!config::is_refused(done_.outcome.changes))
             return reload_staged(false, [this](const ReloadOutcome& outcome) { answer(outcome); });
         host_.log({"restart-for-files",

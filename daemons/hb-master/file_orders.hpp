@@ -23,14 +23,16 @@ namespace hb::master {
 
 class FilesHost {
   public:
-    // These are try_storing_files() and store_files() of file_store.hpp.
-    enum class Write : std::uint8_t { kTrial, kKeep };
+    // The first two are try_storing_files() and store_files() of file_store.hpp. kChange writes the
+    // record of a change to these files, which hb-finish then carries through.
+    enum class Write : std::uint8_t { kTrial, kKeep, kChange };
     using Written = std::function<void(const Result<void>&)>;
 
     virtual ~FilesHost() = default;
     [[nodiscard]] virtual const config::Loaded& running() const = 0;
     [[nodiscard]] virtual ipc::FilesMemory memory() const = 0;
     [[nodiscard]] virtual const FileHistory& history() const = 0;
+    [[nodiscard]] virtual bool has_open_change() const = 0;
     virtual void note_texts(const config::FileSet& set) = 0;
 
     // Reads the shared files from the configuration directory.

@@ -183,6 +183,12 @@ Result<FilesPlan> plan_files(FileSet offered, const OwnFiles& own, bool is_trial
                 return failure(std::move(why));
         plan.to_run.put(file);
     }
+    // N1: only the number comes into force now. The texts wait in the record of the change.
+    plan.to_run.change = std::exchange(offered.change, std::nullopt);
+    if (plan.to_run.change) {
+        wipe(offered);
+        offered.files.clear();
+    }
     plan.to_store = std::move(offered);
     plan.to_store.seen = std::max(own.stored.seen, plan.to_store.in_force);
     // The wish concerned the nodes that were up. One that was away may have an edit of its own.
@@ -228,6 +234,7 @@ bool shuts_out_others(const FileSet& offered, const config::AuthKeys& before) {
 Result<std::string> seal_files(FileSet set, const config::AuthKeys& keys,
                                const ReaderKeys& readers) {
     if (wire::has_old_reader(readers)) {
+        if (set.change) return failure("a node runs ha-suite 0.1.0 and needs the upgrade first");
         const SharedFile* const authkeys = set.find(config::kAuthkeysFile);
         if (authkeys != nullptr && authkeys->text.contains(config::kRotationMark))
             return failure(

@@ -16,8 +16,9 @@ namespace {
 using config::SharedFile;
 
 constexpr const char* kBeforeApply = ".before-apply";
+constexpr const char* kNotApplied = ".not-applied";
 // All that the suite may have written beside a file.
-constexpr std::array kCopySuffixes = {kBeforeApply, ".before-join"};
+constexpr std::array kCopySuffixes = {kBeforeApply, kNotApplied, ".before-join"};
 
 std::string stored_files_path(const std::string& state_dir) {
     return state_dir + "/files";
@@ -40,10 +41,11 @@ bool is_step_of_rotation(const Disk& disk, const std::string& path, const Shared
     return has_mark;
 }
 
-Result<void> put_in_place(Disk& disk, const std::string& config_dir, const SharedFile& file) {
+Result<void> put_in_place(Disk& disk, const std::string& config_dir, const SharedFile& file,
+                          const char* copy_suffix = kBeforeApply) {
     const std::string path = fmt::format("{}/{}", config_dir, file.name);
     if (!is_step_of_rotation(disk, path, file))
-        return disk.rewrite_keeping(path, file.text, kBeforeApply, widest_mode(disk, path, file));
+        return disk.rewrite_keeping(path, file.text, copy_suffix, widest_mode(disk, path, file));
     for (const char* suffix : kCopySuffixes)
         if (auto done = disk.remove(path + suffix); !done) return done;
     return disk.rewrite(path, file.text, widest_mode(disk, path, file));
@@ -127,6 +129,36 @@ Result<void> try_storing_files(Disk& disk, const std::string& state_dir,
             if (auto done = try_writing_beside(disk, place, 2 * file.text.size() + 1); !done)
                 return done;
     }
+    return {};
+}
+
+Result<config::ClusterChange> read_change(const Disk& disk, const std::string& state_dir) {
+    const std::string path = config::change_path(state_dir);
+    auto read = disk.read(path);
+    if (!read) return std::unexpected(read.error());
+    std::optional<std::string>& text = *read;
+    if (!text) return config::ClusterChange{};
+    auto change = config::parse_cluster_change(*text);
+    config::wipe(*text);
+    if (!change) return failure(fmt::format("{}: {}", path, change.error().text));
+    return change;
+}
+
+Result<void> put_change_in_place(Disk& disk, const std::string& state_dir,
+                                 const std::string& config_dir, const config::ClusterChange& change,
+                                 const std::string& self) {
+    if (config::is_outsider(change, self)) {
+        const std::string path = config_dir + "/ha.cf";
+        if (const auto text = disk.read(path).value_or(std::nullopt))
+            if (auto kept = disk.replace(path + ".removed", *text); !kept) return kept;
+        if (auto removed = disk.remove(path); !removed) return removed;
+        return disk.remove(config::change_path(state_dir));
+    }
+    const bool is_new = config::runs_new_files(change.phase);
+    for (const SharedFile& file : (is_new ? change.after : change.before).files)
+        if (auto done = put_in_place(disk, config_dir, file, is_new ? kBeforeApply : kNotApplied);
+            !done)
+            return done;
     return {};
 }
 

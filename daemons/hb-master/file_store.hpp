@@ -9,6 +9,7 @@
 #include <string_view>
 
 #include "common/base/result.hpp"
+#include "common/config/cluster_change.hpp"
 #include "common/config/file_set.hpp"
 
 namespace hb::master {
@@ -68,6 +69,17 @@ class Disk {
 [[nodiscard]] Result<void> try_storing_files(Disk& disk, const std::string& state_dir,
                                              const std::string& config_dir,
                                              const config::FileSet& set);
+
+// Returns a change without a phase if there has been none.
+[[nodiscard]] Result<config::ClusterChange> read_change(const Disk& disk,
+                                                        const std::string& state_dir);
+
+// Writes the files that belong to the phase of the change. Files that are taken back stay beside
+// them, as NAME.not-applied. A node that is no member any more keeps its ha.cf as ha.cf.removed.
+[[nodiscard]] Result<void> put_change_in_place(Disk& disk, const std::string& state_dir,
+                                               const std::string& config_dir,
+                                               const config::ClusterChange& change,
+                                               const std::string& self);
 
 // False: store_files() was interrupted.
 [[nodiscard]] bool is_in_place(const config::FileSet& set);

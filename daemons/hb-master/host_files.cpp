@@ -14,8 +14,9 @@
 
 namespace hb::master {
 
-HostFiles::HostFiles(Suite& suite)
+HostFiles::HostFiles(Suite& suite, Errands& errands)
     : suite_(suite),
+      errands_(errands),
       program_(find_program(suite.prepared.options.libexec_dir, "hb-master")),
       stage_(suite.prepared.options.run_dir + "/files-to-check") {}
 
@@ -62,12 +63,17 @@ Result<void> HostFiles::write(Write how, const config::FileSet& set, Written wri
     const Options& options = suite_.prepared.options;
     runtime::ChildSpec spec{
         .argv = {program_, "--state-dir", options.state_dir, "--config-dir", options.config_dir,
-                 how == Write::kTrial ? "--try-files" : "--keep-files"},
+                 how == Write::kTrial ? "--try-files"
+                 : set.change         ? "--keep-change"
+                                      : "--keep-files"},
         .program = program_file(program_),
-        .input = to_text(set),
+        .input = set.change ? to_text(config::prepare_change(*set.change, running().texts, set))
+                            : to_text(set),
         .death_signal = SIGKILL};
-    auto ended = [this, written = std::move(written)](const runtime::ExitStatus& status) noexcept {
+    auto ended = [this, how,
+                  written = std::move(written)](const runtime::ExitStatus& status) noexcept {
         const std::unique_ptr<runtime::ChildProcess> process = std::move(writer_);
+        if (how == Write::kChange) errands_.look();
         if (status.ok()) return written({});
         written(failure(last_line_.empty() ? status.to_string() : last_line_));
     };

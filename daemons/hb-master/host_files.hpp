@@ -6,6 +6,7 @@
 #include <string>
 
 #include "common/runtime/child_process.hpp"
+#include "daemons/hb-master/errands.hpp"
 #include "daemons/hb-master/file_orders.hpp"
 #include "daemons/hb-master/suite.hpp"
 
@@ -13,12 +14,15 @@ namespace hb::master {
 
 class HostFiles final : public FilesHost {
   public:
-    explicit HostFiles(Suite& suite);
+    HostFiles(Suite& suite, Errands& errands);
     void check() noexcept;  // as BackgroundWriter
 
     [[nodiscard]] const config::Loaded& running() const override { return suite_.prepared.loaded; }
     [[nodiscard]] ipc::FilesMemory memory() const override { return suite_.files_memory(); }
     [[nodiscard]] const FileHistory& history() const override { return suite_.history.history(); }
+    [[nodiscard]] bool has_open_change() const override {
+        return is_open(suite_.prepared.change.phase);
+    }
     void note_texts(const config::FileSet& set) override { suite_.history.note(set); }
     [[nodiscard]] Result<config::FileSet> read_files() override;
     [[nodiscard]] Result<config::FileSet> take_proposal(std::uint64_t number) override;
@@ -37,6 +41,7 @@ class HostFiles final : public FilesHost {
 
   private:
     Suite& suite_;
+    Errands& errands_;
     const std::string program_;  // hb-master
     const std::string stage_;
     std::string last_line_;  // of the writer

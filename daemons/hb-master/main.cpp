@@ -3,8 +3,10 @@
 #include <fmt/format.h>
 #include <signal.h>
 #include <sys/prctl.h>
+#include <unistd.h>
 
 #include <cstdio>
+#include <cstdlib>
 #include <exception>
 #include <filesystem>
 #include <iostream>
@@ -36,6 +38,7 @@ struct Kept {
     bool history = false;
     bool witness_address = false;
     bool files = false;
+    bool change = false;
     bool trial_of_files = false;
     bool verdict_on_files = false;
 };
@@ -66,6 +69,7 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             {"keep-history", "", &keep.history},
             {"keep-witness-address", "", &keep.witness_address},
             {"keep-files", "", &keep.files},
+            {"keep-change", "", &keep.change},
             {"try-files", "", &keep.trial_of_files},
             {"judge-files", "", &keep.verdict_on_files},
         }};
@@ -79,18 +83,51 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
     return std::nullopt;
 }
 
-int run(const Options& options) {
+// N4: new files with which the suite cannot start are taken back. Returns whether they were.
+bool take_change_back(const Options& options, log::Logger& log) {
+    Result<config::ClusterChange> change = read_change(host_disk(), options.state_dir);
+    if (!change || change->phase != ChangePhase::kSwitched) return false;
+    change->phase = ChangePhase::kReverted;
+    log.log(Level::kNotice, "errand",
+            "the suite cannot run with the new configuration, and goes back to the old one");
+    return host_disk()
+        .replace(config::change_path(options.state_dir), to_text(*change))
+        .has_value();
+}
+
+struct End {
+    int exit_code = 0;
+    bool starts_again = false;
+};
+
+End run(const Options& options) {
     log::Logger log({.daemon = "hb-master", .host = options.node, .target = options.log});
     // It holds the keys: no core of it, and no page of it on a disk.
     ::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
     if (options.realtime)
         if (const std::string refused = runtime::lock_memory(); !refused.empty())
             log.log(Level::kWarn, "realtime-refused", fmt::format("{}, ignoring", refused));
-    int exit_code = 0;
-    std::optional<Prepared> prepared = prepare(options, log, exit_code);
-    if (!prepared) return exit_code;
-    MasterDaemon daemon(std::move(*prepared), log);
-    return daemon.run();
+    End end;
+    if (std::optional<Prepared> prepared = prepare(options, log, end.exit_code)) {
+        MasterDaemon daemon(std::move(*prepared), log);
+        end = {daemon.run(), daemon.is_restarting()};
+    } else if (end.exit_code == kExitFailed || ::geteuid() != 0) {
+        return end;  // another hb-master may be running
+    }
+    if (end.exit_code != 0 && !end.starts_again && take_change_back(options, log))
+        end = {kExitFailed, true};
+    // The unit reads ha.cf before it starts the next hb-master.
+    settle_change(options, log);
+    return end;
+}
+
+// Without systemd no other process would start the suite again.
+int run_and_restart(const Options& options, char** argv) {
+    const bool has_systemd = std::getenv("NOTIFY_SOCKET") != nullptr;
+    const End end = run(options);
+    if (end.starts_again && !has_systemd)
+        ::execv(find_program(options.libexec_dir, "hb-master").c_str(), argv);
+    return end.exit_code;
 }
 
 int ended(const Result<void>& done) {
@@ -118,6 +155,11 @@ int keep_files(const Options& options, bool is_trial) {
     if (is_trial)
         return ended(try_storing_files(host_disk(), options.state_dir, options.config_dir, *set));
     return ended(store_files(host_disk(), options.state_dir, options.config_dir, std::move(*set)));
+}
+
+int keep_change(const Options& options) {
+    const std::string text{std::istreambuf_iterator<char>(std::cin), {}};
+    return ended(host_disk().replace(config::change_path(options.state_dir), text));
 }
 
 int keep_witness_address(const Options& options) {
@@ -150,7 +192,8 @@ int hb::master_main(int argc, char** argv) {
         if (keep.files || keep.trial_of_files)
             return master::keep_files(options, keep.trial_of_files);
         if (keep.verdict_on_files) return master::judge_files(options);
-        return master::run(options);
+        if (keep.change) return master::keep_change(options);
+        return master::run_and_restart(options, argv);
     } catch (const std::exception& problem) {
         fmt::print(stderr, "hb-master: {}\n", problem.what());
         return master::kExitFailed;

@@ -48,7 +48,8 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
               {.on_kept = [this](const std::string& text) noexcept { is_kept(text); },
                .on_failed = [this](const std::string& why) noexcept { is_not_kept(why); },
                .on_slow = [this]() noexcept { keeps_slowly(); }}),
-      files_(suite_),
+      errands_(suite_, supervisor_, [this] { troubles_.tell(); }),
+      files_(suite_, errands_),
       orders_(suite_.loop, *this, files_, supervisor_, suite_.prepared.files),
       troubles_(suite_, orders_,
                 [this](std::size_t client, int signal) {
@@ -61,6 +62,7 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
       interrupt_(suite_.loop, SIGINT, [this]() noexcept { supervisor_.handle(StopAsked{}); }),
       hangup_(suite_.loop, SIGHUP,
               [this]() noexcept { supervisor_.reload().ask(Reload::Wanted{}); }),
+      new_errand_(suite_.loop, SIGURG, [this]() noexcept { errands_.look(); }),
       child_(suite_.loop, SIGCHLD, [this]() noexcept { reap_orphans(); }) {
     // What hb-resource's agents leave behind becomes our child, so that we can tell what it is.
     if (::prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0)
@@ -490,6 +492,7 @@ void MasterDaemon::reap_orphans() noexcept {
             client->check();
         keeper_.check();
         files_.check();
+        errands_.check();
         troubles_.check();
         suite_.history.check();
         suite_.data.check();

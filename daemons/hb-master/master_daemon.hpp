@@ -16,6 +16,7 @@
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/events.hpp"
 #include "daemons/hb-master/call_record.hpp"
+#include "daemons/hb-master/errands.hpp"
 #include "daemons/hb-master/host_files.hpp"
 #include "daemons/hb-master/host_settings.hpp"
 #include "daemons/hb-master/log_control.hpp"
@@ -36,6 +37,7 @@ class MasterDaemon final : private MasterHost {
 
     // Until the suite has ended: the exit code.
     [[nodiscard]] int run();
+    [[nodiscard]] bool is_restarting() const { return supervisor_.is_restarting(); }
 
   private:
     void send(Program to, const ipc::MasterToDaemon& message) override;
@@ -82,6 +84,7 @@ class MasterDaemon final : private MasterHost {
     Supervisor supervisor_;
     CallRecord calls_;
     runtime::BackgroundWriter keeper_;  // of generations
+    Errands errands_;
     HostFiles files_;
     FileOrders orders_;
     TroubleWatch troubles_;
@@ -98,6 +101,7 @@ class MasterDaemon final : private MasterHost {
     runtime::SignalEvent terminate_;
     runtime::SignalEvent interrupt_;
     runtime::SignalEvent hangup_;
+    runtime::SignalEvent new_errand_;
     runtime::SignalEvent child_;
 };
 

@@ -15,6 +15,7 @@
 #include <cerrno>
 #include <cstring>
 #include <map>
+#include <stdexcept>
 #include <utility>
 
 #include "common/base/ipc/program.hpp"
@@ -266,6 +267,20 @@ static config::FileSet finish_files(const Options& options, log::Logger& log) {
     return std::move(*set);
 }
 
+config::ClusterChange settle_change(const Options& options, log::Logger& log) {
+    Result<config::ClusterChange> change = read_change(host_disk(), options.state_dir);
+    if (!change) fail(log, "files-not-kept", change.error().text);
+    if (!change || change->phase == ChangePhase::kUnknown) return {};
+    const std::string self = config::own_node_name(options.config_dir, options.node);
+    const Result<void> done =
+        put_change_in_place(host_disk(), options.state_dir, options.config_dir, *change, self);
+    wipe(change->before);
+    wipe(change->after);
+    // A node that ran with the files of another phase could arrive where it is not (N3).
+    if (!done) throw std::runtime_error("the files of a change: " + done.error().text);
+    return {.notice = change->notice, .phase = change->phase};
+}
+
 void log_diagnostics(const std::vector<config::Diagnostic>& diagnostics, log::Logger& log) {
     for (const config::Diagnostic& d : diagnostics) {
         const Level level = d.severity == config::Severity::kError     ? Level::kError
@@ -283,6 +298,7 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     }
     exit_code = kExitNotConfigured;
     config::FileSet files_of_all = finish_files(options, log);
+    config::ClusterChange change = settle_change(options, log);
     config::Loaded loaded = config::load_directory(options.config_dir, options.node);
     config::Diagnostics system;
     check_here(options, loaded, system);
@@ -350,7 +366,8 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
                     .cgroup_tree = std::move(cgroups),
                     .lock = std::move(*lock),
                     .store = std::move(store),
-                    .files = std::move(files_of_all)};
+                    .files = std::move(files_of_all),
+                    .change = std::move(change)};
 }
 
 }  // namespace hb::master

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "common/config/cluster_change.hpp"
 #include "common/config/file_set.hpp"
 #include "common/config/load.hpp"
 #include "common/log/logger.hpp"
@@ -47,11 +48,15 @@ struct Prepared {
     RunLock lock;
     GenerationStore store;
     config::FileSet files;  // of `hactl apply`, as on disk
+    config::ClusterChange change;  // the newest one, without its files
 };
 
 // Reads and judges; on failure everything was logged, and `exit_code` says how to end.
 [[nodiscard]] std::optional<Prepared> prepare(const Options& options, log::Logger& log,
                                               int& exit_code);
+
+// Puts the files of an open change in place, and returns its record without them.
+config::ClusterChange settle_change(const Options& options, log::Logger& log);
 
 // What the files and this host make of a configuration, beyond what load_directory() says.
 void check_here(const Options& options, const config::Loaded& loaded, config::Diagnostics& to);

@@ -84,6 +84,8 @@ ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
     if (program == Program::kResource && config::needs_data_password(loaded.settings))
         setup.data_password = wire::data_password(loaded.keys);
     if (program == Program::kHealth) setup.checks = checks;
+    if (program == Program::kResource)
+        setup.is_changing = config::holds_groups_still(prepared.change, loaded.own_node);
     if (program != Program::kComm) return setup;
     if (loaded.settings.witness)
         setup.witness_address = witness_address.of(loaded.settings.witness->host);

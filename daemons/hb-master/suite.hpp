@@ -49,6 +49,7 @@ struct Suite {
     bool is_ready = false;     // all daemons were, once
     MonoTime began = runtime::now();
     std::vector<ipc::CheckMemory> checks;  // for the next hb-health
+    HostRecord record;                     // as Errands has read it
 };
 
 }  // namespace hb::master

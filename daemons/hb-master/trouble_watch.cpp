@@ -30,7 +30,8 @@ TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, SignalClient 
 
 void TroubleWatch::daemon_started(Program program) {
     silence_.started(program);
-    if (program == Program::kMembership && !told_.empty()) tell();
+    if (program == Program::kMembership && (!told_.empty() || suite_.record != HostRecord{}))
+        tell();
 }
 
 void TroubleWatch::daemon_answered(Program program) {
@@ -153,7 +154,7 @@ void TroubleWatch::update() {
 
 void TroubleWatch::tell() {
     if (DaemonProcess* membership = suite_.find(Program::kMembership))
-        membership->send(ipc::HostTroubles{told_});
+        membership->send(ipc::HostTroubles{told_, suite_.record});
 }
 
 }  // namespace hb::master

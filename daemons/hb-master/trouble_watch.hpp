@@ -28,6 +28,8 @@ class TroubleWatch {
     void client_starts(std::size_t client, runtime::ChildSpec& start);
     void client_ended(std::size_t client);
     void reloaded();
+    // Sends the troubles and the host's record to hb-membership.
+    void tell();
     void check() noexcept { files_.check(); }
 
   private:
@@ -43,7 +45,6 @@ class TroubleWatch {
     [[nodiscard]] std::string name_of(Watched who) const;
     [[nodiscard]] std::vector<HostTrouble> troubles() const;
     void update();
-    void tell();
 
     Suite& suite_;
     const FileOrders& orders_;

@@ -108,6 +108,12 @@ void ControlDesk::said(ClientId id, const ipc::ToolToMembership& message, MonoTi
                                           .id = ours,
                                           .who = describe(client.caller),
                                           .reader = files->reader});
+    } else if (const auto* link = std::get_if<ipc::SilenceWanted>(&message)) {
+        const bool is_root = client.caller.uid == 0 && may_ask(client.caller, us_);
+        if (is_root) out.emplace_back(link->silence);
+        out.emplace_back(ToClient{
+            id,
+            ipc::AdminAnswer{link->id, is_root, is_root ? "accepted" : "only root can do that"}});
     } else {
         ask(id, client, std::get<ipc::AdminRequest>(message), now, out);
     }

@@ -53,7 +53,7 @@ struct DropClient {
     std::string why;
 };
 using DeskAction = std::variant<ToClient, DropClient, ipc::AdminRequest, ipc::SetLogLevel,
-                                ipc::ReloadRequest, FilesRequest>;
+                                ipc::ReloadRequest, FilesRequest, ipc::SilenceLink>;
 
 class ControlDesk {
   public:

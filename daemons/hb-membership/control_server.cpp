@@ -95,6 +95,9 @@ void ControlServer::carry_out() {
                        [this](const DropClient& gone) { clients_->drop(gone.client, gone.why); },
                        [this](const ipc::AdminRequest& request) { to_resource_(request); },
                        [this](const FilesRequest& request) { to_core_(request); },
+                       [this](const ipc::SilenceLink& silence) {
+                           host_.send(ipc::Program::kComm, ipc::MembershipToComm(silence));
+                       },
                        [this](const auto& for_master) { host_.tell_master(for_master); }},
             action);
     }

@@ -147,7 +147,7 @@ void FilesAgreement::done(const ipc::FilesDone& done, MonoTime now, std::vector<
 
 void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
                            std::vector<FilesAction>& out) {
-    const std::string& from = settings_.node_names.at(rank(done.number.by));
+    const std::string from = author_of(done.number);
     if (done.memory.in_force >= done.number) {
         failure_.reset();
         // Something has begun since the trial, such as maintenance. The admin has to hear of it.
@@ -182,6 +182,11 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
 }
 
 // ---- what follows
+
+std::string FilesAgreement::author_of(FilesNumber number) const {
+    return rank(number.by) < settings_.node_names.size() ? settings_.node_names[rank(number.by)]
+                                                         : "a former node";
+}
 
 const Peer* FilesAgreement::with_newest_files() const {
     const Peer* newest = nullptr;
@@ -236,7 +241,7 @@ std::optional<ipc::FilesOrder> FilesAgreement::order_to_take(MonoTime now) const
                            .number = number,
                            .sealed = given->sealed,
                            .may_restart = takes_files_first(now),
-                           .who = settings_.node_names.at(rank(number.by))};
+                           .who = author_of(number)};
 }
 
 // F2: one at a time, on every node.
@@ -330,9 +335,8 @@ void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<File
     if (request_->kind == Kind::kShow) return;
     if (!judged) return refuse("the cluster is just starting, ask again", out);
     if (in_force() != request_begun_with_ && !settings_.dropped.f2_one)
-        return refuse(fmt::format("{} has just applied its files, also here",
-                                  settings_.node_names.at(rank(in_force().by))),
-                      out);
+        return refuse(
+            fmt::format("{} has just applied its files, also here", author_of(in_force())), out);
     for (const Peer& p : peers_) {
         if (p.node == settings_.self || !p.heard()) continue;
         const std::string& name = settings_.node_names[rank(p.node)];

@@ -94,6 +94,7 @@ class FilesAgreement {
     [[nodiscard]] ReaderKeys readers_that_lack_files() const;
     [[nodiscard]] std::vector<std::string_view> names_of(bool (*is_meant)(const Peer&)) const;
     [[nodiscard]] FilesNumber next_number() const;
+    [[nodiscard]] std::string author_of(FilesNumber number) const;
     [[nodiscard]] const Peer* with_newest_files() const;
     void order(ipc::FilesOrder order, std::vector<FilesAction>& out);
     void look_at_request(bool judged, MonoTime now, std::vector<FilesAction>& out);

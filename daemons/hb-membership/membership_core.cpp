@@ -96,7 +96,7 @@ struct MembershipCore::Impl {
         on(last, now, out);
     }
     void on(const ipc::HostTroubles& host, MonoTime, Actions& out) {
-        own.publish_troubles(host.troubles);
+        own.publish_troubles(host.troubles, host.record);
         flush(out);
     }
     void on(const ipc::ProgramsOnDisk& programs, MonoTime now, Actions& out) {

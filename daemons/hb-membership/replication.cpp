@@ -36,15 +36,17 @@ void Replication::publish_files(const FilesTopic& files) {
 
 void Replication::publish_checks(ChecksTopic checks) {
     checks.troubles = own_checks_ ? this->checks()->troubles : std::vector<HostTrouble>();
+    checks.record = own_checks_ ? this->checks()->record : HostRecord{};
     if (own_checks_ || checks != ChecksTopic{})
         set(own_checks_, std::move(checks), /*may_wait=*/true);
 }
 
-void Replication::publish_troubles(std::vector<HostTrouble> troubles) {
-    if (!own_checks_ && troubles.empty()) return;
+void Replication::publish_troubles(std::vector<HostTrouble> troubles, const HostRecord& record) {
+    if (!own_checks_ && troubles.empty() && record == HostRecord{}) return;
     ChecksTopic topic = own_checks_ ? *checks() : ChecksTopic{};
     topic.troubles = std::move(troubles);
-    set(own_checks_, std::move(topic), /*may_wait=*/true);
+    const bool is_same_record = std::exchange(topic.record, record) == record;
+    set(own_checks_, std::move(topic), /*may_wait=*/is_same_record);
 }
 
 void Replication::publish_unknown_states() {

@@ -25,7 +25,7 @@ class Replication {
     void publish_ping(PingReport ping);
     void publish_files(const FilesTopic& files);
     void publish_checks(ChecksTopic checks);  // the troubles in that topic stay
-    void publish_troubles(std::vector<HostTrouble> troubles);
+    void publish_troubles(std::vector<HostTrouble> troubles, const HostRecord& record);
     // The report that was published last was made after this gap of hb-comm was known (L5).
     void answers_gap(std::optional<MonoTime> gap) { answers_gap_ = gap; }
     // hb-resource is gone: the state of its groups is unknown; what it promised stays (section 8).

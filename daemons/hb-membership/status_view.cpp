@@ -16,6 +16,7 @@ NodeView of_self(const MembershipSettings& settings, const Judging& judging,
     view.leaving = view.report && view.report->leaving;
     if (own.checks() != nullptr) view.checks = own.checks()->checks;
     if (own.checks() != nullptr) view.troubles = own.checks()->troubles;
+    if (own.checks() != nullptr) view.record = own.checks()->record;
     return view;
 }
 
@@ -36,8 +37,11 @@ NodeView of_peer(const Peer& p) {
     if (p.published.table) view.table = p.published.table->value;
     if (p.published.checks && p.heard()) view.checks = p.published.checks->value.checks;
     // A new hb-membership that has nothing to tell does not publish that topic at all.
-    if (p.published.checks && p.heard() && p.published.checks->version.incarnation == p.incarnation)
+    if (p.published.checks && p.heard() &&
+        p.published.checks->version.incarnation == p.incarnation) {
         view.troubles = p.published.checks->value.troubles;
+        view.record = p.published.checks->value.record;
+    }
     return view;
 }
 

@@ -25,7 +25,7 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
     result.self = setup.self;
     result.config = settings;
     result.incarnation = setup.incarnation;
-    if (auto memory = host.read_memory()) result.memory = std::move(*memory);
+    result.memory = memory_for(host, settings);
     for (const config::Group& group : settings.groups)
         result.groups.push_back(
             {group.name, group.preferred, group.label, config::resource_fingerprints(group)});
@@ -35,6 +35,7 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
     if (settings.watchdog_evidence && !result.watchdog)
         result.watchdog = watchdog_surely_fired(settings.deadtime);
     result.pings_known = setup.pings_known;
+    result.is_changing = setup.is_changing;
     for (const config::HealthCheck& check : settings.health)
         if (!check.on_owner)
             for (GroupName& group : settings.groups_of(check))

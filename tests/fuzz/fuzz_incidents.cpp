@@ -10,10 +10,13 @@
 #include "common/status/incident.hpp"
 #include "daemons/hb-web/page.hpp"
 #include "tests/unit/tools/control/scene.hpp"
+#include "tools/hactl/log_file.hpp"
 #include "tools/hactl/timeline.hpp"
 
 int fuzz_incidents(const std::uint8_t* data, std::size_t size) {
     constexpr std::int64_t kNow = 1'790'000'000'000;
+    if (const auto line = hb::hactl::incident_of_line(std::string(data, data + size), kNow))
+        HB_ASSERT(line->event.level >= hb::Level::kNotice);
     const auto read = hb::parse_episodes(std::string(data, data + size));
     if (!read) return 0;
     hb::web::Incidents incidents;

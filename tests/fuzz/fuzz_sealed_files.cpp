@@ -3,7 +3,9 @@
 #include <cstdint>
 
 #include "common/base/assert.hpp"
+#include "common/config/cluster_change.hpp"
 #include "common/config/parser.hpp"
+#include "common/config/rehearsal_note.hpp"
 #include "common/wire/sealed_text.hpp"
 #include "daemons/hb-master/file_rules.hpp"
 
@@ -17,6 +19,10 @@ int fuzz_sealed_files(const std::uint8_t* data, std::size_t size) {
 
     if (const auto history = master::FileHistory::parse(bytes))
         HB_ASSERT(master::FileHistory::parse(history->text()).has_value());
+    if (const auto change = config::parse_cluster_change(bytes))
+        HB_ASSERT(config::parse_cluster_change(to_text(*change)).value().notice == change->notice);
+    const config::RehearsalNote note = config::parse_rehearsal_note(bytes);
+    HB_ASSERT(config::parse_rehearsal_note(to_text(note)) == note);
     const Result<config::FileSet> set = config::parse_file_set(bytes);
     if (!set) return 0;
     HB_ASSERT(set->files.size() <= config::kSharedFiles.size());

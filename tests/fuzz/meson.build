@@ -28,7 +28,7 @@ foreach folder, names : {
   'daemons/hb-web': ['content_policy', 'http_reply', 'incidents', 'page'],
   'daemons/hb-witness': ['witness_core'],
   'tools/control': ['line_cipher', 'local_interfaces'],
-  'tools/hactl': ['first_files', 'join_talk', 'net_packets', 'timeline'],
+  'tools/hactl': ['first_files', 'join_talk', 'log_file', 'net_packets', 'timeline'],
   'tools/keepalived': ['balancer', 'check_command', 'conf_tree', 'groups', 'ha_cf_lines', 'import', 'keywords',
     'ledger', 'remarks', 'router', 'routing_words', 'scripts', 'tracking'],
 }

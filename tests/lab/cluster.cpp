@@ -8,8 +8,8 @@
 #include <fstream>
 #include <sstream>
 
+#include "daemons/control/client.hpp"
 #include "tests/lab/watchdog_stand_in.hpp"
-#include "tools/control/client.hpp"
 #include "tools/hactl/json.hpp"
 
 namespace hb::lab {

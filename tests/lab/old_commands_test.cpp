@@ -149,9 +149,7 @@ TEST_F(OldCommands, that_are_gone_say_what_is_done_instead) {
         const char* said;
     };
     for (const auto& [name, said] :
-         {Case{"hb_addnode", "the node lines of ha.cf"},
-          Case{"hb_delnode", "the node lines of ha.cf"},
-          Case{"hb_setweight", "every node has one vote"},
+         {Case{"hb_setweight", "every node has one vote"},
           Case{"hb_setsite", "every node has one vote"}, Case{"ha_propagate", "hactl apply"},
           Case{"ResourceManager", "hactl takeover --group"}, Case{"mach_down", "hb_takeover"},
           Case{"req_resource", "hb_takeover"}}) {

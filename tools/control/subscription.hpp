@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/control/client.hpp"
+#include "daemons/control/client.hpp"
 #include "tools/control/wish.hpp"
 
 namespace hb::control {

@@ -3,13 +3,16 @@
 
 #include <cstdio>
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
+#include "common/base/event.hpp"
 #include "common/config/check_exposure.hpp"
 #include "common/config/check_system.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/coverage.hpp"
 #include "common/config/load.hpp"
 #include "tools/hactl/ask_driver.hpp"
+#include "tools/hactl/candidate.hpp"
 #include "tools/hactl/check_agents.hpp"
 #include "tools/hactl/check_pings.hpp"
 #include "tools/hactl/check_rights.hpp"
@@ -22,10 +25,16 @@ namespace {
 // Counts what it says.
 class Report {
   public:
+    // Without a stream it only collects, for json().
     explicit Report(std::FILE* to) : to_(to) {}
 
     void say(const config::Diagnostic& diagnostic, const std::string& prefix = {}) {
-        fmt::print(to_, "{}{}\n", prefix, config::to_string(diagnostic));
+        if (to_ != nullptr) fmt::print(to_, "{}{}\n", prefix, config::to_string(diagnostic));
+        findings_.push_back({{"file", diagnostic.at.file},
+                             {"line", diagnostic.at.line},
+                             {"column", diagnostic.at.column},
+                             {"severity", to_string(diagnostic.severity)},
+                             {"text", diagnostic.text}});
         if (diagnostic.severity == config::Severity::kError) errors_++;
         if (diagnostic.severity == config::Severity::kWarning) warnings_++;
     }
@@ -33,14 +42,20 @@ class Report {
         const auto count = [](std::size_t n, const char* what) {
             return fmt::format("{} {}{}", n, what, n == 1 ? "" : "s");
         };
+        if (to_ == nullptr) return;
         fmt::print(to_, "{}: {}, {}: {}\n", of, count(errors_, "error"),
                    count(warnings_, "warning"), errors_ == 0 ? good : bad);
         std::fflush(to_);
     }
     [[nodiscard]] bool good() const { return errors_ == 0; }
+    [[nodiscard]] std::string json() const {
+        return nlohmann::ordered_json{{"version", 1}, {"ok", good()}, {"findings", findings_}}.dump(
+            2, ' ', false, nlohmann::json::error_handler_t::replace);
+    }
 
   private:
     std::FILE* to_;
+    nlohmann::ordered_json findings_ = nlohmann::ordered_json::array();
     std::size_t errors_ = 0;
     std::size_t warnings_ = 0;
 };
@@ -89,39 +104,62 @@ ExitCode compare_with(const std::string& with, const config::Loaded& here, std::
     return report.good() ? ExitCode::kDone : ExitCode::kBadConfig;
 }
 
+// One of the three files beside an ha.cf stands for its directory, as it always has.
+bool is_candidate(const CheckOptions& options) {
+    const std::filesystem::path path(options.path);
+    if (path.empty() || std::filesystem::is_directory(path)) return false;
+    const bool has_own_name =
+        std::ranges::count(config::kSharedFiles, path.filename().string()) > 0;
+    return !options.as.empty() || !has_own_name ||
+           !std::filesystem::exists(path.parent_path() / "ha.cf") ||
+           !std::filesystem::exists(path.parent_path() / "haresources");
+}
+
 }  // namespace
 
 ExitCode run_check(const CheckOptions& given) {
     CheckOptions options = given;
-    if (!options.path.empty()) {
+    const bool has_candidate = is_candidate(options);
+    if (!options.path.empty() && !has_candidate) {
         const std::filesystem::path path(options.path);
         const bool is_directory = std::filesystem::is_directory(path);
         options.config_dir = is_directory             ? path
                              : path.has_parent_path() ? path.parent_path()
                                                       : ".";
     }
-    const config::Loaded loaded = config::load_directory(options.config_dir, options.node);
+    const Result<config::Loaded> read =
+        has_candidate
+            ? load_with_candidate(options.config_dir, options.path, options.as, options.node)
+            : config::load_directory(options.config_dir, options.node);
+    if (!read) {
+        fmt::print(stderr, "hactl check: {}\n", read.error().text);
+        return ExitCode::kBadConfig;
+    }
+    const config::Loaded& loaded = *read;
     config::Diagnostics system;  // as the start: also when the files have errors, all in one run
     const config::AgentDirectories directories = config::agent_directories(options.config_dir);
     config::check_system(loaded.settings, directories, system);
     if (options.node.empty()) {  // the files are this host's
-        config::check_any_medium(loaded.settings, system);
+        if (loaded.self || !has_candidate) config::check_any_medium(loaded.settings, system);
         check_pings(loaded.settings, system);
         check_rights_of_checks(loaded.settings, system);
         check_drbd_options(loaded.settings, options.config_dir, system);
         config::check_exposure(loaded, options.config_dir, system);
     }
-    if (options.agents && loaded.ok())
+    if (options.agents && loaded.ok() && loaded.self)
         check_agents(loaded.settings, *loaded.self, options.config_dir, directories, system);
-    std::FILE* to = options.print.empty() ? stdout : stderr;
+    std::FILE* to = options.json ? nullptr : options.print.empty() ? stdout : stderr;
     Report report(to);
     for (const config::Diagnostic& diagnostic : loaded.diagnostics)
         report.say(diagnostic);
     for (const config::Diagnostic& diagnostic : system.sorted())
         report.say(diagnostic);
     say_what_is_not_covered(loaded, report);
-    report.conclude(options.config_dir, "the suite would start as " + loaded.own_node,
+    report.conclude(has_candidate ? options.path : options.config_dir,
+                    has_candidate ? "it fits the files in " + options.config_dir
+                                  : "the suite would start as " + loaded.own_node,
                     "the suite would not start");
+    if (options.json) fmt::print("{}\n", report.json());
     if (!options.print.empty() && loaded.ok())
         fmt::print("{}", options.print == "ha.cf" ? config::print_ha_cf(loaded.settings)
                          : options.print == "haresources"

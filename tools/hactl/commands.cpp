@@ -1,6 +1,7 @@
 #include "tools/hactl/commands.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
@@ -9,6 +10,7 @@
 #include <cstdlib>
 #include <ctime>
 #include <string_view>
+#include <thread>
 
 #include "common/log/format.hpp"
 #include "common/runtime/system_clock.hpp"
@@ -133,21 +135,60 @@ void name_failures_elsewhere(const ClusterStatus& status) {
 }
 
 // Waits until the wish has come true.
-ExitCode wait(const RequestOptions& options, const Wish& wish, Client client) {
+control::Outcome<void> wait(const RequestOptions& options, const Wish& wish, Client client) {
     const auto waited =
         control::wait_for(options.run_dir, std::move(client), wish, options.timeout);
-    if (!waited) return fail(waited.error());
-    if (waited->missing.empty()) return ExitCode::kDone;
-    if (!waited->failed.empty()) return fail({ExitCode::kNotYet, waited->failed});
-    fmt::print(stderr, "hactl: accepted, but not done within {}:\n", people_time(options.timeout));
-    for (const std::string& line : waited->missing)
-        fmt::print(stderr, "  {}\n", line);
-    return ExitCode::kNotYet;
+    if (!waited) return std::unexpected(waited.error());
+    if (waited->missing.empty()) return {};
+    if (!waited->failed.empty()) return std::unexpected(Trouble{ExitCode::kNotYet, waited->failed});
+    return std::unexpected(
+        Trouble{ExitCode::kNotYet,
+                fmt::format("accepted, but not done within {}:\n  {}", people_time(options.timeout),
+                            fmt::join(waited->missing, "\n  "))});
+}
+
+// A change of all nodes needs maintenance and then ends it, and its restart ends a standby.
+bool is_undone_by_change(const RequestOptions& options, const ClusterStatus& status) {
+    const bool is_lasting = options.stay || options.kind == ipc::RequestKind::kMaintenanceOn ||
+                            options.kind == ipc::RequestKind::kMaintenanceOff;
+    return is_lasting && is_open(status.nodes.at(rank(status.self)).record.change_phase);
+}
+
+// A cleanup also forgets failed starts, which its wish does not wait for.
+bool changes_anything(const ipc::AdminRequest& request, const ClusterStatus& before) {
+    const auto has_failed = [&](const GroupSummary& group) {
+        return group.cannot_run.contains(before.self) || group.failed_before.contains(before.self);
+    };
+    return !Wish(request, before).missing(before).empty() ||
+           (request.kind == ipc::RequestKind::kCleanup &&
+            std::ranges::any_of(before.groups, has_failed));
+}
+
+std::string moves_between(const ClusterStatus& before, const ClusterStatus& after) {
+    std::string text;
+    for (const GroupSummary& group : after.groups) {
+        const auto was = std::ranges::find(before.groups, group.name, &GroupSummary::name);
+        if (is_served(group) && group.owner && was != before.groups.end() &&
+            was->owner != group.owner)
+            text += fmt::format("{} runs on {}.\n", group.shown(), name_of(after, *group.owner));
+    }
+    return text;
+}
+
+// The suite may be starting, so it is no error that it does not answer yet.
+void wait_until_well(const StatusOptions& options) {
+    constexpr Duration kLookAgain = 100ms;
+    const MonoTime until = runtime::now() + options.timeout;
+    for (; runtime::now() < until; std::this_thread::sleep_for(kLookAgain))
+        if (const auto status = control::present_status(options.run_dir);
+            status && all_findings(*status).empty())
+            return;
 }
 
 }  // namespace
 
 ExitCode run_status(const StatusOptions& options) {
+    if (options.wait) wait_until_well(options);
     auto client = Client::connect(options.run_dir);
     if (!client) return fail(client.error());
     if (options.watch) return watch_status(options, std::move(*client));
@@ -159,21 +200,24 @@ ExitCode run_status(const StatusOptions& options) {
     else
         print(options.check ? show_verdict(*status, problems, look_of_terminal())
                             : show(*status, look_of_terminal()));
-    return options.check && !problems.empty() ? ExitCode::kTrouble : ExitCode::kDone;
+    const bool is_well = problems.empty() && (!options.wait || in_progress(*status).empty());
+    return options.check && !is_well ? ExitCode::kTrouble : ExitCode::kDone;
 }
 
-ExitCode run_health(const std::string& run_dir) {
+ExitCode run_health(const std::string& run_dir, bool json) {
     auto client = Client::connect(run_dir);
     if (!client) return fail(client.error());
     const auto status = client->status();
     if (!status) return fail(status.error());
-    print(show_health(*status, static_cast<std::uint64_t>(runtime::wall_time().seconds)));
     const auto fails = [](const NodeSummary& node) {
         return std::ranges::any_of(node.checks, [](const CheckState& check) {
             return check.fails || !check.stale.empty();
         });
     };
-    return std::ranges::any_of(status->nodes, fails) ? ExitCode::kTrouble : ExitCode::kDone;
+    const bool all_pass = std::ranges::none_of(status->nodes, fails);
+    print(json ? health_json(*status, all_pass) + "\n"
+               : show_health(*status, static_cast<std::uint64_t>(runtime::wall_time().seconds)));
+    return all_pass ? ExitCode::kDone : ExitCode::kTrouble;
 }
 
 ExitCode run_events(const EventsOptions& options) {
@@ -214,18 +258,28 @@ ExitCode run_log_level(const LogLevelOptions& options) {
 }
 
 ExitCode run_request(const RequestOptions& options) {
+    bool has_changed = false;
+    const auto failed = [&](const Trouble& trouble) {
+        if (!options.json || options.kind == ipc::RequestKind::kFenceHistory) return fail(trouble);
+        print(request_json(false, has_changed, trouble.text,
+                           control::present_status(options.run_dir)) +
+              "\n");
+        return trouble.code;
+    };
     auto client = Client::connect(options.run_dir);
-    if (!client) return fail(client.error());
+    if (!client) return failed(client.error());
     const auto before = client->status();
-    if (!before) return fail(before.error());
+    if (!before) return failed(before.error());
     std::optional<NodeId> target;
     if (!options.target.empty()) {
         const auto found = control::find_node(*before, options.target);
-        if (!found) return fail({ExitCode::kRefused, "refused: " + found.error()});
+        if (!found) return failed({ExitCode::kRefused, "refused: " + found.error()});
         target = *found;
     }
+    if (is_undone_by_change(options, *before))
+        return failed({ExitCode::kRefused, "refused: a change of all nodes has not ended yet"});
     const auto about = understand(options, *before);
-    if (!about) return fail({ExitCode::kRefused, "refused: " + about.error()});
+    if (!about) return failed({ExitCode::kRefused, "refused: " + about.error()});
     // A fence device may take its time to say how it is.
     const Duration patience = options.kind == ipc::RequestKind::kFenceTest ? options.timeout : 0s;
     const ipc::AdminRequest request{.id = 0,
@@ -236,19 +290,27 @@ ExitCode run_request(const RequestOptions& options) {
                                     .target = target,
                                     .force = options.force};
     const auto answer = client->request(request, patience);
-    if (!answer) return fail(answer.error());
+    if (!answer) return failed(answer.error());
     if (options.kind == ipc::RequestKind::kFenceTest && !answer->ok)
-        return fail({ExitCode::kRefused, answer->text});
-    if (!answer->ok) return fail({ExitCode::kRefused, "refused: " + answer->text});
+        return failed({ExitCode::kRefused, answer->text});
+    if (!answer->ok) return failed({ExitCode::kRefused, "refused: " + answer->text});
     if (options.kind == ipc::RequestKind::kFenceHistory) {
         print(options.json ? fence_history_json(*before, answer->history) + "\n"
                            : show_fence_history(*before, answer->history));
         return ExitCode::kDone;
     }
-    print(answer->text + "\n");
+    if (!options.json) print(answer->text + "\n");
+    has_changed = changes_anything(request, *before);
     if (options.kind == ipc::RequestKind::kCleanup) name_failures_elsewhere(*before);
-    if (!options.wait) return ExitCode::kDone;
-    return wait(options, Wish(request, *before), std::move(*client));
+    if (options.wait)
+        if (const auto done = wait(options, Wish(request, *before), std::move(*client)); !done)
+            return failed(done.error());
+    const std::optional<ClusterStatus> after = control::present_status(options.run_dir);
+    if (options.json)
+        print(request_json(true, has_changed, answer->text, after) + "\n");
+    else if (after && options.wait)
+        print(moves_between(*before, *after));
+    return ExitCode::kDone;
 }
 
 }  // namespace hb::hactl

@@ -8,7 +8,7 @@
 #include "common/base/ipc/membership_resource.hpp"
 #include "common/base/reload_outcome.hpp"
 #include "common/base/time.hpp"
-#include "tools/control/exit_code.hpp"
+#include "daemons/control/exit_code.hpp"
 
 namespace hb::hactl {
 
@@ -19,11 +19,13 @@ struct StatusOptions {
     bool json = false;
     bool watch = false;
     bool check = false;  // only whether all is well, also as exit code
+    bool wait = false;   // until all is well, or `timeout` has passed
+    Duration timeout = 60s;
 };
 [[nodiscard]] ExitCode run_status(const StatusOptions& options);
 
 // What the health checks say, on each node.
-[[nodiscard]] ExitCode run_health(const std::string& run_dir);
+[[nodiscard]] ExitCode run_health(const std::string& run_dir, bool json);
 
 struct EventsOptions {
     std::string run_dir;
@@ -39,7 +41,7 @@ struct RequestOptions {
     bool stay = false;
     std::string target;  // node, for a move and for fencing
     bool force = false;  // for a fencing
-    bool json = false;   // for the history
+    bool json = false;
     bool wait = true;
     Duration timeout = 60s;
 };
@@ -62,6 +64,9 @@ struct ApplyOptions {
     bool force = false;              // they replace newer files of other nodes, too
     bool dry_run = false;
     bool json = false;
+    bool restart = false;  // settings that need it come into effect by a restart of all nodes
+    bool cancel = false;
+    bool is_sure = false;
 };
 // The files of this node, on all nodes or on none.
 [[nodiscard]] ExitCode run_apply(const ApplyOptions& options);

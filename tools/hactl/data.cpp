@@ -1,17 +1,16 @@
 #include "tools/hactl/data.hpp"
 
 #include <fmt/format.h>
-#include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
-#include <iostream>
 #include <thread>
 
 #include "common/runtime/system_clock.hpp"
 #include "common/status/data_problems.hpp"
-#include "tools/control/client.hpp"
+#include "daemons/control/client.hpp"
 #include "tools/control/names.hpp"
+#include "tools/hactl/consent.hpp"
 #include "tools/hactl/json.hpp"
 #include "tools/hactl/show.hpp"
 
@@ -26,19 +25,6 @@ ExitCode data_fails(const control::Trouble& trouble) {
     std::fflush(stdout);
     fmt::print(stderr, "hactl data: {}\n", trouble.text);
     return trouble.code;
-}
-
-control::Outcome<void> ask_admin(const DataOptions& options) {
-    if (options.is_sure) return {};
-    if (::isatty(STDIN_FILENO) != 1)
-        return std::unexpected(
-            control::Trouble{ExitCode::kRefused, "nothing was changed; --yes does it"});
-    fmt::print("Type yes to go on: ");
-    std::fflush(stdout);
-    std::string answer;
-    std::getline(std::cin, answer);
-    if (answer == "yes") return {};
-    return std::unexpected(control::Trouble{ExitCode::kRefused, "nothing was changed"});
 }
 
 // Has every set of the group's data begun a new era on this node?
@@ -105,7 +91,7 @@ ExitCode run_data_change(const DataOptions& options, ipc::RequestKind kind) {
     if (!stake->ok) return data_fails({ExitCode::kRefused, "refused: " + stake->text});
     fmt::print("{}\n", stake->text);
     if (options.dry_run) return ExitCode::kDone;
-    if (const auto agreed = ask_admin(options); !agreed) return data_fails(agreed.error());
+    if (const auto agreed = ask_admin(options.is_sure); !agreed) return data_fails(agreed.error());
     // The admin may have thought for long, and agreed to something else than is at stake now.
     const auto again = client->request(request);
     if (!again) return data_fails(again.error());

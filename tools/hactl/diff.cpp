@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <nlohmann/json.hpp>
 #include <set>
 
 #include "common/config/file_set.hpp"
@@ -12,7 +13,7 @@
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/wire/sealed_text.hpp"
-#include "tools/control/client.hpp"
+#include "daemons/control/client.hpp"
 #include "tools/control/names.hpp"
 #include "tools/hactl/files.hpp"
 #include "tools/hactl/private_directory.hpp"
@@ -33,17 +34,17 @@ struct Sides {
 };
 
 // Never a key itself.
-bool compare_keys(const std::string& ours, const std::string& theirs, const Sides& sides) {
+std::string difference_of_keys(const std::string& ours, const std::string& theirs,
+                               const Sides& sides) {
     const config::AuthKeys here = config::parse_authkeys(ours).keys;
     const config::AuthKeys there = config::parse_authkeys(theirs).keys;
     std::set<std::uint8_t> all;
     for (const config::AuthKeys* keys : {&here, &there})
         for (const auto& [index, key] : keys->keys)
             all.insert(index);
-    bool same = true;
-    const auto say = [&same](const std::string& what) {
-        fmt::print("authkeys: {}\n", what);
-        same = false;
+    std::string text;
+    const auto say = [&text](const std::string& what) {
+        text += fmt::format("authkeys: {}\n", what);
     };
     for (const std::uint8_t index : all)
         if (!there.keys.contains(index))
@@ -55,29 +56,33 @@ bool compare_keys(const std::string& ours, const std::string& theirs, const Side
     if (here.sign_with != there.sign_with)
         say(fmt::format("{} signs with key {}, {} with key {}", sides.here, here.sign_with,
                         sides.there, there.sign_with));
-    return same;
+    return text;
 }
 
-bool compare_texts(const std::string& name, const std::string& ours, const std::string& theirs,
-                   const Sides& sides) {
-    if (ours == theirs) return true;
+std::string difference_of_texts(const std::string& name, const std::string& ours,
+                                const std::string& theirs, const Sides& sides) {
     const PrivateDirectory directory;
-    const std::string a = directory.path() + "/a", b = directory.path() + "/b";
-    if (directory.path().empty() || !runtime::replace_state_file(a, ours) ||
-        !runtime::replace_state_file(b, theirs))
-        fmt::print("{} differs\n", name);
-    std::fflush(stdout);
-    runtime::run_program({"diff", "-U1", "-N", "--label", fmt::format("{} on {}", name, sides.here),
-                          "--label", fmt::format("{} on {}", name, sides.there), a, b});
-    return false;
+    const std::string a = directory.path() + "/a";
+    const std::string b = directory.path() + "/b";
+    std::string text;
+    const bool is_shown =
+        !directory.path().empty() && runtime::replace_state_file(a, ours) &&
+        runtime::replace_state_file(b, theirs) &&
+        runtime::run_program(
+            {"diff", "-U1", "-N", "--label", fmt::format("{} on {}", name, sides.here), "--label",
+             fmt::format("{} on {}", name, sides.there), a, b},
+            &text) == 1;
+    return is_shown ? text : fmt::format("{} differs\n", name);
 }
 
-bool compare_file(const config::SharedFile& theirs, const std::string& ours, const Sides& sides) {
-    if (theirs.name == config::kAuthkeysFile) return compare_keys(ours, theirs.text, sides);
+// Returns an empty text if the two files say the same.
+std::string difference_of(const config::SharedFile& theirs, const std::string& ours,
+                          const Sides& sides) {
+    if (ours == theirs.text) return {};
+    if (theirs.name == config::kAuthkeysFile) return difference_of_keys(ours, theirs.text, sides);
     if (theirs.name != config::kWitnessKeyFile)
-        return compare_texts(theirs.name, ours, theirs.text, sides);
-    if (ours != theirs.text) fmt::print("{}: it is another one on {}\n", theirs.name, sides.there);
-    return ours == theirs.text;
+        return difference_of_texts(theirs.name, ours, theirs.text, sides);
+    return fmt::format("{}: it is another one on {}\n", theirs.name, sides.there);
 }
 
 }  // namespace
@@ -101,6 +106,8 @@ ExitCode run_diff(const DiffOptions& options) {
     const wire::SealReader reader;
     const auto shown = client->files(reader.public_key());
     if (!shown) return cannot_compare(shown.error());
+    nlohmann::ordered_json differences = nlohmann::ordered_json::array();
+    std::vector<std::string> not_compared;
     bool same = true;
     bool has_compared = false;
     std::set<NodeId> seen = {status->self};
@@ -113,6 +120,7 @@ ExitCode run_diff(const DiffOptions& options) {
         auto set = text ? config::parse_file_set(*text) : std::unexpected(text.error());
         if (!set) {
             fmt::print(stderr, "{}: {}\n", sides.there, set.error().text);
+            not_compared.push_back(sides.there);
             same = false;
             continue;
         }
@@ -120,7 +128,11 @@ ExitCode run_diff(const DiffOptions& options) {
             const auto ours =
                 runtime::read_state_file(fmt::format("{}/{}", options.config_dir, file.name));
             const std::string here = ours ? ours->value_or("") : "";
-            same = compare_file(file, here, sides) && same;
+            const std::string found = difference_of(file, here, sides);
+            if (found.empty()) continue;
+            same = false;
+            differences.push_back({{"node", sides.there}, {"file", file.name}, {"text", found}});
+            if (!options.json) fmt::print("{}", found);
         }
         has_compared = true;
         wipe(*set);
@@ -128,10 +140,20 @@ ExitCode run_diff(const DiffOptions& options) {
     wipe(keys.keys);
     for (std::size_t r = 0; r < status->nodes.size(); ++r)
         if (!seen.contains(node_id(r)) && (!only || only == node_id(r))) {
-            fmt::print("{} does not answer: its files were not compared\n", status->nodes[r].name);
+            not_compared.push_back(status->nodes[r].name);
+            if (!options.json)
+                fmt::print("{} does not answer: its files were not compared\n",
+                           status->nodes[r].name);
             same = same && has_compared;
         }
-    if (same) fmt::print("the files that were compared are the same\n");
+    if (options.json)
+        fmt::print("{}\n", nlohmann::ordered_json{{"version", 1},
+                                                  {"same", same},
+                                                  {"differences", differences},
+                                                  {"not_compared", not_compared}}
+                               .dump(2, ' ', false, nlohmann::json::error_handler_t::replace));
+    else if (same)
+        fmt::print("the files that were compared are the same\n");
     return same ? ExitCode::kDone : ExitCode::kTrouble;
 }
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/control/exit_code.hpp"
+#include "daemons/control/exit_code.hpp"
 
 namespace hb::hactl {
 
@@ -17,6 +17,8 @@ struct CheckOptions {
     bool agents = false;  // ask OCF agents, too
     std::string print;    // this file in canonical form, on standard output; the rest on error
     std::string peer;     // "NODE=DIRECTORY": compare with the files of that node
+    std::string as = {};  // the installed file that `path` is to replace; empty: by its content
+    bool json = false;
 };
 [[nodiscard]] ExitCode run_check(const CheckOptions& options);
 
@@ -66,6 +68,7 @@ struct DiffOptions {
     std::string config_dir;
     std::string run_dir;
     std::string node;  // empty: all
+    bool json = false;
 };
 [[nodiscard]] ExitCode run_diff(const DiffOptions& options);
 

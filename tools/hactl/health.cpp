@@ -19,11 +19,11 @@
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "daemons/control/client.hpp"
 #include "daemons/hb-health/checker.hpp"
 #include "daemons/hb-health/checker_link.hpp"
 #include "daemons/hb-master/start.hpp"
 #include "daemons/skeleton/checker_start.hpp"
-#include "tools/control/client.hpp"
 #include "tools/hactl/files.hpp"
 
 namespace hb::hactl {

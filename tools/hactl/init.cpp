@@ -1,23 +1,20 @@
 // hactl init: the first of two hosts, which waits for the second.
 #include <fmt/format.h>
 #include <fmt/ranges.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
-#include <cerrno>
 #include <cstdio>
 #include <iostream>
 
 #include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/load.hpp"
-#include "common/runtime/socket_address.hpp"
+#include "common/config/values.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/witness_key.hpp"
-#include "tools/control/line_door.hpp"
-#include "tools/control/private_line.hpp"
 #include "tools/hactl/address_in_use.hpp"
 #include "tools/hactl/files.hpp"
+#include "tools/hactl/invitation.hpp"
 #include "tools/hactl/link_trial.hpp"
 #include "tools/hactl/set_up.hpp"
 #include "tools/hactl/wanted_checks.hpp"
@@ -27,67 +24,32 @@ namespace hb::hactl {
 
 namespace {
 
-constexpr Duration kOpenFor = 15min;
-constexpr int kWaitingCallers = 128;  // in the kernel
-constexpr unsigned kMostStrangersNamed = 20;
-
 ExitCode cannot_init(const std::string& why, ExitCode code) {
     fmt::print(stderr, "hactl init: {}\n", why);
     return code;
-}
-
-// Both families on one socket; IPv4 alone where there is no IPv6.
-Result<runtime::UniqueFd> listen_at(std::uint16_t port) {
-    for (const auto family : {IpAddress::Family::kV6, IpAddress::Family::kV4}) {
-        const runtime::SocketAddress any =
-            runtime::socket_address(IpAddress{.family = family}, port, 0);
-        runtime::UniqueFd fd(
-            ::socket(any.any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-        if (!fd) continue;
-        const int on = 1, off = 0;
-        ::setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
-        if (family == IpAddress::Family::kV6)
-            ::setsockopt(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off);
-        if (::bind(fd.get(), &any.any, size_of(any)) == 0 &&
-            ::listen(fd.get(), kWaitingCallers) == 0)
-            return fd;
-        if (errno == EADDRINUSE) break;
-    }
-    return errno_failure(fmt::format("tcp/{}", port));
 }
 
 void add_problems(std::vector<std::string>& all, const std::vector<std::string>& more) {
     all.insert(all.end(), more.begin(), more.end());
 }
 
-class Invitation {
+class FirstHost {
   public:
-    Invitation(const InitOptions& options, HostFacts here, Files there_already)
-        : options_(options),
-          here_(std::move(here)),
-          files_(std::move(there_already)),
-          secret_(control::PrivateLine::new_secret()) {}
+    FirstHost(const InitOptions& options, HostFacts here, Files there_already)
+        : options_(options), here_(std::move(here)), files_(std::move(there_already)) {}
 
     // What stands in the way before the other host is invited.
     [[nodiscard]] std::vector<std::string> problems() {
         if (const auto message = files_message(files_); !message) return {message.error().text};
         std::vector<std::string> all = is_new() ? problems_of_new_files() : problems_of_old_files();
-        add_problems(all, LinkTrial(settings_).problems());
+        if (options_.peer.empty()) add_problems(all, LinkTrial(settings_).problems());
         return all;
     }
 
-    void print_line() const {
-        const std::vector<control::LocalInterface> ways = heartbeat_ways(here_.interfaces);
-        std::string host = here_.name;
-        for (const control::LocalInterface& way : ways)
-            for (const control::LocalAddress& a : way.addresses)
-                if (a.address.is_v4() && host == here_.name) host = a.address.to_string();
-        if (options_.port != kSetUpPort) host += fmt::format(":{}", options_.port);
-        fmt::print("On the other host, as root, within 15 minutes:\n\n  hactl join {} {}\n\n", host,
-                   secret_);
-        fmt::print("Until then, the firewall of this host has to let in tcp/{}.\n", options_.port);
-        if (const std::string ports = heartbeat_ports(settings_); !ports.empty())
-            fmt::print("For heartbeats, both firewalls have to let in {}.\n", ports);
+    ExitCode wait_for_the_other_host() {
+        Invitation invitation("init", here_, options_.config_dir, options_.port);
+        if (const auto opened = invitation.open(settings_); !opened)
+            return cannot_init(opened.error().text, ExitCode::kRefused);
         for (const config::DataSpec& data : config::data_specs(settings_)) {
             fmt::print("For replication, each host has to reach the port of {} on the other.\n",
                        data.name);
@@ -95,26 +57,34 @@ class Invitation {
                 fmt::print("Without --witness, only an admin can replace a dead primary of {}.\n",
                            data.name);
         }
-        std::fflush(stdout);
+        const bool has_come = invitation.wait(
+            [this](const Joiner& other) { return files_for(other.facts); },
+            [this](control::PrivateLine& line, const Joiner& other, const Files& files) {
+                if (auto kept = keep(files, other.facts.name); !kept) return kept;
+                if (!other.keeps_closed) warn_of_open_copies(other.facts.name);
+                return line.send(start_message(), runtime::now() + kTalk);
+            });
+        return has_come
+                   ? ExitCode::kDone
+                   : cannot_init("no host came; run it again for a new line", ExitCode::kNotYet);
     }
 
-    ExitCode wait_for_the_other_host(runtime::UniqueFd listener) {
-        const MonoTime until = runtime::now() + kOpenFor;
-        unsigned strangers = 0;
-        control::LineDoor door(
-            std::move(listener), secret_, [&strangers](const IpAddress& host, const Error& why) {
-                if (strangers == kMostStrangersNamed) return;
-                complain(host, why);
-                if (++strangers == kMostStrangersNamed)
-                    fmt::print(stderr,
-                               "hactl init: further callers without the secret are not named\n");
-            });
-        while (auto caller = door.next(until)) {
-            const auto done = talk(caller->line);
-            if (done) return ExitCode::kDone;
-            complain(caller->host, done.error());
-        }
-        return cannot_init("no host came; run it again for a new line", ExitCode::kNotYet);
+    // The peer is taken to have interfaces of the same names.
+    ExitCode write_without_peer() {
+        const bool was_new = is_new();
+        const auto files = files_for({config::to_lower(options_.peer), here_.interfaces});
+        if (!files) return cannot_init(files.error().text, ExitCode::kBadConfig);
+        if (const auto errors = check_files(files->first, options_.config_dir).problems;
+            !errors.empty())
+            return cannot_init(errors.front(), ExitCode::kBadConfig);
+        if (const auto kept = keep(files->first, options_.peer); !kept)
+            return cannot_init(kept.error().text, ExitCode::kRefused);
+        if (was_new)
+            fmt::print("The files are written. Copy {} to {}, and start ha-suite on both hosts.\n",
+                       options_.config_dir, options_.peer);
+        else
+            fmt::print("Nothing has changed: {} has these files already.\n", options_.config_dir);
+        return ExitCode::kDone;
     }
 
     [[nodiscard]] ExitCode start() const {
@@ -122,10 +92,6 @@ class Invitation {
     }
 
   private:
-    static void complain(const IpAddress& host, const Error& why) {
-        fmt::print(stderr, "hactl init: {}: {}\n", host.to_string(), why.text);
-    }
-
     [[nodiscard]] bool is_new() const { return files_.empty(); }
 
     std::vector<std::string> problems_of_old_files() {
@@ -215,66 +181,20 @@ class Invitation {
         return std::pair(files_, files_);
     }
 
-    // The other host has the files when this succeeds, and they are written here.
-    Result<void> talk(control::PrivateLine& line) {
-        const auto by = [] { return runtime::now() + kTalk; };
-        const auto said = line.receive(by());
-        if (!said) return std::unexpected(said.error());
-        const auto other = parse_joiner(*said);
-        const auto files = other ? files_for(other->facts) : std::unexpected(other.error());
-        const std::string trial =
-            other && other->tries_links ? control::PrivateLine::new_secret() : "";
-        const auto offer =
-            files ? files_message(files->second, trial) : std::unexpected(files.error());
-        if (!offer) {
-            const auto ignored = line.send(refusal_message(offer.error().text), by());
-            return std::unexpected(offer.error());
-        }
-        if (auto sent = line.send(*offer, by()); !sent) return sent;
-        const auto answer = line.receive(by());
-        const auto problems = answer ? parse_problems(*answer) : std::unexpected(answer.error());
-        if (!problems) return std::unexpected(problems.error());
-        if (!problems->empty())
-            return failure(
-                fmt::format("{} cannot use these files: {}", other->facts.name, problems->front()));
-        if (!trial.empty())
-            if (auto tried = try_links(line, files->first, trial, other->facts.name); !tried)
-                return tried;
+    Result<void> keep(const Files& files, const std::string& other) {
         const bool is_made = is_new();
         if (is_made) {
-            if (auto written = write_files(files->first, options_.config_dir); !written)
-                return written;
-            files_ = files->first;
+            if (auto written = write_files(files, options_.config_dir); !written) return written;
+            files_ = files;
         }
-        fmt::print("{} has joined\n", other->facts.name);
-        if (is_made && !options_.wanted.witness.empty()) {
+        if (options_.peer.empty()) fmt::print("{} has joined\n", other);
+        if (is_made && !options_.wanted.witness.empty())
             fmt::print(
                 "\nOn the witness, as root, once hb-witness is installed there:\n\n"
                 "  hb-witness add {} {},{} {}\n\n",
-                options_.wanted.witness, here_.name, other->facts.name, witness_key_);
-            std::fflush(stdout);
-        }
-        if (!other->keeps_closed) warn_of_open_copies(other->facts.name);
-        return line.send(start_message(), by());
-    }
-
-    // Two nodes that do not hear each other would each wait for the other, and then both start.
-    Result<void> try_links(control::PrivateLine& line, const Files& files, const std::string& word,
-                           const std::string& other) const {
-        const config::Settings settings = check_files(files, options_.config_dir).settings;
-        const auto heard = LinkTrial(settings).run(line, control::LineEnd::kListens, word);
-        if (!heard) return std::unexpected(heard.error());
-        const LinkVerdict verdict = judge_links(settings, *heard, here_.name, other);
-        if (!verdict.is_hopeless) {
-            print_verdict(verdict, "init");
-            return {};
-        }
-        const std::string why = fmt::format(
-            "no heartbeat would get through. {}. Nothing was changed, and the same line works "
-            "again",
-            fmt::join(verdict.faults, ". "));
-        const auto ignored = line.send(refusal_message(why), runtime::now() + kTalk);
-        return failure(why);
+                options_.wanted.witness, here_.name, other, witness_key_);
+        std::fflush(stdout);
+        return {};
     }
 
     void warn_of_open_copies(const std::string& host) const {
@@ -290,7 +210,6 @@ class Invitation {
     HostFacts here_;
     Files files_;                // empty: they are made when the other host is known
     config::Settings settings_;  // of those files, as far as they are known before that
-    std::string secret_;
     std::string keys_ = new_authkeys("xchacha20-poly1305", 1);
     std::string witness_key_ = wire::new_witness_key();
 };
@@ -303,8 +222,9 @@ ExitCode run_init(InitOptions options) {
     if (!here) return cannot_init(here.error().text, ExitCode::kRefused);
     const Files there = read_files(options.config_dir);
     if (there.contains("ha.cf")) {
-        fmt::print("{} has a configuration: it is kept, and given to the other host\n",
-                   options.config_dir);
+        if (options.peer.empty())
+            fmt::print("{} has a configuration: it is kept, and given to the other host\n",
+                       options.config_dir);
     } else if (options.wanted.address.empty() && ::isatty(STDIN_FILENO) == 1) {
         fmt::print("Which address is to move with the service (10.0.0.5/24)? ");
         std::fflush(stdout);
@@ -316,18 +236,16 @@ ExitCode run_init(InitOptions options) {
     const Result<std::string> data = with_instance(options.wanted.replicated, kPostgresqlClusters);
     if (!data) return cannot_init(data.error().text, ExitCode::kBadConfig);
     options.wanted.replicated = *data;
-    Invitation invitation(options, std::move(*here), there.contains("ha.cf") ? there : Files{});
-    if (const std::vector<std::string> problems = invitation.problems(); !problems.empty()) {
+    FirstHost first(options, std::move(*here), there.contains("ha.cf") ? there : Files{});
+    if (const std::vector<std::string> problems = first.problems(); !problems.empty()) {
         std::fflush(stdout);
         for (const std::string& problem : problems)
             fmt::print(stderr, "{}\n", problem);
         return ExitCode::kBadConfig;
     }
-    auto listener = listen_at(static_cast<std::uint16_t>(options.port));
-    if (!listener) return cannot_init(listener.error().text, ExitCode::kRefused);
-    invitation.print_line();
-    const ExitCode waited = invitation.wait_for_the_other_host(std::move(*listener));
-    return waited != ExitCode::kDone || options.no_start ? waited : invitation.start();
+    if (!options.peer.empty()) return first.write_without_peer();
+    const ExitCode waited = first.wait_for_the_other_host();
+    return waited != ExitCode::kDone || options.no_start ? waited : first.start();
 }
 
 }  // namespace hb::hactl

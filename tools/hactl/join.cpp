@@ -3,6 +3,7 @@
 #include <netdb.h>
 #include <poll.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cerrno>
@@ -10,6 +11,8 @@
 #include <cstring>
 #include <memory>
 
+#include "common/config/cluster_change.hpp"
+#include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "tools/control/private_line.hpp"
 #include "tools/hactl/link_trial.hpp"
@@ -66,9 +69,10 @@ Result<runtime::UniqueFd> connect_to(const Place& place) {
             error = errno;
         }
     }
-    return failure(fmt::format(
-        "{}, tcp/{}: {}. Does 'hactl init' wait there, and is the port open in its firewall?",
-        place.host, place.port, std::strerror(error)));
+    return failure(
+        fmt::format("{}, tcp/{}: {}. Does 'hactl init' or 'hactl node add' wait there, and is the "
+                    "port open in its firewall?",
+                    place.host, place.port, std::strerror(error)));
 }
 
 struct Offer {
@@ -90,7 +94,8 @@ Result<Offer> ask_for_files(control::PrivateLine& line, const HostFacts& here) {
 
 // Tries the links, and waits for the first host's word to go on.
 ExitCode agree_to_start(control::PrivateLine& line, const std::string& trial,
-                        const config::Settings& settings, const HostFacts& here) {
+                        const config::Settings& settings, const HostFacts& here,
+                        std::uint64_t& change) {
     LinkVerdict verdict;
     if (!trial.empty()) {
         const auto heard = LinkTrial(settings).run(line, control::LineEnd::kConnects, trial);
@@ -99,14 +104,24 @@ ExitCode agree_to_start(control::PrivateLine& line, const std::string& trial,
     }
     const auto said = line.receive(runtime::now() + kTalk);
     if (!said) return cannot_join(said.error().text, ExitCode::kLost);
-    if (const auto start = parse_start(*said); !start)
+    const auto start = parse_start(*said);
+    if (!start)
         return cannot_join(start.error().text,
                            verdict.is_hopeless ? ExitCode::kRefused : ExitCode::kLost);
+    change = *start;
     print_verdict(verdict, "join");
     const bool all_work = verdict.working.size() == settings.media.size();
     if (const std::string ports = heartbeat_ports(settings); !all_work && !ports.empty())
         fmt::print("For heartbeats, both firewalls have to let in {}.\n", ports);
     return ExitCode::kDone;
+}
+
+// N2: it is on disk before ha.cf, so the suite never starts here without knowing of the change.
+Result<void> note_change(const std::string& state_dir, std::uint64_t id, const std::string& self) {
+    if (::mkdir(state_dir.c_str(), 0700) != 0 && errno != EEXIST) return errno_failure(state_dir);
+    const config::ClusterChange change{.notice = {.id = id, .author = {}, .joining = self},
+                                       .phase = ChangePhase::kSwitched};
+    return runtime::replace_durably(config::change_path(state_dir), to_text(change));
 }
 
 }  // namespace
@@ -135,8 +150,14 @@ ExitCode run_join(const JoinOptions& options) {
         fmt::print(stderr, "{}\n", problem);
     if (!checked.problems.empty()) return ExitCode::kBadConfig;
     if (!sent) return cannot_join(sent.error().text, ExitCode::kLost);
-    const ExitCode agreed = agree_to_start(*line, offer->trial, checked.settings, *here);
+    std::uint64_t change = 0;
+    const ExitCode agreed = agree_to_start(*line, offer->trial, checked.settings, *here, change);
     if (agreed != ExitCode::kDone) return agreed;
+    if (change != 0) {
+        if (const auto noted = note_change(options.state_dir, change, here->name); !noted)
+            return cannot_join(noted.error().text, ExitCode::kRefused);
+        stop_units(checked.settings);
+    }
     if (const auto written = write_files(offer->files, options.config_dir); !written)
         return cannot_join(written.error().text, ExitCode::kRefused);
     if (options.no_start) return ExitCode::kDone;

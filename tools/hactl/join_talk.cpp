@@ -64,13 +64,16 @@ std::string joiner_message(const HostFacts& facts) {
     return message_of({{"name", facts.name},
                        {"interfaces", interfaces},
                        {"keeps_closed", true},
-                       {"tries_links", true}});
+                       {"tries_links", true},
+                       {"follows_changes", true}});
 }
 
 Result<Joiner> parse_joiner(std::string_view message) try {
     const Talk talk = Talk::parse(message);
-    Joiner joiner{
-        {talk.at("name"), {}}, talk.value("keeps_closed", false), talk.value("tries_links", false)};
+    Joiner joiner{{talk.at("name"), {}},
+                  talk.value("keeps_closed", false),
+                  talk.value("tries_links", false),
+                  talk.value("follows_changes", false)};
     if (!is_one_word(joiner.facts.name))
         return failure("the name of the other host has to be one word: see 'uname -n'");
     for (const Talk& one : talk.at("interfaces")) {
@@ -148,15 +151,15 @@ Result<std::vector<bool>> parse_heard(std::string_view message) try {
     return failure(kAnotherVersion);
 }
 
-std::string start_message() {
-    return message_of({{"start", true}});
+std::string start_message(std::uint64_t change) {
+    return message_of({{"start", true}, {"change", change}});
 }
 
-Result<void> parse_start(std::string_view message) try {
+Result<std::uint64_t> parse_start(std::string_view message) try {
     const Talk talk = Talk::parse(message);
     if (talk.contains("refused")) return failure(sentence_in(talk.at("refused")));
     if (!talk.at("start").get<bool>()) return failure(kAnotherVersion);
-    return {};
+    return talk.value("change", std::uint64_t{0});
 } catch (const Talk::exception&) {
     return failure(kAnotherVersion);
 }

@@ -4,7 +4,8 @@
 //   first   {"files": {"ha.cf": text, ...}, "open": [names], "trial": word}, or {"refused": why}
 //   second  {"problems": [...]}: the errors of these files on its own host; none: it takes them
 //   both    {"heard": [true, false, ...]}, after a LinkTrial with that word
-//   first   {"start": true}, or {"refused": why}
+//   first   {"start": true, "change": number}, or {"refused": why}
+// Only `hactl node add` names a change, and only to a host that has said "follows_changes": true.
 // Version 0.1.0 says none of "keeps_closed", "tries_links", "open" and "trial". With it there is no
 // trial.
 //
@@ -12,6 +13,7 @@
 #pragma once
 
 #include <array>
+#include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
@@ -39,6 +41,7 @@ struct Joiner {
     HostFacts facts;
     bool keeps_closed = true;  // false: it lets every user read all files but the keys
     bool tries_links = true;
+    bool follows_changes = true;
 };
 [[nodiscard]] std::string joiner_message(const HostFacts& facts);
 [[nodiscard]] Result<Joiner> parse_joiner(std::string_view message);
@@ -57,7 +60,8 @@ struct Joiner {
 [[nodiscard]] std::string heard_message(const std::vector<bool>& links);
 [[nodiscard]] Result<std::vector<bool>> parse_heard(std::string_view message);
 
-[[nodiscard]] std::string start_message();
-[[nodiscard]] Result<void> parse_start(std::string_view message);
+[[nodiscard]] std::string start_message(std::uint64_t change = 0);
+// Returns the number of the change by which the host joins a running cluster, or 0.
+[[nodiscard]] Result<std::uint64_t> parse_start(std::string_view message);
 
 }  // namespace hb::hactl

@@ -77,6 +77,9 @@ Json node_json(const NodeSummary& node) {
         {"checks", checks},
         {"version", node.release.version.empty() ? Json(nullptr) : Json(node.release.version)},
         {"restart_due", node.release.restart_due ? Json(*node.release.restart_due) : Json(nullptr)},
+        {"change", is_open(node.record.change_phase) ? Json(to_string(node.record.change_phase))
+                                                     : Json(nullptr)},
+        {"rehearsed", node.record.rehearsed != 0 ? Json(node.record.rehearsed) : Json(nullptr)},
     };
 }
 
@@ -270,7 +273,7 @@ std::string fence_history_json(const ClusterStatus& status,
     return Json{{"history", all}}.dump(2);
 }
 
-std::string reload_json(const ReloadOutcome& outcome, bool dry_run) {
+std::string reload_json(const ReloadOutcome& outcome, bool dry_run, bool have_differed) {
     const auto text = [](const std::string& t) { return t.empty() ? Json(nullptr) : Json(t); };
     Json changes = Json::array(), findings = Json::array();
     for (const ReloadChange& c : outcome.changes)
@@ -283,8 +286,31 @@ std::string reload_json(const ReloadOutcome& outcome, bool dry_run) {
     for (const ReloadFinding& f : outcome.findings)
         findings.push_back(
             {{"at", text(f.at)}, {"severity", to_string(f.severity)}, {"text", f.text}});
-    return Json{{"ok", outcome.ok},   {"dry_run", dry_run},   {"text", outcome.text},
-                {"changes", changes}, {"findings", findings}, {"more", outcome.more}}
+    return Json{{"ok", outcome.ok},
+                {"dry_run", dry_run},
+                {"text", outcome.text},
+                {"changes", changes},
+                {"findings", findings},
+                {"more", outcome.more},
+                {"changed", outcome.ok && (have_differed || !outcome.changes.empty())}}
+        .dump(2, ' ', false, Json::error_handler_t::replace);
+}
+
+std::string health_json(const ClusterStatus& status, bool all_pass) {
+    Json nodes = Json::array();
+    for (const NodeSummary& node : status.nodes)
+        nodes.push_back({{"name", node.name}, {"checks", node_json(node).at("checks")}});
+    return Json{{"version", 1}, {"ok", all_pass}, {"nodes", nodes}}.dump(2);
+}
+
+std::string request_json(bool ok, bool has_changed, const std::string& text,
+                         const std::optional<ClusterStatus>& after) {
+    Json groups = Json::array();
+    if (after)
+        for (const GroupSummary& group : after->groups)
+            groups.push_back(group_json(*after, group));
+    return Json{
+        {"version", 1}, {"ok", ok}, {"changed", has_changed}, {"text", text}, {"groups", groups}}
         .dump(2, ' ', false, Json::error_handler_t::replace);
 }
 

@@ -25,7 +25,15 @@ namespace hb::hactl {
                                              const std::vector<FenceRecord>& history);
 
 // ok, dry_run, text, changes (at, what, before, after, refused, note), findings (at, severity,
-// text).
-[[nodiscard]] std::string reload_json(const ReloadOutcome& outcome, bool dry_run);
+// text), changed. `have_differed`: a peer ran with other settings than this node.
+[[nodiscard]] std::string reload_json(const ReloadOutcome& outcome, bool dry_run,
+                                      bool have_differed = false);
+
+// For `hactl health`: each node with its checks.
+[[nodiscard]] std::string health_json(const ClusterStatus& status, bool all_pass);
+
+// For `hactl move` and the other requests. `after` tells where the groups are in the end.
+[[nodiscard]] std::string request_json(bool ok, bool has_changed, const std::string& text,
+                                       const std::optional<ClusterStatus>& after);
 
 }  // namespace hb::hactl

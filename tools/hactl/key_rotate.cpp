@@ -18,7 +18,7 @@
 #include "common/config/public_keys.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/state_file.hpp"
-#include "tools/control/client.hpp"
+#include "daemons/control/client.hpp"
 #include "tools/hactl/files.hpp"
 #include "tools/hactl/proposal.hpp"
 

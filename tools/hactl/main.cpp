@@ -9,12 +9,14 @@
 #include "tools/hactl/files.hpp"
 #include "tools/hactl/nagios.hpp"
 #include "tools/hactl/net.hpp"
+#include "tools/hactl/node.hpp"
 #include "tools/hactl/notify.hpp"
 #include "tools/hactl/set_up.hpp"
 #include "tools/hactl/timeline.hpp"
 #include "tools/hactl/usage.hpp"
 #include "tools/hactl/why.hpp"
 #include "tools/programs.hpp"
+#include "tools/rehearsal/rehearse.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -74,6 +76,10 @@ struct Arguments {
     unsigned timeout = 60;
     InitOptions init{.config_dir = kConfigDir, .run_dir = {}, .wanted = {}};
     JoinOptions join{.config_dir = kConfigDir, .run_dir = {}, .host = {}, .secret = {}};
+    NodeOptions node{.config_dir = kConfigDir, .run_dir = {}, .name = {}};
+    rehearsal::Options rehearse{
+        .config_dir = kConfigDir, .libexec_dir = own_libexec_dir(), .run_dir = {}};
+    bool health_json = false;
 };
 
 void add_set_up(CLI::App& app, Arguments& arguments) {
@@ -92,22 +98,63 @@ void add_set_up(CLI::App& app, Arguments& arguments) {
                      "postgresql::15/main");
     init->add_option("--witness", o.wanted.witness,
                      "a third machine that votes: HOST or HOST,PORT");
+    init->add_option("--peer", o.peer,
+                     "the name of the second host: only write the files, and wait for no host");
     init->add_option("--port", o.port, "TCP, for the second host")
         ->capture_default_str()
         ->check(CLI::Range(1U, 65535U));
-    CLI::App* join = app.add_subcommand("join", "what 'hactl init' printed, on the second host");
+    CLI::App* join = app.add_subcommand(
+        "join", "what 'hactl init' or 'hactl node add' printed, on the new host");
     JoinOptions& j = arguments.join;
     join->add_option("host", j.host, "HOST, or HOST:PORT")->required();
     join->add_option("secret", j.secret, "for one host and 15 minutes")->required();
     join->add_flag(
         "--keep-data", j.keeps_data,
         "join although the replicated database has data of users here; that data is not touched");
+    j.state_dir = kStateDir;
+    join->add_option("--state-dir", j.state_dir, "as for hb-master")->capture_default_str();
     for (auto [command, directory, no_start] : {std::tuple(init, &o.config_dir, &o.no_start),
                                                 std::tuple(join, &j.config_dir, &j.no_start)}) {
         command->add_option("--config-dir", *directory, "where the files go")
             ->capture_default_str();
         command->add_flag("--no-start", *no_start, "write the files, and do not start the suite");
     }
+}
+
+void add_nodes(CLI::App& app, NodeOptions& o) {
+    CLI::App* node =
+        app.add_subcommand("node", "add or remove a node while the groups go on running");
+    node->require_subcommand(1);
+    CLI::App* add = node->add_subcommand("add", "print the line for a new host, and take it in");
+    add->add_option("--port", o.port, "TCP, for the new host")
+        ->capture_default_str()
+        ->check(CLI::Range(1U, 65535U));
+    for (CLI::App* command :
+         {add, node->add_subcommand("remove", "move the groups off a node, and take it out")}) {
+        command->add_option("name", o.name, "as 'uname -n' prints it there")->required();
+        command->add_flag("--yes", o.is_sure, "do not ask, also if the cluster becomes less safe");
+        command->add_flag("--dry-run", o.dry_run, "only say what would change");
+        command->add_option("--config-dir", o.config_dir, "ha.cf, haresources, authkeys")
+            ->capture_default_str();
+    }
+}
+
+void add_rehearse(CLI::App& app, rehearsal::Options& o) {
+    CLI::App* rehearse = app.add_subcommand(
+        "rehearse",
+        "try moves, dead daemons, dead links, witness, fencing and messages on this cluster");
+    rehearse->add_flag("--dry-run", o.dry_run, "only print the plan");
+    rehearse->add_flag("--yes", o.is_sure, "do not ask");
+    CLI::Option* json =
+        rehearse->add_flag("--json", o.json, "for scripts (docs/hactl-status-json.md)");
+    rehearse->add_flag("--hands", o.has_hands, "also pull a service cable and cut a node's power")
+        ->excludes(json);
+    rehearse->add_option("--timeout", o.timeout, "seconds that one step may take")
+        ->capture_default_str()
+        ->check(CLI::Range(1U, 86400U));
+    rehearse->add_option("--libexec-dir", o.libexec_dir, "where hb-notify is")
+        ->capture_default_str();
+    rehearse->add_option("--config-dir", o.config_dir, "ha.cf, haresources")->capture_default_str();
 }
 
 void add_timeline(CLI::App& app, TimelineOptions& o) {
@@ -118,6 +165,8 @@ void add_timeline(CLI::App& app, TimelineOptions& o) {
         ->capture_default_str();
     timeline->add_option("--with", o.with,
                          "what 'hactl timeline --json' printed on another node; -: standard input");
+    o.config_dir = kConfigDir;
+    timeline->add_option("--log-file", o.log_file, "read this file in place of the journal");
     CLI::Option* html = timeline->add_option("--html", o.html, "write a page to this file");
     timeline->add_flag("--json", o.json, "for scripts (docs/hactl-status-json.md)")->excludes(html);
 }
@@ -134,9 +183,21 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
     apply->add_flag("--force", arguments.apply.force,
                     "overwrite files that were changed on the other nodes, too");
     apply->add_flag("--json", arguments.apply.json, "for scripts (docs/hactl-status-json.md)");
+    CLI::Option* restart = apply->add_flag(
+        "--restart", arguments.apply.restart,
+        "restart the suite on all nodes if a setting needs that; the groups go on running");
+    CLI::Option* cancel =
+        apply
+            ->add_flag("--cancel", arguments.apply.cancel,
+                       "give up a change that waits for a lost node, on this node")
+            ->excludes(restart)
+            ->excludes("--dry-run")
+            ->excludes("--json");
+    apply->add_flag("--yes", arguments.apply.is_sure, "with --cancel: do not ask")->needs(cancel);
     CLI::App* diff =
         app.add_subcommand("diff", "where the files of the other nodes differ from those here");
     diff->add_option("node", arguments.diff.node, "only of this node (default: all)");
+    diff->add_flag("--json", arguments.diff.json, "for scripts (docs/hactl-status-json.md)");
     diff->add_option("--config-dir", arguments.diff.config_dir, "ha.cf, haresources, authkeys")
         ->capture_default_str();
     CLI::App* key = app.add_subcommand("key", "the key of the heartbeats");
@@ -188,6 +249,9 @@ void add_notify(CLI::App& app, NotifyOptions& o) {
 }
 
 void add_wait(CLI::App& command, Arguments& arguments) {
+    if (command.get_name() != "fence")
+        command.add_flag("--json", arguments.request.json,
+                         "for scripts (docs/hactl-status-json.md)");
     command.add_flag("--wait,!--no-wait", arguments.request.wait,
                      "wait until it is true (default); --no-wait: only until it is accepted");
     command.add_option("--timeout", arguments.timeout, "seconds to wait at most")
@@ -206,6 +270,8 @@ int run(int argc, char** argv) {
     app.fallthrough();
 
     add_set_up(app, arguments);
+    add_nodes(app, arguments.node);
+    add_rehearse(app, arguments.rehearse);
     add_files_of_all(app, arguments);
     add_timeline(app, arguments.timeline);
     add_notify(app, arguments.notify);
@@ -219,6 +285,12 @@ int run(int argc, char** argv) {
         ->add_flag("--check", arguments.status.check,
                    "only whether all is well: exit status 0, or 7 and what is wrong")
         ->excludes(watch);
+    status->add_flag("--wait", arguments.status.wait, "with --check: wait until all is well")
+        ->needs("--check");
+    status->add_option("--timeout", arguments.timeout, "seconds to wait at most")
+        ->capture_default_str()
+        ->check(CLI::Range(1U, 86400U))
+        ->needs("--wait");
     bool nagios = false;
     status->add_flag("--nagios", nagios, "with --check: for Nagios and Icinga")->needs("--check");
 
@@ -301,8 +373,14 @@ int run(int argc, char** argv) {
     CLI::App* check = app.add_subcommand("check", "read the configuration as the suite would");
     check->add_option("--config-dir", arguments.check.config_dir, "ha.cf, haresources, authkeys")
         ->capture_default_str();
-    check->add_option("path", arguments.check.path,
-                      "the same: this directory, or that of this file");
+    check->add_option(
+        "path", arguments.check.path,
+        "a directory with the files, or one file that is to replace an installed one");
+    check
+        ->add_option("--as", arguments.check.as,
+                     "the file that it replaces (default: by its content)")
+        ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}))
+        ->needs("path");
     check->add_option("--node", arguments.check.node, "as this node (default: this host's name)");
     check->add_flag("--agents", arguments.check.agents,
                     "ask the OCF agents what they say of their parameters (validate-all)");
@@ -312,6 +390,9 @@ int run(int argc, char** argv) {
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}));
     check->add_option("--peer", arguments.check.peer,
                       "NODE=DIRECTORY: in what the files of that node differ");
+    check->add_flag("--json", arguments.check.json, "for scripts (docs/hactl-status-json.md)")
+        ->excludes("--print")
+        ->excludes("--peer");
 
     CLI::App* import = app.add_subcommand(
         "import", "write ha.cf, haresources and authkeys from a keepalived.conf");
@@ -337,6 +418,7 @@ int run(int argc, char** argv) {
     CLI::App* health =
         app.add_subcommand("health", "what the health checks of ha.cf say, on each node");
     health->require_subcommand(0, 1);
+    health->add_flag("--json", arguments.health_json, "for scripts (docs/hactl-status-json.md)");
     CLI::App* health_test = health->add_subcommand(
         "test", "make those of this node now, once, and say how each went; changes nothing");
     health_test->add_option("group", arguments.health.group, "of which group (default: all)");
@@ -432,7 +514,13 @@ int run(int argc, char** argv) {
             arguments.reload.run_dir = arguments.init.run_dir = arguments.join.run_dir =
                 arguments.apply.run_dir = arguments.diff.run_dir = arguments.key_rotate.run_dir =
                     arguments.run_dir;
-    arguments.notify.run_dir = arguments.data.run_dir = arguments.run_dir;
+    arguments.notify.run_dir = arguments.data.run_dir = arguments.node.run_dir =
+        arguments.rehearse.run_dir = arguments.run_dir;
+    if (app.got_subcommand("node"))
+        return code(app.get_subcommand("node")->got_subcommand("add")
+                        ? run_node_add(arguments.node)
+                        : run_node_remove(arguments.node));
+    if (app.got_subcommand("rehearse")) return code(rehearsal::run_rehearsal(arguments.rehearse));
     if (app.got_subcommand("data"))
         return code(run_data_command(*app.get_subcommand("data"), arguments.data));
     if (app.got_subcommand("notify")) return code(run_notify_test(arguments.notify));
@@ -442,7 +530,7 @@ int run(int argc, char** argv) {
     if (app.got_subcommand("timeline")) return code(run_timeline(arguments.timeline));
     if (app.got_subcommand("diff")) return code(run_diff(arguments.diff));
     if (app.got_subcommand("key")) return code(run_key_rotate(arguments.key_rotate));
-    arguments.request.timeout = std::chrono::seconds(arguments.timeout);
+    arguments.status.timeout = arguments.request.timeout = std::chrono::seconds(arguments.timeout);
     if (nagios) return static_cast<int>(run_nagios(arguments.run_dir));
     if (status->parsed()) return code(run_status(arguments.status));
     if (why->parsed()) return code(run_why(arguments.why));
@@ -450,7 +538,7 @@ int run(int argc, char** argv) {
     if (import->parsed()) return code(run_import(arguments.import));
     arguments.health.run_dir = arguments.run_dir;
     if (health_test->parsed()) return code(run_health_test(arguments.health));
-    if (health->parsed()) return code(run_health(arguments.run_dir));
+    if (health->parsed()) return code(run_health(arguments.run_dir, arguments.health_json));
     if (explain->parsed()) return code(run_explain(arguments.explain));
     if (keygen->parsed()) return code(run_keygen(arguments.keygen));
     if (witness_remove->parsed()) return code(run_witness_remove(arguments.witness));

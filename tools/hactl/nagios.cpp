@@ -6,7 +6,7 @@
 #include <cstdio>
 
 #include "common/status/verdict.hpp"
-#include "tools/control/client.hpp"
+#include "daemons/control/client.hpp"
 
 namespace hb::hactl {
 

@@ -13,7 +13,7 @@
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/envelope.hpp"
 #include "common/wire/heartbeat_frame.hpp"
-#include "tools/control/client.hpp"
+#include "daemons/control/client.hpp"
 #include "tools/hactl/net_listen.hpp"
 #include "tools/hactl/net_packets.hpp"
 #include "tools/hactl/net_report.hpp"

@@ -4,7 +4,7 @@
 
 #include <string>
 
-#include "tools/control/exit_code.hpp"
+#include "daemons/control/exit_code.hpp"
 
 namespace hb::hactl {
 

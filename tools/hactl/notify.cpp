@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 #include <optional>
 #include <utility>
@@ -19,13 +20,12 @@ namespace {
 
 using control::ExitCode;
 
-ExitCode cannot_test_messages(ExitCode code, const std::string& why) {
-    fmt::print(stderr, "hactl notify test: {}\n", why);
-    return code;
+std::unexpected<control::Trouble> cannot_test_messages(ExitCode code, std::string why) {
+    return std::unexpected(control::Trouble{code, std::move(why)});
 }
 
-// Says how it went. hb-notify ends by itself in time, and has hidden the secrets in what it prints.
-bool send_test_message(runtime::ChildSpec start, const std::string& line) {
+// hb-notify ends by itself in time, and has hidden the secrets in what it prints.
+TestMessage send_test_message(runtime::ChildSpec start, const std::string& line) {
     start.argv.emplace_back("--test");
     start.capture_output = true;
     runtime::EventLoop loop;
@@ -38,14 +38,12 @@ bool send_test_message(runtime::ChildSpec start, const std::string& line) {
     if (!child) output = fmt::format("  {}\n", child.error().text);
     while (child && !has_arrived)
         loop.wait();
-    fmt::print("{}: {}\n{}", line, has_arrived == true ? "delivered" : "NOT delivered", output);
-    std::fflush(stdout);
-    return has_arrived == true;
+    return {line, has_arrived == true, output};
 }
 
 }  // namespace
 
-ExitCode run_notify_test(const NotifyOptions& options) {
+control::Outcome<std::vector<TestMessage>> send_test_messages(const NotifyOptions& options) {
     if (::geteuid() != 0)
         return cannot_test_messages(ExitCode::kRefused,
                                     "only root can send as the users of the lines");
@@ -67,20 +65,31 @@ ExitCode run_notify_test(const NotifyOptions& options) {
                                 .run_dir = options.run_dir,
                                 .libexec_dir = options.libexec_dir};
     log::Logger log({.daemon = "hactl", .host = loaded.own_node});
-    std::size_t lines = 0;
-    std::size_t delivered = 0;
+    std::vector<TestMessage> messages;
     for (master::RespawnClient& client : master::clients_of(suite, loaded, *accounts, log)) {
         if (!client.message_line) continue;
-        ++lines;
         client.start.environment = master::client_environment(suite, loaded);
         const config::Position& at = loaded.settings.notify.at(*client.message_line).position;
-        if (send_test_message(std::move(client.start),
-                              fmt::format("{}:{}: {}", at.file, at.line, client.works_for)))
-            ++delivered;
+        messages.push_back(send_test_message(
+            std::move(client.start), fmt::format("{}:{}: {}", at.file, at.line, client.works_for)));
     }
-    if (lines == 0)
-        return cannot_test_messages(ExitCode::kRefused, "ha.cf has no notify line of hb-message");
-    return delivered == lines ? ExitCode::kDone : ExitCode::kTrouble;
+    return messages;
+}
+
+ExitCode run_notify_test(const NotifyOptions& options) {
+    auto messages = send_test_messages(options);
+    if (messages && messages->empty())
+        messages =
+            cannot_test_messages(ExitCode::kRefused, "ha.cf has no notify line of hb-message");
+    if (!messages) {
+        fmt::print(stderr, "hactl notify test: {}\n", messages.error().text);
+        return messages.error().code;
+    }
+    for (const TestMessage& message : *messages)
+        fmt::print("{}: {}\n{}", message.line, message.has_arrived ? "delivered" : "NOT delivered",
+                   message.output);
+    return std::ranges::all_of(*messages, &TestMessage::has_arrived) ? ExitCode::kDone
+                                                                     : ExitCode::kTrouble;
 }
 
 }  // namespace hb::hactl

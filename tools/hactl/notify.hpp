@@ -3,8 +3,9 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
-#include "tools/control/exit_code.hpp"
+#include "daemons/control/client.hpp"
 
 namespace hb::hactl {
 
@@ -13,6 +14,14 @@ struct NotifyOptions {
     std::string libexec_dir;  // where hb-notify is
     std::string run_dir;
 };
+
+struct TestMessage {
+    std::string line;  // its place in ha.cf, and its receiver
+    bool has_arrived = false;
+    std::string output;
+};
+[[nodiscard]] control::Outcome<std::vector<TestMessage>> send_test_messages(
+    const NotifyOptions& options);
 
 [[nodiscard]] control::ExitCode run_notify_test(const NotifyOptions& options);
 

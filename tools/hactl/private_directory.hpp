@@ -1,7 +1,8 @@
-// A directory that only root sees, gone with its object.
+// A directory that only this user sees, gone with its object.
 #pragma once
 
 #include <stdlib.h>
+#include <unistd.h>
 
 #include <filesystem>
 #include <string>
@@ -11,6 +12,7 @@ namespace hb::hactl {
 class PrivateDirectory {
   public:
     PrivateDirectory() {
+        if (::geteuid() != 0) path_ = "/tmp/hactl-XXXXXX";
         if (::mkdtemp(path_.data()) == nullptr) path_.clear();
     }
     ~PrivateDirectory() {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "common/config/file_set.hpp"
-#include "tools/control/client.hpp"
+#include "daemons/control/client.hpp"
 
 namespace hb::hactl {
 

@@ -3,7 +3,8 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "tools/control/client.hpp"
+#include "daemons/control/client.hpp"
+#include "tools/hactl/change_run.hpp"
 #include "tools/hactl/commands.hpp"
 #include "tools/hactl/json.hpp"
 #include "tools/hactl/proposal.hpp"
@@ -27,14 +28,53 @@ void print(const std::string& text, bool is_good) {
     std::fflush(stdout);
 }
 
-control::Outcome<ReloadOutcome> ask_to_apply(control::Client& client, const ApplyOptions& options) {
-    if (!options.force) return client.apply(options.dry_run, options.names);
-    const auto status = client.status();
+bool needs_restart(const ReloadChange& change) {
+    return !change.refused.empty();
+}
+
+// A new address is meant to be one edit and one command, so it needs no option.
+bool may_restart_for(const ReloadOutcome& outcome, const ApplyOptions& options) {
+    const auto is_allowed = [&](const ReloadChange& change) {
+        return change.what != "node" &&
+               (options.restart || change.is_new_address || !needs_restart(change));
+    };
+    return std::ranges::any_of(outcome.changes, needs_restart) &&
+           std::ranges::all_of(outcome.changes, is_allowed);
+}
+
+control::Outcome<ReloadOutcome> apply_by_restart(const ApplyOptions& options) {
+    ChangeRun run(options.run_dir, {.is_forced = options.force}, options.names);
+    auto outcome = run.try_out();
+    if (!outcome || !outcome->ok) return outcome;
+    outcome->text = "all nodes could run with these files after a restart of the suite";
+    if (options.dry_run) return outcome;
+    if (auto begun = run.begin(); !begun || !begun->ok) return begun;
+    const auto status = run.wait();
     if (!status) return std::unexpected(status.error());
-    if (auto upgraded = expect_upgraded_daemons(*status); !upgraded)
+    outcome->text =
+        "in effect on all nodes; the suite was restarted, and the groups went on running";
+    return outcome;
+}
+
+control::Outcome<ReloadOutcome> ask_to_apply(control::Client& client, const ClusterStatus& status,
+                                             const ApplyOptions& options) {
+    if (auto upgraded = expect_upgraded_daemons(status); options.force && !upgraded)
         return std::unexpected(upgraded.error());
-    return apply_proposal(client, options.run_dir, {.is_forced = true}, options.dry_run,
-                          options.names);
+    auto outcome = options.force ? apply_proposal(client, options.run_dir, {.is_forced = true},
+                                                  options.dry_run, options.names)
+                                 : client.apply(options.dry_run, options.names);
+    if (!outcome || outcome->ok) return outcome;
+    if (may_restart_for(*outcome, options)) return apply_by_restart(options);
+    if (std::ranges::any_of(outcome->changes, needs_restart) &&
+        std::ranges::count(outcome->changes, "node", &ReloadChange::what) == 0)
+        outcome->text += "; 'hactl apply --restart' does that without stopping a group";
+    return outcome;
+}
+
+ExitCode run_cancel(const ApplyOptions& options) {
+    const auto said = cancel_change(options.run_dir, options.is_sure);
+    print(said ? *said + "\n" : fmt::format("hactl: {}\n", said.error().text), said.has_value());
+    return said ? ExitCode::kDone : said.error().code;
 }
 
 }  // namespace
@@ -72,12 +112,15 @@ ExitCode run_reload(const ReloadOptions& options) {
 }
 
 ExitCode run_apply(const ApplyOptions& options) {
+    if (options.cancel) return run_cancel(options);
     auto client = control::Client::connect(options.run_dir);
     if (!client) {
         fmt::print(stderr, "hactl: {}\n", client.error().text);
         return client.error().code;
     }
-    const auto outcome = ask_to_apply(*client, options);
+    const auto status = client->status();
+    const auto outcome =
+        status ? ask_to_apply(*client, *status, options) : std::unexpected(status.error());
     if (!outcome) {
         fmt::print(stderr, "hactl: {}\n", outcome.error().text);
         return outcome.error().code;
@@ -87,8 +130,12 @@ ExitCode run_apply(const ApplyOptions& options) {
         if (f.severity != Severity::kNote) text += fmt::format("{}: {}\n", f.at, f.text);
     for (const ReloadChange& change : outcome->changes)
         text += in_words(change) + "\n";
+    const bool have_differed = std::ranges::any_of(
+        status->nodes, [](const NodeSummary& node) { return node.config_differs.any(); });
+    if (outcome->ok && outcome->changes.empty() && !have_differed)
+        text += "no setting has changed\n";
     text += (outcome->ok ? "" : "refused: ") + outcome->text + "\n";
-    print(options.json ? reload_json(*outcome, options.dry_run) + "\n" : text,
+    print(options.json ? reload_json(*outcome, options.dry_run, have_differed) + "\n" : text,
           outcome->ok || options.json);
     const bool is_everywhere = !has(*outcome, Severity::kWarning);
     return outcome->ok && !is_everywhere ? ExitCode::kNotYet : code_of(*outcome);

@@ -21,7 +21,7 @@
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "tools/control/client.hpp"
+#include "daemons/control/client.hpp"
 #include "tools/hactl/private_directory.hpp"
 #include "tools/hactl/show.hpp"
 
@@ -163,6 +163,16 @@ void print_verdict(const LinkVerdict& verdict, const char* command) {
         fmt::print("Heartbeats get through both ways: {}\n", fmt::join(verdict.working, ", "));
     for (const std::string& fault : verdict.faults)
         fmt::print(stderr, "hactl {}: warning: {}\n", command, fault);
+}
+
+void stop_units(const config::Settings& settings) {
+    if (::access(kSystemdRuns, F_OK) != 0) return;
+    for (const config::Group& group : settings.groups)
+        for (const config::Resource& resource : group.resources)
+            if (resource.word.ends_with(".service") &&
+                runtime::run_program({"systemctl", "is-active", "--quiet", resource.word}) == 0 &&
+                runtime::run_program({"systemctl", "stop", resource.word}) == 0)
+                fmt::print("{} is stopped, because the cluster runs it\n", resource.word);
 }
 
 ExitCode start_suite(const config::Settings& settings, const std::string& run_dir) {

@@ -9,7 +9,7 @@
 
 #include "common/base/result.hpp"
 #include "common/config/settings.hpp"
-#include "tools/control/exit_code.hpp"
+#include "daemons/control/exit_code.hpp"
 #include "tools/hactl/first_files.hpp"
 #include "tools/hactl/join_talk.hpp"
 #include "tools/hactl/link_verdict.hpp"
@@ -27,6 +27,7 @@ struct InitOptions {
     Wanted wanted;
     unsigned port = kSetUpPort;
     bool no_start = false;
+    std::string peer = {};  // its name; then init waits for no host, and only writes files
 };
 [[nodiscard]] ExitCode run_init(InitOptions options);
 
@@ -37,6 +38,7 @@ struct JoinOptions {
     std::string secret;
     bool no_start = false;
     bool keeps_data = false;  // a database of this host with data of users is no reason to refuse
+    std::string state_dir = {};
 };
 [[nodiscard]] ExitCode run_join(const JoinOptions& options);
 
@@ -63,6 +65,9 @@ struct Checked {
 
 // Of a trial that lets the set-up go on. `command`: "init" or "join".
 void print_verdict(const LinkVerdict& verdict, const char* command);
+
+// A host that joins a running cluster must not be found with a service of a group.
+void stop_units(const config::Settings& settings);
 
 // Units of groups are no longer started at boot; the suite is, and now. Then waits for the groups,
 // and says how the cluster is.

@@ -1,9 +1,11 @@
 #include "tools/hactl/show.hpp"
 
+#include <fmt/chrono.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <ctime>
 #include <string_view>
 
 #include "common/status/data_problems.hpp"
@@ -62,6 +64,17 @@ std::string quorum_line(const ClusterStatus& status) {
 }
 
 // No problem of the verdict: the cluster is as safe as before, and an upgrade wakes nobody up.
+std::string rehearsal_line(const ClusterStatus& status) {
+    const auto newest = std::ranges::max_element(
+        status.nodes, {}, [](const NodeSummary& node) { return node.record.rehearsed; });
+    if (newest == status.nodes.end() || newest->record.rehearsed == 0) return {};
+    const auto seconds = static_cast<std::time_t>(newest->record.rehearsed);
+    std::tm local{};
+    if (::localtime_r(&seconds, &local) == nullptr) return {};
+    return fmt::format("The last rehearsal passed on {:%Y-%m-%d at %H:%M}, and was run on {}.\n",
+                       local, newest->name);
+}
+
 std::string restart_line(const ClusterStatus& status, const Look& look) {
     std::vector<std::string_view> due;
     for (const NodeSummary& node : status.nodes)
@@ -195,7 +208,8 @@ std::string show(const ClusterStatus& status, const Look& look) {
     width = std::min<std::size_t>(width, 32);  // one long name does not push all others away
 
     std::string text = show_verdict(status, find_problems(status), look) + "\n";
-    text += view_line(status) + quorum_line(status) + restart_line(status, look) + "\nNodes\n";
+    text += view_line(status) + quorum_line(status) + restart_line(status, look) +
+            rehearsal_line(status) + "\nNodes\n";
     const auto add = [&](const std::string& name, const std::string& what) {
         text += row(fmt::format("  {:<{}}  ", name, width), what, look);
     };

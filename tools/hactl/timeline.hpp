@@ -10,7 +10,7 @@
 #include <vector>
 
 #include "common/status/incident.hpp"
-#include "tools/control/exit_code.hpp"
+#include "daemons/control/exit_code.hpp"
 
 namespace hb::hactl {
 
@@ -35,6 +35,8 @@ struct TimelineOptions {
     std::vector<std::string> with;  // files of other nodes, from `--json`; "-": standard input
     std::string html;               // to this file
     bool json = false;
+    std::string log_file = {};  // empty: the journal, or without one the logfile of ha.cf
+    std::string config_dir = {};
 };
 [[nodiscard]] ExitCode run_timeline(const TimelineOptions& options);
 

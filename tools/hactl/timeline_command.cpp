@@ -5,13 +5,17 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <deque>
+#include <fstream>
 #include <iostream>
 #include <iterator>
 
+#include "common/config/parser.hpp"
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "tools/hactl/journal.hpp"
+#include "tools/hactl/log_file.hpp"
 #include "tools/hactl/timeline.hpp"
 
 namespace hb::hactl {
@@ -38,6 +42,38 @@ Result<void> write_report(const std::string& path, const std::string& text) {
     return {};
 }
 
+Result<JournalPart> read_log_file(const std::string& path, std::int64_t since_ms,
+                                  std::int64_t now_ms) {
+    std::ifstream file(path);
+    if (!file) return errno_failure(path);
+    std::deque<Incident> newest;
+    JournalPart part;
+    for (std::string line; std::getline(file, line);) {
+        std::optional<Incident> incident = incident_of_line(line, now_ms);
+        if (!incident || incident->at_ms < since_ms) continue;
+        newest.push_back(std::move(*incident));
+        if (newest.size() <= kMostEntries) continue;
+        newest.pop_front();
+        part.begins_ms = newest.front().at_ms;
+    }
+    part.incidents.assign(newest.begin(), newest.end());
+    return part;
+}
+
+Result<JournalPart> read_own_log(const TimelineOptions& options, std::int64_t since_ms,
+                                 std::int64_t now_ms) {
+    if (!options.log_file.empty()) return read_log_file(options.log_file, since_ms, now_ms);
+    Result<JournalPart> journal = read_journal(since_ms, kMostEntries);
+    if (journal && !journal->incidents.empty()) return journal;
+    const auto ha_cf =
+        runtime::read_state_file(options.config_dir + "/ha.cf").value_or(std::nullopt);
+    const std::string path = config::parse_ha_cf(ha_cf.value_or("")).settings.logfile;
+    if (!path.empty() && ::access(path.c_str(), R_OK) == 0)
+        return read_log_file(path, since_ms, now_ms);
+    if (journal) return journal;
+    return failure(journal.error().text + " (without a journal, name a 'logfile' in ha.cf)");
+}
+
 }  // namespace
 
 ExitCode run_timeline(const TimelineOptions& options) {
@@ -50,7 +86,7 @@ ExitCode run_timeline(const TimelineOptions& options) {
     if (!since)
         return fail(fmt::format("--since {}: say 12h, 7d, or \"2026-12-24 03:00\"", options.since),
                     ExitCode::kUsage);
-    auto found = read_journal(*since, kMostEntries);
+    auto found = read_own_log(options, *since, now.seconds * 1000);
     if (!found) return fail(found.error().text, ExitCode::kRefused);
     for (const std::string& path : options.with) {
         std::string text;

@@ -7,7 +7,7 @@
 
 #include "common/base/cluster_status.hpp"
 #include "common/base/group_story.hpp"
-#include "tools/control/exit_code.hpp"
+#include "daemons/control/exit_code.hpp"
 
 namespace hb::hactl {
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "common/base/cluster_status.hpp"
-#include "tools/control/client.hpp"
+#include "daemons/control/client.hpp"
 
 namespace hb::heartbeat {
 

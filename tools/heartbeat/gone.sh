@@ -2,10 +2,6 @@
 # Commands of Heartbeat that have no counterpart here: each says why, and what is done instead.
 name=${0##*/}
 case $name in
-    hb_addnode | hb_delnode)
-        echo "$name: nodes are not added or deleted while the cluster runs: the node lines of" \
-            "ha.cf, the same on all nodes, say who belongs to it, and a restart of ha-suite on each" \
-            "node, one after the other, puts them in effect." ;;
     hb_setweight | hb_setsite)
         echo "$name: weights and sites counted for a quorum server, which is not supported: every" \
             "node has one vote (directive quorum of ha.cf)." ;;

@@ -25,12 +25,18 @@ foreach place : ['lib', 'libexec']
 endforeach
 configure_file(input: 'gone.sh', output: 'heartbeat-gone', copy: true,
   install: true, install_dir: libexec_dir, install_mode: 'rwxr-xr-x')
+configure_file(input: 'nodes.sh.in', output: 'heartbeat-nodes',
+  configuration: {'bin_dir': get_option('prefix') / get_option('bindir')},
+  install: true, install_dir: libexec_dir, install_mode: 'rwxr-xr-x')
 
 # Before 2.1.3 scripts were in /usr/lib/heartbeat, then in /usr/share/heartbeat.
-gone = ['ResourceManager', 'ha_propagate', 'hb_addnode', 'hb_delnode', 'hb_setsite', 'hb_setweight', 'mach_down', 'req_resource']
+gone = ['ResourceManager', 'ha_propagate', 'hb_setsite', 'hb_setweight', 'mach_down', 'req_resource']
 foreach place : [get_option('datadir') / 'heartbeat', get_option('prefix') / 'lib/heartbeat']
   foreach name : ['hb_standby', 'hb_takeover']
     install_symlink(name, pointing_to: hactl_there, install_dir: place)
+  endforeach
+  foreach name : ['hb_addnode', 'hb_delnode']
+    install_symlink(name, pointing_to: libexec_dir / 'heartbeat-nodes', install_dir: place)
   endforeach
   foreach name : gone
     install_symlink(name, pointing_to: libexec_dir / 'heartbeat-gone', install_dir: place)

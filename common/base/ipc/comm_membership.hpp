@@ -213,6 +213,13 @@ struct AskWitness {
                HB_F(deadtime, Deadtime{}), HB_F_AS(is_idle, idle), HB_F(waits))
 };
 
-using MembershipToComm = std::variant<MembershipHello, PublishTopics, AskWitness>;
+// For a rehearsal: hb-comm ignores what comes on this link, unless the other links fall silent.
+struct SilenceLink {
+    std::uint32_t link = 0;  // its place among the links of the status
+    Duration lasts{};        // zero ends a silence
+    HB_MESSAGE(SilenceLink, silence_link, HB_F(link, Within{0, limits::kMedia}), HB_F(lasts))
+};
+
+using MembershipToComm = std::variant<MembershipHello, PublishTopics, AskWitness, SilenceLink>;
 
 }  // namespace hb::ipc

@@ -24,6 +24,7 @@
 //   ApplyWanted   -> the same on all nodes at once, as ReloadDone.
 //   FilesWanted   -> FilesShown for each other node that answers, and one without files. For the
 //                    same.
+//   SilenceWanted -> to hb-comm, and an AdminAnswer at once. Only for root.
 #pragma once
 
 #include <cstdint>
@@ -92,8 +93,14 @@ struct FilesWanted {
     std::string reader = {};  // the tool's public key
     HB_MESSAGE(FilesWanted, files_wanted, HB_F(id, Given{}), HB_F(reader, Bytes{kReaderKeyBytes}))
 };
-using ToolToMembership = std::variant<GetStatus, Subscribe, AdminRequest, GetParameter, GetWhy,
-                                      ReloadWanted, LogLevelRequest, ApplyWanted, FilesWanted>;
+struct SilenceWanted {
+    std::uint64_t id = 0;
+    SilenceLink silence;
+    HB_MESSAGE(SilenceWanted, silence_wanted, HB_F(id, Given{}), HB_F(silence, Spread{}))
+};
+using ToolToMembership =
+    std::variant<GetStatus, Subscribe, AdminRequest, GetParameter, GetWhy, ReloadWanted,
+                 LogLevelRequest, ApplyWanted, FilesWanted, SilenceWanted>;
 
 // ---- hb-membership to tool
 

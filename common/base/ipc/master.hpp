@@ -15,6 +15,7 @@
 
 #include "common/base/cluster_state.hpp"
 #include "common/base/fields.hpp"
+#include "common/base/host_record.hpp"
 #include "common/base/host_trouble.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ipc/check_memory.hpp"
@@ -67,6 +68,7 @@ struct Setup {
     std::vector<CheckMemory> checks = {};  // hb-health only: as its predecessor left them
     DataMemory data = {};                  // hb-membership only
     std::string data_password = {};        // hb-resource only, for the drivers of replicated data
+    bool is_changing = false;  // hb-resource only: every group begins in maintenance (N2)
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
@@ -75,7 +77,7 @@ struct Setup {
               HB_F(pings_known), HB_F(witness_word, Spread{}), HB_F(files, OrNone{}),
               HB_F(suite_age), HB_F(digests, Spread{}), HB_F(witness_address),
               HB_F(checks, Most{limits::kHealthChecks}), HB_F(data, OrNone{}),
-              HB_F(data_password, NameOrNone{kPathBytes}))
+              HB_F(data_password, NameOrNone{kPathBytes}), HB_F(is_changing))
 };
 inline std::string_view fault(const Setup& setup) {
     return rank(setup.self) < setup.settings.nodes.size() ? "" : "self: not among the nodes";
@@ -161,7 +163,9 @@ struct ProgramsOnDisk {
 // hb-membership only: all that is wrong on this host now.
 struct HostTroubles {
     std::vector<HostTrouble> troubles;
-    HB_MESSAGE(HostTroubles, host_troubles, HB_F(troubles, Most{HostTrouble::kMost}))
+    HostRecord record = {};
+    HB_MESSAGE(HostTroubles, host_troubles, HB_F(troubles, Most{HostTrouble::kMost}),
+               HB_F(record, Spread{}))
 };
 
 // hb-notify and hb-web are asked, too. The answer is StillHere.

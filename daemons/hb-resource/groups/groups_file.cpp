@@ -39,6 +39,7 @@ Result<config::Group> group_of(const Json& from, const std::vector<std::string>&
         return failure(fmt::format("'{}' is no line of haresources", line));
     config::Group group = std::move(settings.groups.front());
     group.name = from.at("name").get<std::string>();
+    group.label = from.value("label", "");
     const auto built_in = from.value("drbd", std::vector<std::string>());
     for (config::Resource& resource : group.resources)
         resource.is_drbd = std::ranges::find(built_in, resource.word) != built_in.end();
@@ -57,6 +58,7 @@ std::string groups_text(const std::vector<config::Group>& groups,
         all.push_back({{"name", group.name},
                        {"preferred", nodes.at(rank(group.preferred))},
                        {"resources", std::move(words)}});
+        if (!group.label.empty()) all.back()["label"] = group.label;
         for (const config::Resource& resource : group.resources)
             if (resource.is_drbd) all.back()["drbd"].push_back(resource.word);
     }

@@ -40,6 +40,16 @@ Result<LeftBehind> left_behind(const HostMemory& host, const config::Settings& n
     return result;
 }
 
+Memory memory_for(const HostMemory& host, const config::Settings& now) {
+    Memory memory = host.read_memory().value_or(Memory{});
+    config::Settings last;
+    last.groups = host.read_groups().value_or(std::vector<config::Group>{});
+    for (const config::Group& group : last.groups)
+        if (const config::Group* const renamed = config::under_other_name(group, last, now))
+            if (auto entry = memory.extract(group.name)) memory[renamed->name] = entry.mapped();
+    return memory;
+}
+
 KnownGroups::KnownGroups(HostMemory& host, const config::Settings& now) : host_(host) {
     auto left = left_behind(host, now, host.read_memory().value_or(Memory{}));
     if (!left) problem_ = left.error().text;

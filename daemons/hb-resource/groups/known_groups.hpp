@@ -25,6 +25,9 @@ struct LeftBehind {
 [[nodiscard]] Result<LeftBehind> left_behind(const HostMemory& host, const config::Settings& now,
                                              const Memory& memory);
 
+// Returns what the host remembers, under the names that the groups have now.
+[[nodiscard]] Memory memory_for(const HostMemory& host, const config::Settings& now);
+
 class KnownGroups {
   public:
     // What has been left behind is retired. `problem()`: why that cannot be told; empty: it can.

@@ -21,6 +21,13 @@ Remembered MaintenanceRules::recall(const Group& g) {
     return old;
 }
 
+// N2. The low counter lets every word that an admin has given since then count more.
+void MaintenanceRules::hold_for_change(const Group& g) {
+    if (!known_.s.is_changing || g.maintenance.on) return;
+    keeping_[g].maintenance = {
+        .counter = g.maintenance.counter + 1, .by = known_.s.self, .on = true};
+}
+
 void MaintenanceRules::adopt(const Group& g, const GroupReport& r) {
     GroupKeeping& keeping = keeping_[g];
     keeping.maintenance = std::max(keeping.maintenance, r.maintenance);
@@ -212,9 +219,13 @@ bool MaintenanceRules::another_has_it(const Group& g) const {
 
 bool MaintenanceRules::tell_agents(const Group& g) {
     GroupKeeping& keeping = keeping_[g];
-    if (std::exchange(keeping.agents_told, g.maintenance.on) != g.maintenance.on)
-        outbox_.after_publish(LeaveAlone{g.settings.name, g.maintenance.on});
-    return !g.maintenance.on && std::exchange(keeping.in_part, false);
+    // The repair waits for what the group has lost, because that may be its address with another
+    // mask.
+    const bool is_left_alone =
+        g.maintenance.on || (keeping.in_part && known_.removed_part_of(g) != nullptr);
+    if (std::exchange(keeping.agents_told, is_left_alone) != is_left_alone)
+        outbox_.after_publish(LeaveAlone{g.settings.name, is_left_alone});
+    return !is_left_alone && std::exchange(keeping.in_part, false);
 }
 
 }  // namespace hb::resource

@@ -35,6 +35,7 @@ class MaintenanceRules {
     void note_keeping();
     // Returns true once when a group that was found in part is no longer in maintenance.
     [[nodiscard]] bool tell_agents(const Group& g);
+    void hold_for_change(const Group& g);
     void found_in_part(const Group& g) { keeping_[g].in_part = true; }
     // What is to be remembered now, if that is not what was remembered last.
     [[nodiscard]] std::optional<Memory> news();

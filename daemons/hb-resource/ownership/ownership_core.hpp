@@ -74,6 +74,7 @@ struct OwnershipSettings {
     std::vector<GroupSettings> retired;
     bool pings_known = false;  // a ping node has answered
     Memory memory;             // since the host booted
+    bool is_changing = false;  // N2
 
     Duration start_retry{2s};  // T10: first back-off after a failed start, doubles to 60 s
     TestOnlyRulesDropped dropped;

@@ -186,6 +186,8 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
             if (was == GroupState::kStopping) return;
             failed_starts.started(g);
             if (was != GroupState::kRunning) g.note_running_since(now);
+            if (g.maintenance.on && known.removed_part_of(g) != nullptr)
+                maintenance.found_in_part(g);
             g.enter(GroupState::kRunning, StateCause::kAnswer);
             break;
         case GroupAnswer::kStopped:

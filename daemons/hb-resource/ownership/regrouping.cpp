@@ -84,6 +84,7 @@ void Regrouping::take_first_groups() {
     for (const GroupSettings& settings : known_.s.groups) {
         const Group& g = create(settings);
         table_.recall_pin(g, maintenance_.recall(g));
+        maintenance_.hold_for_change(g);
     }
 }
 

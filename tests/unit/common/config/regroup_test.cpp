@@ -31,6 +31,13 @@ std::vector<std::string> retired(const Regrouping& change) {
     return lines;
 }
 
+TEST(Regroup, ANamedGroupLeavesOnlyItsOldAddressBehind) {
+    for (const std::string address : {"10.0.0.6/24", "10.0.0.5/25"})
+        EXPECT_THAT(retired({.retired = left_behind(groups("a web = 10.0.0.5/24 nginx\n"),
+                                                    groups("a web = " + address + " nginx\n"))}),
+                    ElementsAre(removed_part(address) + ": 10.0.0.5/24"));
+}
+
 TEST(Regroup, NothingComesOfTheSameGroups) {
     const Settings now = groups("a 10.0.0.5 web\nb 10.0.0.6\n");
     const Regrouping change = regroup(now, groups("b 10.0.0.6\na 10.0.0.5 web\n"));

@@ -138,6 +138,7 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
         for (const config::SharedFile& file : set.files)
             history_.note(file);
     }
+    [[nodiscard]] bool has_open_change() const override { return false; }
     [[nodiscard]] Result<FileSet> read_files() override { return on_disk_; }
     [[nodiscard]] Result<FileSet> take_proposal(std::uint64_t) override {
         if (!proposal_) return failure("the proposal is gone");

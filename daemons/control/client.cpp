@@ -1,4 +1,4 @@
-#include "tools/control/client.hpp"
+#include "daemons/control/client.hpp"
 
 #include <fmt/format.h>
 #include <poll.h>
@@ -173,6 +173,16 @@ Outcome<ipc::AdminAnswer> Client::log_level(std::optional<unsigned> level) {
     return ask<ipc::AdminAnswer>(ipc::LogLevelRequest{next_id_++, level}, kAnswerTime);
 }
 
+Outcome<ipc::AdminAnswer> Client::silence(ipc::SilenceLink silence) {
+    return ask<ipc::AdminAnswer>(ipc::SilenceWanted{next_id_++, silence}, kAnswerTime);
+}
+
+int Client::master_pid() const {
+    ucred peer{};
+    socklen_t size = sizeof peer;
+    return ::getsockopt(socket_.get(), SOL_SOCKET, SO_PEERCRED, &peer, &size) == 0 ? peer.pid : 0;
+}
+
 Outcome<ReloadOutcome> Client::reload(bool dry_run) {
     auto answer = ask<ipc::ReloadDone>(ipc::ReloadWanted{next_id_++, dry_run}, kReloadTime);
     if (!answer) return std::unexpected(answer.error());
@@ -210,6 +220,12 @@ Outcome<std::vector<ipc::FilesShown>> Client::files(const std::string& reader) {
 
 Outcome<void> Client::subscribe(bool status, bool events) {
     return send(ipc::Subscribe{next_id_++, status, events});
+}
+
+std::optional<ClusterStatus> present_status(const std::string& run_dir) {
+    auto client = Client::connect(run_dir);
+    auto status = client ? client->status() : std::unexpected(client.error());
+    return status ? std::optional(std::move(*status)) : std::nullopt;
 }
 
 }  // namespace hb::control

@@ -10,7 +10,7 @@
 #include "common/base/result.hpp"
 #include "common/base/time.hpp"
 #include "common/runtime/unique_fd.hpp"
-#include "tools/control/exit_code.hpp"
+#include "daemons/control/exit_code.hpp"
 
 namespace hb::control {
 
@@ -41,6 +41,7 @@ class Client {
     [[nodiscard]] Outcome<ipc::AdminAnswer> request(ipc::AdminRequest request,
                                                     Duration patience = {});
     [[nodiscard]] Outcome<ipc::AdminAnswer> log_level(std::optional<unsigned> level);
+    [[nodiscard]] Outcome<ipc::AdminAnswer> silence(ipc::SilenceLink silence);
     // The files are read, and all daemons take what is new: that may take a few seconds.
     [[nodiscard]] Outcome<ReloadOutcome> reload(bool dry_run);
     // The files of this node, for all nodes (`names`: of these only).
@@ -49,6 +50,8 @@ class Client {
     // The files of the other nodes that answer, sealed for that public key.
     [[nodiscard]] Outcome<std::vector<ipc::FilesShown>> files(const std::string& reader);
     [[nodiscard]] Outcome<void> subscribe(bool status, bool events);
+    // hb-master has opened the control socket. Returns 0 if the kernel does not tell.
+    [[nodiscard]] int master_pid() const;
 
   private:
     explicit Client(runtime::UniqueFd socket);
@@ -60,5 +63,8 @@ class Client {
     std::string buffer_;
     std::uint64_t next_id_ = 1;
 };
+
+// Returns nothing while the suite does not answer, as during its restart.
+[[nodiscard]] std::optional<ClusterStatus> present_status(const std::string& run_dir);
 
 }  // namespace hb::control

@@ -1,0 +1,44 @@
+// ClusterChange: one node's record of a change that needs a restart of all nodes (docs/protocol.md,
+// N1 to N6). It is the file `change` in the state directory. hb-master writes it first and puts its
+// files in place, and hb-finish advances its phase. Pure.
+#pragma once
+
+#include <string>
+#include <string_view>
+
+#include "common/base/host_record.hpp"
+#include "common/base/result.hpp"
+#include "common/base/time.hpp"
+#include "common/config/file_set.hpp"
+
+namespace hb::config {
+
+struct ClusterChange {
+    ChangeNotice notice;
+    ChangePhase phase{};
+    // Both sets have only the files that differ, and are empty once the change has ended.
+    FileSet before = {};
+    FileSet after = {};
+    bool operator==(const ClusterChange&) const = default;
+};
+
+// `running` has the texts that the node runs with.
+[[nodiscard]] ClusterChange prepare_change(const ChangeNotice& notice, const FileSet& running,
+                                           const FileSet& fresh);
+
+[[nodiscard]] bool runs_new_files(ChangePhase phase);
+// N2: every group begins in maintenance on this node, also after a boot.
+[[nodiscard]] bool holds_groups_still(const ClusterChange& change, const std::string& self);
+// This node has left the cluster, or has failed to join it.
+[[nodiscard]] bool is_outsider(const ClusterChange& change, const std::string& self);
+// The time that a node waits for the other ones in one phase.
+[[nodiscard]] Duration change_patience(Duration deadtime);
+
+[[nodiscard]] std::string change_path(const std::string& state_dir);
+// `hactl apply --cancel` makes this file.
+[[nodiscard]] std::string cancel_path(const std::string& run_dir, const ChangeNotice& notice);
+
+[[nodiscard]] std::string to_text(const ClusterChange& change);
+[[nodiscard]] Result<ClusterChange> parse_cluster_change(std::string_view text);
+
+}  // namespace hb::config

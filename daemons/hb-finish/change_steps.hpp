@@ -1,0 +1,40 @@
+// The rules by which one node takes its next step in a change of all nodes (docs/protocol.md, N1 to
+// N6). Pure.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "common/base/cluster_status.hpp"
+#include "common/base/host_record.hpp"
+#include "common/config/file_set.hpp"
+
+namespace hb::finish {
+
+// Each drops one rule, for the tests only.
+struct ChangeRulesDropped {
+    bool n3_all = false;      // a node finishes as soon as it has arrived itself
+    bool n4_arrived = false;  // a node that has arrived goes back when its time is up
+    bool n5_look = false;     // a node that has arrived never looks for the others
+};
+
+struct ChangeFacts {
+    const config::ChangeNotice& notice;
+    ChangePhase phase{};
+    const std::string& self;
+    const ClusterStatus* status = nullptr;  // null while the suite does not answer
+    Duration waited{};                      // in this phase, since the suite was started
+    Duration patience{};
+    bool is_cancelled = false;  // by an admin
+    ChangeRulesDropped dropped = {};
+};
+
+struct ChangeStep {
+    std::optional<ChangePhase> next = {};
+    std::string why = {};                  // a sentence for the log, if there is a next phase
+    std::optional<bool> maintenance = {};  // to be asked for, for all groups
+};
+
+[[nodiscard]] ChangeStep next_change_step(const ChangeFacts& facts);
+
+}  // namespace hb::finish

@@ -1,0 +1,136 @@
+// hb-finish: takes the next step of a change of all nodes, or ends a rehearsal. hb-master starts
+// it, and logs each line that it prints (daemons/hb-master/errands.hpp).
+#include <fcntl.h>
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+#include <thread>
+
+#include "common/config/cluster_change.hpp"
+#include "common/runtime/command_line.hpp"
+#include "common/runtime/state_file.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "daemons/control/client.hpp"
+#include "daemons/hb-finish/change_steps.hpp"
+#include "daemons/hb-finish/way_home.hpp"
+#include "daemons/programs.hpp"
+
+namespace hb::finish {
+namespace {
+
+constexpr Duration kLookAtChange = 50ms;
+constexpr Duration kLookAtGroups = 250ms;
+constexpr Duration kHomeWithin = 5min;
+
+struct Errand {
+    std::string state_dir;
+    std::string run_dir;
+    std::string node;
+    Duration deadtime{};
+};
+
+// A request that is refused or lost is made again after the next look at the status.
+void ask_suite(const Errand& errand, const ipc::AdminRequest& request) {
+    if (auto client = control::Client::connect(errand.run_dir))
+        static_cast<void>(client->request(request));
+}
+
+Result<void> step_of_change(const Errand& errand) {
+    const std::string path = config::change_path(errand.state_dir);
+    const auto text = runtime::read_state_file(path);
+    if (!text) return std::unexpected(text.error());
+    auto change = config::parse_cluster_change(text->value_or(""));
+    if (!change) return failure(fmt::format("{}: {}", path, change.error().text));
+    const std::string cancel = config::cancel_path(errand.run_dir, change->notice);
+    for (const MonoTime began = runtime::now();; std::this_thread::sleep_for(kLookAtChange)) {
+        const std::optional<ClusterStatus> status = control::present_status(errand.run_dir);
+        const ChangeStep step =
+            next_change_step({.notice = change->notice,
+                              .phase = change->phase,
+                              .self = errand.node,
+                              .status = status ? &*status : nullptr,
+                              .waited = runtime::now() - began,
+                              .patience = config::change_patience(errand.deadtime),
+                              .is_cancelled = ::access(cancel.c_str(), F_OK) == 0});
+        if (step.maintenance)
+            ask_suite(errand, {.kind = *step.maintenance ? ipc::RequestKind::kMaintenanceOn
+                                                         : ipc::RequestKind::kMaintenanceOff,
+                               .target = {}});
+        if (!step.next) continue;
+        change->phase = *step.next;
+        fmt::print("{}\n", step.why);
+        return runtime::replace_durably(path, to_text(*change));
+    }
+}
+
+// Returns the groups that have not come back. A move that hactl asked for at its last moment shows
+// only in the second look.
+std::vector<GroupName> bring_home(const Errand& errand, const config::RehearsalNote& note) {
+    std::vector<GroupName> away;
+    int quiet_looks = 0;
+    const MonoTime until = runtime::now() + kHomeWithin;
+    for (; runtime::now() < until; std::this_thread::sleep_for(kLookAtGroups)) {
+        const std::optional<ClusterStatus> status = control::present_status(errand.run_dir);
+        if (!status) continue;
+        const WayHome way = way_home(note.places, *status);
+        away = way.away;
+        quiet_looks = away.empty() ? quiet_looks + 1 : 0;
+        if (quiet_looks == 2) break;
+        for (const ipc::AdminRequest& request : way.requests)
+            ask_suite(errand, request);
+    }
+    return away;
+}
+
+Result<void> end_rehearsal(const Errand& errand) {
+    const std::string lock_path = config::rehearsal_lock_path(errand.run_dir);
+    const runtime::UniqueFd lock(::open(lock_path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
+    if (!lock || ::flock(lock.get(), LOCK_EX) != 0) return errno_failure(lock_path);
+    const std::string path = config::rehearsal_path(errand.run_dir);
+    const auto text = runtime::read_state_file(path);
+    if (!text) return std::unexpected(text.error());
+    const config::RehearsalNote note = config::parse_rehearsal_note(text->value_or(""));
+    if (auto client = control::Client::connect(errand.run_dir))
+        static_cast<void>(client->silence({}));
+    const std::vector<GroupName> away = bring_home(errand, note);
+    const bool has_passed = note.passed != 0 && away.empty();
+    if (has_passed)
+        if (auto kept = runtime::replace_durably(config::rehearsed_path(errand.state_dir),
+                                                 fmt::format("{}\n", note.passed));
+            !kept)
+            fmt::print("{}\n", kept.error().text);
+    fmt::print("the rehearsal has {}, and {}\n", has_passed ? "passed" : "ended without passing",
+               away.empty() ? "each group is where it was"
+                            : fmt::format("{} could not be moved back", fmt::join(away, ", ")));
+    return runtime::replace_state_file(path, "");
+}
+
+}  // namespace
+}  // namespace hb::finish
+
+int hb::finish_main(int argc, char** argv) {
+    finish::Errand errand;
+    unsigned deadtime = 0;
+    bool is_change = false;
+    bool is_rehearsal = false;
+    const runtime::CommandLine line = {
+        .program = "hb-finish",
+        .about = "hb-finish of ha-suite: only hb-master starts it.",
+        .options = {
+            {"change", "take the next step of the open change", &is_change},
+            {"rehearsal", "wait for the end of the rehearsal, and clean up", &is_rehearsal},
+            {"state-dir", "as for hb-master", &errand.state_dir, true},
+            {"run-dir", "as for hb-master", &errand.run_dir, true},
+            {"node", "name of this node", &errand.node, true},
+            {"deadtime-ms", "as in ha.cf", &deadtime},
+        }};
+    if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;
+    errand.deadtime = std::chrono::milliseconds(deadtime);
+    const Result<void> done = is_change      ? finish::step_of_change(errand)
+                              : is_rehearsal ? finish::end_rehearsal(errand)
+                                             : failure("say --change or --rehearsal");
+    if (!done) fmt::print("{}\n", done.error().text);
+    return done ? 0 : 1;
+}

@@ -1,0 +1,33 @@
+#include "tools/hactl/log_file.hpp"
+
+#include <gtest/gtest.h>
+
+#include "common/log/format.hpp"
+
+namespace hb::hactl {
+namespace {
+
+constexpr std::int64_t kLoggedAt = 1'798'000'000;  // shortly before the end of a year
+const Event kLoggedEvent{"node-dead", Level::kWarn, "node node2: is dead", {}};
+
+TEST(LogFile, BothFormsAreReadBackAlsoInTheNextYear) {
+    const log::LineContext context{
+        .daemon = "hb-membership", .host = "node1", .pid = 7, .seconds = kLoggedAt};
+    for (const std::string& line : {log::syslog_style_line(kLoggedEvent, context),
+                                    log::classic_line(kLoggedEvent, context)}) {
+        const Incident read =
+            incident_of_line(line, (kLoggedAt + 3'000'000) * 1000).value_or(Incident{});
+        EXPECT_EQ(read.at_ms, kLoggedAt * 1000) << line;
+        EXPECT_EQ(read.event.text, kLoggedEvent.text);
+        EXPECT_EQ(read.event.level, Level::kWarn);
+    }
+}
+
+TEST(LogFile, OtherLinesAreSkipped) {
+    for (const char* line : {"", "Dec 23 04:26:40", "Dec 23 04:26:40 node1 cron: [7]: WARN: x",
+                             "Dec 23 04:26:40 node1 hb-comm: [7]: info: x", "hb-comm[7]: WARN: x"})
+        EXPECT_FALSE(incident_of_line(line, kLoggedAt * 1000)) << line;
+}
+
+}  // namespace
+}  // namespace hb::hactl

@@ -1,0 +1,127 @@
+#include "tools/hactl/change_run.hpp"
+
+#include <fmt/format.h>
+
+#include <random>
+#include <thread>
+#include <utility>
+
+#include "common/config/cluster_change.hpp"
+#include "common/runtime/state_file.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "common/status/verdict.hpp"
+#include "tools/hactl/consent.hpp"
+#include "tools/hactl/proposal.hpp"
+#include "tools/hactl/show.hpp"
+
+namespace hb::hactl {
+namespace {
+
+using control::ExitCode;
+using control::Trouble;
+
+constexpr Duration kLookAtChangeAgain = 50ms;
+constexpr Duration kChangeEndsWithin = 10min;
+constexpr Duration kChangeBeginsWithin = 15s;
+constexpr Duration kRestAfterChange = 30s;
+
+// Returns the first status in which this node's part has ended and the cluster has come to rest.
+control::Outcome<ClusterStatus> end_of_change(const std::string& run_dir, std::uint64_t id) {
+    const MonoTime began = runtime::now();
+    MonoTime ended = kForever;
+    bool has_begun = false;
+    for (; runtime::now() < began + kChangeEndsWithin;
+         std::this_thread::sleep_for(kLookAtChangeAgain)) {
+        const std::optional<ClusterStatus> status = control::present_status(run_dir);
+        if (!status) continue;
+        const HostRecord& own = status->nodes.at(rank(status->self)).record;
+        has_begun = has_begun || own.change == id;
+        if (!has_begun && runtime::now() > began + kChangeBeginsWithin)
+            return std::unexpected(
+                Trouble{ExitCode::kLost, "the change has not begun on this node"});
+        if (own.change != id || is_open(own.change_phase)) continue;
+        ended = std::min(ended, runtime::now());
+        if (in_progress(*status).empty() || runtime::now() > ended + kRestAfterChange)
+            return *status;
+    }
+    return std::unexpected(
+        Trouble{ExitCode::kNotYet, "the change has not ended yet: see 'hactl status'"});
+}
+
+}  // namespace
+
+std::string why_no_change(const ClusterStatus& status, const config::ChangeNotice& notice) {
+    for (const NodeSummary& node : status.nodes) {
+        if (node.name == notice.leaving && notice.is_leaver_away) continue;
+        if (!node.in_view || node.leaving)
+            return fmt::format("{} is not there, and all nodes have to change together", node.name);
+        if (is_open(node.record.change_phase))
+            return fmt::format("an earlier change has not ended on {}", node.name);
+        if (node.release.version == kUntoldVersion)
+            return fmt::format("{} runs ha-suite 0.1.0 and needs the upgrade first", node.name);
+        if (node.standby && node.name != notice.leaving)
+            return fmt::format(
+                "{} is on standby, and the restart would end that: run 'hactl "
+                "active' there first",
+                node.name);
+    }
+    for (const GroupSummary& group : status.groups)
+        if (group.maintenance)
+            return fmt::format("{} is in maintenance: 'hactl maintenance off' comes first",
+                               group.shown());
+    return {};
+}
+
+ChangeRun::ChangeRun(std::string run_dir, config::FileSet proposal, std::vector<std::string> names)
+    : run_dir_(std::move(run_dir)),
+      proposal_(std::move(proposal)),
+      notice_(proposal_.change.value_or(config::ChangeNotice{})),
+      names_(std::move(names)) {
+    std::random_device device;
+    notice_.id = std::uniform_int_distribution<std::uint64_t>(1)(device);
+    for (config::SharedFile& file : proposal_.files)
+        file.edited_ms = runtime::wall_time().seconds * 1000 + 999;
+}
+
+control::Outcome<ReloadOutcome> ChangeRun::propose(bool dry_run) {
+    auto client = control::Client::connect(run_dir_);
+    const auto status = client ? client->status() : std::unexpected(client.error());
+    if (!status) return std::unexpected(status.error());
+    if (const std::string why = why_no_change(*status, notice_); !why.empty())
+        return std::unexpected(Trouble{ExitCode::kRefused, "refused: " + why});
+    notice_.author = name_of(*status, status->self);
+    proposal_.change = notice_;
+    auto outcome = apply_proposal(*client, run_dir_, proposal_, dry_run, names_);
+    // The restart can come sooner than the answer. wait() finds out whether it was that.
+    if (!dry_run && !outcome && outcome.error().passing) return ReloadOutcome{.ok = true};
+    return outcome;
+}
+
+control::Outcome<ClusterStatus> ChangeRun::wait() const {
+    auto status = end_of_change(run_dir_, id());
+    if (!status || status->nodes.at(rank(status->self)).record.change_phase == ChangePhase::kDone)
+        return status;
+    return std::unexpected(Trouble{
+        ExitCode::kRefused,
+        "the change was taken back, because a node did not come with the new files. The old ones "
+        "are in effect, and the new ones are kept as NAME.not-applied. The log names the node"});
+}
+
+control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_sure) {
+    auto client = control::Client::connect(run_dir);
+    const auto status = client ? client->status() : std::unexpected(client.error());
+    if (!status) return std::unexpected(status.error());
+    const HostRecord& own = status->nodes.at(rank(status->self)).record;
+    if (!is_open(own.change_phase)) return "Nothing has changed: no change is open on this node.";
+    fmt::print(stderr,
+               "A missing node may have finished the change. If it comes back with the new files, "
+               "two nodes can run the same group. Make sure that it stays off.\n");
+    if (const auto agreed = ask_admin(is_sure); !agreed) return std::unexpected(agreed.error());
+    const std::string path = config::cancel_path(run_dir, {.id = own.change, .author = {}});
+    if (const auto written = runtime::replace_state_file(path, "cancel\n"); !written)
+        return std::unexpected(Trouble{ExitCode::kRefused, written.error().text});
+    // The suite of a node that was joining stops for good, so there is no status to wait for.
+    return "This node goes back to its old files. 'hactl status --check --wait' waits for that.";
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,25 @@
+#include "tools/hactl/consent.hpp"
+
+#include <fmt/format.h>
+#include <unistd.h>
+
+#include <cstdio>
+#include <iostream>
+
+namespace hb::hactl {
+
+control::Outcome<void> ask_admin(bool is_sure) {
+    using control::ExitCode;
+    if (is_sure) return {};
+    if (::isatty(STDIN_FILENO) != 1)
+        return std::unexpected(
+            control::Trouble{ExitCode::kRefused, "nothing was changed; --yes does it"});
+    std::fflush(stdout);
+    fmt::print(stderr, "Type yes to go on: ");
+    std::string answer;
+    std::getline(std::cin, answer);
+    if (answer == "yes") return {};
+    return std::unexpected(control::Trouble{ExitCode::kRefused, "nothing was changed"});
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,137 @@
+#include "tools/hactl/invitation.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <cerrno>
+#include <cstdio>
+
+#include "common/config/address_spec.hpp"
+#include "common/runtime/socket_address.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "tools/control/line_door.hpp"
+#include "tools/hactl/link_trial.hpp"
+
+namespace hb::hactl {
+namespace {
+
+constexpr Duration kOpenFor = 15min;
+constexpr int kWaitingCallers = 128;  // in the kernel
+constexpr unsigned kMostStrangersNamed = 20;
+
+// Both families on one socket; IPv4 alone where there is no IPv6.
+Result<runtime::UniqueFd> listen_at(std::uint16_t port) {
+    for (const auto family : {IpAddress::Family::kV6, IpAddress::Family::kV4}) {
+        const runtime::SocketAddress any =
+            runtime::socket_address(IpAddress{.family = family}, port, 0);
+        runtime::UniqueFd fd(
+            ::socket(any.any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+        if (!fd) continue;
+        const int on = 1;
+        const int off = 0;
+        ::setsockopt(fd.get(), SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
+        if (family == IpAddress::Family::kV6)
+            ::setsockopt(fd.get(), IPPROTO_IPV6, IPV6_V6ONLY, &off, sizeof off);
+        if (::bind(fd.get(), &any.any, size_of(any)) == 0 &&
+            ::listen(fd.get(), kWaitingCallers) == 0)
+            return fd;
+        if (errno == EADDRINUSE) break;
+    }
+    return errno_failure(fmt::format("tcp/{}", port));
+}
+
+}  // namespace
+
+Invitation::Invitation(const char* command, HostFacts here, std::string config_dir, unsigned port)
+    : command_(command), here_(std::move(here)), config_dir_(std::move(config_dir)), port_(port) {}
+
+Result<void> Invitation::open(const config::Settings& settings) {
+    auto listener = listen_at(static_cast<std::uint16_t>(port_));
+    if (!listener) return std::unexpected(listener.error());
+    listener_ = std::move(*listener);
+    const std::vector<config::AddressSpec> moving = config::group_addresses(settings);
+    std::string host = here_.name;
+    for (const control::LocalInterface& way : heartbeat_ways(here_.interfaces))
+        for (const control::LocalAddress& a : way.addresses)
+            if (a.address.is_v4() && host == here_.name &&
+                std::ranges::count(moving, a.address, &config::AddressSpec::address) == 0)
+                host = a.address.to_string();
+    if (port_ != kSetUpPort) host += fmt::format(":{}", port_);
+    fmt::print("On the other host, as root, within 15 minutes:\n\n  hactl join {} {}\n\n", host,
+               secret_);
+    fmt::print("Until then, the firewall of this host has to let in tcp/{}.\n", port_);
+    if (const std::string ports = heartbeat_ports(settings); !ports.empty())
+        fmt::print("For heartbeats, both firewalls have to let in {}.\n", ports);
+    return {};
+}
+
+bool Invitation::wait(const FilesFor& files_for, const Agreed& agreed) {
+    std::fflush(stdout);
+    const MonoTime until = runtime::now() + kOpenFor;
+    const auto complain = [this](const IpAddress& host, const Error& why) {
+        fmt::print(stderr, "hactl {}: {}: {}\n", command_, host.to_string(), why.text);
+    };
+    unsigned strangers = 0;
+    control::LineDoor door(
+        std::move(listener_), secret_, [&](const IpAddress& host, const Error& why) {
+            if (strangers == kMostStrangersNamed) return;
+            complain(host, why);
+            if (++strangers == kMostStrangersNamed)
+                fmt::print(stderr, "hactl {}: further callers without the secret are not named\n",
+                           command_);
+        });
+    while (auto caller = door.next(until)) {
+        const Result<void> done = talk(caller->line, files_for, agreed);
+        if (done) return true;
+        complain(caller->host, done.error());
+    }
+    return false;
+}
+
+Result<void> Invitation::talk(control::PrivateLine& line, const FilesFor& files_for,
+                              const Agreed& agreed) const {
+    const auto by = [] { return runtime::now() + kTalk; };
+    const auto refuse = [&](const Error& why) {
+        static_cast<void>(line.send(refusal_message(why.text), by()));
+        return std::unexpected(why);
+    };
+    const auto said = line.receive(by());
+    if (!said) return std::unexpected(said.error());
+    const auto other = parse_joiner(*said);
+    const auto files = other ? files_for(*other) : std::unexpected(other.error());
+    const std::string trial = other && other->tries_links ? control::PrivateLine::new_secret() : "";
+    const auto offer = files ? files_message(files->second, trial) : std::unexpected(files.error());
+    if (!offer) return refuse(offer.error());
+    if (auto sent = line.send(*offer, by()); !sent) return sent;
+    const auto answer = line.receive(by());
+    const auto problems = answer ? parse_problems(*answer) : std::unexpected(answer.error());
+    if (!problems) return std::unexpected(problems.error());
+    if (!problems->empty())
+        return failure(
+            fmt::format("{} cannot use these files: {}", other->facts.name, problems->front()));
+    if (!trial.empty())
+        if (auto tried = try_links(line, files->first, trial, other->facts.name); !tried)
+            return refuse(tried.error());
+    const Result<void> done = agreed(line, *other, files->first);
+    return done ? done : refuse(done.error());
+}
+
+// Two nodes that do not hear each other would each wait for the other, and then both start.
+Result<void> Invitation::try_links(control::PrivateLine& line, const Files& files,
+                                   const std::string& word, const std::string& other) const {
+    const config::Settings settings = check_files(files, config_dir_).settings;
+    const auto heard = LinkTrial(settings).run(line, control::LineEnd::kListens, word);
+    if (!heard) return std::unexpected(heard.error());
+    const LinkVerdict verdict = judge_links(settings, *heard, here_.name, other);
+    if (verdict.is_hopeless)
+        return failure(
+            fmt::format("no heartbeat would get through. {}. Nothing was changed, and the same "
+                        "line works again",
+                        fmt::join(verdict.faults, ". ")));
+    print_verdict(verdict, command_);
+    return {};
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,43 @@
+// Invitation: the side of `hactl init` and `hactl node add` that waits for `hactl join`. It prints
+// the line for the other host, lets in only a caller that knows its secret, and offers the files.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <utility>
+
+#include "tools/control/private_line.hpp"
+#include "tools/hactl/set_up.hpp"
+
+namespace hb::hactl {
+
+class Invitation {
+  public:
+    // Returns the files of this host, and those of the other one.
+    using FilesFor = std::function<Result<std::pair<Files, Files>>(const Joiner&)>;
+    // Is called when the other host has agreed to its files. After a failure the line works again.
+    using Agreed = std::function<Result<void>(control::PrivateLine&, const Joiner&, const Files&)>;
+
+    // `command` is "init" or "node add".
+    Invitation(const char* command, HostFacts here, std::string config_dir, unsigned port);
+
+    // Listens, and prints the line.
+    [[nodiscard]] Result<void> open(const config::Settings& settings);
+    // Returns false if no host has come in time.
+    [[nodiscard]] bool wait(const FilesFor& files_for, const Agreed& agreed);
+
+  private:
+    [[nodiscard]] Result<void> talk(control::PrivateLine& line, const FilesFor& files_for,
+                                    const Agreed& agreed) const;
+    [[nodiscard]] Result<void> try_links(control::PrivateLine& line, const Files& files,
+                                         const std::string& word, const std::string& other) const;
+
+    const char* command_;
+    HostFacts here_;
+    std::string config_dir_;
+    unsigned port_;
+    std::string secret_ = control::PrivateLine::new_secret();
+    runtime::UniqueFd listener_;
+};
+
+}  // namespace hb::hactl

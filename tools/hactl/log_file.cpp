@@ -1,0 +1,61 @@
+#include "tools/hactl/log_file.hpp"
+
+#include <algorithm>
+#include <ctime>
+#include <string>
+
+#include "common/base/text.hpp"
+#include "common/log/format.hpp"
+#include "tools/hactl/journal_entry.hpp"
+
+namespace hb::hactl {
+namespace {
+
+constexpr std::int64_t kDayMs = std::int64_t{24} * 3600 * 1000;
+
+// Takes a time of that form from the beginning of `line`.
+bool take_time(std::string_view& line, const char* form, std::tm& time) {
+    const std::string head(line.substr(0, 20));
+    const char* const end = ::strptime(head.c_str(), form, &time);
+    if (end == nullptr || *end != ' ') return false;
+    line.remove_prefix(static_cast<std::size_t>(end - head.c_str()) + 1);
+    return true;
+}
+
+std::int64_t ms_of(std::tm time) {
+    time.tm_isdst = -1;
+    return std::int64_t{std::mktime(&time)} * 1000;
+}
+
+}  // namespace
+
+std::optional<Incident> incident_of_line(std::string_view line, std::int64_t now_ms) {
+    const std::time_t now = now_ms / 1000;
+    std::tm time{};
+    ::localtime_r(&now, &time);
+    Incident incident;
+    std::string_view daemon;
+    if (take_time(line, "%b %d %H:%M:%S", time)) {
+        if (ms_of(time) > now_ms + kDayMs) --time.tm_year;
+        incident.seen_by = take_until(line, ' ');
+        daemon = take_until(line, ':');
+        static_cast<void>(take_until(line, ':'));
+        line.remove_prefix(line.empty() ? 0 : 1);
+    } else {
+        daemon = take_until(line, '[');
+        static_cast<void>(take_until(line, ' '));
+        if (!take_time(line, "%Y/%m/%d_%H:%M:%S", time)) return std::nullopt;
+    }
+    if (std::ranges::count(kJournalWriters, daemon, &JournalWriter::identifier) == 0)
+        return std::nullopt;
+    const std::string_view word = take_until(line, ':');
+    for (const Level level : {Level::kNotice, Level::kWarn, Level::kError, Level::kCrit}) {
+        if (word != log::level_word(level) || line.empty()) continue;
+        incident.at_ms = ms_of(time);
+        incident.event = {"log-line", level, std::string(line.substr(1)), {}};
+        return incident;
+    }
+    return std::nullopt;
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,28 @@
+// The edits of ha.cf and haresources for `hactl node add` and `hactl node remove`, and their effect
+// on the safety of the cluster. Lines that need no edit stay as they are. Pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "common/config/settings.hpp"
+#include "tools/hactl/first_files.hpp"
+
+namespace hb::hactl {
+
+// `settings` are those of that text. A joiner without interfaces gets no `ucast` line.
+[[nodiscard]] std::string ha_cf_with(const std::string& text, const config::Settings& settings,
+                                     const HostFacts& here, const HostFacts& joiner);
+[[nodiscard]] std::string ha_cf_without(const std::string& text, const config::Settings& settings,
+                                        const std::string& node);
+// The groups that prefer `node` come to prefer `heir`.
+[[nodiscard]] std::string haresources_without(const std::string& text, const std::string& node,
+                                              const std::string& heir);
+
+struct NodeEffects {
+    std::vector<std::string> sentences;
+    bool is_less_safe = false;
+};
+[[nodiscard]] NodeEffects effects_of(const config::Settings& before, const config::Settings& after);
+
+}  // namespace hb::hactl

@@ -1,0 +1,121 @@
+#include "tools/rehearsal/plan.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/base/text.hpp"
+#include "common/status/incident.hpp"
+
+namespace hb::rehearsal {
+namespace {
+
+constexpr const char* kNoOutage = "no outage";
+
+class Planner {
+  public:
+    Planner(const ClusterStatus& status, const config::Settings& settings)
+        : status_(status), settings_(settings) {
+        for (std::size_t r = 0; r < status.nodes.size(); ++r)
+            if (node_id(r) != status.self) peers_.push_back(node_id(r));
+    }
+
+    void add_questions() {
+        if (status_.witness)
+            add({StepKind::kWitness, "ask the witness " + status_.witness->host, "it would vote"});
+        for (const NodeId peer : peers_)
+            if (settings_.fencing.covers(status_.self, peer))
+                add({StepKind::kFence, "ask the fence device of " + name(peer), "it answers",
+                     peer});
+        if (!settings_.notify.empty())
+            add({StepKind::kMessage, "send a test message", "it is delivered"});
+    }
+
+    void add_links() {
+        if (peers_.empty()) return;
+        const std::vector<LinkStatus>& links = status_.nodes.at(rank(peers_.front())).links;
+        if (links.size() < 2) {
+            plan_.remarks.emplace_back("No link is silenced, because there is only one.");
+            return;
+        }
+        for (std::uint32_t link = 0; link < links.size(); ++link)
+            add({.kind = StepKind::kLink,
+                 .title = "silence the link " + links[link].name,
+                 .promise = kNoOutage,
+                 .link = link});
+    }
+
+    void add_daemons(const std::vector<std::string>& daemons) {
+        for (const std::string& daemon : daemons)
+            add({StepKind::kDaemon, fmt::format("kill {} on {}", daemon, name(status_.self)),
+                 kNoOutage, status_.self, daemon});
+    }
+
+    // A group comes here first, because only here can hactl see on which ports it listens.
+    void add_moves() {
+        const std::size_t before = plan_.steps.size();
+        for (const GroupSummary& group : status_.groups) {
+            std::vector<NodeId> way = peers_;
+            way.insert(way.begin(), status_.self);
+            std::erase_if(way, [&](NodeId node) {
+                return node == group.owner || group.no_data.contains(node);
+            });
+            if (way.empty() || !group.owner) continue;
+            way.push_back(*group.owner);
+            for (const NodeId node : way)
+                add({StepKind::kMove, fmt::format("move {} to {}", group.shown(), name(node)),
+                     "the service answers there", node, group.name});
+        }
+        plan_.remarks.push_back(fmt::format(
+            "Expect {}. Each lasts as long as one group takes to stop and start, and ends the "
+            "connections of its clients. A group that fails on a node is down until it has started "
+            "on another one.",
+            counted(plan_.steps.size() - before, "outage")));
+    }
+
+    void add_hands(bool has_hands) {
+        if (peers_.empty()) return;
+        const NodeId peer = peers_.front();
+        if (!has_hands) {
+            plan_.remarks.push_back(fmt::format(
+                "With --hands it also has you pull the service cable of {} and cut its power.",
+                name(peer)));
+            return;
+        }
+        add({StepKind::kCable, "pull the service cable of " + name(peer), "a failover", peer});
+        add({StepKind::kPower, "cut the power of " + name(peer),
+             fmt::format("a failover after {}", people_time(settings_.deadtime)), peer});
+        plan_.remarks.push_back(fmt::format(
+            "Before each step by hand all groups move to {}. The step itself interrupts them for "
+            "up to the deadtime of {}, and the time of their start.",
+            name(peer), people_time(settings_.deadtime)));
+    }
+
+    [[nodiscard]] Plan done() { return std::move(plan_); }
+
+  private:
+    void add(Step step) { plan_.steps.push_back(std::move(step)); }
+    [[nodiscard]] const std::string& name(NodeId node) const {
+        return status_.nodes.at(rank(node)).name;
+    }
+
+    const ClusterStatus& status_;
+    const config::Settings& settings_;
+    std::vector<NodeId> peers_;
+    Plan plan_;
+};
+
+}  // namespace
+
+Plan make_plan(const ClusterStatus& status, const config::Settings& settings,
+               const std::vector<std::string>& daemons, bool has_hands) {
+    Planner planner(status, settings);
+    planner.add_questions();
+    planner.add_links();
+    planner.add_daemons(daemons);
+    planner.add_moves();
+    planner.add_hands(has_hands);
+    return planner.done();
+}
+
+}  // namespace hb::rehearsal

@@ -1,0 +1,359 @@
+#include "tools/rehearsal/player.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <csignal>
+#include <cstdio>
+#include <thread>
+
+#include "common/config/address_spec.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "common/status/incident.hpp"
+#include "common/status/verdict.hpp"
+#include "tools/control/wish.hpp"
+#include "tools/hactl/notify.hpp"
+
+namespace hb::rehearsal {
+namespace {
+
+constexpr Duration kBetweenLooks = 5ms;
+constexpr Duration kHostAnswersWithin = 100ms;
+constexpr Duration kListensWithin = 10s;  // a unit may count as started before it listens
+constexpr Duration kPortsRest = 500ms;
+constexpr Duration kForHands = 15min;
+constexpr std::size_t kMostProbed = 4;
+constexpr std::array<std::uint16_t, 2> kWebPorts = {80, 443};
+
+Finding finding_of(const control::Trouble& trouble) {
+    return {trouble.text, "journalctl -u ha-suite"};
+}
+
+bool have_all_checks_answered(const ClusterStatus& status) {
+    return std::ranges::all_of(status.nodes, [](const NodeSummary& node) {
+        return std::ranges::all_of(node.checks,
+                                   [](const CheckState& c) { return c.idle || c.answered; });
+    });
+}
+
+}  // namespace
+
+Player::Player(const Options& options, const config::Settings& settings, ClusterStatus status,
+               int master)
+    : options_(options),
+      settings_(settings),
+      patience_(std::chrono::seconds(options.timeout)),
+      master_(master),
+      status_(std::move(status)) {
+    for (const GroupSummary& group : status_.groups) {
+        Service& service = services_[group.name];
+        const auto line = std::ranges::find(settings.groups, group.name, &config::Group::name);
+        if (line == settings.groups.end()) continue;
+        bool has_service = false;
+        for (const config::Resource& resource : line->resources) {
+            const auto spec = config::address_of(resource);
+            has_service = has_service || !spec;
+            if (spec && !service.address) service.address = spec->address;
+        }
+        if (!service.address) continue;
+        service.is_probed = host_answers(*service.address, kHostAnswersWithin);
+        // This host cannot see the ports of another owner, so the usual ones are tried.
+        if (has_service && group.owner && group.owner != status_.self)
+            for (const std::uint16_t port : kWebPorts)
+                if (const auto answer = ask_port(*service.address, port))
+                    service.answers[port] = {*answer, *group.owner};
+    }
+}
+
+StepResult Player::play(const Step& step) {
+    StepResult result;
+    const ClusterStatus before = status_;
+    moving_ = step.kind == StepKind::kMove ? step.subject : GroupName();
+    restart_meters();
+    switch (step.kind) {
+        case StepKind::kWitness:
+            return {.finding = ask_witness()};
+        case StepKind::kFence:
+            return {.finding = ask_fence_device(step.node)};
+        case StepKind::kMessage:
+            return {.finding = send_message()};
+        case StepKind::kLink:
+        case StepKind::kDaemon:
+            result.finding =
+                step.kind == StepKind::kLink ? silence_link(step.link) : kill_daemon(step.subject);
+            if (!result.finding) result.finding = any_moved(before);
+            break;
+        case StepKind::kMove:
+            result.finding = move(step.subject, step.node);
+            if (!result.finding)
+                result.finding = ask_service(step.subject, step.node, result.asked);
+            break;
+        case StepKind::kCable:
+        case StepKind::kPower:
+            result.finding = by_hand(step);
+            break;
+    }
+    result.outage = Duration::zero();
+    for (const auto& [group, service] : services_)
+        result.outage = std::max(*result.outage, service.meter.longest());
+    return result;
+}
+
+// ---- watching
+
+void Player::restart_meters() {
+    for (auto& [group, service] : services_)
+        service.meter = OutageMeter(runtime::now());
+}
+
+bool Player::look() {
+    std::optional<ClusterStatus> fresh = control::present_status(options_.run_dir);
+    if (!fresh) return false;
+    const ClusterStatus last = std::exchange(status_, std::move(*fresh));
+    std::size_t probed = 0;
+    for (const GroupSummary& group : status_.groups) {
+        if (!moving_.empty() && group.name != moving_) continue;
+        Service& service = services_[group.name];
+        const auto was = std::ranges::find(last.groups, group.name, &GroupSummary::name);
+        if (!moving_.empty() && was != last.groups.end() && was->owner != group.owner)
+            service.meter.note_move();
+        // A daemon that has just been started knows nothing yet, and then the address alone tells.
+        const bool may_be_served =
+            is_served(group) || (moving_.empty() && group.state != GroupState::kStarting &&
+                                 group.state != GroupState::kStopping);
+        const bool is_probed = service.address && service.is_probed && probed++ < kMostProbed;
+        const bool answers =
+            may_be_served && (!is_probed || host_answers(*service.address, kHostAnswersWithin));
+        service.meter.note(answers, runtime::now());
+    }
+    return true;
+}
+
+bool Player::watch(Duration patience, const std::function<bool()>& holds) {
+    const MonoTime until = runtime::now() + patience;
+    for (; runtime::now() < until; std::this_thread::sleep_for(kBetweenLooks))
+        if (look() && holds()) return true;
+    return false;
+}
+
+Player::Found Player::settle(Duration patience) {
+    if (watch(patience, [this] {
+            return all_findings(status_).empty() && have_all_checks_answered(status_);
+        }))
+        return std::nullopt;
+    const Problems problems = all_findings(status_);
+    if (problems.empty()) return Finding{"a health check has no result", "hactl health"};
+    return Finding{problems.front().text, problems.front().remedy};
+}
+
+Player::Found Player::any_moved(const ClusterStatus& before) const {
+    for (const GroupSummary& group : status_.groups) {
+        const auto was = std::ranges::find(before.groups, group.name, &GroupSummary::name);
+        if (was != before.groups.end() && was->owner != group.owner)
+            return Finding{
+                fmt::format("{} has moved, although it should have stayed", group.shown()),
+                "hactl why " + group.shown()};
+    }
+    return std::nullopt;
+}
+
+control::Outcome<ipc::AdminAnswer> Player::ask(const ipc::AdminRequest& request) const {
+    auto client = control::Client::connect(options_.run_dir);
+    return client ? client->request(request, patience_) : std::unexpected(client.error());
+}
+
+// ---- steps without an outage
+
+// The witness answers each heartbeat, so one that is still heard after a deadtime answers now.
+Player::Found Player::ask_witness() {
+    const auto is_lost = [this] {
+        return !status_.witness || !status_.witness->heard || !status_.witness->counts();
+    };
+    if (!watch(settings_.deadtime + settings_.keepalive, is_lost)) return std::nullopt;
+    return Finding{
+        fmt::format("the witness does not answer {}, or would not vote", name(status_.self)),
+        "see that hb-witness runs there, and that its firewall lets UDP in: hactl net"};
+}
+
+Player::Found Player::ask_fence_device(NodeId node) {
+    const auto answer = ask({.kind = ipc::RequestKind::kFenceTest, .target = node});
+    if (!answer) return finding_of(answer.error());
+    if (answer->ok) return std::nullopt;
+    return Finding{answer->text,
+                   fmt::format("correct the address, user and password of the device in ha.cf, "
+                               "then: hactl apply; hactl fence test {}",
+                               name(node))};
+}
+
+Player::Found Player::send_message() const {
+    const auto messages =
+        hactl::send_test_messages({options_.config_dir, options_.libexec_dir, options_.run_dir});
+    if (!messages) return finding_of(messages.error());
+    for (const hactl::TestMessage& message : *messages)
+        if (!message.has_arrived)
+            return Finding{fmt::format("the test message of {} was not delivered", message.line),
+                           "repair the receiver or that line; 'hactl notify test' shows the error"};
+    return std::nullopt;
+}
+
+Player::Found Player::silence_link(std::uint32_t link) {
+    const Duration lasts = 2 * settings_.deadtime + 2s;
+    const auto silence = [&](Duration how_long) {
+        auto client = control::Client::connect(options_.run_dir);
+        return client ? client->silence({link, how_long}) : std::unexpected(client.error());
+    };
+    if (const auto answer = silence(lasts); !answer) return finding_of(answer.error());
+    const bool was_missed = watch(lasts, [&] {
+        return std::ranges::all_of(status_.nodes, [&](const NodeSummary& node) {
+            return link >= node.links.size() || !node.links[link].state.up;
+        });
+    });
+    static_cast<void>(silence(Duration::zero()));
+    if (!was_missed)
+        return Finding{"the other links have lost heartbeats, so the silence was ended early",
+                       "hactl net shows what each link carries"};
+    return settle(patience_);
+}
+
+Player::Found Player::kill_daemon(const std::string& daemon) {
+    const int old = daemons_of(master_)[daemon];
+    if (old <= 0 || ::kill(old, SIGKILL) != 0)
+        return Finding{daemon + " does not run", "journalctl -u ha-suite"};
+    const bool is_replaced = watch(patience_, [&] {
+        const int fresh = daemons_of(master_)[daemon];
+        return fresh > 0 && fresh != old;
+    });
+    if (!is_replaced) return Finding{daemon + " was not started again", "journalctl -u ha-suite"};
+    // The peers would miss this node only after a deadtime.
+    watch(settings_.deadtime + settings_.keepalive, [] { return false; });
+    return settle(patience_);
+}
+
+// ---- moves
+
+// The ports of a group are those that this host has only while the group runs here.
+void Player::note_ports(const GroupSummary& group) {
+    Service& service = services_[group.name];
+    if (!service.address) return;
+    const Ports now = listening_ports(*service.address);
+    if (group.owner != status_.self) {
+        service.ports_without = now;
+    } else if (service.ports_with.empty()) {
+        for (const std::uint16_t port : now)
+            service.ports_with[port] =
+                is_http_port(port) ? ask_port(*service.address, port).value_or(0) : 0;
+    }
+    if (!service.ports_without) return;
+    for (const auto& [port, http_status] : service.ports_with)
+        if (!service.ports_without->contains(port))
+            service.answers.try_emplace(port, Answer{http_status, status_.self});
+}
+
+Player::Found Player::move(const GroupName& group, NodeId node) {
+    const auto found = std::ranges::find(status_.groups, group, &GroupSummary::name);
+    if (found == status_.groups.end())
+        return Finding{group + " is no longer in haresources", "run the rehearsal again"};
+    note_ports(*found);
+    restart_meters();
+    const std::string shown = found->shown();
+    const ipc::AdminRequest request{.kind = ipc::RequestKind::kMove,
+                                    .scope = ipc::Scope::kGroup,
+                                    .group = group,
+                                    .target = node};
+    const control::Wish wish(request, status_);
+    const auto answer = ask(request);
+    if (!answer) return finding_of(answer.error());
+    const std::string repair = fmt::format(
+        "repair {0} on {1} ('hactl check' and 'journalctl -u ha-suite' there say more), and run "
+        "'hactl cleanup' there",
+        shown, name(node));
+    if (!answer->ok) return Finding{answer->text, repair};
+    watch(patience_,
+          [&] { return wish.missing(status_).empty() || !wish.failed(status_).empty(); });
+    if (const auto missing = wish.missing(status_); !missing.empty())
+        return Finding{wish.failed(status_).empty() ? missing.front() : wish.failed(status_),
+                       repair};
+    const ClusterStatus arrived = status_;
+    watch(kPortsRest, [] { return false; });
+    if (Found problem = settle(patience_)) return problem;
+    return any_moved(arrived);
+}
+
+Player::Found Player::ask_service(const GroupName& group, NodeId node, std::string& asked) {
+    Service& service = services_[group];
+    const auto found = std::ranges::find(status_.groups, group, &GroupSummary::name);
+    if (found == status_.groups.end() || !service.address) {
+        asked = "by its status only";
+        return std::nullopt;
+    }
+    const std::string shown = found->shown();
+    note_ports(*found);
+    const IpAddress address = *service.address;
+    const std::string repair =
+        "compare the configuration of the service on the nodes, and their firewalls";
+    if (service.is_probed && !host_answers(address, kListensWithin))
+        return Finding{fmt::format("{} does not answer from {}", address.to_string(), name(node)),
+                       "hactl net"};
+    std::vector<std::string> ports;
+    for (const auto& [port, first] : service.answers) {
+        std::optional<int> answer;
+        const auto is_alike = [&] { return answer && *answer / 100 == first.http_status / 100; };
+        for (const MonoTime until = runtime::now() + kListensWithin;
+             !is_alike() && runtime::now() < until;) {
+            answer = ask_port(address, port);
+            if (!is_alike()) std::this_thread::sleep_for(kPortsRest);
+        }
+        if (!answer)
+            return Finding{fmt::format("{} answers on port {} on {}, but not on {}", shown, port,
+                                       name(first.node), name(node)),
+                           repair};
+        if (!is_alike())
+            return Finding{
+                fmt::format("{} answers with HTTP status {} on {}, but with {} on {}", shown,
+                            first.http_status, name(first.node), *answer, name(node)),
+                repair};
+        ports.push_back(fmt::format("tcp/{}", port));
+    }
+    asked = ports.empty() ? "by its status only" : fmt::format("{}", fmt::join(ports, ", "));
+    return std::nullopt;
+}
+
+// ---- steps by hand
+
+Player::Found Player::by_hand(const Step& step) {
+    for (const GroupSummary& group : std::vector(status_.groups))
+        if (group.owner != step.node && !group.no_data.contains(step.node))
+            if (Found finding = move(group.name, step.node)) return finding;
+    const std::string& peer = settings_.node_name(step.node);
+    const bool is_cable = step.kind == StepKind::kCable;
+    const auto tell = [](const std::string& text) {
+        fmt::print("\n  {}\n\n", text);
+        std::fflush(stdout);
+    };
+    const std::string undo = is_cable ? fmt::format("Plug the cable of {} in again.", peer)
+                                      : fmt::format("Switch {} on again.", peer);
+    tell(is_cable ? fmt::format("Pull the cable by which clients reach {} now.", peer)
+                  : fmt::format("Cut the power of {} now. Do not shut it down.", peer));
+    restart_meters();
+    if (!watch(kForHands, [this] { return !all_findings(status_).empty(); }))
+        return Finding{fmt::format("the cluster has noticed nothing in {}", people_time(kForHands)),
+                       "if the cable was pulled, add a ping node to ha.cf. " + undo};
+    const bool has_failed_over = watch(patience_, [&] {
+        return std::ranges::all_of(status_.groups, [&](const GroupSummary& group) {
+            const Service& service = services_[group.name];
+            const bool stays = is_cable && !service.address;
+            return is_served(group) && !service.meter.is_down() &&
+                   (stays || group.owner != step.node);
+        });
+    });
+    const Problems problems = all_findings(status_);
+    tell(undo);
+    if (!has_failed_over)
+        return Finding{problems.empty() ? "there was no failover"
+                                        : "there was no failover: " + problems.front().text,
+                       problems.empty() ? "hactl why" : problems.front().remedy};
+    return settle(kForHands);
+}
+
+}  // namespace hb::rehearsal

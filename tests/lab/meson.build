@@ -53,6 +53,7 @@ lab_stories = {
   'articles': {'file': 'articles_test.cpp', 'cases': 'Each/Articles.*:ArticleLogs.*', 'timeout': 300, 'parts': 2, 'long': true},
   'cable': {'file': 'cable_test.cpp', 'cases': 'PulledCable.*'},
   'config differs': {'file': 'config_differs_test.cpp', 'cases': 'ConfigDiffers.*'},
+  'container': {'file': 'container_test.cpp', 'cases': 'Container.*'},
   'control groups': {'file': 'control_groups_test.cpp', 'cases': 'ControlGroups.*', 'timeout': 300},
   'data faults': {'file': 'data_faults_test.cpp', 'cases': 'With/DataFaults.*:CommitJudge.*', 'timeout': 3000, 'parts': 5, 'long': true},
   'database': {'file': 'database_stories_test.cpp', 'cases': 'Database.*:Of/DatabaseMidway.*:Handovers.*', 'timeout': 600, 'parts': 4, 'long': true},
@@ -84,6 +85,7 @@ lab_stories = {
   'many scripts': {'file': 'many_scripts_test.cpp', 'cases': 'ManyScripts.*'},
   'messages': {'file': 'messages_test.cpp', 'cases': 'Messages.*'},
   'nats': {'file': 'nats_test.cpp', 'cases': 'Nats.*'},
+  'node change': {'file': 'node_change_test.cpp', 'cases': 'NodeChange.*:Each/NodeChangeDeath.*', 'timeout': 900, 'parts': 4, 'long': true},
   'ocf agents': {'file': 'ocf_agents_test.cpp', 'cases': 'OcfAgents.*', 'timeout': 300, 'parts': 2, 'long': true},
   'old commands': {'file': 'old_commands_test.cpp', 'cases': 'OldCommands.*:InitScript.*'},
   'orderly stop': {'file': 'orderly_stop_test.cpp', 'cases': 'OrderlyStop.*'},
@@ -94,6 +96,7 @@ lab_stories = {
   'privileges': {'file': 'privileges_test.cpp', 'cases': 'Privileges.*'},
   'problems': {'file': 'problems_test.cpp', 'cases': 'Problems.*', 'timeout': 300, 'parts': 2},
   'recipes': {'file': 'recipes_test.cpp', 'cases': 'Recipe.*:DatabaseRecipe.*'},
+  'rehearsal': {'file': 'rehearsal_test.cpp', 'cases': 'Rehearsal.*', 'timeout': 1500, 'parts': 3, 'long': true},
   'replace keepalived': {'file': 'replace_keepalived_test.cpp', 'cases': 'ReplaceKeepalived.*'},
   'reload': {'file': 'reload_test.cpp', 'cases': 'Reload*.*', 'timeout': 300, 'parts': 2, 'long': true},
   'scripts': {'file': 'scripts_test.cpp', 'cases': 'Scripts.*', 'timeout': 300},
@@ -126,7 +129,7 @@ lab_test = executable('lab_test', 'lab_main.cpp', 'data_faults.cpp', 'database_t
   cpp_pch: '../pch/gtest.h',
   cpp_args: ['-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
              '-DLAB_BUILD_ROOT="@0@"'.format(meson.project_build_root())],
-  link_depends: [lab_init, watchdog_shim, hb_agent, hb_master, hb_comm, hb_fence, hb_health, hb_ipfail, hb_membership, hb_notify, hb_postgresql, hb_resource, hb_message, hb_role, hb_web, hb_witness, hactl, heartbeat_commands])
+  link_depends: [lab_init, watchdog_shim, hb_agent, hb_master, hb_comm, hb_fence, hb_finish, hb_health, hb_ipfail, hb_membership, hb_notify, hb_postgresql, hb_resource, hb_message, hb_role, hb_web, hb_witness, hactl, heartbeat_commands])
 stories = []
 foreach name, story : lab_stories
   stories += story['cases']

@@ -12,6 +12,7 @@ import time
 
 import cases
 import cluster as c
+import everyday
 import machine
 from cases import check
 
@@ -473,6 +474,16 @@ def two_fresh_hosts_become_a_cluster(cluster):
     check('All well' in second.run(*invitation(first)), 'the repaired host is not back')
     after = first.run('cat', '/etc/ha.d/ha.cf', '/etc/ha.d/haresources', '/etc/ha.d/authkeys')
     check(after == before, 'the files of the first host have changed')
+
+
+@case
+def the_playbook_of_the_manual_changes_nothing_the_second_time(cluster):
+    everyday.play_the_playbook(cluster)
+
+
+@case
+def nodes_come_and_go_while_the_service_runs(cluster):
+    everyday.change_the_nodes(cluster)
 
 
 @case

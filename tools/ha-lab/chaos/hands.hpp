@@ -46,6 +46,8 @@ class Hands {
 
     // Replaces a spare group in haresources by a new one.
     virtual void edit_files(unsigned node) = 0;
+    // Changes a setting of ha.cf that needs a restart.
+    virtual void edit_setting(unsigned node) = 0;
 };
 
 }  // namespace hb::chaos

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "tools/ha-lab/chaos/circumstances.hpp"
 #include "tools/ha-lab/chaos/judges.hpp"
 
 namespace hb::chaos {
@@ -51,7 +52,9 @@ Violations judge_crashes(const Record& record) {
         });
         const bool stalled =
             std::ranges::any_of(record.stalls, [&](Span stall) { return stall.meets(between); });
-        if (now.pid != before.pid && !was_killed && !stalled)
+        const bool may_restart = Circumstances(record, now.at).has(kRestartsDaemons) ||
+                                 Circumstances(record, before.at).has(kRestartsDaemons);
+        if (now.pid != before.pid && !was_killed && !stalled && !may_restart)
             found.push_back(
                 {now.at, fmt::format("{} of node{} was replaced, and nobody had killed it",
                                      now.name, now.node)});

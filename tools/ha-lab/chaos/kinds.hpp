@@ -30,8 +30,9 @@ inline constexpr Effects kBreaksService = 1U << 11;  // it ends, or fails to sta
 inline constexpr Effects kSlowsService = 1U << 12;
 inline constexpr Effects kMaintains = 1U << 13;
 inline constexpr Effects kChangesFiles = 1U << 14;
-inline constexpr Effects kIsTakenOver = 1U << 15;  // other nodes have to take the node's groups
-inline constexpr Effects kIsProblem = 1U << 16;    // every node's status has to name a problem
+inline constexpr Effects kIsTakenOver = 1U << 15;      // other nodes have to take the node's groups
+inline constexpr Effects kIsProblem = 1U << 16;        // every node's status has to name a problem
+inline constexpr Effects kRestartsDaemons = 1U << 17;  // the suite itself does, on any node
 
 // What the exit code 0 of a command says.
 enum class Claim {

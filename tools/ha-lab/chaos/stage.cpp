@@ -230,4 +230,11 @@ void Stage::edit_files(unsigned n) {
     node(n).write_file("/etc/ha.d/haresources", cluster_.config().haresources() + last_edit_);
 }
 
+void Stage::edit_setting(unsigned n) {
+    const std::string text = node(n).read_file("/etc/ha.d/ha.cf");
+    const std::string rest = text.starts_with("rtprio") ? text.substr(text.find('
+') + 1) : text; node(n).write_file("/etc/ha.d/ha.cf", fmt::format("rtprio {} {
+    } ", 2 + ++edits_ % 9, rest));
+}
+
 }  // namespace hb::chaos

@@ -56,6 +56,7 @@ class Stage final : public Hands {
     void call_service(unsigned node, const std::string& group, const std::string& verb) override;
     void set_address(unsigned node, const std::string& group, bool present) override;
     void edit_files(unsigned node) override;
+    void edit_setting(unsigned n) override;
 
   private:
     struct Host {

@@ -1,0 +1,285 @@
+// `hactl node add`, `hactl node remove`, `hactl apply --restart` and a new address: all nodes
+// change together or none does, and the service runs all the while.
+#include <fmt/format.h>
+
+#include <sstream>
+
+#include "common/config/cluster_change.hpp"
+#include "tests/lab/cluster_test.hpp"
+#include "tests/lab/witness_host.hpp"
+
+namespace hb::lab {
+namespace {
+
+constexpr const char* kChangedHaCf = "/etc/ha.d/ha.cf";
+constexpr const char* kChangeFile = "/var/lib/ha-suite/change";
+constexpr Duration kChangeEnds = 150s;
+constexpr const char* kCountedScript = R"(#!/bin/sh
+case $1 in
+  start) [ -e /run/counted ] || echo start >>/run/calls; touch /run/counted ;;
+  stop) [ ! -e /run/counted ] || echo stop >>/run/calls; rm -f /run/counted ;;
+  status) [ -e /run/counted ] && echo running || echo stopped ;;
+esac
+)";
+
+class NodeChange : public ClusterTest {
+  protected:
+    // The lab has three hosts, and the first `members` of them are the cluster.
+    void run_members(unsigned members, const std::string& media = "bcast eth1\n") {
+        ClusterConfig config{.nodes = 3};
+        config.ha_cf_text = fmt::format(
+            "node node1 node2{}\nkeepalive 200ms\ndeadtime 1s\ninitdead 2s\n"
+            "auto_failback on\n{}",
+            members == 3 ? " node3" : "", media);
+        config.haresources_text = "node1 web = 10.77.0.100/24/eth0 counted\n";
+        prepare_cluster(config);
+        cluster().write_script("/etc/ha.d/resource.d/counted", kCountedScript);
+        if (members == 2) node(3).remove_file(kChangedHaCf);
+        for (unsigned n = 1; n <= members; ++n)
+            cluster().start(n);
+        wait_well(1);
+        cluster().wait_owner(1);
+        begin();
+    }
+    void wait_well(unsigned n) {
+        const CommandResult result = node(n).run(
+            {"/media/bin/hactl", "status", "--check", "--wait", "--timeout", "140"}, kChangeEnds);
+        EXPECT_EQ(result.exit_code, 0) << "node" << n << ": " << result.out << result.err;
+    }
+    void edit(unsigned n, const std::string& path, const std::string& from, const std::string& to) {
+        std::string text = node(n).read_file(path);
+        text.replace(text.find(from), from.size(), to);
+        node(n).write_file(path, text);
+    }
+    std::string said_by(unsigned n, const std::string& path) {
+        return node(n).has_file(path) ? node(n).read_file(path) : "";
+    }
+    // The output goes to /run/asked of node1, and ends with the exit code.
+    void ask_in_background(const std::string& words) {
+        node(1).write_file("/run/asked", "");
+        node(1).spawn(
+            {"sh", "-c", "{ /media/bin/hactl " + words + "; echo exit $?; } >/run/asked 2>&1"},
+            "hactl");
+    }
+    std::string answer() {
+        cluster().wait(
+            "hactl ends", [&] { return said_by(1, "/run/asked").contains("exit "); }, kChangeEnds);
+        return said_by(1, "/run/asked");
+    }
+    Argv invite_node3() {
+        ask_in_background("node add node3");
+        cluster().wait("hactl prints its line",
+                       [&] { return said_by(1, "/run/asked").contains("hactl join "); });
+        const std::string said = said_by(1, "/run/asked");
+        Argv words(3);
+        std::istringstream(said.substr(said.find("join "))) >> words[0] >> words[1] >> words[2];
+        return words;
+    }
+    void add_node3() {
+        hactl(3, invite_node3());
+        cluster().start(3);
+        EXPECT_THAT(answer(), HasSubstr("are now: node1, node2, node3.\nexit 0"));
+    }
+    ChangePhase phase_on(unsigned n) {
+        const auto change = config::parse_cluster_change(said_by(n, kChangeFile));
+        return change ? change->phase : ChangePhase::kUnknown;
+    }
+    std::size_t nodes_known_to(unsigned n) {
+        return cluster()
+            .status(n)
+            .value_or(nlohmann::json::object())
+            .value("nodes", nlohmann::json())
+            .size();
+    }
+    void service_was_left_alone() {
+        EXPECT_EQ(said_by(1, "/run/calls"), "start\n");
+        EXPECT_EQ(said_by(2, "/run/calls") + said_by(3, "/run/calls"), "");
+    }
+};
+
+TEST_F(NodeChange, two_become_three_and_two_again) {
+    run_members(2);
+    EXPECT_THAT(hactl(1, {"node", "add", "node3", "--dry-run"}), HasSubstr("2 of the 3 nodes"));
+    EXPECT_EQ(node(2).read_file(kChangedHaCf), cluster().config().ha_cf());
+    add_node3();
+    for (const unsigned n : {1U, 2U, 3U})
+        wait_well(n);
+    EXPECT_THAT(hactl(2, {"node", "add", "node3"}), HasSubstr("Nothing has changed"));
+    EXPECT_THAT(hactl(1, {"node", "remove", "node2"}, 3), HasSubstr("split brain"));
+    EXPECT_THAT(hactl(2, {"node", "remove", "node2", "--yes"}, 3), HasSubstr("a node that stays"));
+    EXPECT_THAT(hactl(3, {"node", "remove", "node2", "--yes"}),
+                HasSubstr("are now: node1, node3."));
+    wait_well(1);
+    cluster().wait("node2 stops", [&] { return cluster().master(2).has_ended(); }, kChangeEnds);
+    EXPECT_FALSE(node(2).has_file(kChangedHaCf));
+    nothing_moved();
+    service_was_left_alone();
+    // The number of the last apply names a rank that is gone.
+    node(1).write_file(kChangedHaCf, node(1).read_file(kChangedHaCf) + "warntime 600ms\n");
+    hactl(1, {"apply"});
+    node(1).power_off();
+    cluster().wait_owner(3);
+}
+
+TEST_F(NodeChange, the_owner_is_removed_after_a_planned_move) {
+    run_members(3);
+    EXPECT_THAT(hactl(3, {"node", "remove", "node1", "--yes"}),
+                HasSubstr("web has moved to node3"));
+    wait_well(2);
+    cluster().wait_owner(3);
+    EXPECT_THAT(node(2).read_file("/etc/ha.d/haresources"), HasSubstr("node3 web"));
+    EXPECT_EQ(said_by(3, "/run/calls"), "start\n");
+}
+
+TEST_F(NodeChange, a_dead_node_is_removed_and_replaced) {
+    run_members(3, "ucast eth1 10.77.1.1\nucast eth1 10.77.1.2\nucast eth1 10.77.1.3\n");
+    node(3).power_off();
+    cluster().wait("node3 is dead", [&] { return cluster().node_status(1, 3) == "dead"; });
+    EXPECT_THAT(hactl(1, {"node", "add", "node4"}, 3), HasSubstr("node3 is not there"));
+    EXPECT_THAT(hactl(1, {"node", "remove", "node3", "--yes"}), HasSubstr("node3 is away"));
+    wait_well(2);
+    node(3).boot();
+    node(3).run({"sh", "-c", "rm -r /etc/ha.d/ha.cf /var/lib/ha-suite/*"});
+    add_node3();
+    wait_well(3);
+    nothing_moved();
+    service_was_left_alone();
+}
+
+TEST_F(NodeChange, a_pair_gives_its_witness_up_for_a_third_node) {
+    run_members(2);
+    WitnessHost witness(lab());
+    witness.add_from(hactl(1, {"witness", "add", WitnessHost::address()}));
+    hactl(1, {"apply", "--restart"});
+    wait_well(1);
+    add_node3();
+    EXPECT_THAT(said_by(1, "/run/asked"), HasSubstr("will no longer be used"));
+    wait_well(2);
+    nothing_moved();
+}
+
+TEST_F(NodeChange, a_host_that_never_starts_is_given_up) {
+    run_members(2);
+    hactl(3, invite_node3());
+    EXPECT_THAT(answer(), HasSubstr("was taken back"));
+    for (const unsigned n : {1U, 2U}) {
+        wait_well(n);
+        EXPECT_EQ(node(n).read_file(kChangedHaCf), cluster().config().ha_cf());
+    }
+    nothing_moved();
+    service_was_left_alone();
+    add_node3();
+}
+
+TEST_F(NodeChange, a_setting_that_needs_a_restart_comes_into_effect) {
+    run_members(2);
+    edit(2, kChangedHaCf, "auto_failback on\n", "auto_failback on\nrtprio 5\nudpport 695\n");
+    EXPECT_THAT(hactl(2, {"apply"}, 3), HasSubstr("hactl apply --restart"));
+    EXPECT_THAT(hactl(2, {"apply", "--restart", "--dry-run"}), HasSubstr("could run"));
+    EXPECT_THAT(hactl(2, {"apply", "--restart", "--json"}), HasSubstr(R"("changed": true)"));
+    wait_well(1);
+    EXPECT_THAT(node(1).read_file(kChangedHaCf), HasSubstr("udpport 695"));
+    EXPECT_THAT(hactl(1, {"apply", "--restart", "--json"}), HasSubstr(R"("changed": false)"));
+    nothing_moved();
+    service_was_left_alone();
+}
+
+TEST_F(NodeChange, a_port_that_a_firewall_blocks_is_taken_back) {
+    run_members(2);
+    node(2).block_heartbeats(Direction::kBoth, 695);
+    edit(1, kChangedHaCf, "auto_failback on\n", "auto_failback on\nrtprio 5\nudpport 695\n");
+    ask_in_background("apply --restart");
+    EXPECT_THAT(answer(), HasSubstr("was taken back"));
+    wait_well(2);
+    EXPECT_EQ(node(1).read_file(kChangedHaCf), cluster().config().ha_cf());
+    EXPECT_THAT(node(1).read_file("/etc/ha.d/ha.cf.not-applied"), HasSubstr("udpport 695"));
+    nothing_moved();
+    service_was_left_alone();
+}
+
+TEST_F(NodeChange, a_named_group_changes_its_mask_and_its_address) {
+    run_members(2);
+    const std::string path = "/etc/ha.d/haresources";
+    const auto addresses = [&] { return node(1).run({"ip", "-o", "address"}).out; };
+    edit(2, path, "100/24/eth0", "100/25/eth0");
+    hactl(2, {"apply"});
+    wait_well(1);
+    EXPECT_THAT(addresses(), HasSubstr("10.77.0.100/25"));
+    EXPECT_THAT(addresses(), Not(HasSubstr("10.77.0.100/24")));
+    edit(1, path, "10.77.0.100/25/eth0", "10.77.1.100/24/eth1");
+    hactl(1, {"apply"});
+    wait_well(2);
+    EXPECT_THAT(addresses(), HasSubstr("10.77.1.100/24"));
+    EXPECT_THAT(addresses(), Not(HasSubstr("10.77.0.100")));
+    service_was_left_alone();
+    hactl(1, {"move", "web", "node2"});
+    cluster().wait_owner(2, "10.77.1.100");
+}
+
+struct Casualty {
+    unsigned node;
+    ChangePhase after;
+    bool returns_late;  // when the others have given up waiting for it
+};
+
+class NodeChangeDeath : public NodeChange, public testing::WithParamInterface<Casualty> {};
+
+TEST_P(NodeChangeDeath, leaves_the_old_or_the_new_cluster) {
+    const auto [victim, after, returns_late] = GetParam();
+    run_members(2);
+    const Argv words = invite_node3();
+    node(3).spawn({"sh", "-c", "/media/bin/hactl " + join(words) + " && touch /run/joined"},
+                  "hactl");
+    bool has_started = false;
+    const auto start_joiner = [&] {
+        if (!has_started && node(3).has_file("/run/joined")) {
+            cluster().start(3);
+            has_started = true;
+        }
+    };
+    // The phases follow each other within milliseconds, so this does not sleep.
+    for (const LabTime until = LabClock::now() + kChangeEnds;
+         phase_on(victim) < after && LabClock::now() < until;)
+        start_joiner();
+    node(victim).power_off();
+    const unsigned survivor = victim == 1 ? 2 : 1;
+    const LabTime given_up = LabClock::now() + config::change_patience(1s) * 2;
+    cluster().wait(
+        "the others go on",
+        [&] {
+            if (victim != 3) start_joiner();
+            return !returns_late || LabClock::now() > given_up ||
+                   (phase_on(survivor) >= ChangePhase::kDone && !is_open(phase_on(survivor)));
+        },
+        kChangeEnds);
+    cluster().boot(victim);
+    cluster().wait(
+        "both nodes have ended the change alike",
+        [&] {
+            if (victim != 3) start_joiner();
+            return !is_open(phase_on(1)) && !is_open(phase_on(2)) && nodes_known_to(1) > 0 &&
+                   nodes_known_to(1) == nodes_known_to(2);
+        },
+        kChangeEnds);
+    wait_well(1);
+    wait_well(2);
+    EXPECT_EQ(node(1).read_file(kChangedHaCf), node(2).read_file(kChangedHaCf));
+    if (victim != 1) service_was_left_alone();
+}
+
+std::vector<Casualty> all_casualties() {
+    using enum ChangePhase;
+    if (std::getenv("HA_LAB_SAMPLE") != nullptr)
+        return {{1, kArrived, true}, {2, kSwitched, true}, {3, kSwitched, false}};
+    std::vector<Casualty> all;
+    for (const unsigned node : {1U, 2U, 3U})
+        for (const ChangePhase after : {kPrepared, kSwitched, kArrived, kFinishing})
+            for (const bool returns_late : {false, true})
+                if (node != 3 || after != kPrepared) all.push_back({node, after, returns_late});
+    return all;
+}
+
+INSTANTIATE_TEST_SUITE_P(Each, NodeChangeDeath, testing::ValuesIn(all_casualties()));
+
+}  // namespace
+}  // namespace hb::lab

@@ -1,0 +1,175 @@
+// `hactl rehearse` passes on a sound pair, finds planted faults, and leaves the cluster as it was.
+#include <fmt/format.h>
+
+#include <random>
+
+#include "tests/lab/bmc.hpp"
+#include "tests/lab/cluster_test.hpp"
+#include "tests/lab/witness_host.hpp"
+
+namespace hb::lab {
+namespace {
+
+constexpr const char* kSiteScript = R"sh(#!/bin/sh
+runs() { [ -s /run/site.pid ] && kill -0 "$(cat /run/site.pid)" 2>/dev/null; }
+case $1 in
+  start) runs || /usr/sbin/haproxy -D -f /etc/ha.d/site.cfg -p /run/site.pid ;;
+  stop) ! runs || kill "$(cat /run/site.pid)"; rm -f /run/site.pid ;;
+  status) runs && echo running || echo stopped ;;
+esac
+)sh";
+
+class Rehearsal : public ClusterTest {
+  protected:
+    void run_pair(std::vector<std::string> more = {}) {
+        prepare_cluster({.media = {"bcast eth0 eth1"},
+                         .more = std::move(more),
+                         .groups = {{1, "web = 10.77.0.100/24/eth0 site"}}});
+        cluster().write_script("/etc/ha.d/resource.d/site", kSiteScript);
+        for (const unsigned n : {1U, 2U})
+            configure_site(n, 80, 200);
+        start_cluster();
+        wait_well();
+    }
+    void wait_well() { hactl(1, {"status", "--check", "--wait", "--timeout", "25"}); }
+    void configure_site(unsigned n, unsigned port, unsigned status) {
+        node(n).write_file(
+            "/etc/ha.d/site.cfg",
+            fmt::format("global\n maxconn 50\nfrontend site\n mode http\n timeout client 5s\n"
+                        " bind :{}\n http-request return status {}\n",
+                        port, status));
+    }
+    static Argv command(const Argv& more = {}) {
+        Argv words = {"/media/bin/hactl", "rehearse", "--yes", "--libexec-dir", "/media/libexec"};
+        words.insert(words.end(), more.begin(), more.end());
+        return words;
+    }
+    std::string rehearse(unsigned n, int exit_code, const Argv& more = {}) {
+        const CommandResult result = node(n).run(command(more), 170s);
+        EXPECT_EQ(result.exit_code, exit_code) << result.out << result.err;
+        return result.out + result.err;
+    }
+    void expect_found(unsigned n, const std::string& text) {
+        EXPECT_THAT(rehearse(n, 7), HasSubstr(text));
+        cluster().wait_owner(1);
+        EXPECT_THAT(hactl(1, {"status"}), Not(HasSubstr("last rehearsal")));
+    }
+};
+
+TEST_F(Rehearsal, passes_on_a_sound_pair) {
+    run_pair();
+    EXPECT_THAT(rehearse(1, 0, {"--dry-run"}), HasSubstr("Expect 2 outages"));
+    EXPECT_THAT(hactl(1, {"rehearse"}, 3), HasSubstr("--yes"));
+    nothing_moved();
+    const std::string said = rehearse(1, 0);
+    for (const char* text :
+         {"silence the link eth1", "kill hb-resource on node1", "passed (tcp/80)", "has passed"})
+        EXPECT_THAT(said, HasSubstr(text));
+    cluster().wait("node2 knows",
+                   [&] { return hactl(2, {"status"}).contains("last rehearsal passed"); });
+    const nlohmann::json report = nlohmann::json::parse(rehearse(2, 0, {"--json"}));
+    EXPECT_EQ(report.at("passed"), true);
+    EXPECT_EQ(report.at("steps").back().at("asked"), "tcp/80");
+    cluster().wait_owner(1);
+    EXPECT_EQ(lab().addresses().events_of(kVip, addresses_).size(), 8U)
+        << "four moves, and no more";
+}
+
+TEST_F(Rehearsal, finds_a_service_that_does_not_start_on_the_standby) {
+    run_pair();
+    node(2).remove_file("/etc/ha.d/site.cfg");
+    expect_found(1, "node2 could not start web");
+}
+
+TEST_F(Rehearsal, finds_a_service_on_another_port) {
+    run_pair();
+    configure_site(2, 81, 200);
+    expect_found(2, "web answers on port 80 on node1, but not on node2");
+}
+
+TEST_F(Rehearsal, finds_a_service_that_answers_with_an_error) {
+    run_pair();
+    configure_site(2, 80, 503);
+    expect_found(1, "HTTP status 200 on node1, but with 503 on node2");
+}
+
+TEST_F(Rehearsal, does_not_begin_with_a_dead_link) {
+    run_pair();
+    node(2).pull(Cable::kHeartbeat, Carrier::kKept);
+    cluster().wait("the link is dead",
+                   [&] { return cluster().hactl(1, {"status", "--check"}).exit_code == 7; });
+    expect_found(1, "link eth1 to node2 is dead");
+    nothing_moved();
+}
+
+TEST_F(Rehearsal, finds_a_witness_that_cannot_be_reached) {
+    run_pair();
+    WitnessHost witness(lab());
+    witness.serve(cluster());
+    WitnessHost::wait_counts(cluster());
+    wait_well();
+    witness.connect(false);
+    expect_found(1, "Found: the witness");
+}
+
+TEST_F(Rehearsal, finds_a_wrong_password_of_a_fence_device) {
+    if (const std::string why = Bmc::cannot_run(); !why.empty()) GTEST_SKIP() << why;
+    run_pair({"stonith_host * fence_ipmilan nodes=node2 " + Bmc::parameters_of(2, "wrong"),
+              "fence_check off"});
+    const Bmc bmc(lab(), 2);
+    expect_found(1, "password of the device");
+    EXPECT_FALSE(bmc.was_told_off());
+}
+
+TEST_F(Rehearsal, finds_a_dead_webhook) {
+    run_pair();
+    node(1).write_file("/etc/ha.d/ha.cf",
+                       cluster().config().ha_cf() +
+                           "notify /media/libexec/hb-message webhook http://127.0.0.1:8000/\n");
+    hactl(1, {"apply"});
+    expect_found(1, "hb-message webhook");
+}
+
+TEST_F(Rehearsal, measures_the_steps_by_hand_from_the_other_node) {
+    run_pair();
+    const auto process = node(1).spawn(command({"--hands"}), "hactl");
+    const auto told = [&](const char* text) {
+        cluster().wait(text, [&] { return lab().log().count("node1", text, log_) > 0; }, 120s);
+    };
+    told("Pull the cable");
+    node(2).pull(Cable::kService, Carrier::kLost);
+    told("Plug the cable");
+    node(2).plug(Cable::kService);
+    told("Cut the power");
+    node(2).power_off();
+    told("Switch node2 on");
+    cluster().boot(2);
+    told("The rehearsal has passed");
+    cluster().wait_owner(1);
+}
+
+// Half of the instants follow the beginning of a move, which is a small part of the whole time.
+TEST_F(Rehearsal, leaves_the_cluster_as_it_was_when_it_is_killed) {
+    run_pair();
+    std::mt19937 random(std::random_device{}());
+    for (unsigned round = 0; round < or_a_sample(50, 3); ++round) {
+        const unsigned n = 1 + round / 2 % 2;
+        const std::size_t mark = lab().log().mark();
+        const auto process = node(n).spawn(command(), "hactl");
+        if (round % 2 == 0)
+            cluster().wait(
+                "a move begins", [&] { return lab().log().count("node", "Now: move", mark) > 0; },
+                120s);
+        node(n).wait_exit(*process,
+                          std::chrono::milliseconds(random() % (round % 2 == 0 ? 900 : 6000)));
+        if (!process->has_ended()) node(n).signal(*process, SIGKILL);
+        cluster().wait("hb-finish has cleaned up", [&] {
+            return process->has_ended() && !node(n).has_file("/run/ha-suite/rehearsal");
+        });
+        wait_well();
+        cluster().wait_owner(1);
+    }
+}
+
+}  // namespace
+}  // namespace hb::lab

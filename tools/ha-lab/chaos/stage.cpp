@@ -232,9 +232,8 @@ void Stage::edit_files(unsigned n) {
 
 void Stage::edit_setting(unsigned n) {
     const std::string text = node(n).read_file("/etc/ha.d/ha.cf");
-    const std::string rest = text.starts_with("rtprio") ? text.substr(text.find('
-') + 1) : text; node(n).write_file("/etc/ha.d/ha.cf", fmt::format("rtprio {} {
-    } ", 2 + ++edits_ % 9, rest));
+    const std::string rest = text.starts_with("rtprio") ? text.substr(text.find('\n') + 1) : text;
+    node(n).write_file("/etc/ha.d/ha.cf", fmt::format("rtprio {}\n{}", 2 + ++edits_ % 9, rest));
 }
 
 }  // namespace hb::chaos

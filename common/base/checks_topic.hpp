@@ -1,4 +1,4 @@
-// What the health checks and hb-master of one node say. No daemon decides anything by it.
+// The findings of the health checks and of hb-master on one node. They serve the status only.
 #pragma once
 
 #include <cstdint>

@@ -34,7 +34,7 @@ struct Errand {
 // A request that is refused or lost is made again after the next look at the status.
 void ask_suite(const Errand& errand, const ipc::AdminRequest& request) {
     if (auto client = control::Client::connect(errand.run_dir))
-        static_cast<void>(client->request(request));
+        std::ignore = client->request(request);
 }
 
 Result<void> step_of_change(const Errand& errand) {
@@ -92,8 +92,7 @@ Result<void> end_rehearsal(const Errand& errand) {
     const auto text = runtime::read_state_file(path);
     if (!text) return std::unexpected(text.error());
     const config::RehearsalNote note = config::parse_rehearsal_note(text->value_or(""));
-    if (auto client = control::Client::connect(errand.run_dir))
-        static_cast<void>(client->silence({}));
+    if (auto client = control::Client::connect(errand.run_dir)) std::ignore = client->silence({});
     const std::vector<GroupName> away = bring_home(errand, note);
     const bool has_passed = note.passed != 0 && away.empty();
     if (has_passed)

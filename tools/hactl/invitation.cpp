@@ -94,7 +94,7 @@ Result<void> Invitation::talk(control::PrivateLine& line, const FilesFor& files_
                               const Agreed& agreed) const {
     const auto by = [] { return runtime::now() + kTalk; };
     const auto refuse = [&](const Error& why) {
-        static_cast<void>(line.send(refusal_message(why.text), by()));
+        std::ignore = line.send(refusal_message(why.text), by());
         return std::unexpected(why);
     };
     const auto said = line.receive(by());

@@ -75,7 +75,7 @@ class NodeCommand {
             if (const auto begun = accepted(change.begin()); !begun)
                 return failure(begun.error().text);
             // If the joiner misses this, the nodes go back.
-            static_cast<void>(line.send(start_message(change.id()), runtime::now() + kTalk));
+            std::ignore = line.send(start_message(change.id()), runtime::now() + kTalk);
             return {};
         };
         if (!invitation.wait(files_for, begin) || !run)

@@ -209,7 +209,7 @@ Player::Found Player::silence_link(std::uint32_t link) {
             return link >= node.links.size() || !node.links[link].state.up;
         });
     });
-    static_cast<void>(silence(Duration::zero()));
+    std::ignore = silence(Duration::zero());
     if (!was_missed)
         return Finding{"the other links have lost heartbeats, so the silence was ended early",
                        "hactl net shows what each link carries"};

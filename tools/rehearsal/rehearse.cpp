@@ -60,7 +60,7 @@ class Undertaking {
     void end(bool has_passed, Duration patience) {
         if (has_passed) {
             note_.passed = static_cast<std::uint64_t>(runtime::wall_time().seconds);
-            static_cast<void>(runtime::replace_state_file(path_, to_text(note_)));
+            std::ignore = runtime::replace_state_file(path_, to_text(note_));
         }
         lock_.reset();
         const MonoTime until = runtime::now() + patience;

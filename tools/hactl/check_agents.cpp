@@ -18,12 +18,12 @@ constexpr Duration kTimeout = 20s;
 constexpr const char* kAction = "validate-all";
 constexpr const char* kScratch = "/run/resource-agents";  // agents take it for granted
 
-struct Outcome {
+struct AgentOutcome {
     runtime::ExitStatus status;
     std::string reason;  // what it said: its exit reason, else its last line
 };
 
-Result<Outcome> run(const config::FoundAgent& agent, std::vector<std::string> environment) {
+Result<AgentOutcome> run(const config::FoundAgent& agent, std::vector<std::string> environment) {
     runtime::EventLoop loop;
     std::optional<runtime::ExitStatus> status;
     std::string exit_reason, last_line;
@@ -47,10 +47,10 @@ Result<Outcome> run(const config::FoundAgent& agent, std::vector<std::string> en
     if (!child) return std::unexpected(child.error());
     while (!status)
         loop.wait();
-    return Outcome{*status, exit_reason.empty() ? last_line : exit_reason};
+    return AgentOutcome{*status, exit_reason.empty() ? last_line : exit_reason};
 }
 
-void report(const config::Resource& resource, const Outcome& outcome,
+void report(const config::Resource& resource, const AgentOutcome& outcome,
             config::Diagnostics& diagnostics) {
     const runtime::ExitStatus& end = outcome.status;
     if (end.ok() || (!end.signalled && end.code == config::kOcfNotImplemented)) return;

@@ -15,7 +15,7 @@ using control::two_nodes;
 TEST(StatusJson, HasTheReleaseOfANode) {
     ClusterStatus status = two_nodes();
     status.nodes[1].release = {.version = "0.3.0", .restart_due = false};
-    EXPECT_TRUE(status_json(status, -1).contains(R"("version":"0.3.0","restart_due":false})"));
+    EXPECT_TRUE(status_json(status, -1).contains(R"("version":"0.3.0","restart_due":false,)"));
 }
 
 TEST(StatusJson, IsAContract) {
@@ -47,7 +47,9 @@ TEST(StatusJson, IsAContract) {
       "links": [],
       "checks": [],
       "version": null,
-      "restart_due": null
+      "restart_due": null,
+      "change": null,
+      "rehearsed": null
     },
     {
       "name": "node2",
@@ -93,7 +95,9 @@ TEST(StatusJson, IsAContract) {
       ],
       "checks": [],
       "version": null,
-      "restart_due": null
+      "restart_due": null,
+      "change": null,
+      "rehearsed": null
     }
   ],
   "witness": null,

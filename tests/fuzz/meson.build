@@ -21,7 +21,7 @@ endforeach
 # it sees these branches too.
 readers = []
 foreach folder, names : {
-  'common': ['status/incident', 'runtime/interface_names'],
+  'common': ['log/format', 'status/incident', 'runtime/interface_names'],
   'daemons/hb-drbd': ['events', 'options'],
   'daemons/hb-health': ['answers', 'dns_verdict'],
   'daemons/hb-postgresql': ['config_text', 'history', 'server_files'],

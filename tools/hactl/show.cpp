@@ -63,7 +63,6 @@ std::string quorum_line(const ClusterStatus& status) {
     return count + ": no majority, nothing is started here.\n";
 }
 
-// No problem of the verdict: the cluster is as safe as before, and an upgrade wakes nobody up.
 std::string rehearsal_line(const ClusterStatus& status) {
     const auto newest = std::ranges::max_element(
         status.nodes, {}, [](const NodeSummary& node) { return node.record.rehearsed; });
@@ -75,6 +74,7 @@ std::string rehearsal_line(const ClusterStatus& status) {
                        local, newest->name);
 }
 
+// No problem of the verdict: the cluster is as safe as before, and an upgrade wakes nobody up.
 std::string restart_line(const ClusterStatus& status, const Look& look) {
     std::vector<std::string_view> due;
     for (const NodeSummary& node : status.nodes)

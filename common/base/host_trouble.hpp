@@ -25,6 +25,8 @@ struct HostTrouble {
         kRotationInterrupted,
         kDaemonSilent,
         kDaemonCrashes,
+        kChangeUnreadable,
+        kErrandFails,  // hb-finish
     };
 
     Kind kind = Kind::kUnknown;
@@ -32,6 +34,6 @@ struct HostTrouble {
     std::string detail;  // for people; may be empty
     HB_FIELDS(HostTrouble, HB_F(kind, OrUnknown{}), HB_F(about), HB_F(detail))
 };
-HB_VALUES(HostTrouble::Kind, kUnknown, kDaemonCrashes)
+HB_VALUES(HostTrouble::Kind, kUnknown, kErrandFails)
 
 }  // namespace hb

@@ -52,6 +52,15 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
         case kDaemonCrashes:
             return problem("daemon-crashes", fmt::format("{} keeps crashing on {}", about, node),
                            "journalctl -u ha-suite");
+        case kChangeUnreadable:
+            return problem(
+                "change-unreadable",
+                fmt::format("ha-suite would not start again on {}, because it cannot read {}", node,
+                            about),
+                "remove that file if 'hactl diff' shows that all nodes have the same files");
+        case kErrandFails:
+            return problem("finish-fails", fmt::format("{} cannot finish {}", node, about),
+                           "'journalctl -u ha-suite' says why; look for a full or read-only disk");
         case kUnknown:
             return problem("host-trouble",
                            fmt::format("{} reports a problem that this version does not know{}",

@@ -33,14 +33,29 @@ Errands::Errands(Suite& suite, Supervisor& supervisor, std::function<void()> pub
 }
 
 void Errands::check() noexcept {
-    if (change_) change_->check();
-    if (rehearsal_) rehearsal_->check();
+    for (const Errand* errand : {&change_, &rehearsal_})
+        if (errand->process) errand->process->check();
+}
+
+std::vector<HostTrouble> Errands::troubles() const {
+    using enum HostTrouble::Kind;
+    std::vector<HostTrouble> all;
+    if (is_unreadable_)
+        all.push_back({kChangeUnreadable, config::change_path(suite_.prepared.options.state_dir)});
+    for (const Errand* errand : {&change_, &rehearsal_})
+        if (const auto& failure = errand->failure)
+            all.push_back({kErrandFails, errand->what, *failure});
+    return all;
 }
 
 bool Errands::follow_change() {
     Result<config::ClusterChange> read =
         read_change(host_disk(), suite_.prepared.options.state_dir);
-    if (!read) return true;  // settle_change() has logged that
+    is_unreadable_ = !read;
+    if (!read) {
+        again_.arm(runtime::now() + kErrandPause);
+        return true;
+    }
     wipe(read->before);
     wipe(read->after);
     config::ClusterChange& known = suite_.prepared.change;
@@ -61,19 +76,22 @@ void Errands::look() noexcept {
     const config::ClusterChange& change = suite_.prepared.change;
     const HostRecord record{change.notice.id, change.phase, last_rehearsal(options.state_dir)};
     if (std::exchange(suite_.record, record) != record) publish_();
-    if (!change_ && is_open(change.phase)) start("--change", change_);
-    if (!rehearsal_ && ::access(config::rehearsal_path(options.run_dir).c_str(), F_OK) == 0)
-        start("--rehearsal", rehearsal_);
+    run(change_, is_open(change.phase));
+    run(rehearsal_, ::access(config::rehearsal_path(options.run_dir).c_str(), F_OK) == 0);
 }
 
-void Errands::start(const char* errand, std::unique_ptr<runtime::ChildProcess>& process) {
+void Errands::run(Errand& errand, bool is_due) {
+    if (!is_due) errand.failure.reset();
+    if (!is_due || errand.process) return;
     const Options& options = suite_.prepared.options;
-    const auto failed = [this](const std::string& why) {
+    const auto failed = [this, &errand](const std::string& why) {
+        errand.failure = "hb-finish " + why;
         suite_.log.log(Level::kError, "errand-fails", fmt::format("hb-finish {}", why));
         again_.arm(runtime::now() + kErrandPause);
     };
-    const auto ended = [this, &process, failed](const runtime::ExitStatus& status) noexcept {
-        const std::unique_ptr<runtime::ChildProcess> gone = std::move(process);
+    const auto ended = [this, &errand, failed](const runtime::ExitStatus& status) noexcept {
+        const std::unique_ptr<runtime::ChildProcess> gone = std::move(errand.process);
+        errand.failure.reset();
         status.ok() ? look() : failed(status.to_string());
     };
     const auto said = [this](std::string_view line) noexcept {
@@ -82,14 +100,14 @@ void Errands::start(const char* errand, std::unique_ptr<runtime::ChildProcess>& 
     const Duration deadtime = suite_.prepared.loaded.settings.deadtime;
     auto started = runtime::ChildProcess::start(
         suite_.loop,
-        {.argv = {program_, errand, "--state-dir", options.state_dir, "--run-dir", options.run_dir,
-                  "--node", suite_.prepared.loaded.own_node, "--deadtime-ms",
+        {.argv = {program_, errand.option, "--state-dir", options.state_dir, "--run-dir",
+                  options.run_dir, "--node", suite_.prepared.loaded.own_node, "--deadtime-ms",
                   std::to_string(deadtime / 1ms)},
          .program = program_file(program_),
          .death_signal = SIGKILL},
         {.on_line = said, .on_exit = ended});
     if (!started) return failed("cannot be started: " + started.error().text);
-    process = std::move(*started);
+    errand.process = std::move(*started);
 }
 
 }  // namespace hb::master

@@ -5,7 +5,9 @@
 
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/events.hpp"
@@ -21,18 +23,27 @@ class Errands {
     // Reads the records again.
     void look() noexcept;
     void check() noexcept;
+    [[nodiscard]] std::vector<HostTrouble> troubles() const;
 
   private:
+    struct Errand {
+        const char* option;  // of hb-finish
+        const char* what;    // for people
+        std::unique_ptr<runtime::ChildProcess> process = {};
+        std::optional<std::string> failure = {};  // of the last run
+    };
+
     // Returns false if the suite has to restart or stop for the new phase.
     [[nodiscard]] bool follow_change();
-    void start(const char* errand, std::unique_ptr<runtime::ChildProcess>& process);
+    void run(Errand& errand, bool is_due);
 
     Suite& suite_;
     Supervisor& supervisor_;
     std::function<void()> publish_;
     std::string program_;
-    std::unique_ptr<runtime::ChildProcess> change_;
-    std::unique_ptr<runtime::ChildProcess> rehearsal_;
+    Errand change_{"--change", "the change of all nodes"};
+    Errand rehearsal_{"--rehearsal", "the rehearsal"};
+    bool is_unreadable_ = false;  // the record of the change
     runtime::Timer again_;
 };
 

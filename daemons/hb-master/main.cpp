@@ -117,7 +117,7 @@ End run(const Options& options) {
     if (end.exit_code != 0 && !end.starts_again && take_change_back(options, log))
         end = {kExitFailed, true};
     // The unit reads ha.cf before it starts the next hb-master.
-    settle_change(options, log);
+    std::ignore = settle_change(options);
     return end;
 }
 

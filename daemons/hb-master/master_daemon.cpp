@@ -51,7 +51,7 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
       errands_(suite_, supervisor_, [this] { troubles_.tell(); }),
       files_(suite_, errands_),
       orders_(suite_.loop, *this, files_, supervisor_, suite_.prepared.files),
-      troubles_(suite_, orders_,
+      troubles_(suite_, orders_, errands_,
                 [this](std::size_t client, int signal) {
                     if (const auto at = clients_.find(client); at != clients_.end())
                         at->second->signal_group(signal);

@@ -267,10 +267,9 @@ static config::FileSet finish_files(const Options& options, log::Logger& log) {
     return std::move(*set);
 }
 
-config::ClusterChange settle_change(const Options& options, log::Logger& log) {
+Result<config::ClusterChange> settle_change(const Options& options) {
     Result<config::ClusterChange> change = read_change(host_disk(), options.state_dir);
-    if (!change) fail(log, "files-not-kept", change.error().text);
-    if (!change || change->phase == ChangePhase::kUnknown) return {};
+    if (!change || change->phase == ChangePhase::kUnknown) return change;
     const std::string self = config::own_node_name(options.config_dir, options.node);
     const Result<void> done =
         put_change_in_place(host_disk(), options.state_dir, options.config_dir, *change, self);
@@ -278,7 +277,7 @@ config::ClusterChange settle_change(const Options& options, log::Logger& log) {
     wipe(change->after);
     // A node that ran with the files of another phase could arrive where it is not (N3).
     if (!done) throw std::runtime_error("the files of a change: " + done.error().text);
-    return {.notice = change->notice, .phase = change->phase};
+    return config::ClusterChange{.notice = change->notice, .phase = change->phase};
 }
 
 void log_diagnostics(const std::vector<config::Diagnostic>& diagnostics, log::Logger& log) {
@@ -298,7 +297,16 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     }
     exit_code = kExitNotConfigured;
     config::FileSet files_of_all = finish_files(options, log);
-    config::ClusterChange change = settle_change(options, log);
+    Result<config::ClusterChange> change = settle_change(options);
+    // N2: the other nodes may run with other files, and this node would take their groups over.
+    if (!change) {
+        fail(log, "change-unreadable",
+             fmt::format("{}. The suite does not start, because a change of all nodes may be "
+                         "unfinished. Copy the files in {} from a node that works, and then remove "
+                         "this record",
+                         change.error().text, options.config_dir));
+        return std::nullopt;
+    }
     config::Loaded loaded = config::load_directory(options.config_dir, options.node);
     config::Diagnostics system;
     check_here(options, loaded, system);
@@ -367,7 +375,7 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
                     .lock = std::move(*lock),
                     .store = std::move(store),
                     .files = std::move(files_of_all),
-                    .change = std::move(change)};
+                    .change = std::move(*change)};
 }
 
 }  // namespace hb::master

@@ -56,7 +56,7 @@ struct Prepared {
                                               int& exit_code);
 
 // Puts the files of an open change in place, and returns its record without them.
-config::ClusterChange settle_change(const Options& options, log::Logger& log);
+Result<config::ClusterChange> settle_change(const Options& options);
 
 // What the files and this host make of a configuration, beyond what load_directory() says.
 void check_here(const Options& options, const config::Loaded& loaded, config::Diagnostics& to);

@@ -18,9 +18,11 @@ constexpr unsigned kRotationRestsAtMost = 4;
 
 }  // namespace
 
-TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, SignalClient signal_client)
+TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, const Errands& errands,
+                           SignalClient signal_client)
     : suite_(suite),
       orders_(orders),
+      errands_(errands),
       signal_client_(std::move(signal_client)),
       silence_(!suite.prepared.loaded.settings.watchdog.empty()),
       files_(suite, orders, [this] { update(); }),
@@ -120,7 +122,7 @@ std::string TroubleWatch::name_of(Watched who) const {
 std::vector<HostTrouble> TroubleWatch::troubles() const {
     using enum HostTrouble::Kind;
     const MonoTime now = runtime::now();
-    std::vector<HostTrouble> all;
+    std::vector<HostTrouble> all = errands_.troubles();
     for (const Watched who : silence_.silent())
         all.push_back({.kind = kDaemonSilent, .about = name_of(who)});
     for (const auto& [program, end] : suite_.core.crashing_daemons(now))

@@ -9,6 +9,7 @@
 #include <optional>
 #include <vector>
 
+#include "daemons/hb-master/errands.hpp"
 #include "daemons/hb-master/files_watch.hpp"
 #include "daemons/hb-master/silence_core.hpp"
 #include "daemons/hb-master/suite.hpp"
@@ -19,7 +20,8 @@ namespace hb::master {
 class TroubleWatch {
   public:
     using SignalClient = std::move_only_function<void(std::size_t client, int signal)>;
-    TroubleWatch(Suite& suite, const FileOrders& orders, SignalClient signal_client);
+    TroubleWatch(Suite& suite, const FileOrders& orders, const Errands& errands,
+                 SignalClient signal_client);
 
     void daemon_started(Program program);
     void daemon_answered(Program program);
@@ -48,6 +50,7 @@ class TroubleWatch {
 
     Suite& suite_;
     const FileOrders& orders_;
+    const Errands& errands_;
     SignalClient signal_client_;
     SilenceCore silence_;
     FilesWatch files_;

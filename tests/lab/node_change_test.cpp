@@ -216,6 +216,38 @@ TEST_F(NodeChange, a_named_group_changes_its_mask_and_its_address) {
     cluster().wait_owner(2, "10.77.1.100");
 }
 
+TEST_F(NodeChange, a_damaged_record_is_named_and_prevents_a_start) {
+    run_members(2);
+    node(2).write_file(kChangeFile, "ha-suite change 1\nswitch");
+    node(2).signal(cluster().master(2), SIGURG);
+    cluster().wait("node1 names the record",
+                   [&] { return hactl(1, {"status", "--json"}).contains("change-unreadable"); });
+    cluster().stop(2);
+    cluster().start(2);
+    says(2, "a change of all nodes may be unfinished");
+    cluster().wait("node2 gives up", [&] { return cluster().master(2).exit_code() == 6; });
+    node(2).remove_file(kChangeFile);
+    cluster().start(2);
+    wait_well(2);
+    service_was_left_alone();
+}
+
+TEST_F(NodeChange, commands_for_scripts_print_json) {
+    run_members(2);
+    const auto json_of = [&](Argv words) {
+        words.emplace_back("--json");
+        return nlohmann::json::parse(cluster().hactl(1, words).out);
+    };
+    EXPECT_EQ(json_of({"check"}).at("ok"), true);
+    EXPECT_EQ(json_of({"diff"}).at("same"), true);
+    EXPECT_EQ(json_of({"health"}).at("nodes").size(), 2U);
+    EXPECT_EQ(json_of({"move", "web", "node2"}).at("changed"), true);
+    EXPECT_EQ(json_of({"move", "web", "node2"}).at("changed"), false);
+    edit(1, kChangedHaCf, "deadtime", "deadtimer");
+    EXPECT_EQ(json_of({"check"}).at("ok"), false);
+    EXPECT_EQ(json_of({"diff"}).at("differences").at(0).at("file"), "ha.cf");
+}
+
 struct Casualty {
     unsigned node;
     ChangePhase after;

@@ -148,6 +148,16 @@ TEST_F(Rehearsal, measures_the_steps_by_hand_from_the_other_node) {
     cluster().wait_owner(1);
 }
 
+TEST_F(Rehearsal, a_clean_up_that_fails_is_a_problem) {
+    run_pair();
+    node(1).run({"mkdir", "/run/ha-suite/rehearsal"});
+    node(1).signal(cluster().master(1), SIGURG);
+    cluster().wait("node2 names it",
+                   [&] { return hactl(2, {"status", "--json"}).contains("finish-fails"); });
+    node(1).remove_file("/run/ha-suite/rehearsal");
+    wait_well();
+}
+
 // Half of the instants follow the beginning of a move, which is a small part of the whole time.
 TEST_F(Rehearsal, leaves_the_cluster_as_it_was_when_it_is_killed) {
     run_pair();

@@ -46,6 +46,19 @@ TEST_F(SetUpFiles, a_closed_file_stays_closed_on_the_host_that_joins) {
     EXPECT_EQ(modes(1, "ha.cf"), "640 haclient, ");
 }
 
+TEST_F(SetUpFiles, init_with_a_peer_only_writes_files) {
+    shell(1, "rm ha.cf haresources authkeys");
+    const Argv init = {"init", "--peer", "node2", "--address", "10.77.0.100/24"};
+    hactl(1, init);
+    EXPECT_FALSE(cluster().has_processes(1));
+    const std::string written = shell(1, "cat ha.cf haresources authkeys");
+    hactl(1, init);
+    EXPECT_EQ(shell(1, "cat ha.cf haresources authkeys"), written);
+    for (const std::string name : {"ha.cf", "haresources", "authkeys"})
+        node(2).write_file("/etc/ha.d/" + name, node(1).read_file("/etc/ha.d/" + name), 0600);
+    start_cluster();
+}
+
 TEST_F(SetUpFiles, a_join_does_not_open_the_file_that_it_replaces) {
     shell(1, "chmod 644 ha.cf");
     shell(2, "echo '# older' >>ha.cf; chgrp haclient ha.cf; chmod 640 ha.cf");

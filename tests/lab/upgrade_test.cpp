@@ -160,6 +160,18 @@ TEST_F(BesideRelease, daemons_that_tell_no_version_are_shown_as_the_first) {
     EXPECT_THAT(hactl(2, {"status"}), HasSubstr("A restart is due on node2:"));
 }
 
+TEST_F(BesideRelease, a_change_of_all_nodes_waits_for_the_upgrade) {
+    run_with_release(kFirstReleaseWithApply, {2});
+    EXPECT_THAT(hactl(1, {"node", "add", "node3"}, 3), HasSubstr("node2 runs ha-suite 0.1.0"));
+    for (const unsigned n : {1U, 2U}) {
+        in_node(n, "echo 'udpport 695' >> /etc/ha.d/ha.cf");
+        hactl(n, {"apply", "--restart"}, 3);
+        EXPECT_EQ(node(3 - n).read_file("/etc/ha.d/ha.cf"), cluster().config().ha_cf());
+        cluster().write_config(n);
+    }
+    nothing_moved();
+}
+
 TEST_F(BesideRelease, files_travel_both_ways_and_no_new_key_does) {
     run_with_release(kFirstReleaseWithApply, {2});
     const std::string old_hactl = file_of(kFirstReleaseWithApply, "/usr/bin/hactl");

@@ -39,6 +39,7 @@ void Admin::watch() {
         Command& command = commands_[one->first];
         command.exit_code = one->second->exit_code();
         if (!command.exit_code) {
+            if (command.step.kind->has(kAddsGuest)) stage_.accept_invitation();
             ++one;
             continue;
         }

@@ -43,6 +43,25 @@ bool Circumstances::has_copy_of(std::string_view group) const {
     return false;
 }
 
+bool was_rehearsing(const Record& record, unsigned node, Span span) {
+    return std::ranges::any_of(record.commands, [&](const Command& command) {
+        return command.node == node && command.step.kind->has(kKillsOwnDaemons) &&
+               command.span.meets({span.from - kDeadtime, span.until});
+    });
+}
+
+bool was_restarting(const Record& record, unsigned node, Span span) {
+    if (!Circumstances(record, span.until).has(kRestartsSuites)) return false;
+    std::uint64_t before = 0;
+    for (const Sighting& seen : record.sightings) {
+        if (seen.node != node) continue;
+        if (seen.at < span.from - kDeadtime) before = seen.generation;
+        if (seen.generation != before) return true;
+        if (seen.at > span.until + kDeadtime) break;
+    }
+    return false;
+}
+
 bool had_service(const Record& record, std::string_view group, unsigned node, Span span) {
     return std::ranges::any_of(record.runs, [&](const Run& run) {
         return !run.is_address && run.group == group && run.node == node && run.span.meets(span);

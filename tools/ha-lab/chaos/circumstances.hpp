@@ -23,6 +23,10 @@ class Circumstances {
     [[nodiscard]] bool has_for(std::string_view group, Effects any) const;
     // A step that meets the service or the address already there makes no copy.
     [[nodiscard]] bool has_copy_of(std::string_view group) const;
+    // The node is, or was in this round, no part of the cluster.
+    [[nodiscard]] bool may_be_outside(unsigned node) const {
+        return record_.profile.changes_nodes && node == kGuest;
+    }
     // By one fault, or by one on each link.
     [[nodiscard]] bool heartbeats_were_cut() const {
         return (effects_ & kCutsHeartbeats) == kCutsHeartbeats;
@@ -37,6 +41,10 @@ class Circumstances {
     Effects effects_ = 0;
     bool stalled_ = false;
 };
+
+// Whether the suite itself may have ended a daemon of that node in the span, as a command asked.
+[[nodiscard]] bool was_rehearsing(const Record& record, unsigned node, Span span);
+[[nodiscard]] bool was_restarting(const Record& record, unsigned node, Span span);
 
 // Whether the node had the service of the group at some time of the span.
 [[nodiscard]] bool had_service(const Record& record, std::string_view group, unsigned node,

@@ -89,7 +89,9 @@ std::string doubt(const Record& record, const Command& command, int exit_code) {
     if (exit_code > kHighest) return "the manual has no such exit code";
     const Circumstances so_far(record, command.span.until);
     if (exit_code == kDoesNotRun && !so_far.has_on(command.node, kEndsSuite | kEndsDaemon) &&
-        !so_far.has(kRestartsDaemons) && !so_far.machine_stalled())
+        !so_far.may_be_outside(command.node) &&
+        !was_rehearsing(record, command.node, command.span) &&
+        !was_restarting(record, command.node, command.span) && !so_far.machine_stalled())
         return "the suite was running";
     return {};
 }

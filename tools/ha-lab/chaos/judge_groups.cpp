@@ -40,8 +40,8 @@ bool never_is_promised(const Record& record, const Run& first, const Run& second
     if (is_abandoned) return false;
     if (so_far.has(kMaintains) && so_far.has(kLosesMemory)) return false;
     if (!is_cut) return true;
-    const bool has_majority_rule =
-        record.profile.nodes > 2 || (so_far.round().witness_counts && !so_far.has(kLosesWitness));
+    const bool has_majority_rule = (record.profile.nodes > 2 && !so_far.may_be_outside(kGuest)) ||
+                                   (so_far.round().witness_counts && !so_far.has(kLosesWitness));
     return has_majority_rule && !stopped_too_slowly(record, first, second.span.from);
 }
 

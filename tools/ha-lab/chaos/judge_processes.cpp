@@ -52,8 +52,9 @@ Violations judge_crashes(const Record& record) {
         });
         const bool stalled =
             std::ranges::any_of(record.stalls, [&](Span stall) { return stall.meets(between); });
-        const bool may_restart = Circumstances(record, now.at).has(kRestartsDaemons) ||
-                                 Circumstances(record, before.at).has(kRestartsDaemons);
+        const bool may_restart = was_rehearsing(record, now.node, {before.at, now.at}) ||
+                                 (now.generation != before.generation &&
+                                  Circumstances(record, now.at).has(kRestartsSuites));
         if (now.pid != before.pid && !was_killed && !stalled && !may_restart)
             found.push_back(
                 {now.at, fmt::format("{} of node{} was replaced, and nobody had killed it",

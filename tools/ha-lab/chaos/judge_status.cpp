@@ -35,8 +35,12 @@ std::set<std::string> untruths(const Record& record, const Look& look) {
             found.insert(fmt::format("that {} runs on node{}", group.name, said->second));
     }
     if (!std::ranges::all_of(look.problems, is_advice)) return found;
+    const auto hits_cluster = [&](const Step& step) {
+        return !so_far.may_be_outside(step.node) || look.configured == kGuest;
+    };
     for (const Act* act : so_far.acts())
-        if (act->step.kind->has(kIsProblem) && act->span.until > look.span.until)
+        if (act->step.kind->has(kIsProblem) && hits_cluster(act->step) &&
+            act->span.until > look.span.until)
             found.insert("that all is well, although " + act->step.beginning());
     return found;
 }

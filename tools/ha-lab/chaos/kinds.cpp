@@ -17,6 +17,10 @@ bool has_third_node(const Profile& profile) {
     return profile.nodes > 2;
 }
 
+bool changes_nodes(const Profile& profile) {
+    return profile.changes_nodes;
+}
+
 // The condition has the name of the kind.
 void begin_condition(Hands& h, const Step& s) {
     h.set_condition(s.node, std::string(s.kind->name), s.choice.empty() ? "yes" : s.choice);
@@ -285,15 +289,24 @@ const std::vector<Kind> kKinds = {
      .command = "apply",
      .interrupts = true,
      .must_be_finished = true},
-    // `hactl node` changes all nodes in the same way.
+    {.name = "node-remove",
+     .fits = changes_nodes,
+     .effects = kMovesAny | kChangesFiles | kMaintains | kRestartsSuites | kRemovesGuest,
+     .command = "node remove node3 --yes",
+     .must_be_finished = true},
+    {.name = "node-add",
+     .fits = changes_nodes,
+     .effects = kChangesFiles | kMaintains | kRestartsSuites | kAddsGuest,
+     .command = "node add node3 --yes",
+     .must_be_finished = true},
     {.name = "apply-restart",
-     .effects = kChangesFiles | kMaintains | kRestartsDaemons,
+     .effects = kChangesFiles | kMaintains | kRestartsSuites,
      .told = "ha.cf of {node} gets another rtprio",
      .begin = [](Hands& h, const Step& s) { h.edit_setting(s.node); },
      .command = "apply ha.cf --restart",
      .must_be_finished = true},
     {.name = "rehearse-interrupted",
-     .effects = kMovesAny | kRestartsDaemons,
+     .effects = kMovesAny | kKillsOwnDaemons,
      .length = Length::kAny,
      .command = "rehearse --yes --timeout 15",
      .interrupts = true},

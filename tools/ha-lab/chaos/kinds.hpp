@@ -32,7 +32,11 @@ inline constexpr Effects kMaintains = 1U << 13;
 inline constexpr Effects kChangesFiles = 1U << 14;
 inline constexpr Effects kIsTakenOver = 1U << 15;      // other nodes have to take the node's groups
 inline constexpr Effects kIsProblem = 1U << 16;        // every node's status has to name a problem
-inline constexpr Effects kRestartsDaemons = 1U << 17;  // the suite itself does, on any node
+inline constexpr Effects kRestartsSuites = 1U << 17;   // on all nodes, with a new generation
+inline constexpr Effects kKillsOwnDaemons = 1U << 18;  // the command does, on the step's node
+inline constexpr Effects kRemovesGuest = 1U << 19;
+inline constexpr Effects kAddsGuest = 1U << 20;
+inline constexpr Effects kChangesNodes = kRemovesGuest | kAddsGuest;
 
 // What the exit code 0 of a command says.
 enum class Claim {

@@ -6,6 +6,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "daemons/hb-master/generation_store.hpp"
 #include "tools/ha-lab/chaos/service.hpp"
 
 namespace hb::chaos {
@@ -14,6 +15,7 @@ namespace {
 void read_status(const nlohmann::json& status, Look& look) {
     if (const nlohmann::json& view = status.at("view"); view.is_object())
         look.members = static_cast<unsigned>(view.at("members").size());
+    look.configured = static_cast<unsigned>(status.at("nodes").size());
     const nlohmann::json& witness = status.at("witness");
     look.witness_counts = witness.is_object() && witness.at("counts").get<bool>();
     for (const nlohmann::json& group : status.at("groups")) {
@@ -40,6 +42,12 @@ void measure(const std::string& directory, Sighting& seen) {
         if (word == "RssAnon:") status >> seen.kilobytes;
 }
 
+std::uint64_t generation_of(const lab::Node& node) {
+    const std::string path = "/var/lib/ha-suite/generations";
+    const auto stored = master::parse_generations(node.has_file(path) ? node.read_file(path) : "");
+    return stored ? stored->own : 0;
+}
+
 // Comments and the order of lines do not matter to the suite.
 std::set<std::string> lines_with_meaning(const std::string& text) {
     std::set<std::string> found;
@@ -64,15 +72,18 @@ Look Observer::look(unsigned node) {
 std::vector<Sighting> Observer::processes(unsigned node) {
     const std::optional<int> master = stage_.master(node);
     if (!master) return {};
+    const std::uint64_t generation = generation_of(stage_.node(node));
     // hb-master may run a second process of a daemon's name for a moment, to try new files.
     std::map<std::string, int> oldest = {{"hb-master", *master}};
     for (const lab::RunningProcess& p : stage_.node(node).processes())
         if (p.parent == *master && p.state != 'Z' &&
             (p.name == "hb-comm" || p.name == "hb-membership" || p.name == "hb-resource"))
             oldest.try_emplace(p.name, p.pid);
+    if (generation != generation_of(stage_.node(node))) return {};
     std::vector<Sighting> all;
     for (const auto& [name, pid] : oldest) {
         all.push_back({clock_.now(), node, stage_.starts(node), name, pid});
+        all.back().generation = generation;
         measure(fmt::format("/proc/{}/root/proc/{}", stage_.node(node).init_pid(), pid),
                 all.back());
     }
@@ -101,14 +112,14 @@ bool Observer::keys_agree() {
     const auto keys_of = [&](unsigned node) {
         return lines_with_meaning(stage_.node(node).read_file("/etc/ha.d/authkeys"));
     };
-    for (unsigned node = 2; node <= stage_.lab().size(); ++node)
+    for (unsigned node = 2; node <= stage_.members(); ++node)
         if (keys_of(node) != keys_of(1)) return false;
     return true;
 }
 
 Scene Observer::scene() {
     Scene scene;
-    for (unsigned node = 1; node <= stage_.lab().size(); ++node) {
+    for (unsigned node = 1; node <= stage_.members(); ++node) {
         scene.looks.push_back(look(node));
         if (!stage_.node(node).read_file("/etc/ha.d/haresources").contains(stage_.last_edit()))
             scene.without_last_edit.insert(node);

@@ -21,6 +21,19 @@ class RoundPlanner {
         style_ = lot < 8 ? Style::kSingle : lot < 25 ? Style::kGentle : Style::kMixed;
         focus_ = any_node();
         desk_ = any_node();
+        if (profile.changes_nodes && desk_ == kGuest) desk_ = 1;
+    }
+
+    // The command is refused if a node is away, so it comes first, and the faults fall into it.
+    std::vector<Step> plan_with(Effects change) {
+        const auto kind =
+            std::ranges::find_if(kinds(), [=](const Kind& k) { return k.has(change); });
+        std::vector<Step> steps = plan();
+        const Time lead = between(1ms, kDeadtime);
+        for (Step& step : steps)
+            step.at += lead;
+        steps.insert(steps.begin(), make_step(*kind, 0s));
+        return steps;
     }
 
     std::vector<Step> plan() {
@@ -47,6 +60,7 @@ class RoundPlanner {
     unsigned any_node() { return 1 + static_cast<unsigned>(prng_.below(profile_.nodes)); }
 
     [[nodiscard]] bool allows(const Kind& kind) const {
+        if (kind.has(kChangesNodes)) return false;
         if (kind.fits != nullptr && !kind.fits(profile_)) return false;
         return style_ != Style::kGentle ||
                (!kind.has(kMovesAny | kMovesGroup) && kind.brings.empty());
@@ -157,8 +171,11 @@ class RoundPlanner {
 Plan make_plan(const Profile& profile, std::uint64_t seed, unsigned rounds) {
     sim::Prng prng(seed * 64 + std::uint64_t{profile.nodes} * 2 + (profile.witness ? 1 : 0));
     Plan plan{.profile = profile, .seed = seed, .auto_failback = prng.chance(600)};
-    for (unsigned n = 0; n < rounds; ++n)
-        plan.rounds.push_back(RoundPlanner(profile, prng.next()).plan());
+    for (unsigned n = 0; n < rounds; ++n) {
+        RoundPlanner round(profile, prng.next());
+        const Effects change = n % 2 == 0 ? kRemovesGuest : kAddsGuest;
+        plan.rounds.push_back(profile.changes_nodes ? round.plan_with(change) : round.plan());
+    }
     return plan;
 }
 

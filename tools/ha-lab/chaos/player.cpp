@@ -111,6 +111,12 @@ class Player {
         }
     }
 
+    // The suite of a removed host looks after nothing that other programs have started there.
+    void dismiss_outsider(const Scene& scene) {
+        if (scene.looks.size() < plan_.profile.nodes && scene.unfinished.empty())
+            stage_.dismiss_guest();
+    }
+
     void wait_until(Time then, bool looks) {
         for (;;) {
             admin_.watch();
@@ -139,6 +145,8 @@ class Player {
     // Waits until the cluster has been at rest for some scenes, or has had its time.
     void wait_for_rest(Round& round) {
         const Time repaired = clock_.now();
+        // A change that is taken back has several phases to wait out, and is then made again.
+        const Time limit = kRecoveryLimit * (plan_.profile.changes_nodes ? 2 : 1);
         for (unsigned calm = 0;;) {
             wait_until(clock_.now() + kBetweenLooks, false);
             Scene& scene = round.last = observer_.scene();
@@ -156,14 +164,16 @@ class Player {
             if (calm >= kScenesOfRest && !awaits_witness) return;
             if (calm > 0) continue;
             round.at_rest.clear();
-            if (waited > kRecoveryLimit || !record_.deaths.empty()) return;
+            if (waited > limit || !record_.deaths.empty()) return;
             admin_.tidy_up(scene);
+            if (waited > kWaitForCopies) dismiss_outsider(scene);
             if (waited > kWaitForCopies) take_back_copy(scene);
         }
     }
 
     void finish_round() {
         wait_for_rest(record_.rounds.back());
+        dismiss_outsider(record_.rounds.back().last);
         record_.rounds.back().span.until = clock_.now();
         record_.runs = observer_.runs();
         record_.commands = admin_.commands();

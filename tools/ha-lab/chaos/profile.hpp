@@ -17,10 +17,13 @@ struct Profile {
     std::string_view name;
     unsigned nodes = 2;
     bool witness = false;
+    bool changes_nodes = false;  // the guest is removed in one round, and added in the next
 };
 
-inline constexpr std::array kProfiles = {Profile{"pair", 2, false}, Profile{"witness", 2, true},
-                                         Profile{"three", 3, false}};
+inline constexpr std::array kProfiles = {
+    Profile{"pair", 2, false}, Profile{"witness", 2, true}, Profile{"three", 3, false},
+    Profile{.name = "nodes", .nodes = 3, .changes_nodes = true}};
+inline constexpr unsigned kGuest = 3;
 
 // Each group has a service. The manual promises less for a group that has no address.
 struct Group {

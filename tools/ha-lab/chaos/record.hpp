@@ -60,11 +60,12 @@ struct Look {
     std::map<std::string, unsigned> running;  // groups that are said to run, and where
     std::set<std::string> maintained;
     std::set<std::string> problems;
+    unsigned configured = 0;  // nodes
 };
 
 // The whole cluster at one time.
 struct Scene {
-    std::vector<Look> looks;                              // one for each node
+    std::vector<Look> looks;                              // one for each node of the cluster
     std::map<std::string, std::set<unsigned>> services;   // by group: the nodes that have it
     std::map<std::string, std::set<unsigned>> addresses;  // the same
     bool keys_agree = true;
@@ -82,6 +83,7 @@ struct Sighting {
     int pid = 0;
     std::int64_t descriptors = 0;
     std::int64_t kilobytes = 0;
+    std::uint64_t generation = 0;  // on its node's disk; it rises when the suite restarts itself
 };
 
 // A program that the lab had started has ended, and not in the way that the lab had asked for.

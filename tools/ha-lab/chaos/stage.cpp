@@ -10,6 +10,7 @@ namespace hb::chaos {
 namespace {
 
 constexpr const char* kScriptPath = "/etc/ha.d/resource.d/service";
+constexpr const char* kHaCfPath = "/etc/ha.d/ha.cf";
 constexpr int kKilled = 128 + SIGKILL;
 
 lab::Cable cable_of(Hands::Wire wire) {
@@ -99,7 +100,8 @@ void Stage::supervise(unsigned n, std::vector<Death>& deaths) {
         host.is_started = false;
         // A signal may reach hb-master before it has begun to handle signals.
         const bool was_asked = (host.is_stopping && (*code == 0 || *code == 128 + SIGTERM)) ||
-                               (host.needs_cleaning && *code == kKilled);
+                               (host.needs_cleaning && *code == kKilled) ||
+                               (n == kGuest && *code < 128 && !is_configured(n));
         if (!was_asked)
             deaths.push_back({clock_.now(), fmt::format("hb-master of node{}", n), *code});
     }
@@ -111,12 +113,45 @@ void Stage::supervise(unsigned n, std::vector<Death>& deaths) {
         if (*code != 0 && *code != kKilled)
             deaths.push_back({clock_.now(), fmt::format("the clean-up of node{}", n), *code});
     }
-    if (!host.is_wanted) return;
+    if (!host.is_wanted || !is_configured(n)) return;
     if (!host.needs_cleaning) return start(n);
     host.cleaning =
         node(n).spawn({"flock", "--close", "/run/ha-suite/suite.lock", "/media/libexec/hb-resource",
                        "--release-all", "--log", "stderr"},
                       "clean-up");
+}
+
+// --- the guest -----------------------------------------------------------------------------------
+
+bool Stage::is_configured(unsigned n) {
+    const std::shared_ptr<lab::Process>& joining = hosts_.at(n).joining;
+    return node(n).has_file(kHaCfPath) && (!joining || joining->has_ended());
+}
+
+unsigned Stage::members() {
+    const bool has_guest =
+        lab_.size() >= kGuest && node(1).read_file(kHaCfPath).contains(node(kGuest).name());
+    return has_guest ? lab_.size() : kGuest - 1;
+}
+
+void Stage::accept_invitation() {
+    for (const lab::LogLine& line : lab_.log().lines(log_read_)) {
+        ++log_read_;
+        if (line.text.starts_with("  hactl join ")) invitation_ = line.text.substr(2);
+    }
+    Host& host = hosts_.at(kGuest);
+    if (invitation_.empty() || !node(kGuest).is_on() || master(kGuest) ||
+        (host.joining && !host.joining->has_ended()) || clock_.now() < next_join_)
+        return;
+    next_join_ = clock_.now() + kDeadtime;
+    host.joining = node(kGuest).spawn({"sh", "-c", "/media/bin/" + invitation_}, "hactl");
+}
+
+void Stage::dismiss_guest() {
+    power_off(kGuest);
+    boot(kGuest);
+    node(kGuest).run({"rm", "-rf", kHaCfPath, "/var/lib/ha-suite"}, kPatience);
+    invitation_.clear();
 }
 
 // --- the network ---------------------------------------------------------------------------------

@@ -36,6 +36,13 @@ class Stage final : public Hands {
     // The number of its hb-master; none while that does not run.
     [[nodiscard]] std::optional<int> master(unsigned node) const;
     [[nodiscard]] unsigned starts(unsigned node) const { return hosts_.at(node).starts; }
+    // The nodes from node1 to this one are the cluster, by the ha.cf of node1.
+    [[nodiscard]] unsigned members();
+    // Runs the newest line of `hactl node add` on the guest, unless its suite or a join runs.
+    void accept_invitation();
+    // Does what the manual asks for a removed host: its suite ends, and never starts with its
+    // files.
+    void dismiss_guest();
     // The line that was written into haresources last.
     [[nodiscard]] const std::string& last_edit() const { return last_edit_; }
 
@@ -67,17 +74,22 @@ class Stage final : public Hands {
         bool is_stopping = false;  // in order
         bool needs_cleaning = false;
         std::shared_ptr<lab::Process> cleaning;
+        std::shared_ptr<lab::Process> joining;
         unsigned starts = 0;
     };
 
     void supervise(unsigned node, std::vector<Death>& deaths);
     void start(unsigned node);
+    [[nodiscard]] bool is_configured(unsigned node);
 
     const Clock& clock_;
     lab::Lab lab_;
     lab::Cluster cluster_;
     std::optional<lab::WitnessHost> witness_;
     std::map<unsigned, Host> hosts_;
+    std::size_t log_read_ = 0;
+    std::string invitation_;
+    Time next_join_{};
     unsigned edits_ = 0;
     std::string last_edit_;
 };

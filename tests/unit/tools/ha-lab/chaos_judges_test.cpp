@@ -267,6 +267,18 @@ TEST(ChaosJudges, a_daemon_is_replaced_only_after_it_was_killed) {
     EXPECT_EQ(c.verdict(), "crash");
 }
 
+TEST(ChaosJudges, a_command_excuses_only_the_restarts_that_it_causes) {
+    Case c(kPair);
+    c.record.sightings = {{30s, 1, 1, "hb-comm", 5}, {31s, 1, 1, "hb-comm", 9}};
+    EXPECT_EQ(Case(c).asked("rehearse-interrupted", {25s, 32s}, 0).verdict(), "");
+    EXPECT_EQ(Case(c).asked("rehearse-interrupted", {12s, 20s}, 0).verdict(), "crash");
+    c.asked("apply-restart", {29s, 32s}, 0);
+    EXPECT_EQ(c.verdict(), "crash");
+    c.record.sightings[1].generation = 1;
+    EXPECT_EQ(Case(c).asked("reload", {30s, 31s}, 1).verdict(), "");
+    EXPECT_EQ(Case(c).asked("reload", {40s, 41s}, 1).verdict(), "exit code");
+}
+
 TEST(ChaosJudges, a_leak_rises_round_after_round) {
     const auto grows = [](std::int64_t Sighting::* figure,
                           const std::vector<std::int64_t>& values) {

@@ -79,10 +79,10 @@ class Story {
             summary.by_node[word.node->node] = word.report->state;
             if (!word.report->ill.empty()) summary.ill[word.node->node] = word.report->ill;
             if (word.report->no_carrier)
-                summary.cut_off[word.node->node] = "its network has no carrier there";
+                summary.cut_off[word.node->node] = "the node has no carrier on the group's network";
             if (word.report->start_failed)
                 summary.cannot_run[word.node->node] =
-                    word.report->reason.empty() ? "its start failed" : word.report->reason;
+                    word.report->reason.empty() ? "the group failed to start" : word.report->reason;
             if (!word.report->last_failure.empty())
                 summary.failed_before[word.node->node] = word.report->last_failure;
             if (!word.report->no_data.empty())
@@ -170,7 +170,7 @@ class Story {
     }
 
     [[nodiscard]] std::string table_says() const {
-        return fmt::format("table of {}: {}", author_->name,
+        return fmt::format("{1} (decided by {0})", author_->name,
                            row_->reason.empty() ? "no reason given" : row_->reason);
     }
 
@@ -182,34 +182,42 @@ class Story {
         const bool by_table = row_ != nullptr && row_->owner == holder.node->node;
         if (r.state == GroupState::kFailed) {
             say(summary, CauseKind::kStopFailed,
-                fmt::format("{}; no node starts it before 'hactl cleanup {}'",
-                            r.reason.empty() ? "its stop failed" : r.reason, group_.shown()));
+                fmt::format("{}; no node starts the group until you run 'hactl cleanup {}'",
+                            r.reason.empty() ? "the group failed to stop" : r.reason,
+                            group_.shown()));
         } else if (row_ != nullptr && !by_table && !view_.accepted->contains(holder.node->node)) {
             say(summary, CauseKind::kOutsideView,
-                fmt::format("{} is heard, but is not in the view of {}; {}", holder.node->name,
-                            author_->name, owner_says()));
+                fmt::format("{} is reachable, but {} does not count it as a cluster member; {}",
+                            holder.node->name, author_->name, owner_says()));
         } else if (row_ != nullptr && !by_table) {
             summary.cause = cause_of_row();
-            summary.reason = fmt::format("{} lets go for {}: {}", holder.node->name,
+            summary.reason = fmt::format("{} is releasing the group to {}: {}", holder.node->name,
                                          name(row_->owner), table_says());
         } else if (r.state == GroupState::kStopping) {
-            say(summary, CauseKind::kStopping, r.reason.empty() ? "it is being stopped" : r.reason);
+            say(summary, CauseKind::kStopping,
+                r.reason.empty() ? "the group is being stopped" : r.reason);
         } else if (by_table) {
             summary.cause = cause_of_row();
             summary.decided_by = author_->node;
             summary.reason = table_says();
         } else {
             say(summary, CauseKind::kUndecided,
-                fmt::format("{}; no table for the present view yet",
-                            r.reason.empty() ? "it runs there" : r.reason));
+                fmt::format(
+                    "{}; the coordinator has not assigned the groups since the membership changed",
+                    r.reason.empty() ? "the group already runs there" : r.reason));
         }
         if (!r.trouble.empty()) remark(summary, r.trouble);
-        if (!r.last_failure.empty()) remark(summary, "at its last try there, " + r.last_failure);
+        if (!r.last_failure.empty())
+            remark(summary, "at the last attempt on that node, " + r.last_failure);
         if (r.no_carrier)
-            remark(summary, "the cable of its network is out there: no client reaches it");
-        if (!r.ill.empty()) remark(summary, "its health check fails there: " + r.ill);
+            remark(summary,
+                   "the owner has no carrier on the group's network, so clients cannot reach the "
+                   "group");
+        if (!r.ill.empty()) remark(summary, "the health check fails on the owner: " + r.ill);
         if (r.weak_evidence)
-            remark(summary, "started on weak evidence: its network was silent altogether");
+            remark(summary,
+                   "the address could not be verified as free at the start, because the network "
+                   "was completely silent");
         for (const Word& other : heard_)
             if (other.node != holder.node && holds(other.report->state))
                 remark(summary, fmt::format("also {} on {}", to_string(other.report->state),
@@ -221,15 +229,18 @@ class Story {
         for (const Word& word : heard_) {
             const GroupReport& r = *word.report;
             if (r.port_silent && !r.no_carrier && r.state == GroupState::kStopped)
-                remark(summary,
-                       fmt::format("it goes back to {} when the switch passes packets to that node",
-                                   word.node->name));
+                remark(
+                    summary,
+                    fmt::format(
+                        "the group moves back to {} when the switch forwards packets to that node",
+                        word.node->name));
             if (r.state == GroupState::kStopped && !r.trouble.empty())
                 remark(summary, fmt::format("on {}, {}", word.node->name, r.trouble));
             const bool is_said =
                 word.node->node == summary.owner || summary.cause.kind == CauseKind::kStartFailed;
             if (r.start_failed && !r.reason.empty() && !is_said)
-                remark(summary, fmt::format("{} cannot have it: {}", word.node->name, r.reason));
+                remark(summary,
+                       fmt::format("{} cannot run the group: {}", word.node->name, r.reason));
         }
     }
 
@@ -250,8 +261,9 @@ class Story {
         for (const auto& [id, keeper] : keepers) {
             const NodeView* n = node(id);
             if (n == nullptr || keeper.released || is_heard(*n)) continue;
-            kept += fmt::format("{}{} kept it in maintenance and has not come back",
-                                kept.empty() ? "" : "; ", n->name);
+            kept += fmt::format(
+                "{}{} left while running the group in maintenance and has not come back",
+                kept.empty() ? "" : "; ", n->name);
         }
         if (!kept.empty() && find_holder() == nullptr) {
             summary.state = GroupState::kUnknown;
@@ -267,7 +279,7 @@ class Story {
         summary.state = GroupState::kUnknown;
         if (row_ != nullptr && row_->owner == asking.node->node) summary.owner = asking.node->node;
         say(summary, CauseKind::kAsking,
-            fmt::format("{} is asking what runs there", asking.node->name));
+            fmt::format("{} is checking which of its resources are running", asking.node->name));
     }
 
     // Nobody that is heard has it, the table names somebody.
@@ -277,8 +289,9 @@ class Story {
         if (node_of_owner == nullptr || !is_heard(*node_of_owner)) {
             summary.state = GroupState::kUnknown;
             say(summary, CauseKind::kOwnerSilent,
-                silent_holders_.empty() ? fmt::format("{} was to start it and is silent", owner)
-                                        : silent_says());
+                silent_holders_.empty()
+                    ? fmt::format("{} should start the group but is unreachable", owner)
+                    : silent_says());
             return;
         }
         summary.owner = row_->owner;
@@ -297,12 +310,14 @@ class Story {
     [[nodiscard]] std::string owner_says() const {
         const std::string owner = name(row_->owner);
         const Word* word = word_of(row_->owner);
-        if (word == nullptr) return fmt::format("hb-resource of {} has not reported it", owner);
+        if (word == nullptr)
+            return fmt::format("hb-resource on {} has not reported the group's state", owner);
         const GroupReport& r = *word->report;
         if (!r.gate_reason.empty())
-            return fmt::format("{} may not start it: {}", owner, r.gate_reason);
-        if (r.reason.empty()) return fmt::format("{} is to start it: {}", owner, table_says());
-        return fmt::format("{} has not started it: {}; {}", owner, r.reason, table_says());
+            return fmt::format("{} may not start the group: {}", owner, r.gate_reason);
+        if (r.reason.empty())
+            return fmt::format("{} will start the group: {}", owner, table_says());
+        return fmt::format("{} has not started the group: {}; {}", owner, r.reason, table_says());
     }
 
     // It failed wherever it was tried.
@@ -322,12 +337,13 @@ class Story {
         if (!given_up) return;
         summary.state = GroupState::kFailed;
         summary.reason += fmt::format(
-            "; tried again every few minutes, at once after 'hactl cleanup {}'", group_.shown());
+            "; the start is retried every few minutes, or at once after 'hactl cleanup {}'",
+            group_.shown());
     }
 
     void name_unfit_nodes(GroupSummary& summary) const {
         for (const auto& [id, why] : summary.no_data)
-            remark(summary, fmt::format("{} cannot have it: {}", name(id), why));
+            remark(summary, fmt::format("{} cannot run the group: {}", name(id), why));
     }
 
     // Nobody that is heard has it, and no table names anybody.
@@ -339,23 +355,26 @@ class Story {
             say(summary, CauseKind::kOwnerSilent, silent_says());
             name_unfit_nodes(summary);
         } else if (!view_.accepted) {
-            summary.reason = "no view yet" + waiting_for_nodes();
+            summary.reason = "the cluster has not formed yet" + waiting_for_nodes();
         } else if (heard_.empty()) {
-            summary.reason = "no hb-resource has reported it yet";
+            summary.reason = "no node has reported the group's state yet";
         } else if (!view_.installed) {
-            summary.reason = "not all members have accepted the new view yet";
+            summary.reason = "not all nodes have accepted the new membership yet";
         } else if (has_table_) {
-            summary.reason = fmt::format("the table of {} has no row for it", author_->name);
+            summary.reason = fmt::format("the coordinator {} has not assigned the group to a node",
+                                         author_->name);
             name_unfit_nodes(summary);
         } else {
-            summary.reason = "no table for the present view yet" + waiting_for_reports();
+            summary.reason =
+                "the coordinator has not assigned the groups since the membership changed" +
+                waiting_for_reports();
         }
     }
 
     [[nodiscard]] std::string silent_says() const {
         std::string text;
         for (const Word& word : silent_holders_)
-            text += fmt::format("{}{} is silent; it was {} there when last heard",
+            text += fmt::format("{}{} is unreachable; its last report said that the group was {}",
                                 text.empty() ? "" : "; ", word.node->name,
                                 to_string(word.report->state));
         return text;
@@ -374,7 +393,7 @@ class Story {
             if (n != nullptr && (!n->report || n->report->view != view_.accepted->id))
                 names.push_back(n->name);
         }
-        return names.empty() ? "" : ": waiting for the report of " + join(names);
+        return names.empty() ? "" : ": waiting for a report from " + join(names);
     }
 
     const StatusView& view_;
@@ -499,20 +518,20 @@ bool is_served(const GroupSummary& group) {
 std::string_view fault(const ClusterStatus& status) {
     const std::size_t known = status.nodes.size();
     const auto is_stranger = [&](NodeId node) { return rank(node) >= known; };
-    if (is_stranger(status.self)) return "self: not among the nodes";
+    if (is_stranger(status.self)) return "self: names an unknown node";
     for (const GroupSummary& g : status.groups)
         if (std::ranges::any_of(nodes_named_by(g), is_stranger))
-            return "group: of a node that is not among the nodes";
+            return "group: names an unknown node";
     for (const DataSummary& data : status.data)
         if (std::ranges::any_of(data.record.set, is_stranger, &DataMember::node) ||
             std::ranges::any_of(data.copies, is_stranger, &CopySummary::node))
-            return "data: of a node that is not among the nodes";
+            return "data: names an unknown node";
     if (status.view && is_stranger(status.view->coordinator))
-        return "coordinator: not among the nodes";
+        return "coordinator: names an unknown node";
     if (status.quorum && (status.quorum->present > known || status.quorum->needed > known))
-        return "quorum: of more nodes than there are";
+        return "quorum: counts more nodes than the cluster has";
     if (status.witness && status.witness->vote && is_stranger(*status.witness->vote))
-        return "witness: its vote has no node";
+        return "witness: votes for an unknown node";
     return "";
 }
 

@@ -19,7 +19,7 @@ const DataMember* DataRecord::beside(NodeId node) const {
 std::string_view fault(const DataRecord& record) {
     if (record.exists() == record.set.empty()) return "set: does not fit the record's number";
     if (record.set.size() == 2 && record.set.front().node >= record.set.back().node)
-        return "set: not in order, or double";
+        return "set: is not sorted, or has duplicates";
     for (const NodeId node : record.yielded)
         if (!record.names(node)) return "yielded: a node outside the set";
     return !record.exists() || is_data_word(record.lineage) ? "" : "lineage: not one word";
@@ -94,7 +94,7 @@ const char* describe(CopyState state) {
                            {kGood, "is good"},
                            {kMissing, "is missing"},
                            {kBroken, "is incomplete"},
-                           {kForeign, "is another database"},
+                           {kForeign, "is a different database"},
                            {kDiverged, "cannot follow the primary"},
                            {kAhead, "has writes that the primary has lost"},
                            {kRebuilding, "is being rebuilt"},

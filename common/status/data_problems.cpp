@@ -82,16 +82,16 @@ class DataSearch {
     }
 
     void split_brain(const CopySummary& copy) {
-        const std::string text =
-            fmt::format("{} has a split brain: both copies were written since they parted", shown_);
+        const std::string text = fmt::format(
+            "{} has a split brain: both copies were written while they were disconnected", shown_);
         if (std::ranges::find(out_, text, &Problem::text) != out_.end()) return;
         const std::string& node = name(copy.node);
         warn("data-split-brain", text,
              data_.primary() == nullptr
-                 ? fmt::format("on the node whose data is to stay: hactl data force {0}; then on "
-                               "the other one: hactl data rebuild {0}",
+                 ? fmt::format("on the node whose data you want to keep: hactl data force {0}; "
+                               "then on the other one: hactl data rebuild {0}",
                                shown_)
-                 : fmt::format("to discard the writes of {0}, there: hactl data rebuild {1}; "
+                 : fmt::format("to discard the writes of {0}, run on {0}: hactl data rebuild {1}; "
                                "drbd.md says how to keep them",
                                node, shown_));
     }
@@ -111,7 +111,7 @@ class DataSearch {
             std::tie(what, command) = std::pair("DRBD is not up", "up");
         if (what == nullptr) return;
         warn("data-trouble", fmt::format("{} on {}: {}", shown_, node, what),
-             fmt::format("the kernel's log there says why; after the repair: drbdadm {} {}",
+             fmt::format("the kernel log of that node says why; after the repair: drbdadm {} {}",
                          command, data_.name.substr(data_.name.rfind(':') + 1)));
         allow(fmt::format("DRBD on {} is changing its state", node));
     }
@@ -122,11 +122,12 @@ class DataSearch {
         if (report.mirror && report.problem.empty())
             look_at_mirror(node, report.state, *report.mirror);
         if (report.needs_admin)
-            return warn("data-needs-admin",
-                        fmt::format("the copy of {} on {} {}, and is not replaced unasked", shown_,
-                                    node, describe(report.state)),
-                        fmt::format("save what you need from it, then on {}: hactl data rebuild {}",
-                                    node, shown_));
+            return warn(
+                "data-needs-admin",
+                fmt::format("the copy of {} on {} {}, and is not replaced automatically", shown_,
+                            node, describe(report.state)),
+                fmt::format("save what you need from that copy, then on {}: hactl data rebuild {}",
+                            node, shown_));
         if (report.entry.is_relearned && data_.record.names(copy.node) && report.mirror &&
             report.mirror->is_connected())
             return warn(
@@ -144,8 +145,9 @@ class DataSearch {
                 fmt::format("on the node with the newer copy: hactl data force {}", shown_));
         if (report.problem.empty()) return;
         warn("data-trouble", fmt::format("{} on {}: {}", shown_, node, report.problem),
-             "repair the cause there; the suite tries again by itself");
-        allow(fmt::format("the copy of {} on {} is being tried again", shown_, node));
+             "repair the cause on that node; the suite tries again by itself");
+        allow(
+            fmt::format("the last action on the copy of {} on {} is being retried", shown_, node));
     }
 
     void look_at_failover(const CopySummary* primary) {
@@ -173,8 +175,9 @@ class DataSearch {
         warn("data-no-failover",
              fmt::format("if {} died now, only an admin could promote the replica of {}",
                          name(primary->node), shown_),
-             "this ends when the witness counts, and all nodes have written the in-sync set");
-        allow(fmt::format("the in-sync set of {} is being renewed", shown_));
+             "this ends when the witness can vote and all nodes have recorded which copies are in "
+             "sync");
+        allow(fmt::format("the nodes are recording which copies of {} are in sync", shown_));
     }
 
     const ClusterStatus& status_;
@@ -210,8 +213,7 @@ std::string mirror_text(const DataSummary& data, const CopySummary& copy, const 
     if (mirror.is_in_sync()) return text + ", in sync";
     if (report.role == DataRole::kPrimary) return text;
     if (!data.is_in_sync(copy)) return text + lag_text(data, copy) + ", cannot take over";
-    return may_be_overtaken(data, copy) ? text + ", may lack writes of the node that is not heard"
-                                        : text;
+    return may_be_overtaken(data, copy) ? text + ", may lack writes of the unreachable node" : text;
 }
 
 }  // namespace
@@ -227,7 +229,8 @@ std::string shown_name(const ClusterStatus& status, const DataSummary& data) {
 
 std::string copy_text(const DataSummary& data, const CopySummary& copy) {
     const bool is_in_sync = data.is_in_sync(copy);
-    if (!copy.report) return is_in_sync ? "not heard, in sync when last heard" : "not heard";
+    if (!copy.report)
+        return is_in_sync ? "unreachable, in sync at the last contact" : "unreachable";
     const DataReport& report = *copy.report;
     if (report.mirror) return mirror_text(data, copy, report, *report.mirror);
     if (report.state == CopyState::kRebuilding)
@@ -237,8 +240,7 @@ std::string copy_text(const DataSummary& data, const CopySummary& copy) {
         return "its database is empty, and will be replaced by a copy";
     if (report.state != CopyState::kGood) return fmt::format("its copy {}", describe(report.state));
     if (is_in_sync && report.role != DataRole::kPrimary && may_be_overtaken(data, copy))
-        return fmt::format("{}, may lack writes of the node that is not heard",
-                           to_string(report.role));
+        return fmt::format("{}, may lack writes of the unreachable node", to_string(report.role));
     const bool catches_up = report.role == DataRole::kReplica && !report.token.empty();
     return fmt::format("{}, {}{}", to_string(report.role),
                        is_in_sync   ? "in sync"
@@ -253,7 +255,7 @@ std::vector<std::string> not_covered(const DataSummary& data) {
         if (!copy.report || !copy.report->mirror) continue;
         if (all.empty() && data.failover == DataFailover::kRisky)
             all.emplace_back(
-                "without witness or fencing, a failure of all cables makes a split brain");
+                "without a witness or fencing, a failure of all links causes a split brain");
         if (copy.report->weakness.empty()) continue;
         all.push_back(copy.report->weakness);
         break;
@@ -265,12 +267,14 @@ const char* describe(DataFailover failover) {
     using enum DataFailover;
     return word_of(
         failover,
-        {{kUnknown, "It is not known who replaces a dead primary."},
-         {kByAdmin, "Only an admin replaces a dead primary."},
-         {kRisky, "The replica replaces a silent primary without proof, so writes can be lost."},
-         {kVote, "The replica replaces a dead primary when it has the witness's vote."},
-         {kFencing, "The replica replaces a dead primary when that is fenced."},
-         {kThirdNode, "The replica replaces a dead primary when the third node agrees."}});
+        {{kUnknown, "It is not known whether failover is automatic."},
+         {kByAdmin, "If the primary dies, an admin has to promote the replica."},
+         {kRisky,
+          "The replica takes over from an unreachable primary without proof that the primary is "
+          "dead, so writes can be lost."},
+         {kVote, "If the primary dies, the replica takes over once the witness votes for it."},
+         {kFencing, "If the primary dies, the replica takes over once the primary is fenced."},
+         {kThirdNode, "If the primary dies, the replica takes over once the third node agrees."}});
 }
 
 const char* to_string(DataFailover failover) {

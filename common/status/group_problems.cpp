@@ -26,16 +26,16 @@ class GroupSearch {
             if (node_id(r) != group_.owner) look_at_spare(node_id(r));
         if (group_.may_run_twice)
             warn("may-run-twice",
-                 fmt::format("if the nodes lose sight of each other, both may run {}", shown_),
+                 fmt::format("if the nodes lose contact, both may run {} (split brain)", shown_),
                  status_.nodes.size() == 2
                      ? "hactl witness add HOST, or a fence device (stonith_host)"
                      : "turn quorum on, or add fence devices (stonith_host)");
         if (!group_.shares.empty())
             warn("shared-resource",
-                 fmt::format(
-                     "{} is in several groups: when {} leaves a node, it stops there for all",
-                     group_.shares, shown_),
-                 "put what needs it on one line of haresources");
+                 fmt::format("{} is in several groups: when {} leaves a node, that resource stops "
+                             "for the other groups too",
+                             group_.shares, shown_),
+                 "put everything that needs this resource on one line of haresources");
     }
 
   private:
@@ -71,7 +71,8 @@ class GroupSearch {
             case GroupState::kFailed:
                 outage("group-failed",
                        fmt::format("{} has failed {}: {}", shown_, where(), group_.reason),
-                       fmt::format("repair the cause, then there: hactl cleanup {}", shown_));
+                       fmt::format("repair the cause, then run on that node: hactl cleanup {}",
+                                   shown_));
                 return false;
             case GroupState::kStopped:
             case GroupState::kUnknown:
@@ -82,8 +83,7 @@ class GroupSearch {
     }
 
     void is_down() {
-        outage("group-down",
-               fmt::format("{} runs on no node that is heard: {}", shown_, group_.reason),
+        outage("group-down", fmt::format("{} runs on no reachable node: {}", shown_, group_.reason),
                advice_for_down());
         if (group_.cannot_run.empty() && group_.failed_before.empty() &&
             std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
@@ -93,8 +93,8 @@ class GroupSearch {
     [[nodiscard]] std::string advice_for_down() const {
         if (!group_.cannot_run.empty())
             return fmt::format(
-                "journalctl -u ha-suite there has what it said; repair that, then: hactl cleanup "
-                "{}",
+                "'journalctl -u ha-suite' on that node shows the error; repair the cause, then: "
+                "hactl cleanup {}",
                 shown_);
         const bool lacks_vote = status_.witness &&
                                 status_.witness->word.step() != WitnessWord::Step::kWithout &&
@@ -114,7 +114,7 @@ class GroupSearch {
             (!group_.no_data.empty() && group_.no_data.size() == group_.by_node.size()))
             return fmt::format(
                 "bring the node with the newest data back; if it is lost, 'hactl data force {}' on "
-                "the node with the best copy says what is at stake",
+                "the node with the best copy says what may be lost",
                 shown_);
         return "hactl why " + shown_;
     }
@@ -126,25 +126,24 @@ class GroupSearch {
             group_.owner ? group_.failed_before.find(*group_.owner) : group_.failed_before.end();
         if (failure != group_.failed_before.end())
             return outage("group-retrying",
-                          fmt::format("{}, after a try that failed: {}", step, failure->second),
-                          "journalctl -u ha-suite there has what its script printed");
+                          fmt::format("{}, after a failed attempt: {}", step, failure->second),
+                          "'journalctl -u ha-suite' on that node shows the script's output");
         std::string text = fmt::format("{}, for more than {}", step, to_string(kLongCall));
         for (const GroupTroubleOn& trouble : group_.troubles)
             if (trouble.kind == TroubleKind::kSlow) text += ": " + trouble.text;
         outage("group-slow", text,
-               "journalctl -u ha-suite there shows which call it waits for; agent_timeout ends "
-               "that call");
+               "'journalctl -u ha-suite' on that node shows which script is still running; it is "
+               "killed after agent_timeout");
         allow(kLongCall, step);
     }
 
     void look_at_service() {
         if (group_.unreachable)
-            outage(
-                "group-unreachable",
-                fmt::format(
-                    "{} runs {}, and no client reaches it: the cable of its network is out there",
-                    shown_, where()),
-                "put the cable in, or: hactl move " + shown_ + " NODE");
+            outage("group-unreachable",
+                   fmt::format("{} runs {}, but clients cannot reach it: that node has no carrier "
+                               "on the group's network",
+                               shown_, where()),
+                   "check the network cable, or: hactl move " + shown_ + " NODE");
         std::vector<std::string_view> running;
         // In a move the new owner begins only when the old one has stopped.
         for (const auto& [node, state] : group_.by_node)
@@ -171,16 +170,17 @@ class GroupSearch {
             if (node_id(r) != group_.owner &&
                 obstacle(status_, group_, node_id(r)) == Obstacle::kNone)
                 spare = node_id(r);
-        if (!spare) return fails(", as on every node that could have it", "repair the service");
+        if (!spare)
+            return fails(", as on every node that could run the group", "repair the service");
         const std::string move = fmt::format("hactl move {} {}", shown_, name(*spare));
         const GroupCourse course = group_.course.value_or(GroupCourse{});
         if (course.stays_by_request)
             return fails(", and stays there because an admin sent it there", move);
         if (course.hold > Duration::zero())
             return fails(
-                fmt::format("; it has just moved, and waits {} from then before it goes to {}",
-                            to_string(std::chrono::ceil<std::chrono::seconds>(course.hold)),
-                            name(*spare)),
+                fmt::format(
+                    "; the group has just moved, and waits {} after that move before it goes to {}",
+                    to_string(std::chrono::ceil<std::chrono::seconds>(course.hold)), name(*spare)),
                 "to move it now: " + move);
         fails(fmt::format(", and has not moved to {} yet", name(*spare)), move);
     }
@@ -209,22 +209,24 @@ class GroupSearch {
                 return allow(kStepTime, fmt::format("a resource of {} is being restarted on {}",
                                                     shown_, node));
             case TroubleKind::kFailed:
-                return warn("resource-failed", text, "repair it, or end the maintenance");
+                return warn("resource-failed", text, "repair the resource, or end the maintenance");
             case TroubleKind::kNotMonitored:
                 return warn("not-monitored", text,
-                            "make its status work, or write 'monitor off' for it if a failure may "
-                            "go unnoticed");
+                            "repair the resource's status action, or set 'monitor off' for the "
+                            "resource if its failures need not be detected");
             case TroubleKind::kCopyRuns:
                 return warn(
                     "copy-runs", text,
-                    fmt::format("look on {} whether it really runs there, and stop it", node));
+                    fmt::format("check whether the resource really runs on {}, and stop it", node));
             case TroubleKind::kCopyStays:
-                return warn("copy-runs", text,
-                            fmt::format("stop it by hand on {}: it may run on two nodes", node));
-            case TroubleKind::kPartStays:
                 return warn(
-                    "not-monitored", text,
-                    fmt::format("stop it by hand, then on {}: hactl cleanup {}", node, shown_));
+                    "copy-runs", text,
+                    fmt::format("stop the resource by hand on {}: it may be running on two nodes",
+                                node));
+            case TroubleKind::kPartStays:
+                return warn("not-monitored", text,
+                            fmt::format("stop the resource by hand, then on {}: hactl cleanup {}",
+                                        node, shown_));
             case TroubleKind::kConflict:
                 return outage("address-conflict", text,
                               "find the host with that MAC address, and remove the address there");
@@ -237,7 +239,7 @@ class GroupSearch {
         const std::string& there = name(node);
         const Obstacle found = obstacle(status_, group_, node);
         const std::string text =
-            fmt::format("{} would not take {} over: it {}", there, shown_, to_string(found));
+            fmt::format("{0} would not take {1} over: {0} {2}", there, shown_, to_string(found));
         switch (found) {
             case Obstacle::kNone:
             // These are findings on the node, which are said once for all groups.
@@ -254,11 +256,11 @@ class GroupSearch {
                 return warn("health-fails",
                             fmt::format("{} will not go to {}, where its health check fails: {}",
                                         shown_, there, group_.ill.at(node)),
-                            "repair the service there; a check of a service that the group starts "
-                            "needs on=owner");
+                            "repair the service on that node; if the service runs only where the "
+                            "group runs, add on=owner to the check");
             case Obstacle::kNoCarrier:
                 return warn("no-carrier", text,
-                            fmt::format("put the cable of its network in on {}", there));
+                            fmt::format("check the cable of the group's network on {}", there));
             case Obstacle::kUnchecked:
                 return is_unchecked(node);
             case Obstacle::kNotReported:
@@ -266,7 +268,8 @@ class GroupSearch {
                     return;
                 warn("not-ready", text, fmt::format("on {}: hactl status", there));
                 return allow(kStepTime,
-                             fmt::format("{} is asking what it has of {}", there, shown_));
+                             fmt::format("{} is checking which resources of {} it is running",
+                                         there, shown_));
         }
     }
 

@@ -39,7 +39,7 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
         case kFilesUnread:
             return problem("files-unreadable",
                            fmt::format("{} cannot read its configuration in {}", node, about),
-                           "see whether that disk hangs, then: hactl check");
+                           "check whether that disk hangs, then: hactl check");
         case kRotationInterrupted:
             return problem(
                 "rotation-interrupted",
@@ -47,8 +47,9 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
                             node),
                 "hactl key rotate");
         case kDaemonSilent:
-            return problem("daemon-silent", fmt::format("{} does not answer on {}", about, node),
-                           "hb-master replaces it; if this lasts, look for a disk that hangs");
+            return problem(
+                "daemon-silent", fmt::format("{} does not answer on {}", about, node),
+                "hb-master restarts that daemon; if this lasts, look for a disk that hangs");
         case kDaemonCrashes:
             return problem("daemon-crashes", fmt::format("{} keeps crashing on {}", about, node),
                            "journalctl -u ha-suite");
@@ -73,8 +74,8 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
 Problem open_change_on(const std::string& node) {
     return {.id = "change-open",
             .about = node,
-            .text = fmt::format("a change of all nodes has not ended on {}, and until then there "
-                                "is no failover",
+            .text = fmt::format("a cluster-wide configuration change is unfinished on {}; there is "
+                                "no failover until it finishes",
                                 node),
             .remedy =
                 "bring the missing node back; if it is lost, run on each other node: hactl "

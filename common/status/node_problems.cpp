@@ -30,8 +30,9 @@ class NodeSearch {
             if (node_.leaving)
                 return warn("node-stopped", fmt::format("ha-suite was stopped on {}", n),
                             fmt::format("on {}: systemctl start ha-suite", n));
-            return warn("node-dead", fmt::format("{} is not heard{}", n, refused()),
-                        "is it on? There: systemctl status ha-suite; here: hactl net");
+            return warn("node-dead", fmt::format("{} is unreachable{}", n, refused()),
+                        "check that the node is on, and run 'systemctl status ha-suite' on it; on "
+                        "this node, run 'hactl net'");
         }
         look_at_membership();
         look_at_willingness();
@@ -58,7 +59,7 @@ class NodeSearch {
     void look_at_membership() {
         const std::string& n = node_.name;
         if (node_.status == NodeStatus::kInit && !is_self_ && !refused().empty())
-            return warn("node-dead", fmt::format("{} is not heard{}", n, refused()),
+            return warn("node-dead", fmt::format("{} is unreachable{}", n, refused()),
                         "compare authkeys of both nodes: hactl net");
         if (!status_.view || (node_.in_view && node_.status == NodeStatus::kActive)) return;
         warn("node-apart", fmt::format("{} does not take part in this cluster yet", n),
@@ -76,13 +77,13 @@ class NodeSearch {
                                : fmt::format("on {}: hactl active", n));
         if (node_.isolated) {
             warn("node-isolated",
-                 fmt::format("{} reaches no other node, and has let go of its groups", n),
+                 fmt::format("{} reaches no other node, and has released its groups", n),
                  fmt::format("on {}: hactl net", n));
         } else if (node_.no_ping_answers) {
             warn("node-no-ping",
-                 fmt::format("no ping node answers {}, so it would take nothing over", n),
+                 fmt::format("{} reaches no ping node, so it would not take over any group", n),
                  fmt::format("on {}: hactl net", n));
-            allow(kStepTime, n + " is asking its ping nodes");
+            allow(kStepTime, n + " is waiting for its ping nodes to answer");
         }
         if (!node_.fence_trouble.empty())
             warn("fence-trouble",
@@ -94,7 +95,7 @@ class NodeSearch {
         for (const CheckState& check : node_.checks)
             if (!check.stale.empty())
                 warn("health-stale",
-                     fmt::format("the health check {} has no fresh result on {}: {}", check.check,
+                     fmt::format("the health check {} has no recent result on {}: {}", check.check,
                                  node_.name, check.stale),
                      fmt::format("on {}: hactl health test", node_.name));
     }
@@ -102,20 +103,22 @@ class NodeSearch {
     void look_at_files() {
         const std::string& n = node_.name;
         if (node_.config_differs.any()) {
-            warn(
-                "files-differ",
-                fmt::format("{} of {} is not the same as here", to_string(node_.config_differs), n),
-                fmt::format("hactl diff {}; then, where the right files are: hactl apply", n));
-            allow(kStepTime, fmt::format("the files of {} are not the same as here yet", n));
+            warn("files-differ",
+                 fmt::format("{1} and this node differ in {0}", to_string(node_.config_differs), n),
+                 fmt::format("hactl diff {}; then, on the node with the right files: hactl apply",
+                             n));
+            allow(kStepTime,
+                  fmt::format("the configuration files of {} still differ from those on this node",
+                              n));
         }
         if (!node_.leftover.empty()) {
             warn("leftover",
-                 fmt::format("{} may still run what was removed from haresources: {}", n,
+                 fmt::format("{} may still run resources that were removed from haresources: {}", n,
                              node_.leftover),
-                 fmt::format("stop it by hand, then on {}: hactl cleanup", n));
+                 fmt::format("stop them by hand, then on {}: hactl cleanup", n));
         } else if (node_.is_removing) {
             const std::string step =
-                fmt::format("{} is stopping what was removed from haresources", n);
+                fmt::format("{} is stopping resources that were removed from haresources", n);
             warn("leftover", fmt::format("{}, for more than {}", step, to_string(kLongCall)),
                  fmt::format("on {}: journalctl -u ha-suite", n));
             allow(kLongCall, step);
@@ -140,10 +143,11 @@ class NodeSearch {
             warn("link-dead", fmt::format("{} is dead{}{}", what, why.empty() ? "" : ": ", why),
                  "hactl net");
         else if (link.state.flaps >= kFlaps)
-            warn("link-flaps", fmt::format("{} came and went {} times", what, link.state.flaps),
-                 "look at its cable and its switch port");
+            warn("link-flaps", fmt::format("{} went down and up {} times", what, link.state.flaps),
+                 "check the link's cable and switch port");
         else if (lost >= kManyLost)
-            warn("link-loses", fmt::format("{} loses {} % of the frames", what, lost), "hactl net");
+            warn("link-loses", fmt::format("{} loses {} % of the packets", what, lost),
+                 "hactl net");
     }
 
     const ClusterStatus& status_;

@@ -26,18 +26,18 @@ Obstacle obstacle(const ClusterStatus& status, const GroupSummary& group, NodeId
 
 const char* to_string(Obstacle obstacle) {
     using enum Obstacle;
-    return word_of(obstacle, {{kNone, "can take it over"},
-                              {kAway, "is not there"},
+    return word_of(obstacle, {{kNone, "can take over"},
+                              {kAway, "is not available"},
                               {kStandby, "is on standby"},
                               {kLeaving, "is leaving"},
                               {kIsolated, "is isolated"},
                               {kNoPing, "reaches no ping node"},
-                              {kStartFailed, "could not start it"},
+                              {kStartFailed, "could not start the group"},
                               {kIll, "has a failing health check"},
-                              {kNoCarrier, "has no carrier for it"},
+                              {kNoCarrier, "has no carrier on the group's network"},
                               {kNoData, "has no copy of the data that is in sync"},
-                              {kUnchecked, "has no result of its health check"},
-                              {kNotReported, "has not said that it is ready for it"}});
+                              {kUnchecked, "has no health check result yet"},
+                              {kNotReported, "has not reported that it is ready"}});
 }
 
 }  // namespace hb

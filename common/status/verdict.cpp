@@ -57,16 +57,16 @@ class Search {
                    unheard.empty() ? fmt::format("{} is starting", self)
                                    : fmt::format("{} is starting, and waits for {}", self,
                                                  fmt::join(unheard, ", ")),
-                   "it begins alone after initdead");
+                   "this node continues alone when initdead has passed");
             return;
         }
         if (!status_.quorum || status_.quorum->held()) return;
         const std::string count =
-            fmt::format("{} of {} nodes are together, {} are needed", status_.quorum->present,
-                        status_.nodes.size(), status_.quorum->needed);
+            fmt::format("only {} of {} nodes are connected, and quorum needs {}",
+                        status_.quorum->present, status_.nodes.size(), status_.quorum->needed);
         if (status_.quorum->ignored)
-            warn("quorum-ignored", "", count + ": groups run here all the same",
-                 "an admin asked for it, until the next change of nodes");
+            warn("quorum-ignored", "", count + ": groups run here anyway",
+                 "an admin ran 'hactl quorum ignore', which lasts until a node joins or leaves");
         else
             outage("no-quorum", "", count + ": no group runs here",
                    "start the other nodes; 'hactl quorum ignore' only if you know that they are "
@@ -82,7 +82,7 @@ class Search {
         else if (status_.quorum && status_.quorum->held() &&
                  status_.quorum->needed == status_.nodes.size())
             warn("no-spare", "",
-                 "without either node the other one has no quorum, and stops all groups",
+                 "if either node fails, the other one loses quorum and stops all groups",
                  "turn quorum off and add a witness, or add a third node");
     }
 
@@ -102,7 +102,7 @@ class Search {
                 warn("ping-dead", ping.name,
                      fmt::format("ping node {} does not answer{}{}", ping.name,
                                  ping.quality.detail.empty() ? "" : ": ", ping.quality.detail),
-                     "is it on, and is the cable of its network in?");
+                     "check that the ping node is on, and check the network cable");
         if (status_.witness && !status_.witness->heard) silence_of(*status_.witness);
         if (status_.witness) doubt_of(*status_.witness);
     }
@@ -110,48 +110,49 @@ class Search {
     void silence_of(const WitnessSummary& witness) {
         const auto lost = [&](const char* why, std::string remedy) {
             warn("witness-lost", witness.host,
-                 fmt::format("the witness {} is not heard{}", witness.host, why),
+                 fmt::format("the witness {} is unreachable{}", witness.host, why),
                  std::move(remedy));
         };
         switch (witness.silence) {
             case WitnessSilence::kUnknown:
-                return lost("", "there: systemctl status hb-witness");
+                return lost("", "on the witness: systemctl status hb-witness");
             case WitnessSilence::kNoName:
-                return lost(": its name is not resolved", "here: getent hosts " + witness.host +
-                                                              "; or write its address into ha.cf");
+                return lost(": its name cannot be resolved",
+                            "on this node: getent hosts " + witness.host +
+                                "; or write its address into ha.cf");
             case WitnessSilence::kNoRoute:
                 return lost(": this node cannot send to it",
                             "look at the routes and the firewall of this node");
             case WitnessSilence::kNotListening:
-                return lost(": nothing listens at its port", "there: systemctl status hb-witness");
+                return lost(": nothing listens at its port",
+                            "on the witness: systemctl status hb-witness");
             case WitnessSilence::kNoAnswer:
                 return lost(
-                    ": its host is off, a firewall drops the frames, or it lacks the key of this "
+                    ": its host is off, a firewall drops the packets, or it lacks the key of this "
                     "cluster",
                     "'hactl witness add " + witness.host +
-                        "' prints the line that gives it the key");
+                        "' prints the command that gives the witness the key");
         }
     }
 
     void doubt_of(const WitnessSummary& witness) {
         const auto unfit = [&](const std::string& why, std::string remedy) {
             warn("witness-unfit", witness.host,
-                 fmt::format("the witness {} does not count: {}", witness.host, why),
+                 fmt::format("the witness {} cannot vote: {}", witness.host, why),
                  std::move(remedy));
         };
         if (witness.cannot_write)
             return warn("witness-disk", witness.host,
-                        fmt::format("the witness {} cannot write to its disk, so it could not give "
-                                    "its vote",
+                        fmt::format("the witness {} cannot write to its disk, so it cannot vote",
                                     witness.host),
-                        "there: journalctl -u hb-witness");
+                        "on the witness: journalctl -u hb-witness");
         switch (witness.doubt.value_or(WitnessDoubt::kNone)) {
             case WitnessDoubt::kNone:
                 if (witness.heard && !witness.counts() && status_.view &&
                     std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
                     warn("witness-aside", witness.host,
-                         fmt::format("the witness {} does not count yet", witness.host),
-                         "it counts when both nodes have heard it without a gap for a while, five "
+                         fmt::format("the witness {} cannot vote yet", witness.host),
+                         "wait until both nodes have had steady contact with the witness, for five "
                          "minutes at most");
                 return;
             case WitnessDoubt::kTooFar:
@@ -159,14 +160,15 @@ class Search {
                                          to_ms(witness.longest_round_trip)),
                              "use a nearer witness, a longer deadtime or a shorter keepalive");
             case WitnessDoubt::kByGroup:
-                return warn("witness-behind-group", witness.host,
-                            fmt::format("this node reaches the witness {} through an address of a "
-                                        "group, and would lose it together with the other node",
-                                        witness.host),
-                            "give this node a route to it that works without the other node");
+                return warn(
+                    "witness-behind-group", witness.host,
+                    fmt::format("this node's route to the witness {} goes through a floating "
+                                "address, so the route would fail when the other node fails",
+                                witness.host),
+                    "give this node a route to the witness that works without the other node");
             case WitnessDoubt::kOtherNode:
-                return unfit("the other node does not get its answers in time",
-                             "there: hactl status");
+                return unfit("the other node does not get the witness's answers in time",
+                             "on the other node: hactl status");
         }
     }
 

@@ -18,12 +18,15 @@ int release_main(int argc, char** argv) {
     bool release = false;
     const runtime::CommandLine line = {
         .program = "hb-resource",
-        .about = "Releases what a dead suite left behind on this host.",
+        .about = "Releases the resources that were left running on this host when ha-suite died.",
         .options = {
             {"release-all", "stop every group of haresources, right to left", &release, true},
-            {"config-dir", "where ha.cf, haresources, authkeys are", &options.config_dir},
-            {"node", "this node's name (default: as the suite finds it)", &options.own_node},
-            {"run-dir", "of the suite that died: what is in maintenance, its control groups",
+            {"config-dir", "the directory of ha.cf, haresources and authkeys", &options.config_dir},
+            {"node", "this node's name (default: the name that ha-suite would use)",
+             &options.own_node},
+            {"run-dir",
+             "the runtime directory of the ha-suite that died, which records maintenance and "
+             "cgroups",
              &options.run_dir},
             {"log", "journal or stderr", &target, false, {"journal", "stderr"}},
         }};

@@ -97,8 +97,8 @@ void ResourceDaemon::say_what_was_found() {
     for (const config::Group& group : known_.retired())
         host_.log({"group-left-behind",
                    Level::kWarn,
-                   fmt::format("{} is no longer in haresources, and may have been left here: it is "
-                               "stopped if it was",
+                   fmt::format("{} is no longer in haresources: stopping any of its resources that "
+                               "still run on this node",
                                group.name),
                    {{"HB_GROUP", group.name}}});
     for (const config::Group& group : known_.left_alone())
@@ -187,7 +187,7 @@ void ResourceDaemon::adopt_settings(const ipc::Setup& before) noexcept {
         if (const std::string why = may_regroup(change); !why.empty()) {
             host_.log({"reload-anew",
                        Level::kWarn,
-                       fmt::format("starting anew with the new haresources: {}", why),
+                       fmt::format("restarting hb-resource with the new haresources: {}", why),
                        {}});
             return host_.exit(1);
         }

@@ -11,7 +11,7 @@ constexpr std::size_t kSizeBytes = 4;
 constexpr std::size_t kTagBytes = crypto_secretstream_xchacha20poly1305_ABYTES;
 constexpr std::size_t kStreamHeaderBytes = crypto_secretstream_xchacha20poly1305_HEADERBYTES;
 constexpr std::string_view kGreeting = "ha-suite 1";
-constexpr const char* kAnotherSecret = "the other end has another secret";
+constexpr const char* kAnotherSecret = "the other end has a different secret";
 
 std::uint8_t* bytes_of(std::string& text) {
     void* const data = text.data();
@@ -28,7 +28,7 @@ Result<LineCipher> LineCipher::begin(std::string secret, LineEnd end) {
     if (::sodium_init() < 0) return failure("libsodium cannot be initialised");
     // BLAKE2b makes no key at all from a longer one.
     if (secret.empty() || secret.size() > crypto_generichash_KEYBYTES_MAX)
-        return failure("the secret has to be the word that 'hactl init' printed");
+        return failure("the secret has to be the one that 'hactl init' printed");
     return LineCipher(std::move(secret), end);
 }
 
@@ -123,7 +123,7 @@ Result<std::optional<std::string>> LineCipher::take_sealed(const std::string& se
 
 Result<void> LineCipher::say(std::string_view message) {
     HB_ASSERT(is_open_);
-    if (message.size() > kMostMessageBytes) return failure("too long a message");
+    if (message.size() > kMostMessageBytes) return failure("the message is too long");
     seal(message);
     return {};
 }

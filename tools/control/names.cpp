@@ -17,9 +17,10 @@ namespace {
 std::string unknown(const char* what, const std::string& text,
                     const std::vector<std::string_view>& known) {
     if (text.empty() && known.empty()) return fmt::format("there is no {}", what);
-    if (text.empty()) return fmt::format("name a {}; there are: {}", what, fmt::join(known, ", "));
+    if (text.empty())
+        return fmt::format("name a {}; choose from: {}", what, fmt::join(known, ", "));
     if (known.empty()) return fmt::format("no {} is named {}; there is none", what, text);
-    return fmt::format("no {} is named {}; there are: {}{}", what, text, fmt::join(known, ", "),
+    return fmt::format("no {} is named {}; choose from: {}{}", what, text, fmt::join(known, ", "),
                        config::did_you_mean(text, known));
 }
 
@@ -49,7 +50,8 @@ std::expected<const GroupSummary*, std::string> find_group(const ClusterStatus& 
         std::vector<std::string_view> names;
         for (const GroupSummary* group : meant)
             names.emplace_back(group->shown());
-        return std::unexpected(fmt::format("{} may be {}", text, fmt::join(names, " or ")));
+        return std::unexpected(
+            fmt::format("{} is ambiguous: it could mean {}", text, fmt::join(names, " or ")));
     }
     return std::unexpected(unknown("group", text, known));
 }

@@ -61,7 +61,7 @@ Outcome<Waited> wait_for(const std::string& run_dir, Client client, const Wish& 
         });
     if (!ended) return std::unexpected(ended.error());
     if (!done && waited.missing.empty())
-        waited.missing.emplace_back("hb-membership has not said how it is");
+        waited.missing.emplace_back("hb-membership has not reported the cluster's status");
     return waited;
 }
 

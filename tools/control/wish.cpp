@@ -57,15 +57,15 @@ std::string where_it_is(const GroupSummary& group, const ClusterStatus& now) {
 // What keeps the group from that node, as far as the status shows it. Empty: nothing.
 std::string obstacle(const GroupSummary& group, NodeId node, const ClusterStatus& now) {
     const NodeSummary& there = now.nodes.at(rank(node));
-    if (!there.in_view) return there.name + " is not there";
+    if (!there.in_view) return there.name + " is not available";
     if (there.leaving) return there.name + " is leaving";
     if (there.standby) return there.name + " is on standby";
     if (there.isolated) return there.name + " is isolated";
     if (const auto ill = group.ill.find(node); ill != group.ill.end())
-        return fmt::format("its health check fails on {}: {}", there.name, ill->second);
+        return fmt::format("the health check fails on {}: {}", there.name, ill->second);
     for (const auto* reasons : {&group.cannot_run, &group.cut_off})
         if (const auto reason = reasons->find(node); reason != reasons->end())
-            return fmt::format("{} cannot have it: {}", there.name, reason->second);
+            return fmt::format("{} cannot run the group: {}", there.name, reason->second);
     return {};
 }
 
@@ -208,7 +208,7 @@ std::string Wish::failed(const ClusterStatus& now) const {
                     now.nodes.at(rank(node)).name, g.shown(), g.reason);
         if (std::string why = failed_start(g, now); !why.empty()) return why;
         if (g.maintenance && is_at_rest(g))
-            return fmt::format("{}, and is in maintenance: 'hactl maintenance off' comes first",
+            return fmt::format("{}, and is in maintenance: run 'hactl maintenance off' first",
                                where_it_is(g, now));
         if (is_cancelled(g, now))
             return fmt::format("the request was cancelled, and {}: {}", where_it_is(g, now),
@@ -239,7 +239,8 @@ std::vector<std::string> Wish::missing(const ClusterStatus& now) const {
     }
     if (request_.kind == ipc::RequestKind::kStandby && now.is_removing &&
         (request_.scope == ipc::Scope::kAll || still_known < groups_.size()))
-        missing.emplace_back("what was removed from haresources has not stopped on this node");
+        missing.emplace_back(
+            "the resources that were removed from haresources have not stopped on this node");
     return missing;
 }
 

@@ -66,15 +66,15 @@ void say_what_is_not_covered(const config::Loaded& loaded, Report& report) {
         const auto what = config::uncovered(loaded.settings, *loaded.self, group);
         if (what == config::Uncovered::kNothing) continue;
         const bool is_cut = what == config::Uncovered::kCut;
-        report.say({.at = group.position,
-                    .severity = config::Severity::kNote,
-                    .text = fmt::format("two nodes, no {}: if {}, both may run {} ({})",
-                                        is_cut ? "witness, no fencing" : "fencing, no watchdog",
-                                        is_cut ? "they lose sight of each other"
-                                               : "one freezes or all its processes are killed",
-                                        group.name,
-                                        is_cut ? "hactl witness add HOST"
-                                               : "'stonith_host' or 'watchdog' in ha.cf")});
+        report.say(
+            {.at = group.position,
+             .severity = config::Severity::kNote,
+             .text = fmt::format(
+                 "two nodes, no {}: if {}, both may run {} ({})",
+                 is_cut ? "witness, no fencing" : "fencing, no watchdog",
+                 is_cut ? "they lose contact" : "one freezes or all its processes are killed",
+                 group.name,
+                 is_cut ? "hactl witness add HOST" : "'stonith_host' or 'watchdog' in ha.cf")});
     }
 }
 
@@ -92,7 +92,7 @@ ExitCode compare_with(const std::string& with, const config::Loaded& here, std::
     for (const config::Diagnostic& diagnostic : there.diagnostics)
         own.say(diagnostic, directory + "/");
     own.conclude(directory, "the suite would start as " + there.own_node,
-                 "the suite would not start, there is nothing to compare");
+                 "the suite would not start, so there is nothing to compare");
     if (!own.good()) return ExitCode::kBadConfig;
     Report report(to);
     for (const config::Diagnostic& diagnostic :
@@ -100,7 +100,7 @@ ExitCode compare_with(const std::string& with, const config::Loaded& here, std::
                          {there.own_node, there.settings, there.keys}))
         report.say(diagnostic);
     report.conclude(fmt::format("{} and {}", here.own_node, there.own_node),
-                    "they can work together", "they cannot work together");
+                    "the nodes can work together", "the nodes cannot work together");
     return report.good() ? ExitCode::kDone : ExitCode::kBadConfig;
 }
 
@@ -156,7 +156,7 @@ ExitCode run_check(const CheckOptions& given) {
         report.say(diagnostic);
     say_what_is_not_covered(loaded, report);
     report.conclude(has_candidate ? options.path : options.config_dir,
-                    has_candidate ? "it fits the files in " + options.config_dir
+                    has_candidate ? "the file is consistent with the files in " + options.config_dir
                                   : "the suite would start as " + loaded.own_node,
                     "the suite would not start");
     if (options.json) fmt::print("{}\n", report.json());

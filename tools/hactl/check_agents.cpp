@@ -54,7 +54,7 @@ void report(const config::Resource& resource, const AgentOutcome& outcome,
             config::Diagnostics& diagnostics) {
     const runtime::ExitStatus& end = outcome.status;
     if (end.ok() || (!end.signalled && end.code == config::kOcfNotImplemented)) return;
-    const std::string how = end.timed_out   ? "it does not end"
+    const std::string how = end.timed_out   ? "the agent timed out"
                             : end.signalled ? end.to_string()
                                             : config::ocf_code_text(end.code);
     diagnostics.warning(resource.position,

@@ -55,8 +55,8 @@ void check_pings(const config::Settings& settings, config::Diagnostics& diagnost
             if (!answered.contains(host++))
                 diagnostics.warning(
                     ping.position,
-                    fmt::format("{} does not answer a ping from here: it does not count before it "
-                                "has answered once. Is ICMP filtered, is the address right?",
+                    fmt::format("{} does not answer a ping from this host, and is ignored until "
+                                "its first answer. Check the address, and whether ICMP is filtered",
                                 member));
 }
 

@@ -119,9 +119,9 @@ std::expected<About, std::string> understand(const RequestOptions& options,
         options.kind == ipc::RequestKind::kStandby || options.kind == ipc::RequestKind::kTakeover;
     if (!node || !is_about_here) return std::unexpected(group.error());
     if (*node == status.self) return About{};
-    return std::unexpected(
-        fmt::format("this node is {}: run it on {}, or move one group with 'hactl move GROUP NODE'",
-                    name_of(status, status.self), name_of(status, *node)));
+    return std::unexpected(fmt::format(
+        "this node is {}: run the command on {}, or move one group with 'hactl move GROUP NODE'",
+        name_of(status, status.self), name_of(status, *node)));
 }
 
 // A cleanup concerns only this node.
@@ -130,7 +130,7 @@ void name_failures_elsewhere(const ClusterStatus& status) {
         for (const auto& [node, state] : group.by_node)
             if (node != status.self &&
                 (state == GroupState::kFailed || group.cannot_run.contains(node)))
-                fmt::print(stderr, "hactl: {} has failed on {}: run 'hactl cleanup' there\n",
+                fmt::print(stderr, "hactl: {} has failed on {}: run 'hactl cleanup' on that node\n",
                            group.shown(), name_of(status, node));
 }
 
@@ -143,8 +143,8 @@ control::Outcome<void> wait(const RequestOptions& options, const Wish& wish, Cli
     if (!waited->failed.empty()) return std::unexpected(Trouble{ExitCode::kNotYet, waited->failed});
     return std::unexpected(
         Trouble{ExitCode::kNotYet,
-                fmt::format("accepted, but not done within {}:\n  {}", people_time(options.timeout),
-                            fmt::join(waited->missing, "\n  "))});
+                fmt::format("the request was accepted, but not done within {}:\n  {}",
+                            people_time(options.timeout), fmt::join(waited->missing, "\n  "))});
 }
 
 // A change of all nodes needs maintenance and then ends it, and its restart ends a standby.
@@ -277,7 +277,8 @@ ExitCode run_request(const RequestOptions& options) {
         target = *found;
     }
     if (is_undone_by_change(options, *before))
-        return failed({ExitCode::kRefused, "refused: a change of all nodes has not ended yet"});
+        return failed({ExitCode::kRefused,
+                       "refused: a cluster-wide configuration change is still in progress"});
     const auto about = understand(options, *before);
     if (!about) return failed({ExitCode::kRefused, "refused: " + about.error()});
     // A fence device may take its time to say how it is.

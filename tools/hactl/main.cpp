@@ -31,9 +31,9 @@ struct ScopeArguments {
     std::string group;
 
     void add_to(CLI::App& command) {
-        auto* scope = command.add_option("group", word,
-                                         "only this group; or those that prefer this node "
-                                         "(local), or the others (foreign)");
+        auto* scope = command.add_option(
+            "group", word,
+            "one group, the groups that prefer this node (local), or all other groups (foreign)");
         scope->type_name("GROUP or one of {all,local,foreign}");
         command.add_option("--group", group, "only this group")->excludes(scope);
     }
@@ -83,39 +83,46 @@ struct Arguments {
 };
 
 void add_set_up(CLI::App& app, Arguments& arguments) {
-    CLI::App* init = app.add_subcommand(
-        "init",
-        "begin a cluster of two hosts: run it on the first, and what it prints on the second");
+    CLI::App* init = app.add_subcommand("init",
+                                        "create a cluster of two hosts: run this on the first "
+                                        "host, then run the command that it prints on the second");
     InitOptions& o = arguments.init;
-    init->add_option("--address", o.wanted.address, "that moves with the service: 10.0.0.5/24");
+    init->add_option("--address", o.wanted.address, "the floating IP address, such as 10.0.0.5/24");
     init->add_option("resources", o.wanted.resources,
-                     "what belongs to the address: nginx.service, or any word of haresources");
-    init->add_option("--name", o.wanted.label, "of that group (default: as its first service)");
+                     "the services that move with the address: nginx.service, or any resource that "
+                     "haresources accepts");
+    init->add_option("--name", o.wanted.label,
+                     "the name of the group (default: the name of its first service)");
     init->add_option("--heartbeat", o.wanted.heartbeats,
                      "an interface for heartbeats (default: all networks that both hosts have)");
     init->add_option("--replicated", o.wanted.replicated,
                      "a database that both hosts keep a copy of: postgresql, or "
                      "postgresql::15/main");
     init->add_option("--witness", o.wanted.witness,
-                     "a third machine that votes: HOST or HOST,PORT");
-    init->add_option("--peer", o.peer,
-                     "the name of the second host: only write the files, and wait for no host");
-    init->add_option("--port", o.port, "TCP, for the second host")
+                     "a third machine that breaks ties: HOST or HOST,PORT");
+    init->add_option(
+        "--peer", o.peer,
+        "the name of the second host; only write the files, without waiting for that host");
+    init->add_option("--port", o.port, "the TCP port that the second host connects to")
         ->capture_default_str()
         ->check(CLI::Range(1U, 65535U));
     CLI::App* join = app.add_subcommand(
-        "join", "what 'hactl init' or 'hactl node add' printed, on the new host");
+        "join",
+        "join a cluster: run this on the new host, as printed by 'hactl init' or 'hactl node add'");
     JoinOptions& j = arguments.join;
     join->add_option("host", j.host, "HOST, or HOST:PORT")->required();
-    join->add_option("secret", j.secret, "for one host and 15 minutes")->required();
-    join->add_flag(
-        "--keep-data", j.keeps_data,
-        "join although the replicated database has data of users here; that data is not touched");
+    join->add_option("secret", j.secret, "the printed secret, valid for one host and 15 minutes")
+        ->required();
+    join->add_flag("--keep-data", j.keeps_data,
+                   "join although the replicated database already holds user data on this host; "
+                   "that data is not touched");
     j.state_dir = kStateDir;
-    join->add_option("--state-dir", j.state_dir, "as for hb-master")->capture_default_str();
+    join->add_option("--state-dir", j.state_dir,
+                     "the directory to use, as with the same option of hb-master")
+        ->capture_default_str();
     for (auto [command, directory, no_start] : {std::tuple(init, &o.config_dir, &o.no_start),
                                                 std::tuple(join, &j.config_dir, &j.no_start)}) {
-        command->add_option("--config-dir", *directory, "where the files go")
+        command->add_option("--config-dir", *directory, "the directory to write the files to")
             ->capture_default_str();
         command->add_flag("--no-start", *no_start, "write the files, and do not start the suite");
     }
@@ -123,103 +130,115 @@ void add_set_up(CLI::App& app, Arguments& arguments) {
 
 void add_nodes(CLI::App& app, NodeOptions& o) {
     CLI::App* node =
-        app.add_subcommand("node", "add or remove a node while the groups go on running");
+        app.add_subcommand("node", "add or remove a node while the groups keep running");
     node->require_subcommand(1);
-    CLI::App* add = node->add_subcommand("add", "print the line for a new host, and take it in");
-    add->add_option("--port", o.port, "TCP, for the new host")
+    CLI::App* add = node->add_subcommand(
+        "add", "print the command to run on a new host, and add that host to the cluster");
+    add->add_option("--port", o.port, "the TCP port that the new host connects to")
         ->capture_default_str()
         ->check(CLI::Range(1U, 65535U));
     for (CLI::App* command :
-         {add, node->add_subcommand("remove", "move the groups off a node, and take it out")}) {
-        command->add_option("name", o.name, "as 'uname -n' prints it there")->required();
-        command->add_flag("--yes", o.is_sure, "do not ask, also if the cluster becomes less safe");
+         {add, node->add_subcommand(
+                   "remove", "move the groups off a node, and remove it from the cluster")}) {
+        command->add_option("name", o.name, "the node's name, as 'uname -n' prints it on that node")
+            ->required();
+        command->add_flag("--yes", o.is_sure,
+                          "do not ask for confirmation, even if the cluster becomes less safe");
         command->add_flag("--dry-run", o.dry_run, "only say what would change");
-        command->add_option("--config-dir", o.config_dir, "ha.cf, haresources, authkeys")
+        command
+            ->add_option("--config-dir", o.config_dir,
+                         "the directory of ha.cf, haresources and authkeys")
             ->capture_default_str();
     }
 }
 
 void add_rehearse(CLI::App& app, rehearsal::Options& o) {
-    CLI::App* rehearse = app.add_subcommand(
-        "rehearse",
-        "try moves, dead daemons, dead links, witness, fencing and messages on this cluster");
+    CLI::App* rehearse = app.add_subcommand("rehearse",
+                                            "test this cluster: moves, daemon crashes, link "
+                                            "failures, the witness, fencing and notifications");
     rehearse->add_flag("--dry-run", o.dry_run, "only print the plan");
-    rehearse->add_flag("--yes", o.is_sure, "do not ask");
+    rehearse->add_flag("--yes", o.is_sure, "do not ask for confirmation");
     CLI::Option* json =
-        rehearse->add_flag("--json", o.json, "for scripts (docs/hactl-status-json.md)");
+        rehearse->add_flag("--json", o.json, "print JSON (docs/hactl-status-json.md)");
     rehearse->add_flag("--hands", o.has_hands, "also pull a service cable and cut a node's power")
         ->excludes(json);
     rehearse->add_option("--timeout", o.timeout, "seconds that one step may take")
         ->capture_default_str()
         ->check(CLI::Range(1U, 86400U));
-    rehearse->add_option("--libexec-dir", o.libexec_dir, "where hb-notify is")
+    rehearse->add_option("--libexec-dir", o.libexec_dir, "the directory that contains hb-notify")
         ->capture_default_str();
-    rehearse->add_option("--config-dir", o.config_dir, "ha.cf, haresources")->capture_default_str();
+    rehearse->add_option("--config-dir", o.config_dir, "the directory of ha.cf and haresources")
+        ->capture_default_str();
 }
 
 void add_timeline(CLI::App& app, TimelineOptions& o) {
     CLI::App* timeline = app.add_subcommand(
         "timeline",
-        "what happened lately, what was decided, how long clients were without a group");
-    timeline->add_option("--since", o.since, "12h, 7d, or \"2026-12-24 03:00\"")
+        "show recent incidents, what the cluster decided, and how long each outage lasted");
+    timeline
+        ->add_option("--since", o.since, "how far back to look: 12h, 7d, or \"2026-12-24 03:00\"")
         ->capture_default_str();
     timeline->add_option("--with", o.with,
-                         "what 'hactl timeline --json' printed on another node; -: standard input");
+                         "a file with the output of 'hactl timeline --json' from another node; - "
+                         "reads standard input");
     o.config_dir = kConfigDir;
     timeline->add_option("--log-file", o.log_file, "read this file in place of the journal");
-    CLI::Option* html = timeline->add_option("--html", o.html, "write a page to this file");
-    timeline->add_flag("--json", o.json, "for scripts (docs/hactl-status-json.md)")->excludes(html);
+    CLI::Option* html = timeline->add_option("--html", o.html, "write an HTML report to this file");
+    timeline->add_flag("--json", o.json, "print JSON (docs/hactl-status-json.md)")->excludes(html);
 }
 
 void add_files_of_all(CLI::App& app, Arguments& arguments) {
     CLI::App* apply = app.add_subcommand(
-        "apply", "run with the files of this node on all nodes: everywhere, or nowhere");
+        "apply",
+        "apply this node's configuration files to all nodes; if one node refuses, none changes");
     apply
         ->add_option("file", arguments.apply.names,
-                     "only these (default: ha.cf, haresources and authkeys)")
+                     "only these files (default: ha.cf, haresources and authkeys)")
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}));
     apply->add_flag("--dry-run", arguments.apply.dry_run,
-                    "ask all nodes whether they could; change nothing");
+                    "check that all nodes would accept the files; change nothing");
     apply->add_flag("--force", arguments.apply.force,
                     "overwrite files that were changed on the other nodes, too");
-    apply->add_flag("--json", arguments.apply.json, "for scripts (docs/hactl-status-json.md)");
+    apply->add_flag("--json", arguments.apply.json, "print JSON (docs/hactl-status-json.md)");
     CLI::Option* restart = apply->add_flag(
         "--restart", arguments.apply.restart,
-        "restart the suite on all nodes if a setting needs that; the groups go on running");
+        "restart the suite on all nodes if a setting needs that; the groups keep running");
     CLI::Option* cancel =
         apply
             ->add_flag("--cancel", arguments.apply.cancel,
-                       "give up a change that waits for a lost node, on this node")
+                       "on this node, cancel a change that is waiting for a lost node")
             ->excludes(restart)
             ->excludes("--dry-run")
             ->excludes("--json");
-    apply->add_flag("--yes", arguments.apply.is_sure, "with --cancel: do not ask")->needs(cancel);
-    CLI::App* diff =
-        app.add_subcommand("diff", "where the files of the other nodes differ from those here");
-    diff->add_option("node", arguments.diff.node, "only of this node (default: all)");
-    diff->add_flag("--json", arguments.diff.json, "for scripts (docs/hactl-status-json.md)");
-    diff->add_option("--config-dir", arguments.diff.config_dir, "ha.cf, haresources, authkeys")
+    apply->add_flag("--yes", arguments.apply.is_sure, "with --cancel: do not ask for confirmation")
+        ->needs(cancel);
+    CLI::App* diff = app.add_subcommand(
+        "diff", "show how the other nodes' configuration files differ from this node's");
+    diff->add_option("node", arguments.diff.node, "compare only with this node (default: all)");
+    diff->add_flag("--json", arguments.diff.json, "print JSON (docs/hactl-status-json.md)");
+    diff->add_option("--config-dir", arguments.diff.config_dir,
+                     "the directory of ha.cf, haresources and authkeys")
         ->capture_default_str();
-    CLI::App* key = app.add_subcommand("key", "the key of the heartbeats");
+    CLI::App* key = app.add_subcommand("key", "manage the key that authenticates heartbeats");
     key->require_subcommand(1);
-    key->add_subcommand("rotate", "a new one on all nodes, step by step; no heartbeat is lost")
+    key->add_subcommand("rotate", "replace the key on all nodes without losing a heartbeat")
         ->add_option("--config-dir", arguments.key_rotate.config_dir, "authkeys")
         ->capture_default_str();
 }
 
 void add_data(CLI::App& app, DataOptions& o) {
     CLI::App* data =
-        app.add_subcommand("data", "the copies of replicated data, and which are in sync");
+        app.add_subcommand("data", "show the copies of replicated data, and which are in sync");
     data->require_subcommand(0, 1);
-    data->add_flag("--json", o.json, "for scripts (docs/hactl-status-json.md)");
+    data->add_flag("--json", o.json, "print JSON (docs/hactl-status-json.md)");
     for (CLI::App* command :
          {data->add_subcommand("rebuild",
                                "replace the copy on this node by a new one from the primary"),
           data->add_subcommand("force",
-                               "go on with the copy on this node alone; writes may be lost")}) {
+                               "continue with the copy on this node alone; writes may be lost")}) {
         command->add_option("group", o.group, "which")->required();
-        CLI::Option* yes = command->add_flag("--yes", o.is_sure, "do not ask");
-        command->add_flag("--dry-run", o.dry_run, "only say what is at stake")->excludes(yes);
+        CLI::Option* yes = command->add_flag("--yes", o.is_sure, "do not ask for confirmation");
+        command->add_flag("--dry-run", o.dry_run, "only show what may be lost")->excludes(yes);
     }
     data->get_subcommand("force")
         ->add_option("--timeout", o.timeout, "seconds to wait at most")
@@ -236,24 +255,27 @@ ExitCode run_data_command(const CLI::App& data, const DataOptions& options) {
 
 void add_force(CLI::App& command, Arguments& arguments) {
     command.add_flag("--force", arguments.request.force,
-                     "also to a node where a health check fails");
+                     "move even to a node where a health check fails");
 }
 
 void add_notify(CLI::App& app, NotifyOptions& o) {
-    CLI::App* notify = app.add_subcommand("notify", "the messages to people");
+    CLI::App* notify = app.add_subcommand("notify", "test the notifications");
     notify->require_subcommand(1);
     CLI::App* test = notify->add_subcommand(
-        "test", "send one through each notify line of hb-message, and say whether it arrived");
-    test->add_option("--libexec-dir", o.libexec_dir, "where hb-notify is")->capture_default_str();
+        "test",
+        "send a test message through each hb-message notify line, and report whether it arrived");
+    test->add_option("--libexec-dir", o.libexec_dir, "the directory that contains hb-notify")
+        ->capture_default_str();
     test->add_option("--config-dir", o.config_dir, "ha.cf")->capture_default_str();
 }
 
 void add_wait(CLI::App& command, Arguments& arguments) {
     if (command.get_name() != "fence")
         command.add_flag("--json", arguments.request.json,
-                         "for scripts (docs/hactl-status-json.md)");
+                         "print JSON (docs/hactl-status-json.md)");
     command.add_flag("--wait,!--no-wait", arguments.request.wait,
-                     "wait until it is true (default); --no-wait: only until it is accepted");
+                     "wait until the request is carried out (default); with --no-wait, only until "
+                     "it is accepted");
     command.add_option("--timeout", arguments.timeout, "seconds to wait at most")
         ->capture_default_str()
         ->check(CLI::Range(1U, 86400U));
@@ -261,7 +283,8 @@ void add_wait(CLI::App& command, Arguments& arguments) {
 
 int run(int argc, char** argv) {
     Arguments arguments;
-    CLI::App app{"State of the ha-suite cluster as this node sees it, and requests to it."};
+    CLI::App app{
+        "Shows the state of the ha-suite cluster as this node sees it, and controls the cluster."};
     app.name("hactl");
     app.require_subcommand(0, 1);  // what is no command is named, below and by the parser
     app.set_version_flag("--version", kVersion);
@@ -276,14 +299,15 @@ int run(int argc, char** argv) {
     add_timeline(app, arguments.timeline);
     add_notify(app, arguments.notify);
     add_data(app, arguments.data);
-    CLI::App* status =
-        app.add_subcommand("status", "nodes, links and groups, each with its reason");
-    status->add_flag("--json", arguments.status.json, "for scripts (docs/hactl-status-json.md)");
-    CLI::Option* watch = status->add_flag("--watch", arguments.status.watch,
-                                          "again after every change, until interrupted");
+    CLI::App* status = app.add_subcommand("status", "show the state of nodes, links and groups");
+    status->add_flag("--json", arguments.status.json, "print JSON (docs/hactl-status-json.md)");
+    CLI::Option* watch =
+        status->add_flag("--watch", arguments.status.watch,
+                         "print the status again after every change, until interrupted");
     status
-        ->add_flag("--check", arguments.status.check,
-                   "only whether all is well: exit status 0, or 7 and what is wrong")
+        ->add_flag(
+            "--check", arguments.status.check,
+            "only check for problems: exit with 0 if all is well, or list them and exit with 7")
         ->excludes(watch);
     status->add_flag("--wait", arguments.status.wait, "with --check: wait until all is well")
         ->needs("--check");
@@ -292,36 +316,44 @@ int run(int argc, char** argv) {
         ->check(CLI::Range(1U, 86400U))
         ->needs("--wait");
     bool nagios = false;
-    status->add_flag("--nagios", nagios, "with --check: for Nagios and Icinga")->needs("--check");
+    status
+        ->add_flag("--nagios", nagios,
+                   "with --check: print the result as a Nagios or Icinga plugin does")
+        ->needs("--check");
 
-    CLI::App* why =
-        app.add_subcommand("why", "where a group is, since when, and what happened before that");
-    why->add_option("group", arguments.why.group, "which (not needed when there is one)");
-    why->add_flag("--json", arguments.why.json, "for scripts (docs/hactl-why-json.md)");
+    CLI::App* why = app.add_subcommand("why", "explain where a group runs, since when, and why");
+    why->add_option("group", arguments.why.group, "the group (optional if there is only one)");
+    why->add_flag("--json", arguments.why.json, "print JSON (docs/hactl-why-json.md)");
 
     CLI::App* standby =
-        app.add_subcommand("standby", "give the groups that run here to the others, once");
+        app.add_subcommand("standby", "move the groups that run on this node to other nodes");
     arguments.scope.add_to(*standby);
-    standby->add_flag("--stay", arguments.request.stay, "take nothing back until 'hactl active'")
+    standby
+        ->add_flag("--stay", arguments.request.stay,
+                   "stay on standby, and run no group, until 'hactl active'")
         ->excludes(standby->get_option("group"))
         ->excludes(standby->get_option("--group"));
     add_force(*standby, arguments);
     add_wait(*standby, arguments);
 
-    CLI::App* active = app.add_subcommand("active", "end a lasting standby");
+    CLI::App* active = app.add_subcommand(
+        "active", "end 'hactl standby --stay', so that this node can run groups again");
     add_wait(*active, arguments);
 
-    CLI::App* takeover = app.add_subcommand("takeover", "take groups of the others over, here");
+    CLI::App* takeover =
+        app.add_subcommand("takeover", "move groups from other nodes to this node");
     arguments.scope.add_to(*takeover);
     add_force(*takeover, arguments);
     add_wait(*takeover, arguments);
 
     CLI::App* move = app.add_subcommand(
-        "move", "move one group to a node and pin it there; --back: to its preferred node");
+        "move", "move one group to a node and pin it there; with --back, to its preferred node");
     move->add_option("group", arguments.scope.group, "which")->required();
-    CLI::Option* target = move->add_option("node", arguments.request.target, "where to");
+    CLI::Option* target =
+        move->add_option("node", arguments.request.target, "the node to move the group to");
     bool back = false;
-    move->add_flag("--back", back, "to its preferred node, and pinned no longer")->excludes(target);
+    move->add_flag("--back", back, "move the group to its preferred node and unpin it")
+        ->excludes(target);
     add_force(*move, arguments);
     add_wait(*move, arguments);
 
@@ -331,8 +363,8 @@ int run(int argc, char** argv) {
     add_force(*failback, arguments);
     add_wait(*failback, arguments);
 
-    CLI::App* cleanup =
-        app.add_subcommand("cleanup", "the cause of a failed start or stop is gone: look again");
+    CLI::App* cleanup = app.add_subcommand(
+        "cleanup", "clear this node's failed starts and stops, and check the resources again");
     cleanup->add_option("group", arguments.scope.group, "only this group (default: all)");
     add_wait(*cleanup, arguments);
 
@@ -340,57 +372,67 @@ int run(int argc, char** argv) {
         "maintenance",
         "leave groups alone on all nodes, while the suite or a service is worked on");
     maintenance->require_subcommand(1);
-    CLI::App* maintenance_on = maintenance->add_subcommand(
-        "on",
-        "nothing starts, stops, moves or restarts them; stopping the suite leaves them running");
-    CLI::App* maintenance_off = maintenance->add_subcommand("off", "they are looked after again");
+    CLI::App* maintenance_on =
+        maintenance->add_subcommand("on",
+                                    "stop managing the groups: they are not started, stopped or "
+                                    "moved, and keep running if ha-suite stops");
+    CLI::App* maintenance_off = maintenance->add_subcommand("off", "manage the groups again");
     for (CLI::App* command : {maintenance_on, maintenance_off}) {
         command->add_option("group", arguments.scope.group, "only this group (default: all)");
         add_wait(*command, arguments);
     }
 
-    CLI::App* quorum = app.add_subcommand("quorum", "the majority rule of three nodes and more");
+    CLI::App* quorum =
+        app.add_subcommand("quorum", "override the rule that groups run only with a majority");
     quorum->require_subcommand(1);
-    CLI::App* ignore = quorum->add_subcommand(
-        "ignore",
-        "run groups without a majority until the next view: only when the missing nodes "
-        "are known to be off");
+    CLI::App* ignore =
+        quorum->add_subcommand("ignore",
+                               "run groups without a majority until a node joins or leaves; use "
+                               "this only if you know that the missing nodes are off");
 
-    CLI::App* fence = app.add_subcommand("fence", "switch a node off, and what goes with it");
+    CLI::App* fence =
+        app.add_subcommand("fence", "fence a node (switch it off), or test the fence devices");
     fence->require_subcommand(0, 1);
-    fence->add_option("node", arguments.request.target, "which node");
-    fence->add_flag("--force", arguments.request.force, "although it is heard");
+    fence->add_option("node", arguments.request.target, "the node to fence");
+    fence->add_flag("--force", arguments.request.force,
+                    "fence the node even if it is still sending heartbeats");
     add_wait(*fence, arguments);
-    CLI::App* confirm = fence->add_subcommand(
-        "confirm", "you have switched the node off yourself: only when you are sure");
-    confirm->add_option("node", arguments.request.target, "which node")->required();
-    CLI::App* test =
-        fence->add_subcommand("test", "ask the fence devices of a node how it is; changes nothing");
-    test->add_option("node", arguments.request.target, "which node")->required();
-    CLI::App* history = fence->add_subcommand("history", "what was switched off from this node");
-    history->add_flag("--json", arguments.request.json, "for scripts");
+    CLI::App* confirm =
+        fence->add_subcommand("confirm",
+                              "confirm that a node is off, so that the takeover continues; if it "
+                              "is on, a group may run on two nodes");
+    confirm->add_option("node", arguments.request.target, "the node that is off")->required();
+    CLI::App* test = fence->add_subcommand(
+        "test", "ask a node's fence devices for its power state; changes nothing");
+    test->add_option("node", arguments.request.target, "the node whose fence devices are tested")
+        ->required();
+    CLI::App* history = fence->add_subcommand("history", "list the fencing actions of this node");
+    history->add_flag("--json", arguments.request.json, "print JSON");
 
-    CLI::App* check = app.add_subcommand("check", "read the configuration as the suite would");
-    check->add_option("--config-dir", arguments.check.config_dir, "ha.cf, haresources, authkeys")
+    CLI::App* check = app.add_subcommand("check", "check the configuration for errors");
+    check
+        ->add_option("--config-dir", arguments.check.config_dir,
+                     "the directory of ha.cf, haresources and authkeys")
         ->capture_default_str();
     check->add_option(
         "path", arguments.check.path,
         "a directory with the files, or one file that is to replace an installed one");
     check
         ->add_option("--as", arguments.check.as,
-                     "the file that it replaces (default: by its content)")
+                     "the installed file to be replaced (default: detected from the content)")
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}))
         ->needs("path");
-    check->add_option("--node", arguments.check.node, "as this node (default: this host's name)");
+    check->add_option("--node", arguments.check.node,
+                      "check as the node of this name (default: this host's name)");
     check->add_flag("--agents", arguments.check.agents,
-                    "ask the OCF agents what they say of their parameters (validate-all)");
+                    "let the OCF agents validate their parameters (validate-all)");
     check
         ->add_option("--print", arguments.check.print,
-                     "this file in canonical form, with every value that is in effect")
+                     "print this file in canonical form, with every value that is in effect")
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}));
     check->add_option("--peer", arguments.check.peer,
-                      "NODE=DIRECTORY: in what the files of that node differ");
-    check->add_flag("--json", arguments.check.json, "for scripts (docs/hactl-status-json.md)")
+                      "NODE=DIRECTORY: compare with that node's files, copied to DIRECTORY");
+    check->add_flag("--json", arguments.check.json, "print JSON (docs/hactl-status-json.md)")
         ->excludes("--print")
         ->excludes("--peer");
 
@@ -399,91 +441,114 @@ int run(int argc, char** argv) {
     import->add_option("file", arguments.import.file, "which")->capture_default_str();
     import
         ->add_option("--peer", arguments.import.peers,
-                     "name of another host (uname -n); once for each")
+                     "name of another host (uname -n); repeat the option for each host")
         ->allow_extra_args(false)
         ->required();
     import
-        ->add_option("--peer-file", arguments.import.peer_files,
-                     "its keepalived.conf, copied here: then the priorities decide")
+        ->add_option(
+            "--peer-file", arguments.import.peer_files,
+            "a copy of the other host's keepalived.conf, so that the priorities can be compared")
         ->allow_extra_args(false);
-    import->add_option("--instance", arguments.import.instance,
-                       "as keepalived -i: whose @NAME lines count (default: this host's)");
-    import->add_option("--config-dir", arguments.import.config_dir, "where the files go")
+    import->add_option(
+        "--instance", arguments.import.instance,
+        "the NAME whose @NAME lines apply, as with keepalived -i (default: this host's name)");
+    import
+        ->add_option("--config-dir", arguments.import.config_dir,
+                     "the directory to write the files to")
         ->capture_default_str();
-    import->add_option("--libexec-dir", arguments.import.libexec_dir, "where hb-role is")
+    import
+        ->add_option("--libexec-dir", arguments.import.libexec_dir,
+                     "the directory that contains hb-role")
         ->capture_default_str();
     import->add_flag("--print", arguments.import.print,
-                     "show the files but authkeys, write nothing");
+                     "print the files, except authkeys, and write nothing");
 
     CLI::App* health =
-        app.add_subcommand("health", "what the health checks of ha.cf say, on each node");
+        app.add_subcommand("health", "show the results of the health checks on each node");
     health->require_subcommand(0, 1);
-    health->add_flag("--json", arguments.health_json, "for scripts (docs/hactl-status-json.md)");
+    health->add_flag("--json", arguments.health_json, "print JSON (docs/hactl-status-json.md)");
     CLI::App* health_test = health->add_subcommand(
-        "test", "make those of this node now, once, and say how each went; changes nothing");
-    health_test->add_option("group", arguments.health.group, "of which group (default: all)");
-    health_test->add_option("--libexec-dir", arguments.health.libexec_dir, "where hb-health is")
+        "test", "run this node's health checks once and show the results; changes nothing");
+    health_test->add_option("group", arguments.health.group,
+                            "only the checks of this group (default: all)");
+    health_test
+        ->add_option("--libexec-dir", arguments.health.libexec_dir,
+                     "the directory that contains hb-health")
         ->capture_default_str();
-    health_test->add_option("--config-dir", arguments.health.config_dir, "ha.cf, haresources")
+    health_test
+        ->add_option("--config-dir", arguments.health.config_dir,
+                     "the directory of ha.cf and haresources")
         ->capture_default_str();
 
-    CLI::App* explain = app.add_subcommand("explain", "what a directive of ha.cf means");
-    explain->add_option("directive", arguments.explain, "which (default: a list of all)");
+    CLI::App* explain = app.add_subcommand("explain", "explain a directive of ha.cf");
+    explain->add_option("directive", arguments.explain, "the directive (default: list all)");
 
-    CLI::App* keygen = app.add_subcommand("keygen", "a new random key, as authkeys has it");
-    keygen->add_option("--method", arguments.keygen.method, "xchacha20-poly1305 encrypts as well")
+    CLI::App* keygen =
+        app.add_subcommand("keygen", "generate a random key in the format of authkeys");
+    keygen
+        ->add_option("--method", arguments.keygen.method,
+                     "the authentication method; xchacha20-poly1305 also encrypts")
         ->capture_default_str()
         ->check(CLI::IsMember({"hmac-sha256", "blake2b", "xchacha20-poly1305"}));
     keygen->add_option("--id", arguments.keygen.id, "number of the key")
         ->capture_default_str()
         ->check(CLI::Range(0U, 15U));
-    keygen->add_option("--output", arguments.keygen.output, "a new file, of mode 600");
+    keygen->add_option("--output", arguments.keygen.output,
+                       "write the key to this new file, with mode 600");
 
-    CLI::App* witness =
-        app.add_subcommand("witness", "a third machine that gives its vote to one of two nodes");
+    CLI::App* witness = app.add_subcommand(
+        "witness", "manage the witness, a third machine that breaks ties between two nodes");
     witness->require_subcommand(1);
     CLI::App* witness_add = witness->add_subcommand(
-        "add", "write the line of ha.cf and the key, and print the line for the witness");
-    witness_add->add_option("--config-dir", arguments.witness.config_dir, "ha.cf, witness.key")
+        "add",
+        "add a witness to ha.cf, create its key, and print the command to run on the witness");
+    witness_add
+        ->add_option("--config-dir", arguments.witness.config_dir,
+                     "the directory of ha.cf and witness.key")
         ->capture_default_str();
     witness_add->add_flag("--new-key", arguments.witness.new_key,
-                          "make a new key, also if this witness has one");
+                          "make a new key, even if this witness has one");
     CLI::App* witness_remove =
-        witness->add_subcommand("remove", "take the line out of ha.cf, and remove the key");
-    witness_remove->add_option("--config-dir", arguments.witness.config_dir, "ha.cf, witness.key")
+        witness->add_subcommand("remove", "remove the witness from ha.cf, and delete its key");
+    witness_remove
+        ->add_option("--config-dir", arguments.witness.config_dir,
+                     "the directory of ha.cf and witness.key")
         ->capture_default_str();
     witness_add
         ->add_option("host", arguments.witness.words,
-                     "HOST [PORT]; on the second node the line that the first one printed")
+                     "HOST [PORT]; on the second node, the arguments that the first one printed")
         ->required();
 
-    CLI::App* net = app.add_subcommand(
-        "net",
-        "hosts that answer for the addresses, frames on the links, and firewalls in the way");
-    net->add_option("--config-dir", arguments.net.config_dir, "ha.cf, haresources, authkeys")
+    CLI::App* net =
+        app.add_subcommand("net",
+                           "diagnose the network: which hosts answer for the addresses, which "
+                           "heartbeats arrive, and which firewall rules interfere");
+    net->add_option("--config-dir", arguments.net.config_dir,
+                    "the directory of ha.cf, haresources and authkeys")
         ->capture_default_str();
     net->add_option("--seconds", arguments.net.seconds,
-                    "listen for so long (default: four heartbeats, at least two seconds)")
+                    "how many seconds to listen (default: four heartbeats, at least two seconds)")
         ->check(CLI::Range(1U, 3600U));
 
     CLI::App* log_level = app.add_subcommand(
-        "loglevel", "how much there is for debugging, on this node, until the suite is restarted");
+        "loglevel", "show or set this node's debug level; a change lasts until ha-suite restarts");
     log_level
-        ->add_option("level", arguments.log_level.level,
-                     "0: nothing; 1 and more: something (default: say what it is)")
+        ->add_option(
+            "level", arguments.log_level.level,
+            "0 turns debug messages off, 1 or more turns them on (default: show the level)")
         ->check(CLI::Range(0U, 255U));
-    CLI::App* reload = app.add_subcommand(
-        "reload", "read ha.cf, haresources and authkeys again, and run with what they say now");
+    CLI::App* reload =
+        app.add_subcommand("reload", "reload ha.cf, haresources and authkeys on this node");
     reload->add_flag("--dry-run", arguments.reload.dry_run,
                      "say what would change, and what needs a restart; change nothing");
-    reload->add_flag("--json", arguments.reload.json, "for scripts (docs/hactl-status-json.md)");
+    reload->add_flag("--json", arguments.reload.json, "print JSON (docs/hactl-status-json.md)");
 
-    CLI::App* events = app.add_subcommand("events", "what happens, as it happens");
-    events->add_flag("--json", arguments.events.json, "one JSON object a line");
+    CLI::App* events = app.add_subcommand("events", "print cluster events as they happen");
+    events->add_flag("--json", arguments.events.json, "print one JSON object per line");
 
-    CLI::App* help = app.add_subcommand("help", "what a command does, and its options");
+    CLI::App* help = app.add_subcommand("help", "describe a command and its options");
     std::vector<std::string> command;
-    help->add_option("command", command, "which (default: a list of all)");
+    help->add_option("command", command, "the command (default: list all)");
 
     try {
         app.parse(argc, argv);

@@ -89,8 +89,9 @@ class NetLook {
                                               ? control::network_of(here_, spec.address)
                                               : control::find_interface(here_, spec.interface);
         if (interface == nullptr) {
-            a.not_asked = spec.interface.empty() ? "it is in the network of no interface here"
-                                                 : "there is no " + spec.interface + " here";
+            a.not_asked = spec.interface.empty()
+                              ? "no interface of this host is in the address's network"
+                              : "there is no " + spec.interface + " here";
             return;
         }
         if (!interface->up || !interface->carrier) {
@@ -105,7 +106,7 @@ class NetLook {
                 {facts_.addresses.size() - 1, interface, local.address, spec.address});
             return;
         }
-        a.not_asked = interface->name + " has no address of its own to ask from";
+        a.not_asked = interface->name + " has no address of its own to send probes from";
     }
 
     void find_media() {
@@ -120,13 +121,13 @@ class NetLook {
             f.port = m.port;
             const LocalInterface* interface = control::find_interface(here_, m.interface);
             if (m.interface.starts_with('/'))
-                f.note = "a serial line: not listened on";
+                f.note = "serial lines are not examined";
             else if (interface == nullptr)
                 f.trouble = "there is no such interface";
             else if (!interface->up)
                 f.trouble = "the interface is down";
             else if (!interface->carrier)
-                f.trouble = "the interface has no carrier: is the cable in?";
+                f.trouble = "the interface has no carrier: check the cable";
         }
     }
 
@@ -134,12 +135,13 @@ class NetLook {
         auto listener = NetListener::open();
         auto keys = wire::KeyRing::make(loaded_.keys);
         if (!listener || !keys) {
-            const std::string why =
-                !listener ? "a packet socket: " + listener.error().text : keys.error().text;
+            const std::string why = !listener
+                                        ? "cannot open a packet socket: " + listener.error().text
+                                        : keys.error().text;
             for (AddressFacts& a : facts_.addresses)
                 if (a.not_asked.empty()) a.not_asked = why;
             for (MediumFacts& m : facts_.media)
-                if (m.trouble.empty() && m.note.empty()) m.trouble = "not listened on: " + why;
+                if (m.trouble.empty() && m.note.empty()) m.trouble = "cannot listen: " + why;
             return;
         }
         const auto heard = [&](const HeardPacket& packet) { take_packet(packet, *keys); };
@@ -275,9 +277,9 @@ class NetLook {
 control::ExitCode run_net(const NetOptions& options) {
     config::Loaded loaded = config::load_directory(options.config_dir);
     if (!loaded.ok()) {
-        fmt::print(stderr,
-                   "hactl net: the configuration has errors, or may not be read: see "
-                   "'hactl check'\n");
+        fmt::print(
+            stderr,
+            "hactl net: the configuration has errors, or is not readable: see 'hactl check'\n");
         return control::ExitCode::kBadConfig;
     }
     auto here = control::read_local_interfaces();

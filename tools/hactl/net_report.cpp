@@ -67,21 +67,21 @@ void address(const NetFacts& facts, const AddressFacts& a, Writer& out) {
     } else {
         out.say("not here");
     }
-    if (a.interface.empty()) return out.say("not asked for: " + a.not_asked);
+    if (a.interface.empty()) return out.say("not probed: " + a.not_asked);
     if (!a.here.empty() && !a.answered.empty())
-        return out.trouble(fmt::format("on {} another host answers for it: {}", a.interface,
-                                       macs(facts, a.answered)));
+        return out.trouble(fmt::format("on {} another host answers for the address: {}",
+                                       a.interface, macs(facts, a.answered)));
     if (a.answered.size() > 1)
-        return out.trouble(fmt::format("on {} more than one answers for it: {}", a.interface,
-                                       macs(facts, a.answered)));
+        return out.trouble(fmt::format("on {} more than one host answers for the address: {}",
+                                       a.interface, macs(facts, a.answered)));
     if (!a.answered.empty())
         return out.say(
-            fmt::format("on {} {} answers for it", a.interface, macs(facts, a.answered)));
+            fmt::format("on {}, {} answers for the address", a.interface, macs(facts, a.answered)));
     if (elsewhere && a.here.empty())
-        return out.trouble(
-            fmt::format("on {} no host answers for it, though the group runs", a.interface));
-    out.say(
-        fmt::format("on {} no {}host answers for it", a.interface, a.here.empty() ? "" : "other "));
+        return out.trouble(fmt::format(
+            "on {} no host answers for the address, though the group runs", a.interface));
+    out.say(fmt::format("on {} no {}host answers for the address", a.interface,
+                        a.here.empty() ? "" : "other "));
 }
 
 // What hb-comm says of a peer on that link; null: nothing.
@@ -102,8 +102,8 @@ void sender(const NetFacts& facts, const MediumFacts& m, const SenderFacts& s, W
     const LinkStatus* link = link_of(facts, s.node, m.interface);
     if (link != nullptr && !link->state.up && link->state.fault != ipc::LinkFault::kOneWayOut)
         out.trouble(
-            fmt::format("they reach {}, but hb-comm hears nothing of {} on it: something "
-                        "on this host drops udp/{} that comes in",
+            fmt::format("packets reach {}, but hb-comm receives none from {}: something on this "
+                        "host drops incoming udp/{}",
                         m.interface, s.node, m.port));
 }
 
@@ -121,19 +121,19 @@ void silent_peers(const NetFacts& facts, const MediumFacts& m, Writer& out) {
             return s.node == node.name && !s.keys.empty();
         });
         if (link->state.fault == ipc::LinkFault::kOneWayOut)
-            out.trouble(fmt::format("{} does not hear this node on {}: {}", node.name, m.interface,
-                                    link->state.detail));
+            out.trouble(fmt::format("{} does not receive this node's heartbeats on {}: {}",
+                                    node.name, m.interface, link->state.detail));
         if (seen) continue;
         if (link->state.up)
             out.say(
-                fmt::format("nothing genuine from {} while listening, though the link is up: "
+                fmt::format("no valid heartbeat from {} while listening, though the link is up: "
                             "listen for longer (--seconds)",
                             node.name));
         else
-            out.trouble(fmt::format("nothing genuine from {}: {}", node.name,
-                                    refused ? "frames that are refused may be its"
-                                            : "it does not send, or something before this host "
-                                              "drops it"));
+            out.trouble(
+                fmt::format("no valid heartbeat from {}: {}", node.name,
+                            refused ? "the rejected packets may come from that node"
+                                    : "that node does not send, or the network drops its packets"));
     }
 }
 
@@ -144,7 +144,7 @@ void medium(const NetFacts& facts, const MediumFacts& m, Writer& out) {
     if (m.sent > 0)
         out.say(fmt::format("{} sent from here", m.sent));
     else if (facts.status)
-        out.trouble("nothing leaves here");
+        out.trouble("this node sends nothing");
     for (const SenderFacts& s : m.senders)
         sender(facts, m, s, out);
     silent_peers(facts, m, out);
@@ -160,19 +160,19 @@ NetReport report(const NetFacts& facts) {
     for (const AddressFacts& a : facts.addresses)
         address(facts, a, out);
     if (facts.addresses.empty()) out.say("none in haresources");
-    out.head(fmt::format("\nFrames, as they come from the wire in {:.1f} s", facts.seconds));
+    out.head(fmt::format("\nHeartbeat packets captured in {:.1f} s", facts.seconds));
     for (const MediumFacts& m : facts.media)
         medium(facts, m, out);
     if (facts.missed > 0)
-        out.say(fmt::format("{} packets were missed, there were too many", facts.missed));
+        out.say(fmt::format("{} packets were missed because there were too many", facts.missed));
     out.head("\nPacket filter of this host");
     for (const FilterLine& line : facts.filters)
         out.say(fmt::format("{}: {}", line.chain, line.text));
     if (!facts.no_filters.empty())
         out.say("not known: " + facts.no_filters);
     else if (facts.filters.empty())
-        out.say("no rule of nftables names the port, or drops everything");
-    out.say("chains that are jumped to, sets and maps are not followed");
+        out.say("no nftables rule names the port or drops all packets");
+    out.say("jumps to other chains, sets and maps are not examined");
     return out.take();
 }
 

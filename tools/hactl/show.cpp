@@ -46,9 +46,10 @@ std::string view_line(const ClusterStatus& status) {
     for (const NodeSummary& node : status.nodes)
         if (node.in_view) members += (members.empty() ? "" : ", ") + node.name;
     if (!status.view)
-        return fmt::format("This is {}: {}, in no view yet.\n", self.name, to_string(self.status));
-    return fmt::format("This is {}: {}. View {} of {}, coordinator {}{}.\n", self.name,
-                       to_string(self.status), status.view->number, members,
+        return fmt::format("This is {}: {}, not a cluster member yet.\n", self.name,
+                           to_string(self.status));
+    return fmt::format("This is {0}: {1}. Members: {3} (view {2}), coordinator {4}{5}.\n",
+                       self.name, to_string(self.status), status.view->number, members,
                        name_of(status, status.view->coordinator),
                        status.installed ? "" : ", not yet accepted by all");
 }
@@ -59,7 +60,7 @@ std::string quorum_line(const ClusterStatus& status) {
     const std::string count =
         fmt::format("Quorum: {} of {} nodes, {} needed", q.present, status.nodes.size(), q.needed);
     if (q.held()) return count + ".\n";
-    if (q.ignored) return count + ": no majority, ignored in this view, as an admin asked.\n";
+    if (q.ignored) return count + ": no majority, but an admin ran 'hactl quorum ignore'.\n";
     return count + ": no majority, nothing is started here.\n";
 }
 
@@ -81,8 +82,8 @@ std::string restart_line(const ClusterStatus& status, const Look& look) {
         if (node.release.restart_due.value_or(false)) due.push_back(node.name);
     if (due.empty()) return {};
     return row("",
-               fmt::format("A restart is due on {}: the installed programs are not those that run. "
-                           "{}: systemctl restart ha-suite",
+               fmt::format("A restart is due on {}: the installed programs differ from the running "
+                           "ones. {}: systemctl restart ha-suite",
                            fmt::join(due, ", "),
                            due.size() == 1 ? "There" : "On one node after the other"),
                look);
@@ -95,8 +96,8 @@ std::string link_text(const LinkStatus& link) {
             break;
         case ipc::LinkFault::kSilent:
             text += link.heard_ago
-                        ? fmt::format(", nothing heard for {}", people_time(*link.heard_ago))
-                        : ", nothing heard yet";
+                        ? fmt::format(", nothing received for {}", people_time(*link.heard_ago))
+                        : ", nothing received yet";
             break;
         case ipc::LinkFault::kNoCarrier:
             text += ", no carrier";
@@ -114,7 +115,7 @@ std::string link_text(const LinkStatus& link) {
             text += fmt::format(", {} % the other way", *link.quality.lost_there);
     }
     if (link.state.flaps >= ipc::kLinkFlaps)
-        text += fmt::format(", flaps: {} times dead", link.state.flaps);
+        text += fmt::format(", flapping: down {} times", link.state.flaps);
     if (!link.refused.empty()) return text + ": " + link.refused;
     // That nothing is heard was said already.
     if (!link.state.detail.empty() && link.state.fault != ipc::LinkFault::kSilent)
@@ -128,13 +129,13 @@ std::string node_text(const ClusterStatus& status, std::size_t r) {
     if (r == rank(status.self))
         text += ", this node";
     else if (!node.heard_ago)
-        text += ", never heard";
+        text += ", never seen";
     else if (node.status == NodeStatus::kDead)
-        text += fmt::format(", last heard {} ago", people_time(*node.heard_ago));
+        text += fmt::format(", last seen {} ago", people_time(*node.heard_ago));
     if (status.view && !node.in_view && node.status != NodeStatus::kDead)
-        text += ", not in the view";
+        text += ", not a cluster member";
     // What a node said last of itself is no news when it is gone.
-    if (node.status == NodeStatus::kDead) return text + (node.leaving ? ", left in order" : "");
+    if (node.status == NodeStatus::kDead) return text + (node.leaving ? ", shut down cleanly" : "");
     if (node.standby) text += ", on standby";
     if (node.leaving) text += ", leaving";
     if (node.isolated) text += ", isolated";
@@ -145,7 +146,8 @@ std::string node_text(const ClusterStatus& status, std::size_t r) {
 std::string ping_text(const PingSummary& ping) {
     std::string text = to_string(ping.status);
     if (!ping.answered_ago)
-        text += ping.status == PingState::kInit ? ", asked" : ", never answered";
+        text +=
+            ping.status == PingState::kInit ? ", waiting for the first answer" : ", never answered";
     else if (ping.late || ping.status == PingState::kDead)
         text += fmt::format(", last answered {} ago", people_time(*ping.answered_ago));
     else if (ping.quality.round_trip)
@@ -157,11 +159,11 @@ std::string ping_text(const PingSummary& ping) {
 }
 
 std::string witness_text(const ClusterStatus& status, const WitnessSummary& witness) {
-    std::string text = witness.heard ? "witness" : "witness, not heard";
+    std::string text = witness.heard ? "witness" : "witness, unreachable";
     if (witness.heard && witness.round_trip >= 1ms)
         text += fmt::format(", round trip {} ms", to_ms(witness.round_trip));
-    if (witness.vote) text += fmt::format(", its vote has {}", name_of(status, *witness.vote));
-    return text + (witness.counts() || witness.vote ? "" : ", does not count now");
+    if (witness.vote) text += fmt::format(", votes for {}", name_of(status, *witness.vote));
+    return text + (witness.counts() || witness.vote ? "" : ", cannot vote now");
 }
 
 std::string group_text(const ClusterStatus& status, const GroupSummary& group) {
@@ -219,7 +221,7 @@ std::string show(const ClusterStatus& status, const Look& look) {
         if (!node.fence_trouble.empty())
             add("", "fence device does not answer: " + node.fence_trouble);
         if (node.config_differs.any())
-            add("", fmt::format("not the same as here: its {} (hactl diff {})",
+            add("", fmt::format("differs from this node in {} (hactl diff {})",
                                 to_string(node.config_differs), node.name));
         for (const LinkStatus& link : node.links)
             add("", fmt::format("link {} {}", link.name, link_text(link)));
@@ -239,7 +241,7 @@ std::string show(const ClusterStatus& status, const Look& look) {
         for (const CopySummary& copy : data.copies)
             add("", fmt::format("{}: {}", name_of(status, copy.node), copy_text(data, copy)));
         for (const std::string& sentence : not_covered(data))
-            add("", "not covered: " + sentence);
+            add("", "not protected: " + sentence);
     }
     return text;
 }
@@ -259,17 +261,17 @@ std::string show_data(const ClusterStatus& status, const std::vector<Problem>& p
         std::vector<std::string_view> members;
         for (const DataMember& member : data.record.set)
             members.push_back(name_of(status, member.node));
-        text += members.empty() ? std::string("  There is no in-sync set yet.\n")
-                                : fmt::format("  The in-sync set is {} (record {}).\n",
+        text += members.empty() ? std::string("  No copy is recorded as in sync yet.\n")
+                                : fmt::format("  Recorded as in sync: {} (record {}).\n",
                                               fmt::join(members, " and "), data.record.id.number);
         const auto group = std::ranges::find(status.groups, data.group, &GroupSummary::name);
         if (data.primary() == nullptr && group != status.groups.end())
             text += fmt::format("  No primary runs: {}.\n", group->reason);
         text += fmt::format("  {}\n", members.size() == 1
-                                          ? "No other node can take over until it is in sync."
+                                          ? "No other node can take over until its copy is in sync."
                                           : describe(data.failover));
         for (const std::string& sentence : not_covered(data))
-            text += fmt::format("  Not covered: {}.\n", sentence);
+            text += fmt::format("  Not protected: {}.\n", sentence);
     }
     return problems.empty() ? text : text + "\n" + show_verdict(status, problems);
 }
@@ -300,10 +302,10 @@ namespace {
 
 std::string check_text(const CheckState& check, std::uint64_t now) {
     if (!check.stale.empty()) {
-        const char* const last = check.fails ? " (it failed last)" : " (it passed last)";
-        return fmt::format("no fresh result{}: {}", check.answered ? last : "", check.stale);
+        const char* const last = check.fails ? " (the last run failed)" : " (the last run passed)";
+        return fmt::format("no recent result{}: {}", check.answered ? last : "", check.stale);
     }
-    if (check.idle) return "not made: the group does not run there, or is in maintenance";
+    if (check.idle) return "not run: the group does not run on this node, or is in maintenance";
     if (!check.answered)
         return check.said.empty() ? "no answer yet" : "no answer yet: " + check.said;
     const std::chrono::seconds since(now > check.since ? now - check.since : 1);
@@ -328,9 +330,10 @@ std::string show_health(const ClusterStatus& status, std::uint64_t now) {
         text += check + "\n";
         for (const NodeSummary& node : status.nodes) {
             const auto one = std::ranges::find(node.checks, check, &CheckState::check);
-            const std::string said = one != node.checks.end()           ? check_text(*one, now)
-                                     : node.status == NodeStatus::kDead ? "the node is dead"
-                                                                        : "this node does not say";
+            const std::string said = one != node.checks.end() ? check_text(*one, now)
+                                     : node.status == NodeStatus::kDead
+                                         ? "the node is dead"
+                                         : "the node does not report this check";
             text += fmt::format("  {:{}}  {}\n", node.name, width, said);
         }
     }

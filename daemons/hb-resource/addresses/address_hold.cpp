@@ -64,7 +64,7 @@ void AddressAgent::detection_failed(const KernelAddress& address, Out& out) {
     again.flags = 0;
     send({.what = What::kAdd,
           .address = std::move(again),
-          .restored = "another host claims it, and the kernel had ceased to use it"},
+          .restored = "another host claims the address, and the kernel had stopped using it"},
          out);
 }
 
@@ -87,12 +87,12 @@ void AddressAgent::let_host_address_lead(const KernelAddress& newcomer, Out& out
             send({.what = step.what, .address = std::move(step.address), .reorder = true}, out);
         if (takes_others_along) remember_bystanders(primary, number);
     }
-    out.emplace_back(
-        address_event("host-address-first", Level::kInfo,
-                      fmt::format("{} came to {} after {}: this host goes on sending from {}",
-                                  newcomer.address.to_string(), link_name(newcomer.link),
-                                  primary.address.to_string(), newcomer.address.to_string()),
-                      newcomer.address));
+    out.emplace_back(address_event(
+        "host-address-first", Level::kInfo,
+        fmt::format("{} was added to {} later than {}; this host keeps {} as its source address",
+                    newcomer.address.to_string(), link_name(newcomer.link),
+                    primary.address.to_string(), newcomer.address.to_string()),
+        newcomer.address));
 }
 
 void AddressAgent::now_synced(MonoTime now, Out& out) {
@@ -220,12 +220,12 @@ void AddressAgent::wait_for_link(Held& held, const KernelLink& link, MonoTime no
     held.link_was_down = true;
     held.restore_at = now + kRestorePauseMost;
     if (!down_.insert(link.index).second) return;
-    out.emplace_back(address_event(
-        "address-lost", Level::kWarn,
-        fmt::format("{} was set down, and IPv6 addresses with it, {} among them: they are put back "
-                    "when it is up",
-                    link.name, held.spec.address.to_string()),
-        held.spec.address));
+    out.emplace_back(
+        address_event("address-lost", Level::kWarn,
+                      fmt::format("{} was set down, which removed its IPv6 addresses, including "
+                                  "{}; they are restored when the interface is up",
+                                  link.name, held.spec.address.to_string()),
+                      held.spec.address));
 }
 
 void AddressAgent::settle_restore(const Request& request, int error, MonoTime now, Out& out) {

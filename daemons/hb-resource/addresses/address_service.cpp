@@ -38,7 +38,7 @@ Result<std::unique_ptr<AddressService>> AddressService::open(runtime::EventLoop&
         self->callbacks_.on_event(
             {"announcement-failed",
              Level::kWarn,
-             fmt::format("Cannot announce {}: {} (packets failed so far: {}); repeated soon",
+             fmt::format("Cannot announce {}: {} (packets failed so far: {}); retrying soon",
                          first.address.to_string(), std::strerror(error),
                          self->announcer_->failed()),
              {{"HB_ADDRESS", first.address.to_string()}}});
@@ -162,8 +162,8 @@ void AddressService::reset_clients_of(const std::vector<AddressRequest>& batch) 
     for (const auto& [address, count] : clients_.reset(leaving, runtime::now()))
         callbacks_.on_event({"clients-reset",
                              Level::kInfo,
-                             fmt::format("Closed {} TCP connection{} of {}, which leaves: their "
-                                         "clients need not wait for an answer",
+                             fmt::format("Closed {} TCP connection{} of {}, which is leaving this "
+                                         "node, so that clients need not wait for a timeout",
                                          count, count == 1 ? "" : "s", address.to_string()),
                              {{"HB_ADDRESS", address.to_string()}}});
 }

@@ -25,7 +25,8 @@ Event address_event(std::string id, Level level, std::string text, const IpAddre
 // What the kernel answers when IPv6 is off there.
 std::string refusal_text(const KernelAddress& address, const std::string& interface, int error) {
     if (address.address.is_v4() || error != EACCES) return error_text(error);
-    return fmt::format("IPv6 is off there (net.ipv6.conf.{}.disable_ipv6)", interface);
+    return fmt::format("IPv6 is disabled on that interface (net.ipv6.conf.{}.disable_ipv6)",
+                       interface);
 }
 
 bool is_duplicate(const KernelAddress& address) {

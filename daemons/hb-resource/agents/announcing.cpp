@@ -95,7 +95,7 @@ Answer Announcing::begin(const std::vector<resource::Announce>& what) const {
     int status = 0;
     while (::waitpid(child, &status, 0) < 0 && errno == EINTR) {
     }
-    if (status != 0) return {Code::kGenericError, "no process to announce with"};
+    if (status != 0) return {Code::kGenericError, "cannot start a process to announce the address"};
     return {};
 }
 

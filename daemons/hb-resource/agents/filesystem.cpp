@@ -75,8 +75,9 @@ Answer start_filesystem(const Call& call) {
     if (!table) return fail({Code::kGenericError, table.error().text});
     Answer seen = filesystem::monitor(request, find_device(request, *table, {}), *table);
     if (seen.code == Code::kNotRunning)
-        seen = {Code::kGenericError, fmt::format("{} was mounted at {} and is not there",
-                                                 request.device, request.directory)};
+        seen = {Code::kGenericError,
+                fmt::format("{} was mounted at {}, but does not appear in the mount table",
+                            request.device, request.directory)};
     return seen.code == Code::kSuccess ? seen : fail(std::move(seen));
 }
 

@@ -102,7 +102,7 @@ class Stop {
             who.insert(who.begin(), describe(holders));
         return {Code::kGenericError,
                 fmt::format("cannot unmount {}: {}", entry.target,
-                            who.empty() ? "it is busy, and no process is found that holds it"
+                            who.empty() ? "it is busy, but no process was found that uses it"
                                         : fmt::format("it is held by {}", fmt::join(who, ", ")))};
     }
 
@@ -110,7 +110,7 @@ class Stop {
         if (const std::string text = describe(holders); text != said_) {
             said_ = text;
             say(holders.empty()
-                    ? fmt::format("{} is busy, and no process is found that holds it", entry.target)
+                    ? fmt::format("{} is busy, but no process was found that uses it", entry.target)
                     : fmt::format("{} is busy: held by {}", entry.target, text));
         }
         if (request_.force == ForceUnmount::kNo) return;

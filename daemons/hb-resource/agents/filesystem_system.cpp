@@ -174,7 +174,7 @@ Answer make_directory(const std::string& directory) {
     std::error_code problem;
     if (std::filesystem::is_directory(directory, problem)) return {};
     if (std::filesystem::exists(directory, problem))
-        return {Code::kNotInstalled, fmt::format("{} is no directory", directory)};
+        return {Code::kNotInstalled, fmt::format("{} is not a directory", directory)};
     if (std::filesystem::create_directories(directory, problem)) {
         say(fmt::format("made the directory {}", directory));
         return {};
@@ -198,14 +198,14 @@ Answer check_and_repair(const Request& request, const Device& device, const std:
     argv.insert(argv.end(), {"-p", device.path});
     const int code = runtime::run_program(std::move(argv));
     if (code < kFsckBad) return {};
-    return {Code::kGenericError,
-            fmt::format("fsck did not repair {} (exit code {}): look at it by hand", device.path,
-                        code)};
+    return {
+        Code::kGenericError,
+        fmt::format("fsck did not repair {} (exit code {}): check it by hand", device.path, code)};
 }
 
 Answer mount_device(const Request& request, const Device& device, const std::string& fstype) {
     const Context context(::mnt_new_context());
-    if (!context) return {Code::kGenericError, "no memory"};
+    if (!context) return {Code::kGenericError, "out of memory"};
     const bool is_local = device.kind == DeviceKind::kBlock || device.kind == DeviceKind::kImage;
     const std::string& source = is_local || device.path.empty() ? request.device : device.path;
     ::mnt_context_set_source(context.get(), source.c_str());
@@ -309,7 +309,7 @@ Answer write_status_file(const std::string& path, const std::string& text, bool 
         return Answer{Code::kGenericError, fmt::format("cannot {} the status file {}: {}", what,
                                                        path, std::strerror(errno))};
     };
-    if (!block) return {Code::kGenericError, "no memory"};
+    if (!block) return {Code::kGenericError, "out of memory"};
     std::memset(block.get(), 0, kBlock);
     std::memcpy(block.get(), text.data(), std::min(text.size(), kBlock));
     const int direct = is_local ? O_DIRECT : 0;

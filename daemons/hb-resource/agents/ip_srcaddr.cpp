@@ -65,7 +65,7 @@ Result<Situation> look(const Call& call) {
 
 std::string story(const SourceStep& step) {
     if (step.what == SourceStep::What::kAdd)
-        return fmt::format("{}: is gone, put back", step.route.text);
+        return fmt::format("{}: the route had disappeared and was restored", step.route.text);
     return fmt::format("{}: had {}, has {} now", step.route.text, source_text(step.route.source),
                        source_text(step.source));
 }
@@ -87,7 +87,7 @@ Answer start_ip_srcaddr(const Call& call) {
     for (const SourceStep& step : plan->steps) {
         if (const auto done = carry_out(step); !done)
             return {Code::kGenericError,
-                    fmt::format("{}: cannot give it the source {}: {}", step.route.text,
+                    fmt::format("{}: cannot set the source address {}: {}", step.route.text,
                                 now->question.address.to_string(), done.error().text)};
         say(story(step));
     }

@@ -20,7 +20,7 @@ Result<std::unique_ptr<LocalAddresses>> LocalAddresses::open(MonoTime deadline) 
     if (!service) return std::unexpected(service.error());
     self->service_ = std::move(*service);
     if (!self->until([&] { return self->service_->synced(); }, deadline))
-        return failure("no answer from the kernel: which addresses are here?");
+        return failure("the kernel did not answer the request for this host's addresses");
     return result;
 } catch (const std::exception& problem) {  // a loop without descriptors
     return failure(problem.what());

@@ -51,7 +51,7 @@ std::string now_text() {
 
 void send(const std::vector<std::string>& argv, const std::string& mail) {
     const pid_t child = ::fork();
-    if (child < 0) return say("no mail: no process for it");
+    if (child < 0) return say("no mail was sent: cannot start a process");
     if (child == 0) {
         if (::fork() == 0) become_mailer(argv, mail);
         ::_exit(0);
@@ -70,7 +70,7 @@ void tell(const Call& call, std::string_view what) {
                     fmt::format("To: {}\nSubject: {}\n\n{}", to, subject, body));
     if (const std::string mail = runtime::find_in_path("mail"); !mail.empty())
         return send({mail, "-s", subject, to}, body);
-    say("no mail: neither sendmail nor mail is installed here");
+    say("no mail was sent: neither sendmail nor mail is installed here");
 }
 
 Answer start_mail_to(const Call& call) {

@@ -35,7 +35,7 @@ Answer answer_to(const std::string& type, const std::string& action) {
         if (each.type == type)
             return run(
                 each, action, [](const char* name) { return std::getenv(name); }, runtime::now());
-    return {Code::kNotInstalled, "no agent '" + type + "': there are " + known_types()};
+    return {Code::kNotInstalled, "no agent '" + type + "': the agents are " + known_types()};
 }
 
 }  // namespace

@@ -69,7 +69,7 @@ Result<MountTable> read_mount_table(int pid) {
         pid == 0 ? "/proc/self/mountinfo" : fmt::format("/proc/{}/mountinfo", pid);
     const std::unique_ptr<libmnt_table, ReleaseTable> table(::mnt_new_table());
     const std::unique_ptr<libmnt_iter, ReleaseTable> iter(::mnt_new_iter(MNT_ITER_FORWARD));
-    if (!table || !iter) return failure("no memory");
+    if (!table || !iter) return failure("out of memory");
     if (const int rc = ::mnt_table_parse_file(table.get(), path.c_str()); rc != 0)
         return failure(fmt::format("{}: {}", path, std::strerror(rc < 0 ? -rc : EIO)));
     MountTable result;

@@ -28,8 +28,9 @@ namespace {
 using runtime::UniqueFd;
 
 constexpr unsigned long kFileOfSocket = SIOCPROTOPRIVATE;  // SIOCUNIXFILE of linux/un.h
-constexpr std::pair<const char*, const char*> kLinks[] = {
-    {"/cwd", "its directory is "}, {"/root", "its root is "}, {"/exe", "it is the program "}};
+constexpr std::pair<const char*, const char*> kLinks[] = {{"/cwd", "its working directory is "},
+                                                          {"/root", "its root is "},
+                                                          {"/exe", "it runs the program "}};
 
 // 0: the process or its file is gone.
 int mount_in(const std::string& fdinfo) {

@@ -19,10 +19,11 @@ Result<resource::Announce> announcement(const Call& call) {
     const KernelLink* const link = (*here)->kernel().link(device);
     if (link == nullptr) return failure(fmt::format("{}: no such device", device));
     if (!link->up) return failure(fmt::format("{} is down", device));
-    if (!link->can_arp) return failure(fmt::format("{} knows no ARP", device));
+    if (!link->can_arp) return failure(fmt::format("{} does not use ARP", device));
     const IpAddress address = *IpAddress::parse(call["ip"]);
     if ((*here)->kernel().find(address).empty())
-        say(fmt::format("{} is announced, and this host does not have it", call["ip"]));
+        say(fmt::format("announcing {}, although this host does not have that address",
+                        call["ip"]));
     return resource::Announce{address, link->index, link->mac, link->infiniband};
 }
 

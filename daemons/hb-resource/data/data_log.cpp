@@ -31,7 +31,8 @@ void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput&
     if (action.verb == Verb::kStop) text = "is stopped";
     if (action.verb == Verb::kRejoin) text = "was rewound or rebuilt from " + action.host;
     if (action.verb == Verb::kFollow && !action.host.empty()) text = "follows " + action.host;
-    if (action.verb == Verb::kWait && action.name == kNoReplica) text = "acknowledges writes alone";
+    if (action.verb == Verb::kWait && action.name == kNoReplica)
+        text = "acknowledges writes without a replica";
     if (action.verb == Verb::kBringUp) text = "is up";
     if (action.verb == Verb::kAbandon)
         text = "is detached, so that the writes which were frozen fail";

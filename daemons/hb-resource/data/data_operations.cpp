@@ -14,8 +14,8 @@ void DataOperations::cancel(const DataOperationCancelled& cancelled, DataOutput&
     const auto found = std::ranges::find(waiting_, cancelled.id, &Waiting::id);
     if (found == waiting_.end() || found->operation == Operation::kStop) return;
     waiting_.erase(found);
-    out.actions.emplace_back(
-        DataAnswer{{cancelled.id, OperationDone::Outcome::kTimeout, "not wanted any more"}});
+    out.actions.emplace_back(DataAnswer{
+        {cancelled.id, OperationDone::Outcome::kTimeout, "the operation was cancelled"}});
 }
 
 void DataOperations::answer(Operation operation, OperationDone::Outcome outcome,
@@ -33,7 +33,7 @@ void DataOperations::expire(MonoTime now, const std::function<std::string(Operat
         if (now < waiting.deadline) continue;
         const std::string reason = why(waiting.operation);
         answer(waiting.operation, OperationDone::Outcome::kTimeout,
-               reason.empty() ? "the driver has not ended" : reason, out);
+               reason.empty() ? "the driver has not exited" : reason, out);
     }
 }
 

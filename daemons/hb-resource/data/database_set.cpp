@@ -89,7 +89,7 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
     if (operations_.has(Operation::kStart)) {
         if (copy_.may_be_primary() && status.role != DataRole::kPrimary && primary_)
             operations_.answer(Operation::kStart, kFailed,
-                               "the database has ended after its promotion", out);
+                               "the database stopped after its promotion", out);
         return;
     }
     if (primary_) out.actions.emplace_back(PrimaryLost{facts.spec.group, facts.spec.name});
@@ -114,7 +114,8 @@ std::string DatabaseSet::unfit(const DataFacts& facts) const {
     if (!facts.record().exists()) {
         if (is_owner_) return {};  // it was found running, and hb-membership has not answered yet
         const std::string why = first_record_waits(facts, standing(facts));
-        return why.empty() ? "the first in-sync set is being written" : why;
+        return why.empty() ? "the nodes are recording for the first time which copies are in sync"
+                           : why;
     }
     const bool is_usable = state == CopyState::kGood || state == CopyState::kAhead ||
                            (state == CopyState::kMissing && facts.dropped.d2_good);
@@ -128,8 +129,9 @@ std::string DatabaseSet::unfit(const DataFacts& facts) const {
         return fmt::format("its copy does not follow the primary on {}", primary->name);
     }
     return facts.entry.is_relearned && facts.record().names(self_)
-               ? "it has lost its records, so its copy may be older or newer than the other one"
-               : "its copy is not in the in-sync set";
+               ? "the node has lost its records, so its copy may be older or newer than the other "
+                 "one"
+               : "its copy is not recorded as in sync";
 }
 
 OwnStanding DatabaseSet::standing(const DataFacts& facts) const {

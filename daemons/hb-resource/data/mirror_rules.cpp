@@ -117,8 +117,9 @@ std::string MirrorRules::unfit() const {
     if (state() != CopyState::kGood) return fmt::format("its copy {}", describe(state()));
     if (goes_by_record() && !facts_.is_member() && !facts_.dropped.d16_fit)
         return facts_.entry.is_relearned && facts_.record().names(facts_.self)
-                   ? "it has lost its records, so its copy may be older or newer than the other one"
-                   : "its copy is not in the in-sync set";
+                   ? "the node has lost its records, so its copy may be older or newer than the "
+                     "other one"
+                   : "its copy is not recorded as in sync";
     if (is_owner_ || is_sole_member() || memory_.is_forced || !facts_.has_view) return {};
     const DataReport* const said = peer_.report;
     if (!mirror_.is_connected() && said != nullptr && said->role == DataRole::kPrimary &&
@@ -133,7 +134,7 @@ std::string MirrorRules::unfit_alone() const {
     if (facts_.spec.is_risky && !facts_.has_arbiter) {
         if (is_current()) return {};
     } else if (facts_.has_yielded(facts_.self)) {
-        return fmt::format("{} may have gone on alone, and then it has newer data", peer_.name);
+        return fmt::format("{} may have continued alone and may have newer data", peer_.name);
     } else if (facts_.has_yielded(peer_.node) || facts_.witness_counts || is_current()) {
         return {};
     }
@@ -144,7 +145,7 @@ std::string MirrorRules::unfit_alone() const {
 
 // D19: DRBD's own state decides, as it did under Heartbeat.
 std::string MirrorRules::unfit_without_record() const {
-    if (is_learning()) return "it is learning the in-sync set";
+    if (is_learning()) return "the node is finding out which copies are in sync";
     // A peer that is heard tells whether it has writes of its own, if it can read its disk.
     const bool has_peer_told = peer_.report != nullptr && peer_.report->mirror &&
                                peer_.report->mirror->disk > DiskState::kDiskless;

@@ -110,31 +110,32 @@ std::string promotion_waits(const DataFacts& facts) {
     if (other == nullptr) return {};
     if (facts.has_yielded(facts.self) && !facts.dropped.d3_own)
         return other->is_absent
-                   ? fmt::format("{} may have gone on alone, and then it has newer data",
-                                 other->name)
-                   : fmt::format("waiting for {} to renew the in-sync set", other->name);
+                   ? fmt::format("{} may have continued alone and may have newer data", other->name)
+                   : fmt::format("waiting for {} to record which copies are in sync", other->name);
     if (facts.has_yielded(other->node) || facts.dropped.d3_yield) return {};
     if (other->is_absent)
-        return fmt::format("nothing shows that {} has not gone on alone with newer data",
-                           other->name);
+        return fmt::format("{} may have newer data, and nothing rules that out", other->name);
     return facts.agreeing(*other) != nullptr
                ? std::string()
-               : fmt::format("waiting for {} to agree on the in-sync set", other->name);
+               : fmt::format("waiting for {} to confirm which copies are in sync", other->name);
 }
 
 std::string first_record_waits(const DataFacts& facts, const OwnStanding& own) {
     for (const DataPeer& peer : facts.peers) {
         const DataReport* const report = peer.report;
         if (report == nullptr || report->state == CopyState::kUnknown)
-            return fmt::format("no in-sync set is known here, and {} has not told its own",
-                               peer.name);
-        if (report->entry.record.exists()) return "it is learning the in-sync set";
+            return fmt::format(
+                "this node does not know which copies are in sync, and {} has not sent its record",
+                peer.name);
+        if (report->entry.record.exists())
+            return "the node is finding out which copies are in sync";
         // The records may have been lost, and the other copy may be the newer one.
         if (!own.lineage.empty() && report->lineage == own.lineage)
             return fmt::format("{} has the same database, and no record tells which copy is newer",
                                peer.name);
     }
-    if (!facts.is_preferred) return "the copy on the group's preferred node comes first";
+    if (!facts.is_preferred)
+        return "the copy on the group's preferred node becomes the first primary";
     return own.state == CopyState::kGood ? "" : fmt::format("its copy {}", describe(own.state));
 }
 

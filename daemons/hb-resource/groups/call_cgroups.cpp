@@ -25,12 +25,13 @@ CallCgroups::CallCgroups(std::string tree, OnEvent on_event)
 
 void CallCgroups::complain(const std::string& problem) {
     if (std::exchange(has_complained_, true)) return;
-    on_event_({"cgroup-failed",
-               Level::kWarn,
-               fmt::format("no control group for a resource operation ({}): going on with process "
-                           "groups alone",
-                           problem),
-               {}});
+    on_event_(
+        {"cgroup-failed",
+         Level::kWarn,
+         fmt::format(
+             "cannot create a cgroup for a resource operation ({}): using only process groups",
+             problem),
+         {}});
 }
 
 CallCgroups::Place CallCgroups::make() {
@@ -56,7 +57,9 @@ void CallCgroups::settle(const Place& place, std::string_view group) {
         const bool is_moved = move_to_group(call);
         if (!is_moved && ++call.tries < kMostMoves) return false;
         // If it cannot be moved it stays where it is: a finished call is not killed.
-        if (!is_moved) complain(fmt::format("{}: not all of it can be moved", call.from->path()));
+        if (!is_moved)
+            complain(fmt::format("{}: some processes cannot be moved out of this cgroup",
+                                 call.from->path()));
         call.from->remove();
         ::rmdir(call.to.c_str());  // refused while a service lives in it
         return true;

@@ -271,12 +271,12 @@ bool CopyWatch::is_needed(const GroupName& name, Resource& r, Out& out) {
         if (group.started_at != kNever && group.started_at >= r.stopped_at)
             r.needed_by.insert(other);
     if (r.needed_by.empty()) return false;
-    out.emplace_back(copy_event(
-        "copy-left-alone", Level::kWarn,
-        fmt::format("{} runs outside its group. It came up with {}, which may need it, and is left "
-                    "alone while that group is here",
-                    r.settings.word, *r.needed_by.begin()),
-        name, r.settings.word));
+    out.emplace_back(
+        copy_event("copy-left-alone", Level::kWarn,
+                   fmt::format("{} runs outside its group. It was started along with {}, which may "
+                               "need it, so it is left alone while that group runs here",
+                               r.settings.word, *r.needed_by.begin()),
+                   name, r.settings.word));
     return true;
 }
 
@@ -340,8 +340,7 @@ void CopyWatch::tell_trouble(const GroupName& name, Group& group, Out& out) {
         trouble.text = first->trouble;
         if (first->step == Step::kStuck) trouble.kind = TroubleKind::kCopyStays;
     } else if (silent != group.resources.end()) {
-        trouble.text =
-            fmt::format("the status of {} did not answer in time", silent->settings.word);
+        trouble.text = fmt::format("the status check of {} timed out", silent->settings.word);
         trouble.kind = TroubleKind::kNotMonitored;
     }
     if (std::exchange(group.trouble, trouble.text) != trouble.text) out.emplace_back(trouble);

@@ -360,7 +360,7 @@ void GroupAgents::call_off(const CancelOperation& cancelled, bool of_copy) {
             caller.of_copy != of_copy)
             continue;
         if (waiting_.erase(id) == 0) return cancel(id);
-        return answer({id, OperationDone::Outcome::kUnknown, "not wanted any more"});
+        return answer({id, OperationDone::Outcome::kUnknown, "the operation was cancelled"});
     }
 }
 

@@ -95,7 +95,7 @@ void GroupRunner::start(MonoTime now, std::vector<RunnerAction>& out) {
             return;
         case Phase::kStopping:
         case Phase::kUndoing:
-            HB_ASSERT(!"started a group whose last answer is still out");
+            HB_ASSERT(!"a group was started before its previous operation had finished");
     }
 }
 
@@ -124,12 +124,12 @@ void GroupRunner::end_start(std::vector<RunnerAction>& out) {
     if (!wanted_.stop || std::exchange(wanted_.at_once, true)) return;
     for (const auto& [id, resource] : step_.waiting_for) {
         if (phase_ == Phase::kStarting && !settings_.resources[resource].together)
-            out.emplace_back(
-                Event{"resource-start-ended",
-                      Level::kWarn,
-                      fmt::format("Ending the start of {}: another node may take its group soon",
-                                  word(resource)),
-                      {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
+            out.emplace_back(Event{
+                "resource-start-ended",
+                Level::kWarn,
+                fmt::format("Aborting the start of {}: another node may take over its group soon",
+                            word(resource)),
+                {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
         out.emplace_back(CancelOperation{id, settings_.group});
     }
 }
@@ -344,7 +344,7 @@ void GroupRunner::ask_wave_ended(MonoTime now, std::vector<RunnerAction>& out) {
 void GroupRunner::ask_for_health(MonoTime now, std::vector<RunnerAction>& out) {
     for (const std::size_t resource : monitor_.take_due(now)) {
         if (settings_.resources[resource].monitor.lacks_status) {
-            cannot_monitor(resource, "it does not know 'status'", out);
+            cannot_monitor(resource, "its script has no 'status' action", out);
             continue;
         }
         const std::uint64_t id = next_id_++;
@@ -377,15 +377,15 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
         case GroupMonitor::Verdict::kFine:
             guard_.failing_since.erase(resource);
             if (restarts_too_often(resource, done.restarted, now, out))
-                return failed(resource, "it ends again and again", now, out);
+                return failed(resource, "it keeps exiting", now, out);
             return well_again(resource, out);
         case GroupMonitor::Verdict::kUndecided:
             return;
         case GroupMonitor::Verdict::kNotAsked:
             return cannot_monitor(resource,
-                                  fmt::format("its status cannot be asked for ({})", problem), out);
+                                  fmt::format("its status cannot be checked ({})", problem), out);
         case GroupMonitor::Verdict::kNoAnswer:
-            return cannot_monitor(resource, "its status did not answer in time", out);
+            return cannot_monitor(resource, "its status check timed out", out);
         case GroupMonitor::Verdict::kNotMonitored:
             return not_monitored(resource, done, out);
         case GroupMonitor::Verdict::kFailed:
@@ -407,15 +407,14 @@ void GroupRunner::cannot_monitor(std::size_t resource, const std::string& why,
 
 void GroupRunner::not_monitored(std::size_t resource, const OperationDone& done,
                                 std::vector<RunnerAction>& out) {
-    cannot_monitor(resource, "its status does not say that it runs", out);
+    cannot_monitor(resource, "its status action does not report it as running", out);
     if (!warned_of_.insert(resource).second) return;
-    out.emplace_back(
-        Event{"resource-not-monitored",
-              Level::kWarn,
-              fmt::format("{} was started well and its status does not say that it runs "
-                          "({}): it is not monitored",
-                          word(resource), to_string(done.outcome)),
-              {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
+    out.emplace_back(Event{"resource-not-monitored",
+                           Level::kWarn,
+                           fmt::format("{} started successfully, but its status action does not "
+                                       "report it as running ({}), so it is not monitored",
+                                       word(resource), to_string(done.outcome)),
+                           {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
 }
 
 void GroupRunner::did_not_come_up(std::size_t resource, const std::string& problem, MonoTime now,
@@ -424,7 +423,7 @@ void GroupRunner::did_not_come_up(std::size_t resource, const std::string& probl
     out.emplace_back(Event{
         "resource-failed",
         Level::kError,
-        fmt::format("{} has failed ({}) right after its start: giving up its group", word(resource),
+        fmt::format("{} has failed ({}) right after its start: releasing its group", word(resource),
                     problem),
         {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
     phase_ = Phase::kUndoing;
@@ -437,7 +436,7 @@ bool GroupRunner::restarts_too_often(std::size_t resource, std::uint32_t restart
     bool too_often = false;
     for (; restarted > 0 && !too_often; restarted--)
         too_often = !monitor_.may_restart(resource, now);
-    const std::string how = word(resource) + " has ended, and systemd has restarted it";
+    const std::string how = word(resource) + " has exited, and systemd has restarted it";
     out.emplace_back(Event{"resource-restarted",
                            Level::kWarn,
                            how,
@@ -456,7 +455,7 @@ void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoT
         Level::kError,
         again ? fmt::format("{} has failed ({}): restarting it in place ({} of {})", word(resource),
                             problem, count, settings_.restarts)
-              : fmt::format("{} has failed ({}) and was restarted {}: giving up its group",
+              : fmt::format("{} has failed ({}) and was restarted {}: releasing its group",
                             word(resource), problem, times(count)),
         {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
     if (again) {
@@ -511,7 +510,7 @@ void GroupRunner::put_back(std::size_t resource, MonoTime now, std::vector<Runne
     pause.begin(now);
     out.emplace_back(Event{"resource-put-back",
                            Level::kWarn,
-                           fmt::format("{} is gone: putting it back", word(resource)),
+                           fmt::format("{} has disappeared: restoring it", word(resource)),
                            {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
     phase_ = Phase::kPuttingBack;
     problem_.clear();
@@ -705,11 +704,11 @@ void GroupRunner::complete(MonoTime now, std::vector<RunnerAction>& out) {
     std::string words;
     for (const std::size_t resource : change_.fresh)
         words += ' ' + word(resource);
-    out.emplace_back(
-        Event{"group-completing",
-              Level::kInfo,
-              fmt::format("Acquiring what is new in resource group {}:{}", settings_.group, words),
-              {{"HB_GROUP", settings_.group}}});
+    out.emplace_back(Event{
+        "group-completing",
+        Level::kInfo,
+        fmt::format("Acquiring the new resources of resource group {}:{}", settings_.group, words),
+        {{"HB_GROUP", settings_.group}}});
     phase_ = Phase::kStarting;
     change_.is_starting = true;
     problem_.clear();
@@ -755,7 +754,7 @@ const char* to_string(OperationDone::Outcome outcome) {
                              {kNotRunning, "not running"},
                              {kFailed, "failed"},
                              {kTimeout, "timed out"},
-                             {kUnknown, "could not be asked"}});
+                             {kUnknown, "could not be checked"}});
 }
 
 HB_VALUES(GroupAnswer, kRunning, kFailed)

@@ -36,7 +36,7 @@ Result<config::Group> group_of(const Json& from, const std::vector<std::string>&
         line += ' ' + word.get<std::string>();
     config::parse_haresources(line, settings, diagnostics);
     if (settings.groups.size() != 1)
-        return failure(fmt::format("'{}' is no line of haresources", line));
+        return failure(fmt::format("'{}' is not a valid line of haresources", line));
     config::Group group = std::move(settings.groups.front());
     group.name = from.at("name").get<std::string>();
     group.label = from.value("label", "");
@@ -69,7 +69,8 @@ Result<std::vector<config::Group>> parse_groups(std::string_view text,
                                                 const std::vector<std::string>& nodes) {
     try {
         const Json all = Json::parse(text);
-        if (all.at("version").get<int>() != kGroupsVersion) return failure("of an unknown version");
+        if (all.at("version").get<int>() != kGroupsVersion)
+            return failure("unknown format version");
         std::vector<config::Group> groups;
         for (const Json& each : all.at("groups")) {
             if (groups.size() >= kMostGroups) return failure("too many groups");
@@ -92,8 +93,8 @@ Result<std::vector<config::Group>> read_groups(const std::string& run_dir,
     auto groups = parse_groups(**text, nodes);
     if (!groups)
         return failure(
-            fmt::format("{} cannot be understood ({}): what an earlier haresources had "
-                        "is not looked for",
+            fmt::format("cannot parse {} ({}): resources left over from an earlier haresources "
+                        "will not be detected",
                         path, groups.error().text));
     return groups;
 }

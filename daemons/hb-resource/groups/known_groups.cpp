@@ -101,13 +101,13 @@ std::string KnownGroups::conflict(const Report& peer, const config::Settings& fr
     const std::optional<config::Layout> there =
         known != had_.end() ? known->second : reported_layout(peer);
     if (!there)
-        return "its haresources is unknown here: make all nodes the same before something is "
-               "added";
+        return "this node does not know that node's haresources: make the file the same on all "
+               "nodes before you add resources";
     const config::Layout wanted = config::layout_of(fresh);
     for (const config::Group& group : fresh.groups)
         if (const auto moved = config::moved_into(group, *there, wanted))
-            return fmt::format("it may still run {} in group {}: reload there first", moved->word,
-                               moved->from);
+            return fmt::format("that node may still run {} in group {}: reload it first",
+                               moved->word, moved->from);
     return {};
 }
 

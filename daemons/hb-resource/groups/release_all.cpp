@@ -128,10 +128,11 @@ int release_all(const ReleaseOptions& options, log::Logger& log) {
     agents->reset();
     if (cgroups) runtime::tidy_cgroup_tree(*cgroups);
     for (const GroupName& name : failed)
-        log.log(
-            Level::kCrit, "release-failed",
-            fmt::format("{} is not released: what could not be stopped keeps its address", name),
-            {{"HB_GROUP", name}});
+        log.log(Level::kCrit, "release-failed",
+                fmt::format(
+                    "{} is not released: a resource failed to stop, so the group keeps its address",
+                    name),
+                {{"HB_GROUP", name}});
     if (failed.empty()) log.log(Level::kInfo, "release-done", "All HA resources relinquished.");
     if (failed.empty() && !some_stay)
         if (const auto done = host.write_groups({}); !done)

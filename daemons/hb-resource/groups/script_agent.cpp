@@ -85,7 +85,7 @@ class ErrorLines {
     }
     void say(std::string_view line) {
         if (lines_ > kLinesKept) return;
-        on_line_(lines_++ < kLinesKept ? line : "(more errors than are kept: the rest is dropped)");
+        on_line_(lines_++ < kLinesKept ? line : "(too much error output: the rest is dropped)");
     }
     OnLine on_line_;
     std::string partial_;
@@ -181,7 +181,8 @@ void ScriptAgent::cancel(std::uint64_t id) {
 // Of a start that was cut short anything may be left; of one that had not begun, nothing.
 void ScriptAgent::finish_cancelled(Call& call, bool was_starting) {
     const bool refused = call.operation.operation == Operation::kStart && !was_starting;
-    finish(call, refused ? Outcome::kFailed : Outcome::kTimeout, "not wanted any more", refused);
+    finish(call, refused ? Outcome::kFailed : Outcome::kTimeout, "the operation was cancelled",
+           refused);
 }
 
 void ScriptAgent::call(Call& call, Operation verb) {
@@ -314,14 +315,14 @@ void ScriptAgent::hangs(Call& call) {
     call.dying->disarm();
     const bool is_status = call.operation.operation == Operation::kStatus;
     say(call, Level::kCrit, "call-hangs",
-        fmt::format("{} was killed and does not end: it hangs in the kernel{}",
+        fmt::format("{} was killed but does not exit: it hangs in the kernel{}",
                     call.command(call.verb),
-                    is_status ? "" : ". Its group stays as it is until that is over"));
+                    is_status ? "" : ". Its group stays as it is until the process exits"));
     if (!is_status) return;
     call.given_up = true;
     const std::uint64_t id = call.operation.id;
     hanging_.push_back(std::move(calls_.extract(id).mapped()));
-    finished_.push_back({id, Outcome::kTimeout, "killed, and it does not end"});
+    finished_.push_back({id, Outcome::kTimeout, "the process was killed but does not exit"});
     deliver_.schedule();
 }
 
@@ -413,10 +414,9 @@ void ScriptAgent::ocf_stop_judged(Call& call, const runtime::ExitStatus& status,
     if (status.timed_out || status.signalled || !(means_stopped(status.code) || as_before))
         return finish(call, Outcome::kFailed, std::move(call.stop_problem));
     say(call, Level::kWarn, "resource-cannot-tell",
-        fmt::format(
-            "{} says to a stop: {}. No start of it has succeeded here, and to a status it says "
-            "{}: it counts as stopped",
-            call.operation.word, call.stop_problem, config::ocf_code_text(status.code)));
+        fmt::format("{} failed to stop: {}. It counts as stopped, because it never started "
+                    "successfully on this node and its status is {}",
+                    call.operation.word, call.stop_problem, config::ocf_code_text(status.code)));
     finish(call, Outcome::kNotRunning, "");
 }
 
@@ -432,7 +432,7 @@ void ScriptAgent::status_ended(Call& call, const runtime::ExitStatus& status) {
                 return;
             }
             if (says_job_runs(call.output))
-                return finish(call, Outcome::kUnknown, "systemd is starting or stopping it");
+                return finish(call, Outcome::kUnknown, "systemd is starting or stopping the unit");
             finish(call, running ? Outcome::kRunning : Outcome::kNotRunning, "");
             if (!status.signalled &&
                 surely_says_stopped(call.output, status.code, call.operation.has_word_for_running))
@@ -441,7 +441,7 @@ void ScriptAgent::status_ended(Call& call, const runtime::ExitStatus& status) {
         case Operation::kStart:
             if (status.timed_out)
                 return finish(call, Outcome::kTimeout, "its status: " + status.to_string());
-            if (running) return finish(call, Outcome::kOk, "runs already");
+            if (running) return finish(call, Outcome::kOk, "already running");
             return this->call(call, Operation::kStart);
         case Operation::kStop:
             if (status.signalled || !says_stopped(call.output, status.code))

@@ -197,7 +197,7 @@ void UnitAgent::run(UnitOperation operation) {
 void UnitAgent::cancel(std::uint64_t id) {
     const auto found = calls_.find(id);
     if (found == calls_.end() || found->second->operation.operation != Operation::kStart) return;
-    finish(id, Outcome::kUnknown, "not wanted any more");
+    finish(id, Outcome::kUnknown, "the operation was cancelled");
 }
 
 // ---- the bus
@@ -343,7 +343,7 @@ int UnitAgent::on_job(sd_bus_message* message, void* data, void*) noexcept {
         else
             self.refused(call, message);
     } else if (sd_bus_message_read(message, "o", &job) < 0) {
-        self.finish(call.operation.id, Outcome::kFailed, "systemd gave an answer without a job");
+        self.finish(call.operation.id, Outcome::kFailed, "systemd's reply names no job");
     } else {
         self.problem_.clear();
         call.job = job;
@@ -491,7 +491,7 @@ void UnitAgent::deadlines() noexcept {
     for (const std::uint64_t id : late) {
         const bool is_status = calls_.at(id)->operation.operation == Operation::kStatus;
         if (problem_.empty())
-            finish(id, Outcome::kTimeout, "systemd did not get it done in time");
+            finish(id, Outcome::kTimeout, "systemd did not finish the job in time");
         else
             finish(id, is_status ? Outcome::kUnknown : Outcome::kTimeout,
                    fmt::format("cannot reach systemd: {}", problem_));

@@ -37,12 +37,10 @@ std::optional<UnitProperty> next_property(UnitQuestion question, const UnitFacts
 UnitAnswer unit_answer(UnitQuestion question, const std::string& unit, const UnitFacts& facts) {
     using Outcome = OperationDone::Outcome;
     const std::string active = facts.active.value_or("");
-    const std::string state = waits_for_restart(facts)
-                                  ? fmt::format(
-                                        "unit {} has ended, and waits to be restarted by "
-                                        "systemd",
-                                        unit)
-                                  : fmt::format("unit {} is {}", unit, active);
+    const std::string state =
+        waits_for_restart(facts)
+            ? fmt::format("unit {} has exited, and waits to be restarted by systemd", unit)
+            : fmt::format("unit {} is {}", unit, active);
     switch (question) {
         case UnitQuestion::kProbe:
             if (is_between(active)) return {Outcome::kRunning, "", OperationDone::Hint::kChanging};

@@ -11,7 +11,8 @@ namespace hb::resource {
 
 namespace {
 
-constexpr const char* kInMaintenance = "in maintenance: 'hactl maintenance off' comes first";
+constexpr const char* kInMaintenance =
+    "the group is in maintenance: run 'hactl maintenance off' first";
 
 const char* word(ipc::Scope s) {
     using enum ipc::Scope;
@@ -39,8 +40,8 @@ std::string AdminWishes::doubt_on(NodeId node, const Group& g) const {
     const GroupReport* const said = is_self ? nullptr : known_.said_by(node, g.settings.name);
     if (!is_self && said == nullptr) return {};
     if (const std::string ill = is_self ? connectivity_.illness(g) : said->ill; !ill.empty())
-        return fmt::format("one fails ({})", ill);
-    return (is_self ? connectivity_.is_unchecked(g) : said->unchecked) ? "one has no result yet"
+        return fmt::format("a check fails ({})", ill);
+    return (is_self ? connectivity_.is_unchecked(g) : said->unchecked) ? "a check has no result yet"
                                                                        : "";
 }
 
@@ -68,8 +69,8 @@ bool AdminWishes::refuses_for_health(const ipc::AdminRequest& r) {
         };
         if (nodes.empty() || !std::ranges::all_of(nodes, is_doubtful)) continue;
         outbox_.answer(r, false,
-                       fmt::format("{} would leave a node where its health checks pass for {}, "
-                                   "where {}; --force moves it all the same",
+                       fmt::format("{} passes its health checks now, but would move to {}, where "
+                                   "{}; use --force to move it anyway",
                                    g.settings.shown(), known_.name_of(nodes.front()),
                                    doubt_on(nodes.front(), g)));
         return true;
@@ -108,8 +109,8 @@ void AdminWishes::standby(const ipc::AdminRequest& r) {
     outbox_.say(
         Level::kInfo, "standby",
         fmt::format("{} wants to go standby [{}]", known_.name_of(known_.s.self), word(r.scope)));
-    std::string text = "giving away " + number_of_groups(n.asked);
-    if (n.refused > 0) text += fmt::format("; {} stay: no other node can have them", n.refused);
+    std::string text = "releasing " + number_of_groups(n.asked);
+    if (n.refused > 0) text += fmt::format("; {} stay: no other node can run them", n.refused);
     outbox_.answer(r, true, std::move(text));
 }
 
@@ -117,13 +118,13 @@ void AdminWishes::standby(const ipc::AdminRequest& r) {
 
 bool AdminWishes::is_in_view(const ipc::AdminRequest& r) {
     const bool is_there = known_.view && known_.membership_there;
-    if (!is_there) outbox_.answer(r, false, "this node is in no view yet");
+    if (!is_there) outbox_.answer(r, false, "this node has not joined the cluster yet");
     return is_there;
 }
 
 void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
     if (known_.standby)
-        return outbox_.answer(r, false, "this node is on standby: 'hactl active' ends that");
+        return outbox_.answer(r, false, "this node is on standby: run 'hactl active' first");
     if (contact_.is_isolated()) return outbox_.answer(r, false, "this node is isolated");
     if (!is_in_view(r)) return;
     Count n;
@@ -134,7 +135,7 @@ void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
             n.maintained++;
         } else if (!g.copies.no_data.empty()) {
             no_data =
-                fmt::format("this node cannot have {}: {}", g.settings.shown(), g.copies.no_data);
+                fmt::format("this node cannot run {}: {}", g.settings.shown(), g.copies.no_data);
         } else if (g.starts.failed || !g.addresses.problem.empty()) {
             n.refused++;
         } else {
@@ -149,10 +150,11 @@ void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
     if (n.asked == 0 && !no_data.empty()) return outbox_.answer(r, false, no_data);
     if (n.asked == 0 && n.refused > 0)
         return outbox_.answer(r, false,
-                              "their start failed here: 'hactl cleanup' allows another try");
+                              "the groups failed to start on this node: run 'hactl cleanup' to "
+                              "allow another attempt");
     outbox_.answer(r, true,
                    n.asked == 0 ? fmt::format("all {} run here", resources(r))
-                                : "asking for " + number_of_groups(n.asked));
+                                : "taking over " + number_of_groups(n.asked));
 }
 
 // Why the node of this report cannot have the group; empty: it can.
@@ -160,10 +162,10 @@ std::string AdminWishes::refusal_of(const Group& g, const Report& there) const {
     if (g.maintenance.on) return kInMaintenance;
     const auto it = there.groups.find(g.settings.name);
     const bool has_group = it != there.groups.end();
-    if (there.leaving) return "it is leaving";
-    if (there.standby) return "it is on standby or being stopped";
-    if (there.isolated) return "it is isolated";
-    if (has_group && it->second.start_failed) return "the start failed there";
+    if (there.leaving) return "the node is leaving";
+    if (there.standby) return "the node is on standby or being stopped";
+    if (there.isolated) return "the node is isolated";
+    if (has_group && it->second.start_failed) return "the start failed on that node";
     if (has_group && !it->second.no_data.empty()) return it->second.no_data;
     return has_group ? "" : "its haresources does not have the group";
 }
@@ -177,7 +179,7 @@ void AdminWishes::move(const ipc::AdminRequest& r, MonoTime now) {
     const std::string& to = known_.name_of(target);
     if (!is_in_view(r)) return;
     const Report* const there = known_.in_view(target) ? known_.report_of(target) : nullptr;
-    if (there == nullptr) return outbox_.answer(r, false, fmt::format("{} is not there", to));
+    if (there == nullptr) return outbox_.answer(r, false, fmt::format("{} is not available", to));
     Count n;
     std::string why;
     for (const auto& [name, g] : known_.groups) {
@@ -194,9 +196,9 @@ void AdminWishes::move(const ipc::AdminRequest& r, MonoTime now) {
         n.asked++;
     }
     if (n.asked == 0 && n.refused > 0)
-        return outbox_.answer(r, false, fmt::format("{} cannot have it: {}", to, why));
+        return outbox_.answer(r, false, fmt::format("{} cannot run the group: {}", to, why));
     outbox_.answer(r, true,
-                   n.asked == 0 ? fmt::format("{} has it already", to)
+                   n.asked == 0 ? fmt::format("{} is already the owner", to)
                                 : fmt::format("moving {} to {}", number_of_groups(n.asked), to));
 }
 
@@ -224,8 +226,8 @@ void AdminWishes::move_back(const ipc::AdminRequest& r, MonoTime now) {
     }
     if (n.asked == 0 && n.maintained > 0) return outbox_.answer(r, false, kInMaintenance);
     if (n.asked == 0 && n.refused > 0)
-        return outbox_.answer(r, false, "the preferred node is not there: nothing moves");
-    if (n.asked == 0) return outbox_.answer(r, true, "nothing is away from its preferred node");
+        return outbox_.answer(r, false, "the preferred node is not available, so nothing moves");
+    if (n.asked == 0) return outbox_.answer(r, true, "no group is away from its preferred node");
     outbox_.answer(r, true,
                    fmt::format("sending {} back to {}", number_of_groups(n.asked),
                                n.asked == 1 ? "its preferred node" : "their preferred nodes"));
@@ -285,7 +287,7 @@ void AdminWishes::drop_move(const Group& g, MonoTime now) {
     if (!is_there && !is_free) {
         if (now - *w.move_since < patience()) return;
         outbox_.say_group(Level::kWarn, "move-cancelled", g,
-                          fmt::format("move of {} to {} cancelled: it cannot have it",
+                          fmt::format("move of {} to {} cancelled: that node cannot run the group",
                                       g.settings.shown(), known_.name_of(*w.move_to)));
     }
     w.drop_move();
@@ -306,9 +308,9 @@ void AdminWishes::drop_standby(const Group& g, MonoTime now) {
     if (!w.alone_since) w.alone_since = now;
     if (!has_waited_for_another(g, now)) return;
     w.move_away = false;
-    outbox_.say_group(
-        Level::kWarn, "standby-cancelled", g,
-        fmt::format("standby of {} cancelled: no other node can have it", g.settings.shown()));
+    outbox_.say_group(Level::kWarn, "standby-cancelled", g,
+                      fmt::format("standby of {} cancelled: no other node can run the group",
+                                  g.settings.shown()));
 }
 
 // It runs on another node, by its row.

@@ -99,14 +99,15 @@ void Contact::tell_of_majority(bool lost, bool holds_anything) {
     const bool by_witness = !known_.s.config.has_quorum();
     if (lost && holds_anything)
         outbox_.say(Level::kWarn, "majority-lost",
-                    by_witness ? "neither the other node nor the witness supports this node: "
-                                 "stopping all resources"
-                               : "no majority of the nodes acknowledges this node: stopping all "
-                                 "resources");
+                    by_witness ? "this node has neither contact with its peer nor the witness's "
+                                 "vote: stopping all resources"
+                               : "this node has lost contact with the majority of the nodes: "
+                                 "stopping all resources");
     else if (!lost)
         outbox_.say(Level::kInfo, "majority-back",
-                    by_witness ? "the other node or the witness supports this node again"
-                               : "a majority of the nodes acknowledges this node again");
+                    by_witness
+                        ? "this node has regained contact with its peer, or has the witness's vote"
+                        : "this node has contact with a majority of the nodes again");
 }
 
 MonoTime Contact::pings_expected() const {
@@ -117,10 +118,9 @@ void Contact::tell_of_mute_pings(MonoTime now) {
     if (!known_.s.has_ping_nodes() || pings_count() || now < pings_expected() ||
         !pings_.tell_mute())
         return;
-    outbox_.say(
-        Level::kWarn, "pings-mute",
-        "no ping node has ever answered this host: until one does, this node cannot tell whether "
-        "it is cut off, and goes by its peers alone. Is ICMP filtered, is the address right?");
+    outbox_.say(Level::kWarn, "pings-mute",
+                "no ping node has ever answered this host, so pings cannot show whether it is "
+                "isolated. Check the address, and whether ICMP is filtered");
 }
 
 void Contact::judge(bool holds_anything, MonoTime now) {
@@ -138,11 +138,10 @@ void Contact::judge(bool holds_anything, MonoTime now) {
             pings_count() && known_.s.config.isolation_stop && now >= pings_.judged_from() &&
             !pings_.answers(now, ping_patience(known_.short_deadtime(now))) && !has_a_peer(now);
         if (alone && !isolated_ && holds_anything)
-            outbox_.say(
-                Level::kWarn, "isolated",
-                "no ping node answers and no peer acknowledges this node: stopping all resources");
+            outbox_.say(Level::kWarn, "isolated",
+                        "neither a ping node nor a peer answers this node: stopping all resources");
         else if (!alone && isolated_)
-            outbox_.say(Level::kInfo, "not-isolated", "no longer isolated");
+            outbox_.say(Level::kInfo, "not-isolated", "this node is no longer isolated");
         isolated_ = alone;
     }
     tell_of_mute_pings(now);

@@ -31,16 +31,17 @@ std::string FailedStarts::failed(const Group& g, const GroupDone& m, MonoTime no
     const Duration pause = pause_after(starts.failures);
     starts.retry_at = now + pause;
     starts.last_failure =
-        fmt::format("{}: {}", running_since ? "failed while it ran" : "start failed", m.detail);
+        fmt::format("{}: {}", running_since ? "failed while running" : "start failed", m.detail);
     outbox_.say_group(Level::kError, "start-failed", g,
                       fmt::format("Giving up resources due to failure of {}: {}", name, m.detail));
     if (!is_given_up(g)) return starts.last_failure;
-    const std::string why = m.worn_out ? "was restarted in vain"
+    const std::string why = m.worn_out ? "kept failing after restarts"
                                        : fmt::format("failed to start {} times", starts.failures);
     outbox_.say_group(
         Level::kCrit, "start-given-up", g,
-        fmt::format("{} {} here: tried again in {}, and at once after 'hactl cleanup'", name, why,
-                    hb::to_string(pause)));
+        fmt::format(
+            "{} {} on this node: the next attempt is in {}, or at once after 'hactl cleanup'", name,
+            why, hb::to_string(pause)));
     return starts.last_failure;
 }
 

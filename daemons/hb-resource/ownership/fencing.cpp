@@ -87,14 +87,14 @@ std::string Fencing::failed_stop_of(NodeId peer) const {
             const Report& theirs = *known_.report_of(m.node);
             return !theirs.standby && !theirs.leaving;
         });
-        if (we_can || third_can) return fmt::format("{} could not be stopped there", name);
+        if (we_can || third_can) return fmt::format("{} could not be stopped on that node", name);
     }
     return {};
 }
 
 std::string Fencing::reason_for(NodeId peer) const {
     if (is_fenced(peer)) return {};
-    if (const auto& admin = peers_.at(peer).asked_by) return fmt::format("asked by {}", *admin);
+    if (const auto& admin = peers_.at(peer).asked_by) return fmt::format("requested by {}", *admin);
     if (known_.in_view(peer)) return failed_stop_of(peer);
     const auto gate = gates_want_.find(peer);
     return gate == gates_want_.end() ? std::string() : gate->second;
@@ -123,7 +123,7 @@ void Fencing::decide(MonoTime now) {
         p.why = why;
         p.delay = p.asked_by ? Duration::zero() : delay_of(id);
         outbox_.say(Level::kWarn, "fencing-asked",
-                    fmt::format("{} has to be switched off: {}", known_.name_of(id), why),
+                    fmt::format("{} has to be fenced: {}", known_.name_of(id), why),
                     {{"HB_NODE", known_.name_of(id)}, {"HB_REASON", why}});
     }
     tell_fence();
@@ -146,12 +146,12 @@ std::string Fencing::progress(NodeId peer) const {
     if (!there_) return "hb-fence is being restarted";
     const Peer& p = peers_.at(peer);
     if (!p.wanted) return {};
-    if (!p.state) return p.delay > Duration::zero() ? "it waits its delay" : "";
+    if (!p.state) return p.delay > Duration::zero() ? "waiting for the fencing delay" : "";
     const ipc::FenceState& state = *p.state;
     if (state.needs_human) return state.text;
     const bool waits = state.phase == ipc::FencePhase::kWaiting;
-    if (waits && state.failed == 0) return "it waits its delay";
-    std::string text = fmt::format("try {}", waits ? state.failed : state.failed + 1);
+    if (waits && state.failed == 0) return "waiting for the fencing delay";
+    std::string text = fmt::format("attempt {}", waits ? state.failed : state.failed + 1);
     if (!state.text.empty()) text += ": " + state.text;
     return text;
 }
@@ -179,7 +179,7 @@ void Fencing::fence_is_gone() {
     trouble_.clear();
     for (const std::uint64_t id : requests_)
         outbox_.after_publish(
-            ipc::AdminAnswer{.id = id, .ok = false, .text = "hb-fence died; ask again"});
+            ipc::AdminAnswer{.id = id, .ok = false, .text = "hb-fence died; try again"});
     requests_.clear();
 }
 
@@ -202,7 +202,7 @@ void Fencing::heard(const ipc::FenceState& m, MonoTime now) {
     } else if (p.asked_by && m.failed >= kAskedTries) {
         outbox_.say(
             Level::kError, "fence-request-failed",
-            fmt::format("{} could not be switched off as {} asked: {}", node, *p.asked_by, m.text),
+            fmt::format("{} could not be fenced as {} requested: {}", node, *p.asked_by, m.text),
             {{"HB_NODE", node}, {"HB_REASON", m.text}});
         p.asked_by.reset();
     }
@@ -226,8 +226,8 @@ void Fencing::peer_changed(const PeerFacts& peer, const ipc::PeerStatus& before)
     if (newer) return;
     const std::string& node = known_.name_of(status.peer);
     outbox_.say(Level::kError, "fence-disproved",
-                fmt::format("{} is heard although it was confirmed to be off, by its fence device "
-                            "or by an admin",
+                fmt::format("{} is sending heartbeats, although its fence device or an admin "
+                            "confirmed that it is off",
                             node),
                 {{"HB_NODE", node}});
 }
@@ -239,18 +239,20 @@ void Fencing::request(const ipc::AdminRequest& r, MonoTime now) {
         return outbox_.answer(r, false, "no such node");
     const NodeId target = *r.target;
     if (target == known_.s.self)
-        return outbox_.answer(r, false, "a node does not fence itself: ask another");
+        return outbox_.answer(r, false,
+                              "a node does not fence itself: run the command on another node");
     const std::string& node = known_.name_of(target);
     const bool confirms = r.kind == ipc::RequestKind::kFenceConfirm;
     if (confirms && !covers(target)) return confirm_without_device(r, now);
     if (!covers(target))
         return outbox_.answer(r, false, fmt::format("this node has no fence device for {}", node));
-    if (!there_) return outbox_.answer(r, false, "hb-fence is being restarted; ask again");
+    if (!there_) return outbox_.answer(r, false, "hb-fence is being restarted; try again");
     if (r.kind == ipc::RequestKind::kFenceTest) return ask(r, ipc::FenceRequestKind::kTest, 0);
     const PeerFacts& peer = known_.peers.at(target);
     if (confirms) {
         if (peer.is_heard())
-            return outbox_.answer(r, false, fmt::format("{} is heard: it is not off", node));
+            return outbox_.answer(
+                r, false, fmt::format("{} is still sending heartbeats, so it is not off", node));
         maintenance_.release_keeper(target);  // a device may be asked besides (G5)
         if (is_fenced(target))
             return outbox_.answer(r, true, fmt::format("{} is off already", node));
@@ -259,8 +261,8 @@ void Fencing::request(const ipc::AdminRequest& r, MonoTime now) {
     if (peer.is_heard() && !r.force)
         return outbox_.answer(
             r, false,
-            fmt::format("{} is heard: 'hactl standby' there empties it in order; --force "
-                        "switches it off all the same",
+            fmt::format("{} is still running: use 'hactl standby' on it to move its groups away "
+                        "cleanly, or --force to switch it off anyway",
                         node));
     if (!peer.is_heard() && is_fenced(target))
         return outbox_.answer(r, true, fmt::format("{} is off", node));
@@ -275,7 +277,8 @@ void Fencing::confirm_without_device(const ipc::AdminRequest& r, MonoTime now) {
     const PeerFacts& peer = known_.peers.at(*r.target);
     const std::string& node = known_.name_of(*r.target);
     if (peer.is_heard())
-        return outbox_.answer(r, false, fmt::format("{} is heard: it is not off", node));
+        return outbox_.answer(
+            r, false, fmt::format("{} is still sending heartbeats, so it is not off", node));
     const bool kept = maintenance_.keeps_anything(*r.target);
     const bool other_groups = peer.report && peer.report->haresources != known_.s.haresources &&
                               !known_.in_view(*r.target);
@@ -284,17 +287,18 @@ void Fencing::confirm_without_device(const ipc::AdminRequest& r, MonoTime now) {
     p.confirmed = peer.known_generation;
     p.confirmed_at = now;
     p.groups_confirmed = std::max(peer.status.generation, peer.known_generation);
-    outbox_.answer(r, true,
-                   fmt::format("{} is off{}", node,
-                               kept           ? ": what it kept in maintenance is free"
-                               : other_groups ? ": groups may be added whatever it had"
-                                              : ""));
+    outbox_.answer(
+        r, true,
+        fmt::format("{} is off{}", node,
+                    kept ? ": the groups that it ran in maintenance may now start elsewhere"
+                    : other_groups ? ": its haresources no longer prevents adding groups"
+                                   : ""));
 }
 
 void Fencing::request_history(const ipc::AdminRequest& r) {
     if (known_.s.fencing.empty() || known_.s.fencing[rank(known_.s.self)].empty())
         return outbox_.answer(r, false, "this node has no fence device");
-    if (!there_) return outbox_.answer(r, false, "hb-fence is being restarted; ask again");
+    if (!there_) return outbox_.answer(r, false, "hb-fence is being restarted; try again");
     ask(r, ipc::FenceRequestKind::kHistory, 0);
 }
 

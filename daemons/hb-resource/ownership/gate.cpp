@@ -73,7 +73,7 @@ Duration longest_deadtime(const GateInput& in) {
 GateVerdict ask_old_heartbeat(const GatePeer& p, const GateInput& in) {
     if (p.old_heartbeat) return closed("G11", fmt::format("{} still runs Heartbeat", p.name));
     if (in.listens_since && in.now - *in.listens_since < longest_deadtime(in))
-        return closed("G11", fmt::format("listening whether {} runs Heartbeat", p.name));
+        return closed("G11", fmt::format("checking whether {} runs Heartbeat", p.name));
     return {};
 }
 
@@ -85,8 +85,9 @@ bool is_just_lost(const GatePeer& p, const GateInput& in) {
 // G3. No two nodes lose a dead one at the same instant: at first it is no news who is last.
 GateVerdict heard_by_another(const GatePeer& lost, const GatePeer& by, const GateInput& in) {
     if (!is_just_lost(lost, in))
-        return closed("G3", fmt::format("{} hears {}", by.name, lost.name));
-    GateVerdict moment = closed("G3", fmt::format("asking whether others hear {}", lost.name));
+        return closed("G3", fmt::format("{} can still reach {}", by.name, lost.name));
+    GateVerdict moment =
+        closed("G3", fmt::format("asking whether other nodes can reach {}", lost.name));
     moment.a_moment = true;
     return moment;
 }
@@ -99,11 +100,17 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
     if (!left && !drop.g2_heard) {
         if (is_heard && !counts_as_silent(p, drop)) {
             if (p.status.connected && p.status.accepted && p.status.accepted->members.size() > 1)
-                return closed("G4", fmt::format("{}'s view decides", p.name));
-            return closed("G2",
-                          p.status.hears_us
-                              ? fmt::format("{} is heard, but is not in our view", p.name)
-                              : fmt::format("{} is heard, but does not hear this node", p.name));
+                return closed(
+                    "G4",
+                    fmt::format("{} belongs to another partition of the cluster, which decides",
+                                p.name));
+            return closed(
+                "G2",
+                p.status.hears_us
+                    ? fmt::format("{} is reachable, but has not joined this node's cluster", p.name)
+                    : fmt::format(
+                          "{} is sending heartbeats, but does not receive those of this node",
+                          p.name));
         }
         for (const GatePeer& y : in.peers) {
             if (y.status.peer == p.status.peer || y.status.hearing != ipc::Hearing::kHeard)
@@ -114,8 +121,10 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
     }
     // In maintenance no node has to let go, and an orderly stop stops nothing.
     if (p.keeps && p.fenced_generation != p.status.generation && !drop.m4_keepers)
-        return closed("G10",
-                      fmt::format("{} kept it in maintenance and has not come back", p.name));
+        return closed(
+            "G10",
+            fmt::format("{} left while running the group in maintenance and has not come back",
+                        p.name));
     const bool covered = p.fence_covered || in.watchdog;
     const bool off = p.fenced_generation == p.status.generation || watchdog_fired(p, in, drop);
     if (!left && !drop.g5 && covered && !off)
@@ -126,7 +135,7 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
                                                              : fmt::format(" ({})", p.fence_text))
                           : fmt::format("waiting for the watchdog of {}", p.name));
     if (!left && !off && is_still_stopping(p, in, drop))
-        return closed("L4", fmt::format("giving {} {} to stop what it has to let go of (handover)",
+        return closed("L4", fmt::format("allowing {} up to {} to stop its groups (handover)",
                                         p.name, hb::to_string(in.handover)));
     return {};
 }
@@ -136,7 +145,7 @@ GateVerdict ask_witness(const GateInput& in) {
     const bool a_moment =
         std::ranges::any_of(in.peers, [&](const GatePeer& p) { return is_just_lost(p, in); });
     GateVerdict verdict =
-        closed("Q6", a_moment ? "asking the witness" : "the witness has not given its vote");
+        closed("Q6", a_moment ? "asking the witness" : "the witness has not voted for this node");
     verdict.a_moment = a_moment;
     return verdict;
 }
@@ -157,8 +166,9 @@ GateVerdict ask_majority(const GateInput& in, const TestOnlyRulesDropped& drop) 
 std::string asking_for(const GateInput& in) {
     const std::string first = in.probes.front().where.address.to_string();
     const std::size_t more = in.probes.size() - 1;
-    return more == 0 ? fmt::format("asking the network for {}", first)
-                     : fmt::format("asking the network for {} and {} more", first, more);
+    return more == 0
+               ? fmt::format("checking whether another host uses {}", first)
+               : fmt::format("checking whether another host uses {} and {} more", first, more);
 }
 
 std::string holder_of(const ipc::ProbeStatus& probe, const GateInput& in) {
@@ -175,14 +185,16 @@ GateVerdict ask_address(const ipc::ProbeStatus& probe, const GateInput& in,
     if (probe.answered && in.now - *probe.answered < hold)
         return closed("G8", fmt::format("address {} is held by {}", address, holder_of(probe, in)));
     if (!probe.carrier) return closed("G8", fmt::format("no carrier on {}", probe.where.interface));
-    if (probe.crossed) return closed("G8", fmt::format("another node asks for {} too", address));
+    if (probe.crossed)
+        return closed("G8", fmt::format("another node is probing for {} too", address));
     const bool fresh = probe.window_complete &&
                        in.now - *probe.window_complete <= 2 * probe_window(in.deadtime) &&
                        (!probe.answered || *probe.window_complete > *probe.answered);
     if (!fresh) return closed("G8", asking_for(in));
     if (!probe.control_heard) {
         if (in.pings_count && !probe.no_control_expected)
-            return closed("G8", fmt::format("nothing at all is heard on {}: silence proves nothing",
+            return closed("G8", fmt::format("no traffic at all arrives on {}, so this node cannot "
+                                            "tell whether the address is free",
                                             probe.where.interface));
         return {.weak = true};
     }
@@ -195,8 +207,9 @@ GateVerdict ask_strangers(const GateInput& in) {
     for (const ipc::ProbeStatus& probe : in.probes) {
         const std::string address = probe.where.address.to_string();
         if (probe.answered && in.now - *probe.answered < in.deadtime)
-            return closed("G8", fmt::format("address {} is held by {}, though no node says so",
-                                            address, holder_of(probe, in)));
+            return closed(
+                "G8", fmt::format("address {} is held by {}, although no node reports having it",
+                                  address, holder_of(probe, in)));
         const bool enough = in.asked_since && in.now - *in.asked_since >= probe_window(in.deadtime);
         if (enough || !probe.carrier) continue;
         GateVerdict moment = closed("G8", asking_for(in));
@@ -218,7 +231,8 @@ GateVerdict ask_other_groups(const GateInput& in) {
                                              sign->second.to_string()));
         // A group with addresses of its own has just spent a window on them.
         if (!in.signs.is_asking || !in.probes.empty()) continue;
-        GateVerdict moment = closed("G12", fmt::format("asking the network for {}", p.name));
+        GateVerdict moment =
+            closed("G12", fmt::format("checking whether {} still answers on the network", p.name));
         moment.a_moment = true;
         return moment;
     }

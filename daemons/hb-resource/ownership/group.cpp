@@ -57,10 +57,10 @@ void Group::note_cause(GroupState to, StateCause why, const std::string& detail)
             reason = detail;
             return;
         case StateCause::kCleanup:
-            reason = "cleanup: asking what is here";
+            reason = "cleanup: checking which resources are running";
             return;
         case StateCause::kGainsResources:
-            reason = "not asked yet";
+            reason = "not checked yet";
             return;
         case StateCause::kAnswer:
             if (to == GroupState::kRunning) {
@@ -70,20 +70,20 @@ void Group::note_cause(GroupState to, StateCause why, const std::string& detail)
             } else if (state_ == GroupState::kUnknown && !starts.failed) {
                 reason = "not started yet";
             } else if (state_ == GroupState::kStopping && gives_away_) {
-                reason = "given away: standby was asked for";
+                reason = "released because an admin requested standby";
             }
             return;
         case StateCause::kStopFailed:
             reason = "stop failed: " + detail;
             return clear_trouble();
         case StateCause::kPartlyKept:
-            reason = "found running in part, and left alone";
+            reason = "found partly running, and left alone";
             return note_trouble(TroubleKind::kFailed, detail);
         case StateCause::kMaintenanceEnds:
             clear_trouble();
             [[fallthrough]];
         case StateCause::kPartlyRepaired:
-            reason = "found running in part: repaired";
+            reason = "found partly running: repaired";
             return;
         case StateCause::kPartlyUnwanted:
         case StateCause::kSplitOff:

@@ -41,7 +41,7 @@ enum class StateCause : std::uint8_t {
 
 // These values belong to the present state: Group::enter() resets each when it no longer applies.
 struct GroupStatus {
-    std::string reason = "not asked yet";
+    std::string reason = "not checked yet";
     std::string trouble;
     TroubleKind trouble_kind{};
     std::string last_line;  // of a script that is slow to start or stop the group
@@ -82,7 +82,9 @@ class Group : public GroupData {
     void delay_stop() { status_.stop_waits = true; }
     // Returns whether a stop was delayed.
     [[nodiscard]] bool resume_stop() { return std::exchange(status_.stop_waits, false); }
-    void note_stopped_with_part() { status_.reason = "stopped with what was taken out of it"; }
+    void note_stopped_with_part() {
+        status_.reason = "stopped together with the resources that were removed from the group";
+    }
 
     [[nodiscard]] GroupSlot slot() const { return slot_; }
     [[nodiscard]] GroupState state() const { return state_; }

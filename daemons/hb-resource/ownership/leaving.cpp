@@ -34,9 +34,10 @@ void Leaving::say_left() {
         return outbox_.say(
             Level::kError, "left",
             "Not all HA resources could be relinquished: the stop of " + stuck + " failed.");
-    outbox_.say(Level::kInfo, "left",
-                some_stay ? "All HA resources relinquished but those in maintenance, which run on."
-                          : "All HA resources relinquished.");
+    outbox_.say(
+        Level::kInfo, "left",
+        some_stay ? "All HA resources relinquished except those in maintenance, which keep running."
+                  : "All HA resources relinquished.");
 }
 
 // A group in maintenance runs on, and a part of it stays with it.

@@ -83,12 +83,13 @@ void MaintenanceRules::request(const ipc::AdminRequest& r, bool on) {
         // Newer than what a node knows that boots meanwhile, and than what others said.
         const std::uint64_t counter =
             std::max(g.maintenance.counter + 1, known_.s.incarnation.generation);
-        set(g, {.counter = counter, .by = known_.s.self, .on = on}, "asked by " + r.who);
+        set(g, {.counter = counter, .by = known_.s.self, .on = on}, "requested by " + r.who);
         changed++;
         for (const auto& [node, keeper] : g.keeping.keepers)
             if (!on && node != known_.s.self && !keeper.released && !known_.in_view(node))
-                kept += fmt::format("; {} starts nowhere before {} is back or known to be off",
-                                    name, known_.name_of(node));
+                kept +=
+                    fmt::format("; {} will not start anywhere until {} is back or known to be off",
+                                name, known_.name_of(node));
     }
     if (changed == 0)
         return outbox_.answer(r, true, on ? "in maintenance already" : "not in maintenance");
@@ -107,7 +108,7 @@ void MaintenanceRules::learn(NodeId from, const Report& report) {
         std::map<NodeId, Keeper>& keepers = keeping_[g].keepers;
         const bool left_running = known_.departure.is_said() && g.maintenance.on && g.is_active();
         if (r.maintenance > g.maintenance && !left_running)
-            set(g, r.maintenance, "says " + known_.name_of(from));
+            set(g, r.maintenance, "reported by " + known_.name_of(from));
         for (const auto& [node, keeper] : r.keepers)
             if (rank(node) < known_.s.config.nodes.size())
                 keepers[node] = std::max(keepers[node], keeper);

@@ -66,7 +66,8 @@ std::string memory_text(const Memory& memory, const std::vector<std::string>& no
 Result<Memory> parse_memory(std::string_view text, const std::vector<std::string>& nodes) {
     try {
         const Json all = Json::parse(text);
-        if (all.at("version").get<int>() != kMemoryVersion) return failure("of an unknown version");
+        if (all.at("version").get<int>() != kMemoryVersion)
+            return failure("unknown format version");
         Memory memory;
         for (const auto& [name, group] : all.at("groups").items()) {
             if (memory.size() >= 2 * limits::kGroups) return failure("too many groups");
@@ -85,10 +86,9 @@ Result<Memory> read_memory(const std::string& run_dir, const std::vector<std::st
     if (!*text) return Memory{};
     Result<Memory> memory = parse_memory(**text, nodes);
     if (!memory)
-        return failure(
-            fmt::format("{} cannot be understood ({}): what was in maintenance is not "
-                        "remembered here",
-                        path, memory.error().text));
+        return failure(fmt::format(
+            "cannot parse {} ({}): this node no longer knows which groups were in maintenance",
+            path, memory.error().text));
     return memory;
 }
 

@@ -24,7 +24,7 @@ void Outbox::say_group(Level level, std::string id, const Group& g, std::string 
 
 void Outbox::answer(const ipc::AdminRequest& r, bool ok, std::string text) {
     say(ok ? Level::kInfo : Level::kWarn, ok ? "request" : "request-refused",
-        fmt::format("request of {}: {}", r.who, text));
+        fmt::format("request from {}: {}", r.who, text));
     after_publish(ipc::AdminAnswer{.id = r.id, .ok = ok, .text = std::move(text)});
 }
 

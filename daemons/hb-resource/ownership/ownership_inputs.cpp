@@ -224,7 +224,7 @@ void Impl::found_in_part(Group& g, const GroupDone& m) {
     } else {
         // Something is here: let go of it in order.
         g.enter(GroupState::kRunning, StateCause::kPartlyUnwanted);
-        stopping.stop(g, StateCause::kMustStop, "only a part of it was found running");
+        stopping.stop(g, StateCause::kMustStop, "only a part of the group was found running");
     }
 }
 
@@ -347,9 +347,10 @@ void Impl::ignore_quorum(const ipc::AdminRequest& r) {
     if (!known.s.config.has_quorum() && !contact.witness().counts())
         return outbox.answer(r, false, "no quorum applies to this cluster");
     contact.ignore_quorum(true);
-    outbox.say(Level::kWarn, "quorum-ignored",
-               fmt::format("quorum is ignored until the next view, asked by {}", r.who));
-    outbox.answer(r, true, "quorum is ignored until the next view");
+    outbox.say(
+        Level::kWarn, "quorum-ignored",
+        fmt::format("quorum is ignored until a node joins or leaves, requested by {}", r.who));
+    outbox.answer(r, true, "quorum is ignored until a node joins or leaves");
 }
 
 }  // namespace hb::resource

@@ -11,8 +11,8 @@
 namespace hb::resource {
 
 namespace {
-constexpr char kGone[] = "it is no longer in haresources";
-constexpr char kWaiting[] = "waiting until what was taken out of it is stopped";
+constexpr char kGone[] = "the group is no longer in haresources";
+constexpr char kWaiting[] = "waiting for the resources that were removed from the group to stop";
 }  // namespace
 
 // ---- may it?
@@ -27,15 +27,16 @@ std::string Regrouping::may_change(const GroupName& name) const {
         const auto peer = known_.peers.find(node);
         const bool lacks_group = known_.in_view(node) && peer != known_.peers.end() &&
                                  peer->second.report && !peer->second.report->groups.contains(name);
-        return fmt::format("{} kept {} in maintenance and {}", known_.name_of(node), name,
-                           lacks_group ? "came back without it, so it may still run there: restart "
-                                         "that node with the group in its haresources"
-                                       : "has not come back");
+        return fmt::format(
+            "{} left while running {} in maintenance and {}", known_.name_of(node), name,
+            lacks_group ? "came back without that group, which may still be running: restart that "
+                          "node with the group in its haresources"
+                        : "has not come back");
     }
     if (known_.removed_part_of(g) != nullptr)
-        return fmt::format("what was taken out of {} before is not gone yet", name);
+        return fmt::format("the resources removed from {} earlier have not stopped yet", name);
     if (g.status().incomplete)
-        return fmt::format("what was added to {} before is not started yet", name);
+        return fmt::format("the resources added to {} earlier have not started yet", name);
     if (g.state() == GroupState::kRunning || g.state() == GroupState::kStopped) return {};
     return fmt::format("{} is {} here", name, to_string(g.state()));
 }
@@ -44,16 +45,17 @@ std::string Regrouping::may_change(const GroupName& name) const {
 // for it. A node that is off runs nothing.
 std::string Regrouping::may_add(const OwnershipCore::Conflict& conflict) const {
     if (!known_.retired.empty())
-        return fmt::format("{}, taken out of haresources before, is not gone here yet",
-                           known_.retired.begin()->first);
+        return fmt::format(
+            "{} was removed from haresources earlier and has not stopped on this node yet",
+            known_.retired.begin()->first);
     if (!known_.membership_there || !known_.all_reported())
-        return "not every node of the view has reported yet; try again";
+        return "not every node has reported its state yet; try again";
     for (const auto& [id, p] : known_.peers) {
         const std::string& name = known_.name_of(id);
         if (!p.status.judged)
             return fmt::format("it is not known yet whether {} is up; try again", name);
         if (!p.report && p.is_heard())
-            return fmt::format("waiting for the report of {}; try again", name);
+            return fmt::format("waiting for a report from {}; try again", name);
         if (!p.report) continue;
         const Report& r = *p.report;
         const std::uint64_t generation = std::max(p.status.generation, p.known_generation);
@@ -63,7 +65,8 @@ std::string Regrouping::may_add(const OwnershipCore::Conflict& conflict) const {
                               });
         if (is_off || (has_left && r.haresources != 0)) continue;
         if (r.haresources == 0)
-            return fmt::format("{} still has what was taken out of its haresources", name);
+            return fmt::format("{} still runs resources that were removed from its haresources",
+                               name);
         if (const std::string why = conflict(r); !why.empty())
             return fmt::format("{}: {}", name, why);
     }
@@ -123,8 +126,9 @@ void Regrouping::retire(const Group& g) {
 void Regrouping::change_group(const Group& g, const GroupChange& change) {
     HB_ASSERT(g.state() == GroupState::kRunning || g.state() == GroupState::kStopped);
     const GroupName& name = g.settings.name;
-    outbox_.say_group(Level::kNotice, "group-changed", g,
-                      fmt::format("{} has other resources in haresources now", g.settings.shown()));
+    outbox_.say_group(
+        Level::kNotice, "group-changed", g,
+        fmt::format("the resources of {} have changed in haresources", g.settings.shown()));
     failed_starts_.forget(g);  // the change may have repaired the cause
     outbox_.after_publish(ForgetRestarts{name});
     if (change.gains) claims_.await_places(g);
@@ -226,20 +230,18 @@ void Regrouping::blocked_by_part(const Group& g, const Group& part) {
     groups_.edit(g).enter(GroupState::kFailed, StateCause::kBlockedByPart, part.status().reason);
     outbox_.say_group(
         Level::kCrit, "stop-failed", g,
-        fmt::format("Resource STOP failure in {}: what was taken out of it does not stop. It "
-                    "stays blocked here until 'hactl cleanup'.",
+        fmt::format("Resource STOP failure in {}: a resource that was removed from the group does "
+                    "not stop. The group stays blocked here until 'hactl cleanup'.",
                     g.settings.shown()));
 }
 
 void Regrouping::part_failed(const Group& part, const std::string& why) {
     const Group* const g = known_.whole_of(part.settings.name);
     if (g == nullptr) return;
-    groups_.edit(*g).note_trouble(
-        TroubleKind::kPartStays,
-        fmt::format(
-            "what was taken out of it does not stop ({}): the rest is not watched until 'hactl "
-            "cleanup'",
-            why));
+    groups_.edit(*g).note_trouble(TroubleKind::kPartStays,
+                                  fmt::format("a removed resource does not stop ({}): the rest of "
+                                              "the group is not monitored until 'hactl cleanup'",
+                                              why));
     const bool is_down = std::exchange(lines_[*g].held_back, std::nullopt).has_value();
     if (g->status().stop_waits || is_down) blocked_by_part(*g, part);
 }
@@ -250,8 +252,9 @@ std::optional<GroupDone> Regrouping::retired_done(const GroupDone& m) {
     Group& g = groups_.edit(it->second);
     switch (m.answer) {
         case GroupAnswer::kStopped:
-            outbox_.say_group(Level::kInfo, "group-released", g,
-                              fmt::format("nothing of {} is here any more", g.settings.shown()));
+            outbox_.say_group(
+                Level::kInfo, "group-released", g,
+                fmt::format("no resource of {} is left on this node", g.settings.shown()));
             outbox_.after_publish(GroupReleased{m.group});
             groups_.erase_retired(m.group);
             return part_released(m.group);
@@ -264,8 +267,8 @@ std::optional<GroupDone> Regrouping::retired_done(const GroupDone& m) {
             g.enter(GroupState::kFailed, StateCause::kStopFailed, m.detail);
             outbox_.say_group(
                 Level::kCrit, "stop-failed", g,
-                fmt::format("Resource STOP failure in {}: {}. It is no longer in haresources; "
-                            "what is left of it here is asked for again by 'hactl cleanup'.",
+                fmt::format("Resource STOP failure in {}: {}. The group is no longer in "
+                            "haresources; 'hactl cleanup' checks its remaining resources again.",
                             g.settings.shown(), m.detail));
             part_failed(g, m.detail);
             break;

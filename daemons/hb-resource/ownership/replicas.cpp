@@ -244,7 +244,7 @@ void Replicas::judge(MonoTime now) {
         judge_peers(spec, g->second, now);
         const auto set = sets_.find(spec.name);
         if (set == sets_.end()) {
-            copies.no_data = "nodes= gives it no copy";
+            copies.no_data = "this node is not listed in nodes=, so it has no copy";
             continue;
         }
         DataSet& data = *set->second.data;
@@ -259,7 +259,7 @@ void Replicas::judge(MonoTime now) {
                 spec.is_risky || data.report(facts).mirror.value_or(MirrorState{}).is_connected();
         if (data.is_owner() && data.goes_by_record(facts) && facts.record().exists() &&
             !facts.is_member() && !known_.s.dropped.data.d2_member)
-            copies.must_stop = fmt::format("its copy of {} is not in the in-sync set", spec.name);
+            copies.must_stop = fmt::format("its copy of {} is not recorded as in sync", spec.name);
     }
 }
 
@@ -282,7 +282,8 @@ void Replicas::ask_for_fencing(const Set& set, const DataFacts& facts) {
     const DataPeer* const other = facts.partner();
     if (other != nullptr && other->is_silent && known_.s.config.nodes.size() == 2 &&
         !contact_.witness().counts() && !contact_.is_lost() && set.data->report(facts).asks_yield)
-        fencing_.gate_wants(other->node, fmt::format("writes to {} wait for it", set.spec.name));
+        fencing_.gate_wants(other->node,
+                            fmt::format("writes to {} wait for that node", set.spec.name));
 }
 
 void Replicas::act(MonoTime now) {

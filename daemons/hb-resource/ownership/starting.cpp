@@ -36,7 +36,8 @@ void Starting::start_what_may(MonoTime now) {
             gates_[g].reason.clear();
             continue;
         }
-        std::string why = claims_known ? start_forbidden(g, now) : "asking the kernel what is here";
+        std::string why = claims_known ? start_forbidden(g, now)
+                                       : "reading this host's addresses from the kernel";
         if (!why.empty()) {
             gates_[g].reason = std::move(why);
             gates_[g].is_fencing = false;
@@ -59,11 +60,13 @@ void Starting::start_what_may(MonoTime now) {
 std::string Starting::start_forbidden(const Group& g, MonoTime now) const {
     const OwnershipSettings& s = known_.s;
     if (!s.dropped.l2_l3 && contact_.has_no_majority())
-        return s.config.has_quorum() ? "the majority is out of reach"
-                                     : "neither the other node nor the witness supports this node";
+        return s.config.has_quorum()
+                   ? "this node cannot reach a majority of the nodes"
+                   : "this node has neither contact with its peer nor the witness's vote";
     if (!known_.s.dropped.l2_l3 && contact_.is_isolated()) return "this node is isolated";
     if (!g.copies.no_data.empty()) return g.copies.no_data;
-    if (!claims_.can_claim(g)) return "waiting for hb-comm, which answers for its addresses";
+    if (!claims_.can_claim(g))
+        return "waiting for hb-comm, which answers for the group's addresses";
     for (const Member& m : known_.view->members) {
         if (m.node == known_.s.self) continue;
         if (std::string why = forbidden_by(m.node, g, now); !why.empty()) return why;
@@ -75,18 +78,19 @@ std::string Starting::forbidden_by(NodeId member, const Group& g, MonoTime now) 
     const TestOnlyRulesDropped& drop = known_.s.dropped;
     const std::string& name = known_.name_of(member);
     const Report* const report = known_.report_of(member);
-    if (report == nullptr) return fmt::format("waiting for the report of {}", name);
+    if (report == nullptr) return fmt::format("waiting for a report from {}", name);
     const GroupReport* const said = known_.said_by(member, g.settings.name);
     if (said == nullptr)
         return fmt::format("{} does not know this group: its haresources differs", name);
     const bool is_stopped = said->state == GroupState::kStopped ||
                             (drop.t92_failed && said->state == GroupState::kFailed);
-    if (!is_stopped) return fmt::format("{} says {}", name, to_string(said->state));
+    if (!is_stopped) return fmt::format("{} reports the group as {}", name, to_string(said->state));
     const bool has_promised =
         said->bar >= g.row()->pred || drop.t92_bar || (report->leaving && !drop.t92_leaving);
-    if (!has_promised) return fmt::format("waiting for the promise of {}", name);
+    if (!has_promised)
+        return fmt::format("waiting for {} to confirm that it will not start the group", name);
     if (!contact_.behind_reports().good(member, now) && !drop.t93_lease)
-        return fmt::format("{} has not acknowledged this node lately", name);
+        return fmt::format("{} has not acknowledged this node's recent heartbeats", name);
     return {};
 }
 
@@ -207,11 +211,10 @@ void Starting::start(const Group& g, const GateVerdict& v) {
                               fmt::format("Resources being acquired from {}.", known_.name_of(id)),
                               {{"HB_NODE", known_.name_of(id)}});
     if (v.weak)
-        outbox_.say_group(
-            Level::kWarn, "weak-evidence", g,
-            fmt::format("starting {} although no other host was heard on its network while "
-                        "its addresses were asked for",
-                        g.settings.shown()));
+        outbox_.say_group(Level::kWarn, "weak-evidence", g,
+                          fmt::format("starting {}, although its addresses could not be verified "
+                                      "as free: the network was completely silent",
+                                      g.settings.shown()));
     outbox_.say_group(Level::kInfo, "group-starting", g,
                       fmt::format("acquiring {}: {}{}", g.settings.shown(), g.status().reason,
                                   in_brackets(g.transition)),
@@ -248,10 +251,9 @@ void Starting::name_strangers() {
         if (stranger && g.gate.stranger != stranger)
             outbox_.say_group(
                 Level::kError, "haresources-differ", g,
-                fmt::format(
-                    "{} does not know {}: its haresources differs from the one here. No node "
-                    "will start this group before they agree",
-                    known_.name_of(*stranger), name),
+                fmt::format("{} does not know {}: its haresources differs from the one here. No "
+                            "node will start this group until the files match",
+                            known_.name_of(*stranger), name),
                 {{"HB_NODE", known_.name_of(*stranger)}});
         if (stranger || all_reported) gates_[g].stranger = stranger;
     }

@@ -17,15 +17,15 @@ void Stopping::after_pause(Duration gap, bool all_held) {
         end_start(g);
         if (g.state() == GroupState::kStopping || g.state() == GroupState::kFailed) continue;
         stop(g, StateCause::kMustStop,
-             fmt::format("this host paused for {} ms: another node may have taken it", to_ms(gap)));
+             fmt::format("this host paused for {} ms: another node may have taken over the group",
+                         to_ms(gap)));
         end_start(g);
         groups_.edit(g).hide_stopping(known_.s.dropped.l5_before_frame);
     }
     if (any)
         outbox_.say(Level::kWarn, "thawed",
-                    fmt::format("paused for {} ms, longer than peers wait: stopping the groups "
-                                "that another node may "
-                                "have taken",
+                    fmt::format("this host paused for {} ms, long enough to be declared dead: "
+                                "stopping the groups that another node may have taken over",
                                 to_ms(gap)));
 }
 
@@ -34,7 +34,7 @@ void Stopping::stop(const Group& g, StateCause why, const std::string& reason) {
     if (why != StateCause::kMustStop) table_.anticipate_row(g);
     outbox_.say_group(
         Level::kInfo, "group-stopping", g,
-        fmt::format("giving up {}: {}{}", g.settings.shown(), reason, in_brackets(g.transition)),
+        fmt::format("releasing {}: {}{}", g.settings.shown(), reason, in_brackets(g.transition)),
         {{"HB_REASON", reason}});
     // What was taken out of a group stops before the rest of it (L9).
     if (known_.removed_part_of(g) == nullptr || known_.s.dropped.l9_part)
@@ -74,7 +74,7 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
     if (g.status().let_go_when_known && g.state() == GroupState::kRunning) {
         if (!maintenance_.may_keep(g))
             return stop(g, StateCause::kMustStop,
-                        "this host paused: another node may have taken it");
+                        "this host paused: another node may have taken over the group");
         groups_.edit(g).let_go_when_known(false);
     }
     if (is_leaving && !maintenance_.stays_on_leaving(g, now)) {
@@ -88,7 +88,7 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
     }
     // Also while this node leaves and waits until the others know: they rely on it no less.
     if (relies_on_contact && contact_.has_no_majority() && !maintenance_.may_keep(g))
-        return stop(g, StateCause::kMustStop, "the majority is out of reach");
+        return stop(g, StateCause::kMustStop, "this node cannot reach a majority of the nodes");
     if (relies_on_contact && contact_.is_isolated() && !maintenance_.may_keep(g))
         return stop(g, StateCause::kMustStop, "this node is isolated");
     if (!g.copies.must_stop.empty()) return stop(g, StateCause::kMustStop, g.copies.must_stop);
@@ -96,7 +96,8 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
     if (is_leaving || (g.maintenance.on && !maintenance_.another_has_it(g))) return;
     if (g.row() && g.row()->owner != known_.s.self)
         return stop(g, StateCause::kMustStop,
-                    fmt::format("{} owns it: {}", known_.name_of(g.row()->owner), g.row()->reason));
+                    fmt::format("{} is the owner now: {}", known_.name_of(g.row()->owner),
+                                g.row()->reason));
     const bool is_unwanted = known_.standby || g.wishes.move_away ||
                              (g.wishes.move_to && *g.wishes.move_to != known_.s.self);
     if (!is_unwanted || !known_.membership_there || !known_.view || known_.i_coordinate()) return;
@@ -111,8 +112,8 @@ void Stopping::give_away(const Group& g, const OwnerTable::Loads& counts, MonoTi
     const bool as_asked = known_.standby || g.wishes.move_away || next == g.wishes.move_to;
     if (next && as_asked && *next == known_.view->id.coordinator)
         stop(g, StateCause::kGiveAway,
-             fmt::format("{} was asked for; {} takes it", g.wishes.move_to ? "a move" : "standby",
-                         known_.name_of(*next)));
+             fmt::format("an admin requested {}; {} takes over",
+                         g.wishes.move_to ? "a move" : "standby", known_.name_of(*next)));
 }
 
 }  // namespace hb::resource

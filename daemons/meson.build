@@ -2,6 +2,7 @@ common_sources += files('hb-comm/probes/ping_packet.cpp')  # it is fuzzed
 common_sources += files('hb-master/file_rules.cpp')  # so is this
 common_sources += files('hb-health/process_name.cpp')  # and this
 common_sources += files('hb-master/data_file.cpp', 'hb-resource/data/driver.cpp')  # and these
+common_sources += files('hb-bgp/bird.cpp', 'hb-bgp/dialect.cpp', 'hb-bgp/frr.cpp')  # and these
 
 # What decides, and the shells around it: no socket, no clock, no libevent. The simulator links it.
 core_sources += files(
@@ -33,7 +34,7 @@ core_sources += files(
   'hb-resource/data/database_set.cpp', 'hb-resource/data/mirror_rules.cpp', 'hb-resource/data/mirror_set.cpp',
   'hb-resource/data/local_copy.cpp', 'hb-resource/data/primary_side.cpp',
   'hb-resource/data/record_wishes.cpp', 'hb-resource/data/replica_side.cpp',
-  'hb-resource/ownership/replicas.cpp',
+  'hb-resource/ownership/replicas.cpp', 'hb-resource/ownership/route_serials.cpp',
   'hb-resource/groups/call_pacer.cpp', 'hb-resource/groups/copy_watch.cpp',
   'hb-resource/groups/group_agents.cpp',
   'hb-resource/groups/group_monitor.cpp', 'hb-resource/groups/group_runner.cpp',
@@ -135,6 +136,8 @@ daemon_sources += files(
   'skeleton/supervisor_link.cpp',
   'control/client.cpp', 'hb-master/errands.cpp',
   'hb-finish/change_steps.cpp', 'hb-finish/main.cpp', 'hb-finish/way_home.cpp',
+  'hb-bgp/connection.cpp', 'hb-bgp/main.cpp', 'hb-resource/kinds/routed.cpp',
+  'hb-resource/routed/bgp_watch.cpp', 'hb-resource/routed/kernel_routes.cpp',
 )
 foreach file : hb_agent_files
   daemon_sources += files('hb-resource/agents/@0@.cpp'.format(file))

@@ -19,7 +19,7 @@ int main(int argc, char** argv) {
         {"hb-ipfail", hb::ipfail_main},         {"hb-fence", hb::fence_main},
         {"hb-notify", hb::notify_main},         {"hb-web", hb::web_main},
         {"hb-message", hb::message_main},       {"hb-role", hb::role_main},
-        {"hb-finish", hb::finish_main},
+        {"hb-finish", hb::finish_main},         {"hb-bgp", hb::bgp_main},
     };
     const std::string_view name = hb::runtime::program_name(argc, argv);
     for (const Program& program : kPrograms) {

@@ -142,6 +142,7 @@ void load(Report& to, auto from, Reader& in, Relayed) {
     }
 
 HB_CODEC(ipc::Hello, pb::Hello, limits::kChannelBytes)
+HB_CODEC(BgpState, pb::BgpState, limits::kChannelBytes)
 HB_CODEC(ipc::CommToMembership, pb::CommToMembership, limits::kChannelBytes)
 HB_CODEC(ipc::MembershipToComm, pb::MembershipToComm, limits::kChannelBytes)
 HB_CODEC(ipc::CommToResource, pb::CommToResource, limits::kChannelBytes)

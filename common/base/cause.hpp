@@ -48,12 +48,13 @@ enum class CauseKind : std::uint8_t {
     kMaintenance,
     // The coordinator has decided so (D2).
     kOwnerLacksData,
+    kNoSession,  // R4
 };
-HB_VALUES(CauseKind, kUnknown, kOwnerLacksData)
+HB_VALUES(CauseKind, kUnknown, kNoSession)
 
 struct Cause {
     CauseKind kind{};
-    std::optional<NodeId> node = {};  // of kNoCarrier and kHealth: the node that the group leaves
+    std::optional<NodeId> node = {};  // that the group leaves for its carrier, session or health
     HB_FIELDS(Cause, HB_F_AS(kind, cause, OrUnknown{}), HB_F_AS(node, cause_node))
 };
 

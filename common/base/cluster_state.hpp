@@ -23,6 +23,7 @@
 #include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
 #include "common/base/release.hpp"
+#include "common/base/routing.hpp"
 #include "common/base/time.hpp"
 #include "common/base/witness.hpp"
 
@@ -195,6 +196,7 @@ struct GroupReport {
     std::string last_failure;  // of a start here, until one succeeds or an admin cleans up
     bool no_arp = false;       // it has addresses, and no peer can ask the network for any of them
     std::string no_data;       // why the node's copy of the group's data cannot become primary
+    bool no_session = false;   // `no_carrier` is said because a routed address has no BGP session
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(start_failed), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -203,7 +205,7 @@ struct GroupReport {
               HB_F(transition, OrNone{}), HB_F(ill, Shared{}), HB_F(unchecked),
               HB_F(gate_rule, Shared{}), HB_F(resources, Most{limits::kResourcesPerGroup}),
               HB_F(trouble_kind, OrUnknown{}), HB_F(last_failure, Shared{}), HB_F(no_arp),
-              HB_F(no_data, Shared{}))
+              HB_F(no_data, Shared{}), HB_F(no_session))
 };
 
 // Topic `report`, by hb-resource.
@@ -227,10 +229,11 @@ struct Report {
     std::string leftover;          // which of that has failed to stop or is left alone, for people
     bool no_ping_answers = false;  // so this node would take nothing over (G7)
     std::vector<DataReport> data;
+    RoutingReport routing;
     HB_FIELDS(Report, HB_F(incarnation), HB_F(view), HB_F(standby), HB_F(leaving), HB_F(isolated),
               HB_F(thaws), HB_F(quorum_ignored), HB_F(fence_trouble, Shared{}), HB_F(haresources),
               HB_F(macs, Most{limits::kMacs}), HB_F(is_removing), HB_F(leftover, Shared{}),
-              HB_F(no_ping_answers), HB_F(data, Most{limits::kDataSets}),
+              HB_F(no_ping_answers), HB_F(data, Most{limits::kDataSets}), HB_F(routing, OrNone{}),
               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 

@@ -9,6 +9,10 @@ namespace hb {
 
 namespace {
 
+std::string lacks_network(const GroupReport& report) {
+    return report.no_session ? "has no BGP session" : "has no carrier on the group's network";
+}
+
 // What is said of one group by those who know something of it.
 struct Word {
     const NodeView* node = nullptr;
@@ -74,12 +78,14 @@ class Story {
         summary.name = group_.name;
         summary.label = group_.label;
         summary.shares = group_.shares;
+        summary.routed = group_.routed;
         summary.preferred = group_.preferred;
         for (const Word& word : heard_) {
             summary.by_node[word.node->node] = word.report->state;
             if (!word.report->ill.empty()) summary.ill[word.node->node] = word.report->ill;
             if (word.report->no_carrier)
-                summary.cut_off[word.node->node] = "the node has no carrier on the group's network";
+                summary.cut_off[word.node->node] = "the node " + lacks_network(*word.report);
+            if (word.report->no_session) summary.no_session.push_back(word.node->node);
             if (word.report->start_failed)
                 summary.cannot_run[word.node->node] =
                     word.report->reason.empty() ? "the group failed to start" : word.report->reason;
@@ -211,8 +217,7 @@ class Story {
             remark(summary, "at the last attempt on that node, " + r.last_failure);
         if (r.no_carrier)
             remark(summary,
-                   "the owner has no carrier on the group's network, so clients cannot reach the "
-                   "group");
+                   "the owner " + lacks_network(r) + ", so clients cannot reach the group");
         if (!r.ill.empty()) remark(summary, "the health check fails on the owner: " + r.ill);
         if (r.weak_evidence)
             remark(summary,
@@ -423,6 +428,7 @@ NodeSummary compose_node(const NodeView& from, const StatusView& view, MonoTime 
         to.is_removing = from.report->is_removing;
         to.leftover = from.report->leftover;
         to.no_ping_answers = from.report->no_ping_answers;
+        if (from.status != NodeStatus::kDead) to.routing = from.report->routing;
     }
     const auto self = std::ranges::find(view.nodes, view.self, &NodeView::node);
     if (self != view.nodes.end() && from.status != NodeStatus::kDead)
@@ -467,6 +473,7 @@ bool is_removing(const StatusView& view, const std::vector<ConfiguredGroup>& gro
 
 std::vector<NodeId> nodes_named_by(const GroupSummary& g) {
     std::vector<NodeId> all = g.unchecked;
+    all.insert(all.end(), g.no_session.begin(), g.no_session.end());
     all.push_back(g.preferred);
     for (const std::optional<NodeId>& node : {g.owner, g.cause.node, g.decided_by})
         if (node) all.push_back(*node);

@@ -51,12 +51,14 @@ struct NodeSummary {
     bool no_ping_answers = false;
     std::vector<HostTrouble> troubles = {};  // none of a node that is not heard
     HostRecord record = {};                  // empty for a node that is not heard
+    RoutingReport routing = {};              // the same
     HB_FIELDS(NodeSummary, HB_F(name, Name{limits::kNodeNameBytes}), HB_F(status), HB_F(in_view),
               HB_F(standby), HB_F(leaving), HB_F(isolated), HB_F(heard_ago),
               HB_F(links, Most{limits::kMedia}), HB_F(fence_trouble),
               HB_F(config_differs, Spread{}), HB_F(checks, Most{limits::kHealthChecks}),
               HB_F(release, Spread{}), HB_F(is_removing), HB_F(leftover), HB_F(no_ping_answers),
-              HB_F(troubles, Most{HostTrouble::kMost}), HB_F(record, Spread{}))
+              HB_F(troubles, Most{HostTrouble::kMost}), HB_F(record, Spread{}),
+              HB_F(routing, OrNone{}))
 };
 
 // A ping node, as the node that was asked sees it.
@@ -125,6 +127,8 @@ struct GroupSummary {
         {};                              // nodes that may try again, and why it failed
     std::vector<NodeId> unchecked = {};  // nodes where a health check of it has no result yet
     std::map<NodeId, std::string> no_data = {};  // nodes whose copy cannot become primary, and why
+    std::vector<IpAddress> routed = {};          // its addresses that BGP announces
+    std::vector<NodeId> no_session = {};  // those of `cut_off` that cannot announce one of them
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     HB_FIELDS(GroupSummary, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(preferred), HB_F(owner),
               HB_F(state), HB_F(reason, Sentence{limits::kEventTextBytes}), HB_F(age),
@@ -137,7 +141,8 @@ struct GroupSummary {
               HB_F(decided_by), HB_F(remarks, Sentence{limits::kEventTextBytes}),
               HB_F(troubles, Most{limits::kNodes}),
               HB_F(failed_before, Most{limits::kNodes}, Given{}),
-              HB_F(unchecked, Most{limits::kNodes}), HB_F(no_data, Most{limits::kNodes}, Given{}))
+              HB_F(unchecked, Most{limits::kNodes}), HB_F(no_data, Most{limits::kNodes}, Given{}),
+              HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(no_session, Most{limits::kNodes}))
 };
 
 // Whether clients have the service of the group now. Status, page, metrics and messages go by this.
@@ -231,6 +236,7 @@ struct ConfiguredGroup {
     NodeId preferred{};
     std::string label = {};
     std::string shares = {};  // as in GroupSummary
+    std::vector<IpAddress> routed = {};
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 

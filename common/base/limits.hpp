@@ -55,6 +55,9 @@ inline constexpr std::size_t kDataSets = 32;           // the records of all are
 inline constexpr std::size_t kDataWordBytes = 63;      // PostgreSQL's limit for a replica's name
 inline constexpr std::size_t kDataProblemBytes = 400;  // a driver's last line
 
+inline constexpr std::size_t kRoutedAddresses = 256;  // the routing daemon is asked for each
+inline constexpr std::size_t kBgpSessions = 32;       // of one node, in its report
+
 inline constexpr std::size_t kFenceDevices = 256;
 inline constexpr std::size_t kFenceRecords = 100;  // of fencing that is over, the newest
 

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <iterator>
 #include <vector>
 
 #include "common/base/limits.hpp"
@@ -94,6 +95,20 @@ std::optional<Error> bad_v6(const AddressSpec& spec) {
     return std::nullopt;
 }
 
+// FRR derives a connected route from an address, and prefers it to the route that has the metric.
+// For an address with a peer, the connected route leads to the peer. IPv4 addresses with the same
+// peer would be removed together, so each gets its own.
+IpAddress loopback_peer_of(const IpAddress& address) {
+    IpAddress peer = address;
+    if (address.is_v4()) {
+        peer.bytes[0] = 127;
+    } else {
+        peer.bytes = {};
+        peer.bytes.back() = 1;
+    }
+    return peer;
+}
+
 }  // namespace
 
 Result<AddressSpec> address_of_fields(const AddressFields& fields) {
@@ -157,13 +172,45 @@ bool is_link_local(const IpAddress& address) {
     return !address.is_v4() && address.bytes[0] == 0xfe && (address.bytes[1] & 0xc0) == 0x80;
 }
 
+Result<AddressSpec> parse_routed_address(std::string_view text) {
+    const std::string_view bare = text.substr(0, text.find('/'));
+    Result<AddressSpec> spec = address_of_fields({.address = bare, .interface = "lo"});
+    if (!spec) return spec;
+    spec->prefix = spec->address.is_v4() ? 32 : 128;
+    spec->peer = loopback_peer_of(spec->address);
+    if (is_link_local(spec->address) || spec->peer == spec->address)
+        return failure(fmt::format("routers do not forward packets to {}", bare));
+    if (text != bare && text != fmt::format("{}/{}", bare, *spec->prefix))
+        return failure(
+            fmt::format("'{}': a routed address has no mask and no interface; write {}::{}",
+                        printable(text), kRoutedType, bare));
+    return spec;
+}
+
+std::vector<IpAddress> routed_addresses(const Group& group) {
+    std::vector<IpAddress> all;
+    for (const Resource& resource : group.resources)
+        if (const auto spec = resource.type == kRoutedType ? address_of(resource) : std::nullopt)
+            all.push_back(spec->address);
+    return all;
+}
+
+std::vector<IpAddress> routed_addresses(const Settings& settings) {
+    std::vector<IpAddress> all;
+    for (const Group& group : settings.groups)
+        std::ranges::copy(routed_addresses(group), std::back_inserter(all));
+    return all;
+}
+
 bool is_address_type(std::string_view type) {
-    return type == "IPaddr" || type == "IPaddr2" || type == "IPv6addr";
+    return type == "IPaddr" || type == "IPaddr2" || type == "IPv6addr" || type == kRoutedType;
 }
 
 std::optional<AddressSpec> address_of(const Resource& resource) {
     if (!is_address_type(resource.type) || resource.args.empty()) return std::nullopt;
-    const Result<AddressSpec> spec = parse_address_spec(resource.args[0]);
+    const Result<AddressSpec> spec = resource.type == kRoutedType
+                                         ? parse_routed_address(resource.args[0])
+                                         : parse_address_spec(resource.args[0]);
     if (!spec) return std::nullopt;
     return *spec;
 }

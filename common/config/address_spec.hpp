@@ -20,6 +20,7 @@ struct AddressSpec {
     std::string interface;           // device name, without the label
     std::string label;               // the part after ':' in eth0:web, empty: none given
     std::optional<IpAddress> broadcast;
+    std::optional<IpAddress> peer;  // only a routed address has one
     bool operator==(const AddressSpec&) const = default;
 };
 
@@ -41,7 +42,13 @@ struct AddressFields {
 // Of fe80::/10, which every interface has.
 [[nodiscard]] bool is_link_local(const IpAddress& address);
 
-// Is this the type of a resource that is an address (IPaddr, IPaddr2, IPv6addr)?
+// BGP announces such an address, and the owner has it on lo (docs/routed.md).
+inline constexpr std::string_view kRoutedType = "RoutedAddress";
+[[nodiscard]] Result<AddressSpec> parse_routed_address(std::string_view text);
+[[nodiscard]] std::vector<IpAddress> routed_addresses(const Group& group);
+[[nodiscard]] std::vector<IpAddress> routed_addresses(const Settings& settings);
+
+// Is this the type of a resource that is an address (IPaddr, IPaddr2, IPv6addr, RoutedAddress)?
 [[nodiscard]] bool is_address_type(std::string_view type);
 
 // The address that a resource of such a type stands for; none for other types. Resources that came

@@ -8,9 +8,11 @@ namespace hb::config {
 
 namespace {
 
+// ARP can ask for it.
 bool has_address(const Group& group) {
-    return std::ranges::any_of(
-        group.resources, [](const Resource& resource) { return is_address_type(resource.type); });
+    return std::ranges::any_of(group.resources, [](const Resource& resource) {
+        return is_address_type(resource.type) && resource.type != kRoutedType;
+    });
 }
 
 }  // namespace

@@ -292,6 +292,26 @@ constexpr auto kInEffect = std::to_array<Directive>({
              "one of a node of the cluster: with that two nodes could have one address. A "
              "directive of this suite, not of Heartbeat."},
 
+    // ---- routed addresses
+    {.name = "bgp_socket",
+     .syntax = "PATH",
+     .form = value<&Settings::bgp_socket>(),
+     .fallback = "/run/bird/bird.ctl, or else /run/frr/bgpd.vty",
+     .on_reload = takes_effect(),
+     .per_node = true,
+     .help = "The control socket at which the suite asks the routing daemon for its BGP sessions. "
+             "A name that ends in .vty belongs to FRR's bgpd, and any other name to BIRD."},
+    {.name = "bgp_neighbors",
+     .syntax = "NEIGHBOR...",
+     .form = lines(&HaCfParser::take_bgp_neighbors, print_bgp_neighbors),
+     .repeat = kOften,
+     .fallback = "all",
+     .on_reload = takes_effect(),
+     .per_node = true,
+     .help = "The BGP neighbours through which clients reach the routed addresses. Name each by "
+             "its address, or by its interface if the session is unnumbered. A node is fit for "
+             "such an address only while it has a session with one of them."},
+
     // ---- logs
     {.name = "logfile",
      .syntax = "PATH",

@@ -21,7 +21,6 @@
 namespace hb::config {
 namespace {
 
-constexpr std::array<std::string_view, 3> kBuiltIn = {"IPaddr", "IPaddr2", "IPv6addr"};
 constexpr std::array<std::string_view, 6> kUnitEndings = {".service", ".socket", ".target",
                                                           ".mount",   ".timer",  ".path"};
 constexpr const char* kProvider = "heartbeat";
@@ -384,8 +383,7 @@ bool has_resource_agents(const AgentDirectories& directories) {
 }
 
 Result<FoundAgent> find_agent(const Resource& resource, const AgentDirectories& directories) {
-    if (std::ranges::find(kBuiltIn, resource.type) != kBuiltIn.end())
-        return FoundAgent{.kind = AgentKind::kBuiltIn};
+    if (is_address_type(resource.type)) return FoundAgent{.kind = AgentKind::kBuiltIn};
     const BuiltInAgent* const own = find_built_in(resource.type);
     if (own != nullptr && !own->gives_way) return built_in(*own, resource, directories);
     if (auto path = find_script(resource.type, directories))

@@ -167,6 +167,25 @@ void print_gate_ignore(const Settings& s, CanonicalText& text) {
         text.add("gate_ignore", mac.to_string());
 }
 
+void HaCfParser::take_bgp_neighbors(const Statement& s) {
+    for (const Word& word : s.words) {
+        const bool is_numeric = word.text.find_first_not_of("0123456789.") == std::string::npos;
+        if (const auto address = IpAddress::parse(word.text))
+            out_.settings.bgp_neighbors.push_back(address->to_string());
+        else if (!is_numeric && !bad_interface(word.text))
+            out_.settings.bgp_neighbors.emplace_back(word.text);
+        else
+            bad_value(s, word.at,
+                      fmt::format("'{}' is neither an IP address nor the name of an interface",
+                                  printable(word.text)));
+    }
+}
+
+void print_bgp_neighbors(const Settings& s, CanonicalText& text) {
+    for (const std::string& neighbor : s.bgp_neighbors)
+        text.add("bgp_neighbors", neighbor);
+}
+
 // --- the witness ---
 
 void HaCfParser::take_witness(const Statement& s) {

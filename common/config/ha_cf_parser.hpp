@@ -63,6 +63,7 @@ class HaCfParser {
     void take_baud(const Statement& s);
     void take_ping(const Statement& s);  // and ping6
     void take_ping_group(const Statement& s);
+    void take_bgp_neighbors(const Statement& s);
     void take_gate_ignore(const Statement& s);
     void take_witness(const Statement& s);
     void take_respawn(const Statement& s);  // and failfast
@@ -154,6 +155,7 @@ template <typename Enum>
 void print_nodes(const Settings& s, CanonicalText& text);
 void print_media(const Settings& s, CanonicalText& text);
 void print_pings(const Settings& s, CanonicalText& text);
+void print_bgp_neighbors(const Settings& s, CanonicalText& text);
 void print_gate_ignore(const Settings& s, CanonicalText& text);
 void print_witness(const Settings& s, CanonicalText& text);
 void print_respawn(const Settings& s, CanonicalText& text);

@@ -104,6 +104,7 @@ class HaresourcesParser {
     std::map<GroupName, Position> labels_;   // where that of each group stands
     std::size_t group_ = 0;                  // the line that is read
     std::size_t resources_ = 0;              // of all groups
+    std::size_t routed_ = 0;
 };
 
 // "Filesystem::/dev/sdb1::/data" to its parts; IPv6addr has one argument, which may contain "::".
@@ -112,7 +113,7 @@ void split_arguments(std::string_view text, Resource& resource) {
     resource.type = text.substr(0, mark);
     while (mark != std::string_view::npos) {
         text.remove_prefix(text.find(kArgumentMark) + kArgumentMark.size());
-        const bool is_whole = resource.type == "IPv6addr";
+        const bool is_whole = resource.type == "IPv6addr" || resource.type == kRoutedType;
         const std::size_t end = is_whole ? std::string_view::npos : text.find(kArgumentMark);
         resource.args.emplace_back(text.substr(0, end));
         if (end == std::string_view::npos) return;
@@ -253,18 +254,31 @@ bool HaresourcesParser::check_type(const Word& word, const Resource& resource) {
 }
 
 bool HaresourcesParser::check_address(const Word& word, const Resource& resource) {
+    const bool is_routed = resource.type == kRoutedType;
+    if (is_routed && resource.args.empty()) {
+        diagnostics_.error(word.at,
+                           fmt::format("{0} needs an address: {0}::192.0.2.10", kRoutedType));
+        return false;
+    }
+    if (is_routed && ++routed_ > limits::kRoutedAddresses) {
+        diagnostics_.error_once(word.at,
+                                fmt::format("haresources can have at most {} routed addresses",
+                                            limits::kRoutedAddresses));
+        return false;
+    }
     if (resource.args.size() != 1) {
         diagnostics_.error(word.at, fmt::format("{} wants one argument: {}::ip/mask/interface/"
                                                 "broadcast",
                                                 resource.type, resource.type));
         return false;
     }
-    const Result<AddressSpec> spec = parse_address_spec(resource.args[0]);
+    const Result<AddressSpec> spec =
+        is_routed ? parse_routed_address(resource.args[0]) : parse_address_spec(resource.args[0]);
     if (!spec) {
         diagnostics_.error(word.at, spec.error().text);
         return false;
     }
-    if (spec->address.is_v4() == (resource.type == "IPv6addr")) {
+    if (!is_routed && spec->address.is_v4() == (resource.type == "IPv6addr")) {
         diagnostics_.error(word.at, fmt::format("{} does not go with the address {}", resource.type,
                                                 spec->address.to_string()));
         return false;

@@ -341,6 +341,8 @@ struct Settings {
     std::string watchdog;            // the device of this node; empty: none
     bool watchdog_evidence = false;  // every node has one: it resets a node that could not let go
     std::optional<WitnessHost> witness;   // of two nodes (Q1)
+    std::string bgp_socket;               // empty: the usual ones of BIRD and FRR
+    std::vector<std::string> bgp_neighbors;  // whose sessions count; empty: all
     std::vector<MacAddress> gate_ignore;  // they answer for addresses of others: no holders (G8)
     std::string logfile;                  // empty: none
     std::string debugfile;
@@ -372,7 +374,9 @@ struct Settings {
               HB_F(pings, Most{limits::kPingNodes}),
               HB_F_AS(isolation_stop, isolation_keep, Inverted{}), HB_F(quorum, YesOrNo{}),
               HB_F(handover), HB_F(watchdog, Bytes{kWordBytes}), HB_F(watchdog_evidence),
-              HB_F(witness), HB_F(gate_ignore, Most{kFileLines}), HB_F(logfile, Bytes{kWordBytes}),
+              HB_F(bgp_socket, Bytes{kWordBytes}),
+              HB_F(bgp_neighbors, Most{kFileLines}, Bytes{kWordBytes}), HB_F(witness),
+              HB_F(gate_ignore, Most{kFileLines}), HB_F(logfile, Bytes{kWordBytes}),
               HB_F(debugfile, Bytes{kWordBytes}), HB_F(logfacility, Bytes{kWordBytes}),
               HB_F(classic_log_lines), HB_F(debug), HB_F_AS(log_badpack, quiet_badpack, Inverted{}),
               HB_F(apiauth, Most{kFileLines}), HB_F_AS(accept_files, refuse_files, Inverted{}),

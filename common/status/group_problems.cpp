@@ -138,7 +138,7 @@ class GroupSearch {
     }
 
     void look_at_service() {
-        if (group_.unreachable)
+        if (group_.unreachable && std::ranges::count(group_.no_session, group_.owner) == 0)
             outage("group-unreachable",
                    fmt::format("{} runs {}, but clients cannot reach it: that node has no carrier "
                                "on the group's network",
@@ -186,6 +186,7 @@ class GroupSearch {
     }
 
     void is_unchecked(NodeId node) {
+        if (!group_.routed.empty() && !status_.nodes.at(rank(node)).routing.bgp) return;
         const std::string text =
             fmt::format("a health check of {} has no result on {} yet", shown_, name(node));
         warn("health-unknown", text, fmt::format("on {}: hactl health", name(node)));
@@ -248,7 +249,8 @@ class GroupSearch {
             case Obstacle::kLeaving:
             case Obstacle::kIsolated:
             case Obstacle::kNoPing:
-            case Obstacle::kNoData:  // a finding on the data
+            case Obstacle::kNoSession:  // a finding on the routes
+            case Obstacle::kNoData:     // a finding on the data
                 return;
             case Obstacle::kStartFailed:
                 return could_not_start(node);

@@ -16,6 +16,7 @@ Obstacle obstacle(const ClusterStatus& status, const GroupSummary& group, NodeId
     if (group.cannot_run.contains(node) || group.failed_before.contains(node))
         return Obstacle::kStartFailed;
     if (group.ill.contains(node)) return Obstacle::kIll;
+    if (std::ranges::count(group.no_session, node) > 0) return Obstacle::kNoSession;
     if (group.cut_off.contains(node)) return Obstacle::kNoCarrier;
     if (group.no_data.contains(node)) return Obstacle::kNoData;
     if (std::ranges::count(group.unchecked, node) > 0) return Obstacle::kUnchecked;
@@ -35,6 +36,7 @@ const char* to_string(Obstacle obstacle) {
                               {kStartFailed, "could not start the group"},
                               {kIll, "has a failing health check"},
                               {kNoCarrier, "has no carrier on the group's network"},
+                              {kNoSession, "has no BGP session"},
                               {kNoData, "has no copy of the data that is in sync"},
                               {kUnchecked, "has no health check result yet"},
                               {kNotReported, "has not reported that it is ready"}});

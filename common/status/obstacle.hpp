@@ -17,6 +17,7 @@ enum class Obstacle : std::uint8_t {
     kStartFailed,
     kIll,
     kNoCarrier,
+    kNoSession,
     kNoData,
     kUnchecked,
     kNotReported,

@@ -10,6 +10,7 @@
 #include "common/status/group_problems.hpp"
 #include "common/status/node_problems.hpp"
 #include "common/status/passing.hpp"
+#include "common/status/route_problems.hpp"
 
 namespace hb {
 
@@ -26,6 +27,7 @@ class Search {
             add_group_problems(status_, group, found_);
         for (const DataSummary& data : status_.data)
             add_data_problems(status_, data, found_);
+        add_route_problems(status_, found_);
         look_at_maintenance();
         for (std::size_t r = 0; r < status_.nodes.size(); ++r)
             add_node_problems(status_, node_id(r), found_);

@@ -45,6 +45,9 @@ class GenerationStore {
     [[nodiscard]] bool knows_ping(const std::string& name) const;
     // Q2: the word of this node about the witness. Kept in the same way.
     [[nodiscard]] bool remember_witness(WitnessWord word);
+    // R3: the highest serial of a route. Kept in the same way.
+    [[nodiscard]] bool remember_route_serial(std::uint64_t serial);
+    [[nodiscard]] std::uint64_t route_serial() const;
     // Puts such a text on disk; returns when it is there.
     [[nodiscard]] Result<void> write(std::string_view text) const;
 

@@ -365,6 +365,7 @@ void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
                    [&](const ipc::StillHere&) { troubles_.daemon_answered(from); },
                    [&](const ipc::RememberGeneration& m) { remember(m); },
                    [&](const ipc::RememberPing& m) { remember(m); },
+                   [&](const ipc::RememberRouteSerial& m) { remember(m); },
                    [&](const ipc::RememberWitness& m) { remember(m); },
                    [&](const ipc::RememberData& m) { remember(m); },
                    [&](const ipc::RememberWitnessAddress& m) {
@@ -425,6 +426,11 @@ void MasterDaemon::remember(const ipc::RememberGeneration& news) {
 
 void MasterDaemon::remember(const ipc::RememberPing& news) {
     if (suite_.prepared.store.remember_ping(news.name))
+        keeper_.keep(to_text(suite_.prepared.store.generations()));
+}
+
+void MasterDaemon::remember(const ipc::RememberRouteSerial& news) {
+    if (suite_.prepared.store.remember_route_serial(news.serial))
         keeper_.keep(to_text(suite_.prepared.store.generations()));
 }
 

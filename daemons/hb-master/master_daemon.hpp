@@ -59,6 +59,7 @@ class MasterDaemon final : private MasterHost {
     void enlarge_buffer(int socket);
     void remember(const ipc::RememberGeneration& news);
     void remember(const ipc::RememberPing& news);
+    void remember(const ipc::RememberRouteSerial& news);
     void remember(const ipc::RememberWitness& news);
     void remember(const ipc::RememberData& news);
     void is_kept(const ipc::DataFile& file) noexcept;

@@ -86,6 +86,7 @@ ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
     if (program == Program::kHealth) setup.checks = checks;
     if (program == Program::kResource)
         setup.is_changing = config::holds_groups_still(prepared.change, loaded.own_node);
+    if (program == Program::kResource) setup.route_serial = prepared.store.route_serial();
     if (program != Program::kComm) return setup;
     if (loaded.settings.witness)
         setup.witness_address = witness_address.of(loaded.settings.witness->host);

@@ -22,6 +22,9 @@ bool may_say(Program from, const ipc::DaemonToMaster& message) {
         bool operator()(const ipc::RememberWitnessAddress&) const { return from == Program::kComm; }
         bool operator()(const ipc::RememberChecks&) const { return from == Program::kHealth; }
         bool operator()(const ipc::CheckerSilent&) const { return from == Program::kHealth; }
+        bool operator()(const ipc::RememberRouteSerial&) const {
+            return from == Program::kResource;
+        }
         bool operator()(const ipc::CallStarted&) const { return from == Program::kResource; }
         bool operator()(const ipc::CallFinished&) const { return from == Program::kResource; }
         bool operator()(const ipc::LeaveDone&) const { return from == Program::kResource; }

@@ -6,6 +6,7 @@
 
 #include "common/base/overloaded.hpp"
 #include "common/base/version.hpp"
+#include "common/config/address_spec.hpp"
 #include "common/config/check_resources.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/coverage.hpp"
@@ -55,7 +56,8 @@ std::vector<ConfiguredGroup> configured_groups(const config::Settings& settings)
     std::vector<ConfiguredGroup> groups;
     auto shared = config::shared_resources(settings);
     for (const config::Group& g : settings.groups)
-        groups.push_back({g.name, g.preferred, g.label, std::move(shared[g.name])});
+        groups.push_back(
+            {g.name, g.preferred, g.label, std::move(shared[g.name]), config::routed_addresses(g)});
     return groups;
 }
 

@@ -8,6 +8,7 @@
 
 #include "common/base/overloaded.hpp"
 #include "common/base/watchdog_times.hpp"
+#include "common/config/address_spec.hpp"
 #include "common/config/regroup.hpp"
 
 namespace hb::resource {
@@ -27,14 +28,16 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
     result.incarnation = setup.incarnation;
     result.memory = memory_for(host, settings);
     for (const config::Group& group : settings.groups)
-        result.groups.push_back(
-            {group.name, group.preferred, group.label, config::resource_fingerprints(group)});
+        result.groups.push_back({group.name, group.preferred, group.label,
+                                 config::resource_fingerprints(group),
+                                 config::routed_addresses(group)});
     for (const config::Group& group : retired)
         result.retired.push_back({group.name, group.preferred, group.label});
     result.haresources = config::groups_fingerprint(settings);
     if (settings.watchdog_evidence && !result.watchdog)
         result.watchdog = watchdog_surely_fired(settings.deadtime);
     result.pings_known = setup.pings_known;
+    result.route_serial = setup.route_serial;
     result.is_changing = setup.is_changing;
     for (const config::HealthCheck& check : settings.health)
         if (!check.on_owner)
@@ -84,7 +87,8 @@ GroupAgents::Callbacks ResourceDaemon::callbacks() {
         .on_data_operation = [this](const DataOperation& operation) noexcept { handle(operation); },
         .on_data_cancelled =
             [this](std::uint64_t id) noexcept { handle(DataOperationCancelled{id}); },
-        .on_driver_done = [this](const DriverDone& done) noexcept { handle(done); }};
+        .on_driver_done = [this](const DriverDone& done) noexcept { handle(done); },
+        .on_bgp = [this](const BgpState& state) noexcept { handle(state); }};
 }
 
 void ResourceDaemon::say_what_was_found() {
@@ -276,6 +280,8 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](Remember& m) { remember(m.memory); },
             [&](AnnounceGroup& m) { agents_->announce(m.group); },
             [&](KeepAnnouncing& m) { agents_->keep_announcing(m.on); },
+            [&](UseRouteMetric& m) { agents_->use_route_metric(m.metric); },
+            [&](ipc::RememberRouteSerial& m) { host_.tell_master(m); },
             [&](LeaveDone& m) {
                 forget_groups(m);
                 host_.tell_master(ipc::LeaveDone{m.all_stopped});

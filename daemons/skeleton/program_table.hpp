@@ -50,6 +50,7 @@ enum class Role : std::uint8_t {
     kMessageOfUser,
     kNotify,
     kHooks,
+    kBgp,
 };
 
 enum class RunsAs : std::uint8_t {
@@ -116,6 +117,7 @@ inline constexpr auto kProgramTable = [] {
          kRead},
         {Role::kNotify, "other notify programs", kLineOrHacluster, 0, false, kOpen, kAdmin},
         {Role::kHooks, "hooks in rc.d", kRoot, kAll, false, kOpen, kAdmin},
+        {Role::kBgp, "hb-bgp", kReader, 0, true, Filter::kChannels, kNone},
     });
 }();
 

@@ -69,6 +69,7 @@ struct Setup {
     DataMemory data = {};                  // hb-membership only
     std::string data_password = {};        // hb-resource only, for the drivers of replicated data
     bool is_changing = false;  // hb-resource only: every group begins in maintenance (N2)
+    std::uint64_t route_serial = 0;  // hb-resource only: the highest that this host has known (R3)
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
@@ -77,7 +78,7 @@ struct Setup {
               HB_F(pings_known), HB_F(witness_word, Spread{}), HB_F(files, OrNone{}),
               HB_F(suite_age), HB_F(digests, Spread{}), HB_F(witness_address),
               HB_F(checks, Most{limits::kHealthChecks}), HB_F(data, OrNone{}),
-              HB_F(data_password, NameOrNone{kPathBytes}), HB_F(is_changing))
+              HB_F(data_password, NameOrNone{kPathBytes}), HB_F(is_changing), HB_F(route_serial))
 };
 inline std::string_view fault(const Setup& setup) {
     return rank(setup.self) < setup.settings.nodes.size() ? "" : "self: not among the nodes";
@@ -200,6 +201,11 @@ struct RememberPing {
     std::string name;
     HB_MESSAGE(RememberPing, remember_ping, HB_F(name, Name{limits::kPingNameBytes}))
 };
+// hb-resource: keep this on disk (R3).
+struct RememberRouteSerial {
+    std::uint64_t serial = 0;
+    HB_MESSAGE(RememberRouteSerial, remember_route_serial, HB_F(serial, Given{}))
+};
 // hb-membership: keep this on disk (Q2). Answered by WitnessKept.
 struct RememberWitness {
     WitnessWord word;
@@ -286,6 +292,6 @@ using DaemonToMaster =
     std::variant<Ready, RememberGeneration, Fault, CallStarted, CallFinished, LeaveDone, Alive,
                  EnlargeBuffer, OpenLine, SettingsPrepared, SettingsAdopted, ReloadRequest,
                  SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress,
-                 RememberChecks, CheckerSilent, StillHere, RememberData>;
+                 RememberChecks, CheckerSilent, StillHere, RememberData, RememberRouteSerial>;
 
 }  // namespace hb::ipc

@@ -348,12 +348,14 @@ KernelAddress AddressAgent::placed(const config::AddressSpec& spec,
                 .prefix = placement.prefix,
                 .link = placement.link,
                 .flags = IFA_F_NODAD,
-                .preferred = 0};
+                .preferred = 0,
+                .peer = spec.peer};
     KernelAddress result{.address = spec.address,
                          .prefix = placement.prefix,
                          .link = placement.link,
                          .broadcast = placement.broadcast,
-                         .label = choose_label(spec, placement)};
+                         .label = choose_label(spec, placement),
+                         .peer = spec.peer};
     result.scope = kernel_.scope_of_subnet(result);
     return result;
 }

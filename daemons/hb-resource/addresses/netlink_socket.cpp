@@ -81,7 +81,8 @@ Result<NetlinkMessage> message_of(const AddressRequest& request) {
     rtnl_addr_set_prefixlen(address.get(), static_cast<int>(what.prefix));
     // The kernel removes such an address only if the request names its peer.
     const auto peer = what.peer ? nl_addr_of(*what.peer, what.prefix) : nullptr;
-    if (error == 0 && peer) error = rtnl_addr_set_peer(address.get(), peer.get());
+    if (error == 0 && peer && what.address.is_v4())
+        error = rtnl_addr_set_peer(address.get(), peer.get());
 
     nl_msg* message = nullptr;
     if (request.what == AddressRequest::What::kAdd) {
@@ -107,6 +108,9 @@ Result<NetlinkMessage> message_of(const AddressRequest& request) {
     } else if (error == 0) {
         error = rtnl_addr_build_delete_request(address.get(), 0, &message);
     }
+    // libnl refuses an IPv6 peer.
+    if (error == 0 && peer && !what.address.is_v4())
+        error = nla_put_addr(message, IFA_ADDRESS, peer.get());
     if (error != 0 || message == nullptr) return failure(nl_geterror(error));
     return numbered(message, request.request);
 }

@@ -56,6 +56,8 @@ class GroupAgents {
         std::move_only_function<void(const DataOperation&) noexcept> on_data_operation;
         std::move_only_function<void(std::uint64_t id) noexcept> on_data_cancelled;
         std::move_only_function<void(const DriverDone&) noexcept> on_driver_done;
+        // While there are routed addresses: at the first answer and at every change. May be empty.
+        std::move_only_function<void(const BgpState&) noexcept> on_bgp;
     };
     virtual ~GroupAgents() = default;
     GroupAgents(const GroupAgents&) = delete;
@@ -81,6 +83,7 @@ class GroupAgents {
     void ask(const GroupName& group);
     virtual void announce(const GroupName& group) = 0;
     virtual void keep_announcing(bool /*on*/) {}
+    virtual void use_route_metric(std::uint32_t /*metric*/) {}
     // Maintenance: asked for its status, and not touched.
     virtual void leave_alone(const GroupName& group, bool on);
     // Earlier restarts in place count no more: an admin has looked at it.

@@ -47,7 +47,9 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
             {.on_done = [this](OperationDone done) noexcept { answer(std::move(done)); },
              .on_change = [this](const HostChange& change) noexcept { notice(change); }}),
       ping_ways_(settings.pings),
-      places_timer_(loop, [this]() noexcept { look_at_places(); }) {
+      places_timer_(loop, [this]() noexcept { look_at_places(); }),
+      bgp_(loop, std::move(callbacks_.on_bgp)) {
+    bgp_.configure(settings);
     begin(settings, spec.retired);
     if (!spec.run_dir.empty()) recall_restarts(read_restarts(spec.run_dir));
 }
@@ -107,6 +109,7 @@ void HostAgents::configure(const config::Settings& settings, bool other_ping_nod
     host_.scripts().set_environment(
         config::script_environment(settings, spec_.self, spec_.config_dir));
     host_.configure(settings);
+    bgp_.configure(settings);
     GroupAgents::configure(settings, other_ping_nodes);
     if (other_ping_nodes) ping_ways_ = PingWays(settings.pings);
     look_at_places();

@@ -17,6 +17,7 @@
 #include "daemons/hb-resource/groups/group_agents.hpp"
 #include "daemons/hb-resource/kinds/resource_kind.hpp"
 #include "daemons/hb-resource/ownership/ping_ways.hpp"
+#include "daemons/hb-resource/routed/bgp_watch.hpp"
 
 namespace hb::resource {
 
@@ -44,6 +45,7 @@ class HostAgents final : public GroupAgents {
     void end_driver_call(std::uint64_t id) override { host_.drivers().end(id); }
     void announce(const GroupName& group) override;
     void keep_announcing(bool on) override { host_.addresses().keep_announcing(on); }
+    void use_route_metric(std::uint32_t metric) override { host_.use_route_metric(metric); }
     void leave_alone(const GroupName& group, bool on) override;
 
   private:
@@ -78,6 +80,7 @@ class HostAgents final : public GroupAgents {
     std::uint64_t links_seen_ = 0;      // for that
     PingWays ping_ways_;
     runtime::Timer places_timer_;
+    BgpWatch bgp_;
 };
 
 }  // namespace hb::resource

@@ -114,6 +114,7 @@ void HostServices::judge_answer(std::uint64_t id, const std::string& word,
 }
 
 void HostServices::answer(OperationDone done) {
+    if (auto step = next_steps_.extract(done.id); !step.empty()) step.mapped()(done);
     if (auto call = judged_.extract(done.id); !call.empty()) {
         const auto& [word, group, operation] = call.mapped();
         started_.judge(word, group, operation, done);

@@ -21,6 +21,7 @@
 #include "daemons/hb-resource/groups/script_agent.hpp"
 #include "daemons/hb-resource/groups/started_here.hpp"
 #include "daemons/hb-resource/groups/unit_agent.hpp"
+#include "daemons/hb-resource/routed/kernel_routes.hpp"
 
 namespace hb::resource {
 
@@ -75,6 +76,13 @@ class HostServices {
     // Reports a change if the directory is not mounted now.
     void expect_mount(const std::string& directory);
 
+    [[nodiscard]] KernelRoutes& routes() { return routes_; }
+    [[nodiscard]] std::uint32_t route_metric() const { return route_metric_; }
+    void use_route_metric(std::uint32_t metric) { route_metric_ = metric; }
+    // The result of this call passes through `step`, which may go on with the work and change it.
+    using NextStep = std::move_only_function<void(OperationDone&)>;
+    void continue_with(std::uint64_t id, NextStep step) { next_steps_[id] = std::move(step); }
+
     // Without a core, as after the death of the whole suite, the copy can only be demoted.
     void run_data(const DataOperation& operation);
     void call_driver(const DriverCall& call, const std::string& password);
@@ -102,6 +110,9 @@ class HostServices {
     GroupAgents::Callbacks& daemon_;
     Callbacks callbacks_;
     std::map<std::uint64_t, Call> judged_;
+    std::map<std::uint64_t, NextStep> next_steps_;
+    KernelRoutes routes_;
+    std::uint32_t route_metric_ = kWorstMetric;
     StartedHere started_;
     ScriptAgent scripts_;
     DriverRunner drivers_;

@@ -6,7 +6,7 @@ namespace hb::resource {
 
 std::shared_ptr<ResourceKind> make_resource(HostServices& host, const config::Resource& written) {
     for (const auto make :
-         {make_address, make_file_system, make_replicated, make_route, make_source})
+         {make_routed, make_address, make_file_system, make_replicated, make_route, make_source})
         if (auto made = make(host, written)) return made;
     return std::make_shared<Service>(host, written);
 }

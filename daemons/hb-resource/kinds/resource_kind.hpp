@@ -68,6 +68,7 @@ std::shared_ptr<ResourceKind> make_address(HostServices& host, const config::Res
 std::shared_ptr<ResourceKind> make_file_system(HostServices& host, const config::Resource& written);
 std::shared_ptr<ResourceKind> make_replicated(HostServices& host, const config::Resource& written);
 std::shared_ptr<ResourceKind> make_route(HostServices& host, const config::Resource& written);
+std::shared_ptr<ResourceKind> make_routed(HostServices& host, const config::Resource& written);
 std::shared_ptr<ResourceKind> make_source(HostServices& host, const config::Resource& written);
 
 // Never returns null: a resource of no other kind is a Service.

@@ -39,6 +39,8 @@ std::string AdminWishes::doubt_on(NodeId node, const Group& g) const {
     const bool is_self = node == known_.s.self;
     const GroupReport* const said = is_self ? nullptr : known_.said_by(node, g.settings.name);
     if (!is_self && said == nullptr) return {};
+    if (is_self ? connectivity_.has_no_session(g) : said->no_session)
+        return "no BGP session is established";
     if (const std::string ill = is_self ? connectivity_.illness(g) : said->ill; !ill.empty())
         return fmt::format("a check fails ({})", ill);
     return (is_self ? connectivity_.is_unchecked(g) : said->unchecked) ? "a check has no result yet"
@@ -69,7 +71,7 @@ bool AdminWishes::refuses_for_health(const ipc::AdminRequest& r) {
         };
         if (nodes.empty() || !std::ranges::all_of(nodes, is_doubtful)) continue;
         outbox_.answer(r, false,
-                       fmt::format("{} passes its health checks now, but would move to {}, where "
+                       fmt::format("{} is healthy now, but would move to {}, where "
                                    "{}; use --force to move it anyway",
                                    g.settings.shown(), known_.name_of(nodes.front()),
                                    doubt_on(nodes.front(), g)));

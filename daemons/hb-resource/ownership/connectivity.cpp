@@ -28,8 +28,15 @@ bool as_it_was_wanted(const Group& g, const Connection& owner_has) {
 
 }  // namespace
 
+bool Connectivity::has_no_session(const Group& g) const {
+    if (!bgp_ || known_.s.dropped.r4_session) return false;
+    return !std::ranges::all_of(
+        g.settings.routed, [&bgp = *bgp_](const IpAddress& one) { return bgp.can_announce(one); });
+}
+
 bool Connectivity::has_no_carrier(const Group& g) const {
-    return std::ranges::any_of(g.addresses.interfaces,
+    return has_no_session(g) ||
+           std::ranges::any_of(g.addresses.interfaces,
                                [&](const std::string& on) { return no_carrier_.contains(on); });
 }
 
@@ -39,7 +46,7 @@ std::string Connectivity::illness(const Group& g) const {
 }
 
 bool Connectivity::is_unchecked(const Group& g) const {
-    return unchecked_.contains(g.settings.name);
+    return unchecked_.contains(g.settings.name) || (!bgp_ && !g.settings.routed.empty());
 }
 
 // A node reports it only of groups that would come back to it by failback.
@@ -102,12 +109,14 @@ Connection Connectivity::connection(NodeId n, const Group& g) const {
     }
     if (n == known_.s.self) {
         c.no_carrier = has_no_carrier(g);
+        c.no_session = has_no_session(g);
         c.ill = !illness(g).empty();
         c.unchecked = is_unchecked(g);
     } else if (const auto& report = known_.peers.at(n).report) {
         const auto said = report->groups.find(g.settings.name);
         if (said != report->groups.end()) {
             c.no_carrier = said->second.no_carrier;
+            c.no_session = said->second.no_session;
             c.ill = !said->second.ill.empty();
             c.unchecked = said->second.unchecked;
         }
@@ -126,11 +135,14 @@ std::optional<CauseKind> Connectivity::better(const Connection& a, const Connect
     if (opinion_is_awaited(a, than, now) || !better_connected(a, than)) return {};
     if (!than.is_cut()) return CauseKind::kPingNodes;
     // Behind a dying switch one node loses its carrier after the other. `fall` did this for checks.
-    if (!than.ill && !g.reach.owner_is_cut_for(carrier_settles(), now)) return {};
+    if (!than.ill && !g.reach.owner_is_cut_for(carrier_settles(g), now)) return {};
+    if (than.no_session) return CauseKind::kNoSession;
     return than.no_carrier ? CauseKind::kNoCarrier : CauseKind::kHealth;
 }
 
-Duration Connectivity::carrier_settles() const {
+Duration Connectivity::carrier_settles(const Group& g) const {
+    // When a router goes away, each node learns of that only with its next question.
+    if (!g.settings.routed.empty()) return 2 * kBetweenBgpQuestions;
     return std::min<Duration>(10ms, known_.s.config.deadtime / 50);
 }
 
@@ -321,6 +333,25 @@ void Connectivity::health_is(const ipc::GroupsHealth& m) {
     unchecked_ = {m.unchecked.begin(), m.unchecked.end()};
 }
 
+void Connectivity::bgp_is(const BgpState& m) {
+    const BgpState before = std::exchange(bgp_, m).value_or(BgpState{});
+    if (!m.trouble.empty() && m.trouble != before.trouble)
+        outbox_.say(Level::kWarn, "bgp-no-daemon", m.trouble);
+    const auto is_up = [](const BgpState& in, const std::string& neighbor) {
+        return std::ranges::any_of(in.sessions, [&](const BgpSession& one) {
+            return one.neighbor == neighbor && (one.ipv4 || one.ipv6);
+        });
+    };
+    for (const BgpSession& one : before.sessions)
+        if (is_up(before, one.neighbor) && !is_up(m, one.neighbor))
+            outbox_.say(Level::kWarn, "bgp-session-down",
+                        fmt::format("the BGP session with {} is down", one.neighbor));
+    for (const BgpSession& one : m.sessions)
+        if (is_up(m, one.neighbor) && !is_up(before, one.neighbor))
+            outbox_.say(Level::kInfo, "bgp-session-up",
+                        fmt::format("the BGP session with {} is established", one.neighbor));
+}
+
 void Connectivity::checks_change(const std::set<GroupName>& before,
                                  const std::set<GroupName>& now) {
     std::erase_if(ill_, [&](const auto& one) { return !now.contains(one.first); });
@@ -348,7 +379,7 @@ void Connectivity::carriers_are(const NoCarrier& m, MonoTime now) {
 MonoTime Connectivity::next_deadline(MonoTime from) const {
     Soonest next(from);
     for (const auto& [name, g] : known_.groups)
-        next.at(g.reach.next_deadline(from, shortest_hold(), carrier_settles()));
+        next.at(g.reach.next_deadline(from, shortest_hold(), carrier_settles(g)));
     if (known_.i_coordinate()) next.at(opinions_due());
     if (known_.s.auto_failback()) next.at(ports_.next_deadline(from));
     return next.get();

@@ -4,6 +4,7 @@
 //
 // - Loss of carrier moves what lives on that interface, at once; a moment is given to the others,
 //   since a switch that dies takes the carrier of all.
+// - For a routed address, an established BGP session takes the place of the carrier (R4).
 // - Fewer ping nodes move a group to a node that surely reaches more. What is unsure (late, or back
 //   for a moment only) counts for the owner and not for others: nothing moves while both go blind,
 //   or see again, one after the other.
@@ -49,6 +50,7 @@ class Connectivity {
     void carriers_are(const NoCarrier& m, MonoTime now);
     void ping_nodes_are(const PingPlaces& m) { ping_places_ = m; }
     void health_is(const ipc::GroupsHealth& m);
+    void bgp_is(const BgpState& m);
     void port_answered(const std::string& interface, MonoTime when) {
         ports_.heard(interface, when);
     }
@@ -58,6 +60,8 @@ class Connectivity {
 
     // ---- of this node, for its report
     [[nodiscard]] bool has_no_carrier(const Group& g) const;
+    [[nodiscard]] bool has_no_session(const Group& g) const;
+    [[nodiscard]] const std::optional<BgpState>& bgp() const { return bgp_; }
     // Why a health check of it fails here; empty: none does.
     [[nodiscard]] std::string illness(const Group& g) const;
     [[nodiscard]] bool is_unchecked(const Group& g) const;
@@ -96,7 +100,7 @@ class Connectivity {
     [[nodiscard]] Duration shortest_hold() const {
         return known_.s.dropped.t4_hold ? Duration{} : 2 * known_.s.config.deadtime;
     }
-    [[nodiscard]] Duration carrier_settles() const;
+    [[nodiscard]] Duration carrier_settles(const Group& g) const;
     [[nodiscard]] bool opinion_is_awaited(const Connection& a, const Connection& b,
                                           MonoTime now) const;
     [[nodiscard]] MonoTime opinions_due() const;
@@ -116,6 +120,7 @@ class Connectivity {
     std::map<GroupName, std::string> ill_;
     std::set<GroupName> unchecked_;
     std::optional<PingPlaces> ping_places_;
+    std::optional<BgpState> bgp_;
     PortWatch ports_;
 };
 

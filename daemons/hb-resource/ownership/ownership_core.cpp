@@ -59,6 +59,7 @@ GroupData Impl::make_data(GroupSlot slot) {
     const GroupLine& line = regrouping.add_group(slot);
     const GroupRows& rows = table.add_group(slot);
     const GroupKeeping& keeping = maintenance.add_group(slot);
+    serials.add_group(slot);
     return {.settings = line.settings,
             .held_back = line.held_back,
             .promise = rows.promise,
@@ -158,6 +159,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     watchdog.note_letting_go(now);
     fencing.decide(now);
     starting.name_strangers();
+    serials.tell();
     claims.announce_while_a_node_is_missing();
 
     outbox.release_before(out);

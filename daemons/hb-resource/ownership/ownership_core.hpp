@@ -25,6 +25,7 @@
 #include "common/base/ipc/comm_resource.hpp"
 #include "common/base/ipc/fence_resource.hpp"
 #include "common/base/ipc/health_resource.hpp"
+#include "common/base/ipc/master.hpp"
 #include "common/base/ipc/membership_resource.hpp"
 #include "common/base/node_set.hpp"
 #include "common/base/time.hpp"
@@ -40,6 +41,7 @@ struct GroupSettings {
     NodeId preferred{};
     std::string label = {};                     // of haresources, for people; may be empty
     std::vector<std::uint64_t> resources = {};  // their fingerprints, for peers (L9)
+    std::vector<IpAddress> routed = {};
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 
@@ -72,9 +74,10 @@ struct OwnershipSettings {
     // ---- left by an earlier life on this host
     // Taken out of haresources by a reload, and perhaps still here: to be stopped.
     std::vector<GroupSettings> retired;
-    bool pings_known = false;  // a ping node has answered
-    Memory memory;             // since the host booted
-    bool is_changing = false;  // N2
+    bool pings_known = false;        // a ping node has answered
+    Memory memory;                   // since the host booted
+    bool is_changing = false;        // N2
+    std::uint64_t route_serial = 0;  // R3
 
     Duration start_retry{2s};  // T10: first back-off after a failed start, doubles to 60 s
     TestOnlyRulesDropped dropped;
@@ -153,7 +156,7 @@ using OwnershipInput =
                  GroupTrouble, FailbackAllowed, GroupPlaces, NoCarrier, PingPlaces, NewSettings,
                  StopRequested, MasterGone, ipc::GroupsHealth, FenceHere, FenceGone,
                  ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer, ipc::DataStanding,
-                 DataOperation, DataOperationCancelled, DriverDone>;
+                 DataOperation, DataOperationCancelled, DriverDone, BgpState>;
 
 // ---- actions
 
@@ -192,6 +195,9 @@ struct AnnounceGroup {  // gratuitous ARP again, for an owner that stays
 struct KeepAnnouncing {  // all addresses of this node, every few seconds (L7)
     bool on = false;
 };
+struct UseRouteMetric {  // for every routed address that is started from now on
+    std::uint32_t metric = 0;
+};
 // Nothing more will be stopped, every heard peer knows: the process may exit.
 struct LeaveDone {
     bool all_stopped = true;  // false: a stop failed
@@ -202,7 +208,7 @@ using OwnershipAction =
                  ipc::FenceRequest, StartGroup, StopGroup, EndStart, AskGroup, GroupReleased,
                  CompleteGroup, ForgetRestarts, LeaveAlone, Remember, AnnounceGroup, KeepAnnouncing,
                  LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer, PrimaryLost,
-                 Event>;
+                 UseRouteMetric, ipc::RememberRouteSerial, Event>;
 
 class OwnershipCore {
   public:

@@ -77,6 +77,7 @@ struct OwnershipCore::Impl {
     void on(const GroupPlaces& m, MonoTime) { claims.places_are(m); }
     void on(const NoCarrier& m, MonoTime now) { connectivity.carriers_are(m, now); }
     void on(const ipc::GroupsHealth& m, MonoTime) { connectivity.health_is(m); }
+    void on(const BgpState& m, MonoTime) { connectivity.bgp_is(m); }
     void on(const PingPlaces& m, MonoTime) { connectivity.ping_nodes_are(m); }
     void on(const FailbackAllowed& m, MonoTime) { table.allow_failback(m.now); }
     void on(const NewSettings& m, MonoTime now);
@@ -115,11 +116,13 @@ struct OwnershipCore::Impl {
     WatchdogRules watchdog{known, contact, maintenance};
     FailedStarts failed_starts{known, outbox};
     Stopping stopping{known, groups, outbox, contact, maintenance, table};
-    Starting starting{known, groups, outbox, contact, fencing, claims, watchdog};
+    RouteSerials serials{known, outbox};
+    Starting starting{known, groups, outbox, contact, fencing, claims, watchdog, serials};
     Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
                           table, stopping, failed_starts, claims};
     Leaving leaving{known, known.departure, outbox, contact, maintenance, replicas};
-    Publication publication{known, contact, connectivity, maintenance, fencing, replicas, table};
+    Publication publication{known,   contact,  connectivity, maintenance,
+                            fencing, replicas, table,        serials};
     bool greeted = false;  // the first actions of this process were emitted
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;

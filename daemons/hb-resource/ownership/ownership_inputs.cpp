@@ -39,6 +39,7 @@ void Impl::on(const ipc::MembershipReady& m, MonoTime now) {
 void Impl::adopt(const Report& old, MonoTime now) {
     known.standby = old.standby && !old.leaving;
     contact.ignore_quorum(old.quorum_ignored);
+    serials.adopt(old.routing);
     if (old.leaving) leaving.resume(now);
     if (old.view) known.remembered_view = old.view;  // the same view told again keeps the bars (T1)
     for (const auto& [name, g] : known.groups) {
@@ -111,6 +112,7 @@ void Impl::on(const ipc::PeerReport& m, MonoTime) {
     if (it == known.peers.end()) return;
     it->second.report = m.report;
     maintenance.learn(m.peer, m.report);
+    serials.learn(m.report.routing);
 }
 
 void Impl::on(const ipc::PeerTable& m, MonoTime now) {

@@ -23,6 +23,7 @@ struct Connection {
     std::size_t reached = 0;  // ping nodes, those that may be about to go included
     std::size_t sure = 0;     // ... without them
     // Clients are not served there.
+    bool no_session = false;  // that is the reason for `no_carrier`
     [[nodiscard]] bool is_cut() const { return no_carrier || ill; }
     bool operator==(const Connection&) const = default;
 };

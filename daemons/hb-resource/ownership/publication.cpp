@@ -91,6 +91,8 @@ Report Publication::make(MonoTime now) const {
     r.leftover = cut(leftover());
     r.no_ping_answers = contact_.no_ping_answers(now);
     r.data = replicas_.reports(now);
+    r.routing = serials_.report();
+    if (r.routing.serial != 0) r.routing.bgp = connectivity_.bgp();
     r.groups.reserve(known_.groups.size());
     const bool with_resources = names_resources();
     for (const auto& [name, g] : known_.groups) {
@@ -126,6 +128,7 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.maintenance = g.maintenance;
     r.keepers = g.keeping.keepers;
     r.no_carrier = connectivity_.has_no_carrier(g);
+    r.no_session = connectivity_.has_no_session(g);
     r.ill = cut(connectivity_.illness(g));
     r.unchecked = connectivity_.is_unchecked(g);
     r.port_silent = connectivity_.port_is_silent(g, now);

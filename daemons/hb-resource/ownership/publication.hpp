@@ -12,6 +12,7 @@
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/owner_table.hpp"
 #include "daemons/hb-resource/ownership/replicas.hpp"
+#include "daemons/hb-resource/ownership/route_serials.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 
 namespace hb::resource {
@@ -20,14 +21,15 @@ class Publication {
   public:
     Publication(const Situation& known, const Contact& contact, const Connectivity& connectivity,
                 const MaintenanceRules& maintenance, const Fencing& fencing,
-                const Replicas& replicas, OwnerTable& table)
+                const Replicas& replicas, OwnerTable& table, const RouteSerials& serials)
         : known_(known),
           contact_(contact),
           connectivity_(connectivity),
           maintenance_(maintenance),
           fencing_(fencing),
           replicas_(replicas),
-          table_(table) {}
+          table_(table),
+          serials_(serials) {}
 
     // An hb-membership is there that may know nothing of this process.
     [[nodiscard]] ipc::ResourceHello hello() const;
@@ -59,6 +61,7 @@ class Publication {
     const Fencing& fencing_;
     const Replicas& replicas_;
     OwnerTable& table_;
+    const RouteSerials& serials_;
     Report last_;
     bool published_ = false;
     bool adopted_ = false;

@@ -67,6 +67,10 @@ struct TestOnlyRulesDropped {
     bool q7_given = false;        // ... which is as good when it gave its vote to the other node
     bool t12_standby = false;
     bool t12_no_table_after = false;
+    bool r1_new = false;        // a new owner takes a higher serial
+    bool r2_confirmed = false;  // ... and waits until the members know it
+    bool r3_disk = false;       // the serial outlasts a boot
+    bool r4_session = false;    // a node without a BGP session is unfit
     DataRulesDropped data;
 };
 

@@ -26,6 +26,7 @@ bool Starting::is_waiting() const {
 
 void Starting::start_what_may(MonoTime now) {
     fencing_.gates_want_none();
+    serials_.begin_pass();
     const bool claims_known = claims_.are_known(now);  // to start a group changes nothing of that
     const SignsOfLife signs = signs_of_life(now);
     for (const auto& [name, g] : known_.groups) {
@@ -50,6 +51,11 @@ void Starting::start_what_may(MonoTime now) {
             v.rule = kDataRule;
             v.reason = g.copies.waits;
             v.a_moment = known_.view->members.size() == known_.s.config.nodes.size();
+        }
+        if (const auto member = v.open() ? serials_.prepare_start(g) : std::nullopt) {
+            gates_[g].reason = fmt::format("waiting for {} to confirm the metric of the new route",
+                                           known_.name_of(*member));
+            continue;
         }
         v.open() ? start(g, v) : stay_closed(g, v);
     }

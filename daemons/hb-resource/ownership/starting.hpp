@@ -12,6 +12,7 @@
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/per_group.hpp"
+#include "daemons/hb-resource/ownership/route_serials.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 #include "daemons/hb-resource/ownership/soonest.hpp"
 #include "daemons/hb-resource/ownership/watchdog_rules.hpp"
@@ -21,14 +22,16 @@ namespace hb::resource {
 class Starting {
   public:
     Starting(const Situation& known, GroupList& groups, Outbox& outbox, const Contact& contact,
-             Fencing& fencing, const AddressClaims& claims, const WatchdogRules& watchdog)
+             Fencing& fencing, const AddressClaims& claims, const WatchdogRules& watchdog,
+             RouteSerials& serials)
         : known_(known),
           groups_(groups),
           outbox_(outbox),
           contact_(contact),
           fencing_(fencing),
           claims_(claims),
-          watchdog_(watchdog) {}
+          watchdog_(watchdog),
+          serials_(serials) {}
 
     void start_what_may(MonoTime now);
     // T9.2 holds for every member: where one does not know the group, no node starts it.
@@ -60,6 +63,7 @@ class Starting {
     Fencing& fencing_;
     const AddressClaims& claims_;
     const WatchdogRules& watchdog_;
+    RouteSerials& serials_;
     PerGroup<GroupGate> gates_;
 };
 

@@ -70,6 +70,7 @@ std::vector<Codec> all_codecs() {
         codec<FilesTopic>("FilesTopic"),
         codec<ChecksTopic>("ChecksTopic"),
         codec<WitnessFrame>("WitnessFrame"),
+        codec<BgpState>("BgpState"),
     };
 }
 

@@ -1,0 +1,122 @@
+#include "common/status/route_problems.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+namespace hb {
+namespace {
+
+// The routing daemon exports a route, and is asked for it, within this time.
+constexpr Duration kExportTime = 5s;
+
+std::string why_no_session(const BgpState& bgp, const IpAddress& address) {
+    if (!bgp.trouble.empty()) return bgp.trouble;
+    if (bgp.sessions.empty())
+        return bgp.daemon + " has no BGP neighbour, or none that bgp_neighbors names";
+    std::vector<std::string> states;
+    states.reserve(bgp.sessions.size());
+    for (const BgpSession& session : bgp.sessions)
+        states.push_back(fmt::format("{} is {}", session.neighbor, session.state));
+    return fmt::format("{} has no established session for IPv{} ({})", bgp.daemon,
+                       address.is_v4() ? 4 : 6, fmt::join(states, ", "));
+}
+
+class RouteSearch {
+  public:
+    RouteSearch(const ClusterStatus& status, NodeId node, const BgpState& bgp, Problems& out)
+        : status_(status), id_(node), node_(status.nodes.at(rank(node))), bgp_(bgp), out_(out) {}
+
+    void run() {
+        bool is_fit = true;
+        for (const GroupSummary& group : status_.groups) {
+            const auto state = group.by_node.find(id_);
+            if (state == group.by_node.end()) continue;
+            is_fit = is_fit && std::ranges::count(group.no_session, id_) == 0;
+            for (const IpAddress& address : group.routed)
+                if (auto found = look_at(group, state->second, address)) {
+                    found->about = group.name;
+                    out_.push_back(std::move(*found));
+                    break;
+                }
+        }
+        for (const BgpSession& session : bgp_.sessions)
+            if (is_fit && session.state != kEstablished)
+                out_.push_back({"bgp-session-down", node_.name,
+                                fmt::format("the BGP session of {} with {} is down (state {})",
+                                            node_.name, session.neighbor, session.state),
+                                "repair the session; if clients do not need it, name the other "
+                                "neighbours with bgp_neighbors in ha.cf"});
+    }
+
+  private:
+    [[nodiscard]] std::optional<Problem> look_at(const GroupSummary& group, GroupState state,
+                                                 const IpAddress& address) const {
+        const std::string text = address.to_string();
+        const bool runs = state == GroupState::kRunning;
+        const BgpRoute* const route = bgp_.route_of(address);
+        const std::string compare =
+            fmt::format("on {}, compare the configuration of {} with the output of 'hactl bgp'",
+                        node_.name, bgp_.daemon);
+        if (!bgp_.can_announce(address) && std::ranges::count(group.no_session, id_) > 0)
+            return Problem{
+                .id = "no-bgp-session",
+                .text = fmt::format("{} cannot announce {}, so clients {} {} there: {}", node_.name,
+                                    text, runs ? "cannot reach" : "could not reach", group.shown(),
+                                    why_no_session(bgp_, address)),
+                .remedy = fmt::format("repair the routing daemon or its session on {}", node_.name),
+                .is_outage = runs};
+        if (runs && route == nullptr)
+            return Problem{.id = "route-not-announced",
+                           .text = fmt::format("{} runs on {}, but {} does not announce {}",
+                                               group.shown(), node_.name, bgp_.daemon, text),
+                           .remedy = compare,
+                           .is_outage = true,
+                           .grace = kExportTime,
+                           .progress = fmt::format("{} is about to announce {}", node_.name, text)};
+        if (state == GroupState::kStopped && route != nullptr)
+            return Problem{.id = "route-without-group",
+                           .text = fmt::format("{} announces {} although {} does not run there",
+                                               node_.name, text, group.shown()),
+                           .remedy = compare,
+                           .grace = kExportTime,
+                           .progress = fmt::format("{} is withdrawing {}", node_.name, text)};
+        if (runs && route->med <= metric_of(node_.routing.serial + 1))
+            return Problem{
+                .id = "route-metric",
+                .text = fmt::format("{} announces {} with {}, so if that node dies, routers will "
+                                    "prefer its route to the next owner's",
+                                    node_.name, text,
+                                    route->med == 0 ? "no MED" : fmt::format("MED {}", route->med)),
+                .remedy = fmt::format(
+                    "{}; if they agree, the metric has run out: move {} to another node once",
+                    compare, group.shown())};
+        return std::nullopt;
+    }
+
+    const ClusterStatus& status_;
+    NodeId id_;
+    const NodeSummary& node_;
+    const BgpState& bgp_;
+    Problems& out_;
+};
+
+}  // namespace
+
+void add_route_problems(const ClusterStatus& status, Problems& out) {
+    for (std::size_t r = 0; r < status.nodes.size(); ++r) {
+        const NodeSummary& node = status.nodes[r];
+        if (const std::optional<BgpState>& bgp = node.routing.bgp) {
+            RouteSearch(status, node_id(r), *bgp, out).run();
+        } else if (node.routing.serial != 0) {
+            const std::string text =
+                fmt::format("the routing daemon of {} has not answered yet", node.name);
+            out.push_back({"bgp-unknown", node.name, text,
+                           fmt::format("on {}: journalctl -u ha-suite", node.name), false,
+                           kStepTime, text});
+        }
+    }
+}
+
+}  // namespace hb

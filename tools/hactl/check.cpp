@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "common/base/event.hpp"
+#include "common/config/address_spec.hpp"
 #include "common/config/check_exposure.hpp"
 #include "common/config/check_system.hpp"
 #include "common/config/compare.hpp"
@@ -63,6 +64,17 @@ class Report {
 void say_what_is_not_covered(const config::Loaded& loaded, Report& report) {
     if (!loaded.self) return;
     for (const config::Group& group : loaded.settings.groups) {
+        if (!config::routed_addresses(group).empty() &&
+            config::may_run_twice(loaded.settings, *loaded.self, group, false)) {
+            report.say(
+                {.at = group.position,
+                 .severity = config::Severity::kWarning,
+                 .text = fmt::format("ARP cannot show who has a routed address, so nodes that lose "
+                                     "contact may both run {}: add a witness (hactl witness add "
+                                     "HOST), a third node with quorum, or fencing",
+                                     group.shown())});
+            continue;
+        }
         const auto what = config::uncovered(loaded.settings, *loaded.self, group);
         if (what == config::Uncovered::kNothing) continue;
         const bool is_cut = what == config::Uncovered::kCut;

@@ -49,6 +49,22 @@ Json link_json(const LinkStatus& link) {
     };
 }
 
+Json bgp_json(const std::optional<BgpState>& bgp) {
+    if (!bgp) return nullptr;
+    Json sessions = Json::array(), routes = Json::array();
+    for (const BgpSession& one : bgp->sessions)
+        sessions.push_back({{"neighbor", one.neighbor},
+                            {"state", one.state},
+                            {"ipv4", one.ipv4},
+                            {"ipv6", one.ipv6}});
+    for (const BgpRoute& one : bgp->routes)
+        routes.push_back({{"address", one.address.to_string()}, {"med", one.med}});
+    return {{"daemon", bgp->daemon.empty() ? Json(nullptr) : Json(bgp->daemon)},
+            {"trouble", bgp->trouble},
+            {"sessions", sessions},
+            {"announces", routes}};
+}
+
 Json node_json(const NodeSummary& node) {
     Json links = Json::array(), files = Json::array(), checks = Json::array();
     if (node.config_differs.ha_cf) files.push_back("ha.cf");
@@ -80,6 +96,7 @@ Json node_json(const NodeSummary& node) {
         {"change", is_open(node.record.change_phase) ? Json(to_string(node.record.change_phase))
                                                      : Json(nullptr)},
         {"rehearsed", node.record.rehearsed != 0 ? Json(node.record.rehearsed) : Json(nullptr)},
+        {"bgp", bgp_json(node.routing.bgp)},
     };
 }
 

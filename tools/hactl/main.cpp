@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "common/base/version.hpp"
+#include "tools/hactl/bgp.hpp"
 #include "tools/hactl/commands.hpp"
 #include "tools/hactl/data.hpp"
 #include "tools/hactl/files.hpp"
@@ -47,6 +48,28 @@ struct ScopeArguments {
     }
 };
 
+void add_bgp(CLI::App& app, BgpOptions& options) {
+    CLI::App* bgp = app.add_subcommand(
+        "bgp", "print the lines with which BIRD or FRR announces the routed addresses");
+    bgp->add_option("daemon", options.daemon, "the routing daemon")
+        ->check(CLI::IsMember({"bird", "frr"}))
+        ->required();
+    const CLI::Range as_number(1U, 4'294'967'294U);
+    CLI::Option* neighbor =
+        bgp->add_option("--neighbor", options.neighbors,
+                        "also print a session with the router at this address; may be repeated")
+            ->allow_extra_args(false);
+    neighbor->needs(
+        bgp->add_option("--as", options.own_as, "the AS number of the nodes")->check(as_number));
+    neighbor->needs(
+        bgp->add_option("--neighbor-as", options.neighbor_as, "the AS number of the routers")
+            ->check(as_number)
+            ->needs(neighbor));
+    bgp->add_flag("--bfd", options.bfd, "watch the sessions with BFD")->needs(neighbor);
+    bgp->add_option("--config-dir", options.config_dir, "the directory of ha.cf and haresources")
+        ->capture_default_str();
+}
+
 struct Arguments {
     std::string run_dir = kRunDir;
     StatusOptions status;
@@ -69,6 +92,7 @@ struct Arguments {
     LogLevelOptions log_level;
     NotifyOptions notify{.config_dir = kConfigDir, .libexec_dir = own_libexec_dir(), .run_dir = {}};
     NetOptions net{.run_dir = {}, .config_dir = kConfigDir};
+    BgpOptions bgp{.config_dir = kConfigDir};
     WitnessOptions witness{.config_dir = kConfigDir, .words = {}};
     KeygenOptions keygen{.method = "hmac-sha256", .output = {}};
     DataOptions data;
@@ -530,6 +554,8 @@ int run(int argc, char** argv) {
                     "how many seconds to listen (default: four heartbeats, at least two seconds)")
         ->check(CLI::Range(1U, 3600U));
 
+    add_bgp(app, arguments.bgp);
+
     CLI::App* log_level = app.add_subcommand(
         "loglevel", "show or set this node's debug level; a change lasts until ha-suite restarts");
     log_level
@@ -608,6 +634,7 @@ int run(int argc, char** argv) {
     if (keygen->parsed()) return code(run_keygen(arguments.keygen));
     if (witness_remove->parsed()) return code(run_witness_remove(arguments.witness));
     if (witness_add->parsed()) return code(run_witness_add(arguments.witness));
+    if (app.got_subcommand("bgp")) return code(run_bgp(arguments.bgp));
     if (net->parsed()) return code(run_net(arguments.net));
     if (log_level->parsed()) return code(run_log_level(arguments.log_level));
     if (reload->parsed()) return code(run_reload(arguments.reload));

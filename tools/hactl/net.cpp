@@ -85,6 +85,10 @@ class NetLook {
         for (const LocalInterface& interface : here_)
             for (const control::LocalAddress& local : interface.addresses)
                 if (local.address == spec.address) a.here.push_back(local.label);
+        if (spec.peer) {
+            a.not_asked = "BGP announces this address";
+            return;
+        }
         const LocalInterface* interface = spec.interface.empty()
                                               ? control::network_of(here_, spec.address)
                                               : control::find_interface(here_, spec.interface);

@@ -4,6 +4,10 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+
+#include "common/status/passing.hpp"
+#include "common/status/route_problems.hpp"
+
 namespace hb::hactl {
 
 namespace {
@@ -150,6 +154,25 @@ void medium(const NetFacts& facts, const MediumFacts& m, Writer& out) {
     silent_peers(facts, m, out);
 }
 
+void routing(const ClusterStatus& status, Writer& out) {
+    if (std::ranges::all_of(status.groups, [](const auto& g) { return g.routed.empty(); })) return;
+    out.head("\nBGP");
+    for (const NodeSummary& node : status.nodes) {
+        const BgpState bgp = node.routing.bgp.value_or(BgpState{.trouble = "no report"});
+        out.head(fmt::format("  {}: {}", node.name, bgp.daemon.empty() ? bgp.trouble : bgp.daemon));
+        for (const BgpSession& session : bgp.sessions)
+            out.say(fmt::format("session with {}: {}{}{}", session.neighbor, session.state,
+                                session.ipv4 ? ", IPv4" : "", session.ipv6 ? ", IPv6" : ""));
+        for (const BgpRoute& route : bgp.routes)
+            out.say(fmt::format("announces {} with MED {}", host_prefix(route.address), route.med));
+        if (bgp.routes.empty() && !bgp.daemon.empty()) out.say("announces no routed address");
+    }
+    Problems problems;
+    add_route_problems(status, problems);
+    for (const Problem& problem : problems)
+        is_passing(problem, status) ? out.say(problem.progress) : out.trouble(problem.text);
+}
+
 }  // namespace
 
 NetReport report(const NetFacts& facts) {
@@ -160,6 +183,7 @@ NetReport report(const NetFacts& facts) {
     for (const AddressFacts& a : facts.addresses)
         address(facts, a, out);
     if (facts.addresses.empty()) out.say("none in haresources");
+    if (facts.status) routing(*facts.status, out);
     out.head(fmt::format("\nHeartbeat packets captured in {:.1f} s", facts.seconds));
     for (const MediumFacts& m : facts.media)
         medium(facts, m, out);

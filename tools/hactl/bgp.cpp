@@ -1,0 +1,65 @@
+#include "tools/hactl/bgp.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "common/config/address_spec.hpp"
+#include "common/config/load.hpp"
+#include "tools/control/local_interfaces.hpp"
+#include "tools/hactl/bgp_lines.hpp"
+
+namespace hb::hactl {
+namespace {
+
+std::optional<IpAddress> first_own_address(const config::Settings& settings) {
+    const std::vector<config::AddressSpec> moving = config::group_addresses(settings);
+    const auto interfaces = control::read_local_interfaces();
+    if (!interfaces) return std::nullopt;
+    for (const control::LocalInterface& interface : *interfaces)
+        for (const control::LocalAddress& local : interface.addresses)
+            if (local.address.is_v4() && local.address.bytes[0] != 127 &&
+                std::ranges::count(moving, local.address, &config::AddressSpec::address) == 0)
+                return local.address;
+    return std::nullopt;
+}
+
+}  // namespace
+
+control::ExitCode run_bgp(const BgpOptions& options) {
+    const config::Loaded loaded = config::load_directory(options.config_dir);
+    BgpWishes wishes{.addresses = config::routed_addresses(loaded.settings),
+                     .own_as = options.own_as,
+                     .neighbor_as = options.neighbor_as,
+                     .router_id = first_own_address(loaded.settings),
+                     .bfd = options.bfd};
+    if (!loaded.ok() || wishes.addresses.empty()) {
+        fmt::print(stderr, "hactl bgp: {}\n",
+                   loaded.ok()
+                       ? "haresources has no routed address, such as RoutedAddress::192.0.2.10"
+                       : "the configuration has errors or cannot be read; run 'hactl check'");
+        return control::ExitCode::kBadConfig;
+    }
+    for (const std::string& word : options.neighbors) {
+        if (const auto address = IpAddress::parse(word);
+            address && !config::is_link_local(*address))
+            wishes.neighbors.push_back(*address);
+        else
+            fmt::print(stderr,
+                       "hactl bgp: --neighbor '{}' must be an IP address that is not link-local; "
+                       "write any other session yourself\n",
+                       word);
+    }
+    if (wishes.neighbors.size() != options.neighbors.size()) return control::ExitCode::kUsage;
+    for (const IpAddress& address : wishes.addresses)
+        if (!wishes.neighbors.empty() &&
+            std::ranges::count(wishes.neighbors, address.family, &IpAddress::family) == 0) {
+            fmt::print(stderr, "hactl bgp: {} needs a --neighbor with an IPv{} address\n",
+                       address.to_string(), address.is_v4() ? 4 : 6);
+            return control::ExitCode::kUsage;
+        }
+    fmt::print("{}", options.daemon == "frr" ? frr_lines(wishes) : bird_lines(wishes));
+    return control::ExitCode::kDone;
+}
+
+}  // namespace hb::hactl

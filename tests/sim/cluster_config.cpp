@@ -1,6 +1,7 @@
 #include "tests/sim/cluster_config.hpp"
 
 #include "common/base/group_change.hpp"
+#include "common/config/address_spec.hpp"
 #include "common/config/data_spec.hpp"
 
 namespace hb::sim {
@@ -37,6 +38,9 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
             const bool is_address = g.has_address && r == 0;
             group.resources.push_back(
                 {.type = is_address ? kAddressType : word, .args = {word}, .word = word});
+            if (!g.is_routed || r != 0) continue;
+            group.resources.back().type = config::kRoutedType;
+            group.resources.back().args = {g.address.to_string()};
         }
         s.groups.push_back(std::move(group));
     }

@@ -31,6 +31,7 @@ struct GroupSpec {
     IpAddress address;
     // Replicated data stands in front of the resources, with these options.
     std::optional<std::vector<std::string>> data = {};
+    bool is_routed = false;  // without `has_address`: BGP announces resource 0
     [[nodiscard]] std::size_t first_service() const { return has_address ? 1 : 0; }
     // As haresources names that resource.
     [[nodiscard]] std::string word(std::size_t resource) const {

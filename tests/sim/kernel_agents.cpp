@@ -111,6 +111,8 @@ void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation
     call.id = id;
     if (const auto place = in_kernel_.find(word); place != in_kernel_.end())
         std::tie(call.group, call.resource) = place->second;
+    if (call.operation == resource::Operation::kStart && call.resource == 0)
+        node_.kernel().set_route_metric(node_.cluster().config().group_index(call.group), metric_);
     node_.cluster().tell([&](Checker& c) { c.called(node_.id(), call); });
     node_.kernel().run(call, [this, group, &node = node_, life = node_.life(Kind::kResource)](
                                  const resource::OperationDone& done) {
@@ -118,6 +120,7 @@ void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation
         node.post(Kind::kResource, life, lag, [this, group, done](auto&&...) {
             node_.tell_master(Kind::kResource, ipc::CallFinished{group});
             answer(done);
+            look_at_bgp();
         });
     });
 }
@@ -182,6 +185,20 @@ void KernelAgents::look_at_carrier() {
     resource::NoCarrier missing;
     if (!node_.carrier()) missing.interfaces.insert(kServiceInterface);
     callbacks_.on_no_carrier(missing);
+    look_at_bgp();
+}
+
+// The session with the router lasts as long as the carrier of the service cable.
+void KernelAgents::look_at_bgp() {
+    const std::vector<GroupSpec>& groups = node_.cluster().config().groups;
+    if (std::ranges::none_of(groups, &GroupSpec::is_routed)) return;
+    const bool is_up = node_.carrier();
+    BgpState state{.daemon = "BIRD",
+                   .sessions = {{"router", is_up ? kEstablished : "Idle", is_up}}};
+    for (std::size_t g = 0; g < groups.size(); g++)
+        if (is_up && groups[g].is_routed && node_.kernel().up(g, 0))
+            state.routes.push_back({groups[g].address, node_.kernel().route_metric(g)});
+    callbacks_.on_bgp(state);
 }
 
 }  // namespace hb::sim

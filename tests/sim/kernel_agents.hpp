@@ -22,6 +22,7 @@ class KernelAgents final : public resource::GroupAgents {
     void start(const GroupName& group) override;
     void stop(const GroupName& group) override;
     void announce(const GroupName& group) override;
+    void use_route_metric(std::uint32_t metric) override { metric_ = metric; }
     void forget_restarts(const GroupName& group) override;
     void call_driver(const resource::DriverCall& call, const std::string& password) override;
     void end_driver_call(std::uint64_t id) override;
@@ -37,11 +38,13 @@ class KernelAgents final : public resource::GroupAgents {
     void run(std::uint64_t id, const resource::RunOperation& operation) override;
     void cancel(std::uint64_t id) override;
     [[nodiscard]] bool acts() const;
+    void look_at_bgp();
 
     Node& node_;
     std::map<std::string, std::pair<GroupName, std::size_t>> in_kernel_;  // each resource, by word
     std::map<GroupName, std::vector<std::string>> words_;                 // of their resources
     std::map<std::string, config::DataSpec> data_;                        // by word
+    std::uint32_t metric_ = kWorstMetric;
     bool looked_ = false;
 };
 

@@ -16,6 +16,7 @@
 #include "tests/sim/matrix.hpp"
 #include "tests/sim/profiles.hpp"
 #include "tests/sim/profiles_data.hpp"
+#include "tests/sim/profiles_routed.hpp"
 #include "tests/sim/rules.hpp"
 #include "tests/sim/scenario.hpp"
 
@@ -47,6 +48,7 @@ constexpr std::pair<const char*, Profile (*)()> kProfiles[] = {
     {"health", profiles::health},
     {"applies", profiles::applies},
     {"many-groups", profiles::many_groups},
+    {"routed", profiles::routed},
     {"data", profiles::data},
     {"data-pair", profiles::data_of_a_pair},
     {"data-witness", profiles::data_with_witness},

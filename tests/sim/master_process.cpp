@@ -103,6 +103,12 @@ void MasterProcess::hear(Kind from, const ipc::DaemonToMaster& message) {
                    [&](const ipc::RememberPing&) {
                        after_disk({}, [&disk] { disk.pings = disk.pings || !disk.full; });
                    },
+                   [&](const ipc::RememberRouteSerial& m) {
+                       after_disk({}, [&disk, m] {
+                           if (!disk.full)
+                               disk.route_serial = std::max(disk.route_serial, m.serial);
+                       });
+                   },
                    [&](const ipc::RememberWitness& m) { remember_witness(m.word); },
                    [&](const ipc::RememberData& m) { remember_data(m.file); },
                    [&](const ipc::FilesOrder& m) { orders_.carry_out(m); },
@@ -215,7 +221,8 @@ ipc::Setup MasterProcess::setup_for(Kind k, const config::Loaded& loaded) const 
                      .known_generations = disk.peers,
                      .pings_known = disk.pings,
                      .witness_word = disk.witness,
-                     .files = files_.memory()};
+                     .files = files_.memory(),
+                     .route_serial = disk.route_serial};
     if (k == Kind::kMembership) setup.data = {disk.data, unfinished_data_};
     if (k == Kind::kMembership) setup.digests = config::digests(loaded.settings);
     return setup;

@@ -82,6 +82,7 @@ void Node::boot(bool lose_disk) {
         disk_.peers.clear();
         disk_.pings = false;
         disk_.witness = {};
+        disk_.route_serial = 0;
         disk_.files = {};
         disk_.data = {};
         disk_.was_lost = true;

@@ -52,6 +52,7 @@ struct StateDirectory {
     std::map<NodeId, std::uint64_t> peers;
     bool pings = false;
     WitnessWord witness;
+    std::uint64_t route_serial = 0;
     bool has_vote = false;
     DataEntries data;
     bool was_lost = false;  // at some time in this run

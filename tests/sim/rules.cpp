@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "tests/sim/checkers/route_checker.hpp"
 #include "tests/sim/profiles.hpp"
 #include "tests/sim/profiles_data.hpp"
+#include "tests/sim/profiles_routed.hpp"
 
 namespace hb::sim {
 
@@ -310,6 +312,21 @@ const std::vector<Rule>& let_go_rules() {
     return all;
 }
 
+const std::vector<Rule>& route_rules() {
+    static const std::vector<Rule> all = {
+        {"r1", "routers keep the route of the dead owner", kBestRoute,
+         [](C& c) { c.drop_resource.r1_new = true; }, p::routed},
+        {"r2", "an owner dies before a peer has heard its serial, and the next one takes the same",
+         kBestRoute, [](C& c) { c.drop_resource.r2_confirmed = true; }, p::routed_and_one_way_cuts},
+        {"r3", "after a blackout the counter begins again", kBestRoute,
+         [](C& c) { c.drop_resource.r3_disk = true; }, p::routed_and_power_failures},
+        {"r4", "a group fails back to a node that cannot announce it",
+         "T4 failback only to a node no worse off", [](C& c) { c.drop_resource.r4_session = true; },
+         p::routed},
+    };
+    return all;
+}
+
 // The parts of the verdict, each by the ids of its findings.
 const std::vector<Rule>& verdict_rules() {
     const auto part = [](const char* name, const char* without, const std::set<std::string>& ids,
@@ -426,9 +443,9 @@ const std::vector<Rule>& data_rules() {
 const std::vector<Rule>& rules() {
     static const std::vector<Rule> all = [] {
         std::vector<Rule> joined;
-        for (const auto* part :
-             {&view_rules(), &table_rules(), &start_rules(), &gate_rules(), &let_go_rules(),
-              &maintenance_rules(), &witness_rules(), &verdict_rules(), &data_rules()})
+        for (const auto* part : {&view_rules(), &table_rules(), &start_rules(), &gate_rules(),
+                                 &let_go_rules(), &maintenance_rules(), &witness_rules(),
+                                 &verdict_rules(), &data_rules(), &route_rules()})
             joined.insert(joined.end(), part->begin(), part->end());
         return joined;
     }();

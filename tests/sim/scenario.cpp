@@ -12,6 +12,7 @@
 #include "tests/sim/checkers/owner_checker.hpp"
 #include "tests/sim/checkers/reach_checker.hpp"
 #include "tests/sim/checkers/rest_checker.hpp"
+#include "tests/sim/checkers/route_checker.hpp"
 #include "tests/sim/checkers/start_checker.hpp"
 #include "tests/sim/checkers/transition_checker.hpp"
 #include "tests/sim/checkers/truth_checker.hpp"
@@ -114,6 +115,7 @@ ReachChecker& add_checkers(Cluster& cluster) {
     cluster.add(std::make_unique<TransitionChecker>(cluster));
     cluster.add(std::make_unique<FilesChecker>(cluster));
     cluster.add(std::make_unique<DataChecker>(cluster));
+    cluster.add(std::make_unique<RouteChecker>(cluster));
     auto reach = std::make_unique<ReachChecker>(cluster);
     ReachChecker& result = *reach;
     cluster.add(std::move(reach));
@@ -231,7 +233,7 @@ class Run {
         const auto longest = [&] {
             return c.initdead + c.deadtime * 20 + 150s +
                    (problem->ends_with("will be tried again") ? 15min : Duration()) +
-                   (c.ping_nodes ? reach_->longest_wait() : Duration());
+                   (c.ping_nodes || c.groups[0].is_routed ? reach_->longest_wait() : Duration());
         };
         const WorldTime begin = world_.now();
         while (!world_.stopped()) {

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <functional>
 #include <list>
+#include <map>
 #include <optional>
 #include <set>
 #include <utility>
@@ -65,6 +66,10 @@ class SimKernel {
     [[nodiscard]] WorldTime address_changed(std::size_t group) const {
         return address_changed_.at(group);
     }
+
+    // Of the route of a routed group, while its first resource is up.
+    [[nodiscard]] std::uint32_t route_metric(std::size_t group) const { return metrics_.at(group); }
+    void set_route_metric(std::size_t group, std::uint32_t metric) { metrics_[group] = metric; }
 
     // ---- agents
     void run(const resource::RunOperation& operation, Done done);
@@ -144,6 +149,7 @@ class SimKernel {
     std::vector<std::vector<WorldTime>> deaths_;            // as up_
     std::set<std::pair<std::size_t, std::size_t>> copies_;  // group and resource
     std::set<std::size_t> hanging_;                         // groups
+    std::map<std::size_t, std::uint32_t> metrics_;
     std::list<Call> calls_;
     std::uint64_t next_call_ = 1;
     std::uint64_t boot_ = 0;  // of the machine: what was planned before a power-off never happens

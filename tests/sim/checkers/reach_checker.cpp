@@ -21,7 +21,7 @@ Duration at_least(Duration d) {
 }
 
 bool for_carrier(const Row& row) {
-    return row.cause.kind == CauseKind::kNoCarrier;
+    return row.cause.kind == CauseKind::kNoCarrier || row.cause.kind == CauseKind::kNoSession;
 }
 bool for_reach(const Row& row) {
     return for_carrier(row) || row.cause.kind == CauseKind::kPingNodes;
@@ -209,7 +209,8 @@ void ReachChecker::failed_back(NodeId author, const GroupName& group, const Row&
     };
     // A group without an address lives on no interface: only ping nodes can tell that its node is
     // worse off.
-    const bool has_address = config.groups.at(config.group_index(group)).has_address;
+    const GroupSpec& spec = config.groups.at(config.group_index(group));
+    const bool has_address = spec.has_address || spec.is_routed;
     if (!has_address && !config.pings_answer()) return;
     if ((has_address && for_longer(there.no_carrier, 0s)) ||
         for_longer(there.broken, at_most(deadping())))

@@ -178,7 +178,7 @@ std::optional<std::string> VerdictTrial::unserved() {
             if (!node.powered() || !(node.kernel().holds(g) || node.kernel().has_copy(g))) continue;
             holding++;
             is_served = node.kernel().all_up(g) && !node.is_ill() &&
-                        (node.carrier() || !groups[g].has_address);
+                        (node.carrier() || !(groups[g].has_address || groups[g].is_routed));
         }
         if (!is_configured(g)) {
             if (holding > 0) return groups[g].name + " was removed, and still runs";

@@ -1,0 +1,65 @@
+#include "tests/sim/profiles_routed.hpp"
+
+namespace hb::sim::profiles {
+namespace {
+
+// Until the witness counts, a pair is as one without it.
+void wait_for_witness(Cluster& cluster, Faults& /*faults*/) {
+    cluster.world().run_until(cluster.world().now() + cluster.config().deadtime * 12);
+}
+
+}  // namespace
+
+Profile routed() {
+    using enum FaultKind;
+    Profile p;
+    p.nodes_low = 2;
+    p.nodes_high = 4;
+    p.quorum = true;
+    p.ping_nodes = p.fencing = false;
+    p.max_groups = 2;
+    p.faults = weights({{kPowerOff, 6},
+                        {kStopStart, 3},
+                        {kCutNode, 4},
+                        {kCutOneWay, 3},
+                        {kCutPair, 2},
+                        {kCarrierFlaps, 4},
+                        {kFreezeProcesses, 2},
+                        {kFreezeMachine, 2},
+                        {kKillResource, 2},
+                        {kKillMembership, 1},
+                        {kKillTwo, 1},
+                        {kKillAtAction, 3},
+                        {kKillAll, 1},
+                        {kStandby, 5},
+                        {kMove, 5},
+                        {kDies, 2},
+                        {kStartFails, 1},
+                        {kUpgrade, 1}});
+    p.script = wait_for_witness;
+    p.adjust = [](ClusterConfig& c) {
+        c.witness = c.nodes == 2;
+        c.keepalive = c.deadtime / 6;
+        for (GroupSpec& g : c.groups) {
+            g.has_address = false;
+            g.is_routed = true;
+        }
+    };
+    return p;
+}
+
+Profile routed_and_power_failures() {
+    Profile p = routed();
+    p.nodes_high = 2;
+    p.faults = weights({{FaultKind::kPowerOff, 4}, {FaultKind::kStandby, 2}});
+    return p;
+}
+
+Profile routed_and_one_way_cuts() {
+    Profile p = routed();
+    p.faults =
+        weights({{FaultKind::kCutOneWay, 4}, {FaultKind::kPowerOff, 2}, {FaultKind::kMove, 6}});
+    return p;
+}
+
+}  // namespace hb::sim::profiles

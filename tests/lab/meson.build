@@ -14,7 +14,7 @@ watchdog_shim = shared_library('watchdog_shim', 'watchdog_shim.cpp',
   cpp_args: get_option('fuzz') ? ['-fno-sanitize=all'] : [])
 
 lab_lib = static_library('lab',
-  'address_watch.cpp', 'arp_packet.cpp', 'arp_watch.cpp', 'bmc.cpp', 'cluster.cpp', 'commit_judge.cpp', 'commit_writers.cpp', 'disk_watch.cpp', 'heartbeat_3.cpp', 'init_link.cpp', 'lab.cpp', 'log_book.cpp', 'loop_device.cpp',
+  'address_watch.cpp', 'arp_packet.cpp', 'arp_watch.cpp', 'bgp_network.cpp', 'bmc.cpp', 'cluster.cpp', 'commit_judge.cpp', 'commit_writers.cpp', 'disk_watch.cpp', 'heartbeat_3.cpp', 'init_link.cpp', 'lab.cpp', 'log_book.cpp', 'loop_device.cpp',
   'net_namespace.cpp', 'node.cpp', 'node_cgroup.cpp', 'probe.cpp', 'pump.cpp', 'replicated_postgresql.cpp', 'rtnl.cpp', 'serial_cable.cpp', 'shared_disk.cpp', 'sql_session.cpp', 'stranger.cpp', 'vault.cpp', 'watchdog_stand_in.cpp', 'web_service.cpp', 'witness_host.cpp',
   include_directories: root_inc, link_with: lab_os_lib,
   dependencies: [nlohmann_dep, threads_dep, tool_dep, dependency('libpq')],
@@ -99,6 +99,7 @@ lab_stories = {
   'rehearsal': {'file': 'rehearsal_test.cpp', 'cases': 'Rehearsal.*', 'timeout': 1500, 'parts': 3, 'long': true},
   'replace keepalived': {'file': 'replace_keepalived_test.cpp', 'cases': 'ReplaceKeepalived.*'},
   'reload': {'file': 'reload_test.cpp', 'cases': 'Reload*.*', 'timeout': 300, 'parts': 2, 'long': true},
+  'routed': {'file': 'routed_test.cpp', 'cases': 'With/Routed.*:RoutedFiles.*', 'timeout': 600, 'parts': 4, 'long': true},
   'scripts': {'file': 'scripts_test.cpp', 'cases': 'Scripts.*', 'timeout': 300},
   'secrets': {'file': 'secrets_test.cpp', 'cases': 'Secrets.*'},
   'self': {'file': ['self_test.cpp', 'disk_self_test.cpp'], 'cases': 'Lab*.*'},  # the lab itself

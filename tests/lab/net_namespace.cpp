@@ -3,6 +3,8 @@
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <sched.h>
+#include <signal.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -40,6 +42,21 @@ CommandResult NetNamespace::run(const Argv& argv, std::string_view input) const 
 
 void NetNamespace::ip(std::string_view batch) const {
     run({"ip", "-batch", "-"}, batch);
+}
+
+int NetNamespace::start(Argv argv, const std::string& log) const {
+    std::vector<char*> words;
+    for (std::string& word : argv)
+        words.push_back(word.data());
+    words.push_back(nullptr);
+    if (const int pid = must(::fork(), "fork"); pid > 0) return pid;
+    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    if (::setns(fd(), CLONE_NEWNET) != 0) ::_exit(126);
+    const int out = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0644);
+    ::dup2(out, 1);
+    ::dup2(out, 2);
+    ::execv(words[0], words.data());
+    ::_exit(127);
 }
 
 void NetNamespace::sysctl(std::string_view name, std::string_view value) const {

@@ -28,6 +28,10 @@ class NetNamespace {
     CommandResult run(const Argv& argv, std::string_view input = {}) const;
     void ip(std::string_view batch) const;
 
+    // Starts a program inside, which dies with this thread. Its output is appended to the file
+    // `log`.
+    [[nodiscard]] int start(Argv argv, const std::string& log) const;
+
     // Writes below /proc/sys/net: sysctl("ipv4/ip_forward", "1").
     void sysctl(std::string_view name, std::string_view value) const;
 

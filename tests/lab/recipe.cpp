@@ -6,19 +6,20 @@
 
 namespace hb::lab {
 
-std::vector<std::string> recipe(const std::string& title, const std::string& first) {
-    std::ifstream page(LAB_SOURCE_ROOT "/docs/recipes.md");
+std::vector<std::string> recipe(const std::string& title, const std::string& first,
+                                const std::string& page) {
+    std::ifstream file(LAB_SOURCE_ROOT "/docs/" + page);
     std::string line;
-    while (line != "## " + title && std::getline(page, line)) {
+    while (line != "## " + title && std::getline(file, line)) {
     }
     std::vector<std::string> lines;
-    while (std::getline(page, line) && !line.starts_with("## ")) {
+    while (std::getline(file, line) && !line.starts_with("## ")) {
         if (lines.empty() ? line.starts_with(first) : line != "```")
             lines.push_back(line);
         else if (!lines.empty())
             return lines;
     }
-    throw LabError("docs/recipes.md has no block '" + first + "' in '" + title + "'");
+    throw LabError("docs/" + page + " has no block '" + first + "' in '" + title + "'");
 }
 
 }  // namespace hb::lab

@@ -1,9 +1,6 @@
 #include "tests/lab/witness_host.hpp"
 
-#include <fcntl.h>
-#include <sched.h>
 #include <signal.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -88,18 +85,8 @@ void WitnessHost::remove_clusters() const {
 }
 
 void WitnessHost::start() {
-    const std::string state = (directory_ / "state").string();
-    const std::string log = (directory_ / "log").string();
-    const int network = network_.fd();
-    pid_ = must(::fork(), "fork");
-    if (pid_ > 0) return;
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    if (::setns(network, CLONE_NEWNET) != 0) ::_exit(126);
-    const int out = ::open(log.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0644);
-    ::dup2(out, 1);
-    ::dup2(out, 2);
-    ::execl(kWitnessProgram, "hb-witness", "--state-dir", state.c_str(), nullptr);
-    ::_exit(127);
+    pid_ =
+        network_.start({kWitnessProgram, "--state-dir", directory_ / "state"}, directory_ / "log");
 }
 
 void WitnessHost::kill() {

@@ -1,0 +1,196 @@
+// Routed addresses with the real BIRD and FRR, set up by the recipes of docs/routed.md. After each
+// fault the client behind the router has to reach the one node that owns the group.
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include "tests/lab/bgp_network.hpp"
+#include "tests/lab/cluster_test.hpp"
+#include "tests/lab/recipe.hpp"
+#include "tests/lab/witness_host.hpp"
+
+namespace hb::lab {
+namespace {
+
+std::string routed_block(const std::string& title, const std::string& first) {
+    return fmt::format("{}\n", fmt::join(recipe(title, first, "routed.md"), "\n"));
+}
+
+class Routed : public ClusterTest, public testing::WithParamInterface<std::string> {
+  protected:
+    void SetUp() override {
+        ClusterConfig config = BgpNetwork::cluster_config();
+        config.ha_cf_text = routed_block("Two nodes in different subnets", "node ");
+        config.haresources_text = routed_block("Two nodes in different subnets", "node1 web");
+        prepare_cluster(config);
+        bgp_ = std::make_unique<BgpNetwork>(lab(), BgpOptions{GetParam()});
+        for (const unsigned n : {1U, 2U}) {
+            bgp_->configure(n, "\n");
+            shell(n, fmt::format("PATH=/media/bin:$PATH N={}; systemctl() {{ :; }}\n{}", n,
+                                 routed_block(is_frr() ? "With FRR" : "With BIRD", "hactl bgp")));
+            bgp_->start_daemon(n);
+        }
+        cluster().wait("the sessions are up", [&] { return bgp_->has_all_sessions(); });
+        start_cluster();
+        witness_ = std::make_unique<WitnessHost>(lab());
+        witness_->serve(cluster());
+        wait_well();
+        expect_served_by(1);
+    }
+    void TearDown() override {
+        witness_.reset();
+        bgp_.reset();
+        ClusterTest::TearDown();
+    }
+
+    [[nodiscard]] static bool is_frr() { return GetParam() == "frr"; }
+    std::string shell(unsigned n, const std::string& script) {
+        const CommandResult result = node(n).run({"sh", "-ec", script});
+        EXPECT_EQ(result.exit_code, 0) << script << result.out << result.err;
+        return result.out;
+    }
+    void wait_well() {
+        WitnessHost::wait_counts(cluster());
+        for (const unsigned n : {1U, 2U})
+            hactl(n, {"status", "--check", "--wait", "--timeout", "25"});
+    }
+    void wait_problem(unsigned n, const std::string& id) {
+        cluster().wait("the status names " + id, [&] {
+            return cluster().hactl(n, {"status", "--json"}).out.contains(R"("id": ")" + id);
+        });
+    }
+    // The waits are far shorter than the hold time, after which any route would win.
+    void expect_served_by(unsigned n) {
+        for (const char* address : {kRoutedVip, kRoutedVipV6}) {
+            cluster().wait(fmt::format("the router sends {} to node{}", address, n),
+                           [&] { return node(n).holds(address) && bgp_->next_hop(address) == n; });
+            EXPECT_NO_THROW(Probe(lab().far(), address, 10ms)) << address;
+        }
+    }
+    std::uint64_t metric_on(unsigned n) {
+        return nlohmann::json::parse(shell(n, "ip -j route show table 94")).at(0).at("metric");
+    }
+    void boot(unsigned n) {
+        node(n).boot();
+        bgp_->reconnect(n);
+        bgp_->start_daemon(n);
+        cluster().start(n);
+    }
+
+    std::unique_ptr<BgpNetwork> bgp_;
+    std::unique_ptr<WitnessHost> witness_;
+};
+
+TEST_P(Routed, each_owner_has_a_better_route_also_after_a_blackout) {
+    std::uint64_t last = metric_on(1);
+    const auto expect_better_on = [&](unsigned n) {
+        expect_served_by(n);
+        EXPECT_LT(metric_on(n), last);
+        last = metric_on(n);
+    };
+    EXPECT_THAT(hactl(2, {"net", "--seconds", "1"}),
+                HasSubstr(fmt::format("announces 2001:db8::10/128 with MED {}", last)));
+    for (const unsigned n : {2U, 1U}) {
+        hactl(1, {"move", "web", node(n).name()});
+        expect_better_on(n);
+        EXPECT_EQ(shell(3 - n, "ip route show table all proto 94"), "");
+    }
+    node(1).power_off();
+    expect_better_on(2);
+    boot(1);
+    wait_well();
+    node(1).power_off();
+    node(2).power_off();
+    boot(1);
+    expect_better_on(1);
+}
+
+TEST_P(Routed, clients_leave_an_owner_that_is_cut_off_or_frozen) {
+    node(1).block_heartbeats(Direction::kBoth);
+    expect_served_by(2);
+    node(1).open_firewall();
+    wait_well();
+    expect_one_owner();
+    two_owners_are_allowed();  // the kernel of a frozen host keeps its address
+    node(2).freeze();
+    expect_served_by(1);
+    node(2).thaw();
+    cluster().wait_owner(1, kRoutedVip);
+    expect_served_by(1);
+}
+
+TEST_P(Routed, the_group_leaves_a_node_that_cannot_announce_it) {
+    bgp_->allow_sessions(1, false);
+    expect_served_by(2);
+    wait_problem(2, "no-bgp-session");
+    EXPECT_THAT(hactl(2, {"move", "web", "node1"}, 3), HasSubstr("no BGP session"));
+    bgp_->allow_sessions(1, true);
+    wait_well();
+    node(2).kill(is_frr() ? "bgpd" : "bird");
+    expect_served_by(1);
+    if (!is_frr()) return;
+    bgp_->kill_daemon(2);
+    cluster().wait("zebra is gone", [&] { return !node(2).pid_of("zebra"); });
+    bgp_->start_daemon(2);
+    wait_well();
+    node(1).kill("zebra");
+    expect_served_by(2);
+}
+
+TEST_P(Routed, crashes_and_other_programs_move_nothing) {
+    const std::uint64_t metric = metric_on(1);
+    EXPECT_THAT(shell(1, "grep -h '^CapEff\\|^Seccomp:' /proc/$(pgrep -x hb-bgp)/status"),
+                HasSubstr("0000000000000000"));
+    for (const char* daemon : {"hb-bgp", "hb-resource"}) {
+        cluster().respawn(1, daemon);
+        wait_well();
+    }
+    shell(1, "ip route del 192.0.2.10 table 94; ip route del 2001:db8::10 proto 94");
+    says(1, "The route for 192.0.2.10 was missing");
+    says(1, "The route for 2001:db8::10 was missing");
+    shell(1, "echo 'rtprio 5' >>/etc/ha.d/ha.cf");
+    hactl(1, {"apply", "--restart"});
+    wait_well();
+    expect_served_by(1);
+    EXPECT_EQ(metric_on(1), metric);
+    nothing_moved(kRoutedVip);
+
+    shell(1, "ip address flush dev lo scope global");
+    expect_served_by(1);
+    node(1).kill_all();
+    shell(1, "/media/libexec/hb-resource --release-all --log stderr");
+    two_owners_are_allowed();  // on a slow machine the clean-up comes after the takeover
+    EXPECT_EQ(shell(1, "ip route show table all proto 94; ip -o address show lo scope global"), "");
+}
+
+TEST_P(Routed, a_wrong_export_is_a_problem) {
+    shell(1, is_frr() ? "vtysh -c configure -c 'router bgp' -c 'redistribute kernel metric 0 "
+                        "route-map ha-suite4'"
+                      : "sed -i /bgp_med/d /etc/bird/bird.conf; birdc configure");
+    wait_problem(2, "route-metric");
+    shell(1, is_frr() ? "vtysh -c configure -c 'router bgp' -c 'no redistribute kernel'"
+                      : "birdc disable ha_suite_pipe4");
+    wait_problem(2, "route-not-announced");
+}
+
+INSTANTIATE_TEST_SUITE_P(With, Routed, testing::Values("bird", "frr"),
+                         [](const auto& one) { return one.param; });
+
+class RoutedFiles : public ClusterTest {};
+
+TEST_F(RoutedFiles, a_pair_without_witness_or_daemon_is_told_so) {
+    run_cluster({.groups = {{1, "web = RoutedAddress::192.0.2.10"}}});
+    EXPECT_THAT(hactl(1, {"check"}), HasSubstr("warning: ARP cannot show"));
+    says(1, "no routing daemon answers");
+    cluster().wait("the status names both problems", [&] {
+        const std::string status = hactl(1, {"status", "--json"});
+        return status.contains("may-run-twice") && status.contains("no-bgp-session");
+    });
+    node(1).write_file("/run/bird.conf", "router id 1.1.1.1;\n" + hactl(1, {"bgp", "bird"}));
+    EXPECT_EQ(node(1).run({"bird", "-p", "-c", "/run/bird.conf"}).err, "");
+    EXPECT_THAT(
+        hactl(1, {"bgp", "frr", "--as", "1", "--neighbor-as", "2", "--neighbor", "fd00::1"}, 2),
+        HasSubstr("192.0.2.10 needs a --neighbor with an IPv4 address"));
+}
+
+}  // namespace
+}  // namespace hb::lab

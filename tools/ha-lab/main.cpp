@@ -235,7 +235,8 @@ void add_chaos_command(CLI::App& app, chaos::CampaignOptions& o, Action& chosen)
     };
     option("--seeds", o.seeds, "N[..M]", "one history for each seed and profile")
         ->capture_default_str();
-    option("--profile", o.profiles, "NAME", "pair, witness, three or nodes; all if none is named");
+    option("--profile", o.profiles, "NAME",
+           "pair, witness, three, nodes or routed; all if none is named");
     option("--rounds", o.rounds, "N", "of each history")
         ->check(CLI::Range(1, 1000))
         ->capture_default_str();

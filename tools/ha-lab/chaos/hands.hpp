@@ -36,6 +36,10 @@ class Hands {
     virtual void connect_witness(bool connected) = 0;
     virtual void run_witness(bool runs) = 0;
 
+    virtual void allow_bgp(unsigned node, bool allowed) = 0;
+    virtual void run_bird(unsigned node, bool runs) = 0;
+    virtual void remove_routes(unsigned node) = 0;
+
     // The script of the services (service.hpp) reads such a condition. An empty value ends it.
     virtual void set_condition(unsigned node, const std::string& name,
                                const std::string& value) = 0;

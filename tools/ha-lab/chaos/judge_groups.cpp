@@ -35,7 +35,8 @@ bool never_is_promised(const Record& record, const Run& first, const Run& second
     const bool is_abandoned = so_far.has_on(first.node, kAbandonsGroups);
     const bool is_unheard = is_cut || so_far.has_on(first.node, kEndsSuite);
     // With no evidence configured, a node asks the network for the address.
-    const bool address_answers = !group_of(first).address.empty() && !so_far.has(kHidesAddress);
+    const bool address_answers =
+        !group_of(first).address.empty() && !so_far.has(kHidesAddress) && !record.profile.is_routed;
     if (address_answers || !is_unheard) return true;
     if (is_abandoned) return false;
     if (so_far.has(kMaintains) && so_far.has(kLosesMemory)) return false;
@@ -95,6 +96,12 @@ Violations judge_takeovers(const Record& record) {
         if (!act.step.kind->has(kIsTakenOver) || act.span.until < due) continue;
         const Circumstances so_far(record, due);
         if (so_far.acts().size() > 1 || so_far.machine_stalled()) continue;
+        // The router still has the route of the lost node, and must not prefer it.
+        for (const Look& look : record.looks)
+            if (look.span.from > due - kDeadtime && look.span.until < act.span.until &&
+                Circumstances(record, look.span.until).acts().size() == 1 && look.next_hop &&
+                (look.next_hop == 0U || look.next_hop == act.step.node))
+                found.push_back({look.span.from, "the router does not use the new owner's route"});
         for (const Group& group : kGroups) {
             bool runs = false;
             for (unsigned node = 1; node <= record.profile.nodes; ++node)

@@ -63,6 +63,9 @@ void look_at_group(const Scene& scene, const Group& group, std::vector<std::stri
     if (!group.address.empty() && nodes_with(scene.addresses, group.name) != nodes)
         amiss.push_back(fmt::format("the address of {} is not on node{} alone", group.name, owner));
     for (const Look& look : scene.looks) {
+        if (!group.address.empty() && look.next_hop.value_or(owner) != owner)
+            amiss.push_back(
+                fmt::format("the router does not send {} to node{}", group.name, owner));
         const auto said = look.running.find(std::string(group.name));
         if (look.answered && (said == look.running.end() || said->second != owner))
             amiss.push_back(fmt::format("node{} does not say that {} runs on node{}", look.node,

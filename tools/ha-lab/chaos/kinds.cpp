@@ -21,6 +21,10 @@ bool changes_nodes(const Profile& profile) {
     return profile.changes_nodes;
 }
 
+bool is_routed(const Profile& profile) {
+    return profile.is_routed;
+}
+
 // The condition has the name of the kind.
 void begin_condition(Hands& h, const Step& s) {
     h.set_condition(s.node, std::string(s.kind->name), s.choice.empty() ? "yes" : s.choice);
@@ -172,6 +176,38 @@ const std::vector<Kind> kKinds = {
      .begin = [](Hands& h, const Step&) { h.run_witness(false); },
      .told_repair = "hb-witness is started",
      .repair = [](Hands& h, const Step&) { h.run_witness(true); }},
+
+    // --- BGP
+    {.name = "bgp-shutdown",
+     .weight = 5,
+     .fits = is_routed,
+     .effects = kMovesGroup | kIsProblem,
+     .length = Length::kAny,
+     .occupies = "the sessions of {node}",
+     .group = "web",
+     .told = "the router shuts its sessions with {node} down",
+     .begin = [](Hands& h, const Step& s) { h.allow_bgp(s.node, false); },
+     .told_repair = "the router allows sessions with {node} again",
+     .repair = [](Hands& h, const Step& s) { h.allow_bgp(s.node, true); }},
+    {.name = "kill-bird",
+     .weight = 5,
+     .fits = is_routed,
+     .effects = kMovesGroup | kIsProblem,
+     .length = Length::kAny,
+     .occupies = "the BIRD of {node}",
+     .group = "web",
+     .told = "BIRD is killed on {node}",
+     .begin = [](Hands& h, const Step& s) { h.run_bird(s.node, false); },
+     .told_repair = "BIRD is started on {node}",
+     .repair = [](Hands& h, const Step& s) { h.run_bird(s.node, true); }},
+    {.name = "kill-hb-bgp",
+     .fits = is_routed,
+     .told = "hb-bgp of {node} is killed",
+     .begin = [](Hands& h, const Step& s) { h.kill(s.node, "hb-bgp"); }},
+    {.name = "routes-removed",
+     .fits = is_routed,
+     .told = "another program flushes the suite's routes on {node}",
+     .begin = [](Hands& h, const Step& s) { h.remove_routes(s.node); }},
 
     // --- services
     {.name = "slow-start",

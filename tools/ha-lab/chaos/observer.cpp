@@ -65,6 +65,7 @@ Look Observer::look(unsigned node) {
     const lab::CommandResult said = stage_.node(node).run({kHactl, "status", "--json"}, kPatience);
     look.span.until = clock_.now();
     look.answered = said.exit_code == 0;
+    look.next_hop = stage_.next_hop();
     if (look.answered) read_status(nlohmann::json::parse(said.out), look);
     return look;
 }
@@ -99,8 +100,7 @@ std::vector<Run> Observer::runs() {
                 all.push_back(run);
         }
         if (group.address.empty()) continue;
-        for (const lab::Holding& held :
-             stage_.lab().addresses().holdings(std::string(group.address))) {
+        for (const lab::Holding& held : stage_.lab().addresses().holdings(stage_.address(group))) {
             const Span span{clock_.of(held.from), clock_.of(held.until)};
             all.push_back({std::string(group.name), true, held.node, span, span.until});
         }

@@ -18,11 +18,13 @@ struct Profile {
     unsigned nodes = 2;
     bool witness = false;
     bool changes_nodes = false;  // the guest is removed in one round, and added in the next
+    bool is_routed = false;      // BIRD announces the address
 };
 
 inline constexpr std::array kProfiles = {
     Profile{"pair", 2, false}, Profile{"witness", 2, true}, Profile{"three", 3, false},
-    Profile{.name = "nodes", .nodes = 3, .changes_nodes = true}};
+    Profile{.name = "nodes", .nodes = 3, .changes_nodes = true},
+    Profile{.name = "routed", .witness = true, .is_routed = true}};
 inline constexpr unsigned kGuest = 3;
 
 // Each group has a service. The manual promises less for a group that has no address.
@@ -33,6 +35,10 @@ struct Group {
 };
 
 inline constexpr std::array kGroups = {Group{"web", 1, "10.77.0.100"}, Group{"jobs", 2, ""}};
+
+[[nodiscard]] constexpr std::string_view address_of(const Group& group, const Profile& profile) {
+    return profile.is_routed && !group.address.empty() ? "192.0.2.10" : group.address;
+}
 
 // These are long for a lab, because several histories share a machine with other work.
 inline constexpr Time kDeadtime = 2s;

@@ -60,7 +60,8 @@ struct Look {
     std::map<std::string, unsigned> running;  // groups that are said to run, and where
     std::set<std::string> maintained;
     std::set<std::string> problems;
-    unsigned configured = 0;  // nodes
+    unsigned configured = 0;           // nodes
+    std::optional<unsigned> next_hop;  // of the routed address at the router, at that time
 };
 
 // The whole cluster at one time.

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/base/routing.hpp"
 #include "tools/ha-lab/chaos/service.hpp"
 
 namespace hb::chaos {
@@ -31,7 +32,10 @@ lab::ClusterConfig configuration(const Plan& plan) {
     for (const Group& group : kGroups) {
         // The address comes first, so that it protects the service during its start and its stop.
         const std::string address =
-            group.address.empty() ? "" : fmt::format("{}/24/eth0 ", group.address);
+            group.address.empty() ? ""
+            : plan.profile.is_routed
+                ? fmt::format("RoutedAddress::{} ", address_of(group, plan.profile))
+                : fmt::format("{}/24/eth0 ", group.address);
         config.groups.push_back(
             {group.preferred, fmt::format("{0} = {1}service::{0}", group.name, address)});
     }
@@ -46,6 +50,7 @@ std::string diary_path(std::string_view group) {
 
 Stage::Stage(const Plan& plan, const std::string& programs, const Clock& clock)
     : clock_(clock),
+      profile_(plan.profile),
       lab_({.nodes = plan.profile.nodes, .programs = programs}),
       cluster_(lab_, configuration(plan)) {
     cluster_.write_script(kScriptPath, std::string(kServiceScript));
@@ -55,6 +60,13 @@ Stage::Stage(const Plan& plan, const std::string& programs, const Clock& clock)
             node(n).write_file(diary_path(group.name), "");
     }
     if (plan.profile.witness) witness_.emplace(lab_);
+    if (!plan.profile.is_routed) return;
+    bgp_ = std::make_unique<lab::BgpNetwork>(lab_, lab::BgpOptions{.keeps_segment = true});
+    for (unsigned n = 1; n <= lab_.size(); ++n) {
+        bgp_->configure(n);
+        bgp_->start_daemon(n);
+    }
+    cluster_.wait("the BGP sessions are up", [&] { return bgp_->has_all_sessions(); }, kPatience);
 }
 
 void Stage::open() {
@@ -94,6 +106,10 @@ std::vector<Death> Stage::supervise() {
 
 void Stage::supervise(unsigned n, std::vector<Death>& deaths) {
     Host& host = hosts_.at(n);
+    if (bgp_ && host.wants_bird && host.bird_due.value_or(kNever) <= clock_.now()) {
+        host.bird_due.reset();
+        bgp_->start_daemon(n);
+    }
     if (host.is_started) {
         const std::optional<int> code = cluster_.master(n).exit_code();
         if (!code) return;
@@ -186,6 +202,29 @@ void Stage::split(unsigned n, std::vector<unsigned> from) {
     lab_.split({n}, from);
 }
 
+void Stage::allow_bgp(unsigned n, bool allowed) {
+    hosts_.at(n).has_sessions = allowed;
+    bgp_->allow_sessions(n, allowed);
+}
+
+void Stage::run_bird(unsigned n, bool runs) {
+    hosts_.at(n).wants_bird = runs;
+    if (runs || !node(n).is_on()) return;
+    bgp_->kill_daemon(n);
+    hosts_.at(n).bird_due = clock_.now() + kDeadtime / 4;
+}
+
+void Stage::remove_routes(unsigned n) {
+    if (node(n).is_on())
+        node(n).run(
+            {"ip", "route", "flush", "table", "all", "proto", std::to_string(kRouteProtocol)},
+            kPatience);
+}
+
+std::optional<unsigned> Stage::next_hop() const {
+    return bgp_ ? std::optional(bgp_->next_hop(address(kGroups.front()))) : std::nullopt;
+}
+
 // --- hosts and processes -------------------------------------------------------------------------
 
 void Stage::power_off(unsigned n) {
@@ -204,7 +243,10 @@ void Stage::power_off(unsigned n) {
 void Stage::boot(unsigned n) {
     if (node(n).is_on()) return;
     node(n).boot();
-    const Host& host = hosts_.at(n);
+    Host& host = hosts_.at(n);
+    host.bird_due = clock_.now();
+    if (bgp_) bgp_->reconnect(n);
+    if (!host.has_sessions) bgp_->allow_sessions(n, false);
     for (const auto& [cable, carrier] : host.pulled)
         node(n).pull(cable, carrier);
     if (host.dropped) node(n).block_heartbeats(*host.dropped);
@@ -224,6 +266,7 @@ void Stage::kill_everything(unsigned n) {
     if (!node(n).is_on()) return;
     host.needs_cleaning = true;
     node(n).kill_all();
+    host.bird_due = clock_.now() + kDeadtime;
 }
 
 void Stage::stop_suite(unsigned n) {
@@ -253,10 +296,11 @@ void Stage::call_service(unsigned n, const std::string& group, const std::string
 // It is no error if the address is already as it should be.
 void Stage::set_address(unsigned n, const std::string& group, bool present) {
     if (!node(n).is_on()) return;
-    const std::string_view address = std::ranges::find(kGroups, group, &Group::name)->address;
-    node(n).run(
-        {"ip", "addr", present ? "add" : "del", fmt::format("{}/24", address), "dev", "eth0"},
-        kPatience);
+    const std::string ip = address(*std::ranges::find(kGroups, group, &Group::name));
+    const std::string device = bgp_ ? "lo" : "eth0";
+    node(n).run(present ? lab::Argv{"ip", "addr", "add", bgp_ ? ip : ip + "/24", "dev", device}
+                        : lab::Argv{"ip", "addr", "flush", "to", ip, "dev", device},
+                kPatience);
 }
 
 void Stage::edit_files(unsigned n) {

@@ -9,6 +9,7 @@
 #include <optional>
 #include <string>
 
+#include "tests/lab/bgp_network.hpp"
 #include "tests/lab/cluster.hpp"
 #include "tests/lab/witness_host.hpp"
 #include "tools/ha-lab/chaos/clock.hpp"
@@ -43,6 +44,11 @@ class Stage final : public Hands {
     // Does what the manual asks for a removed host: its suite ends, and never starts with its
     // files.
     void dismiss_guest();
+    [[nodiscard]] std::string address(const Group& group) const {
+        return std::string(address_of(group, profile_));
+    }
+    // The node to which the router sends the routed address, or 0. None if there is no BGP.
+    [[nodiscard]] std::optional<unsigned> next_hop() const;
     // The line that was written into haresources last.
     [[nodiscard]] const std::string& last_edit() const { return last_edit_; }
 
@@ -59,6 +65,9 @@ class Stage final : public Hands {
     void start_suite(unsigned node) override { hosts_.at(node).is_wanted = true; }
     void connect_witness(bool connected) override { witness_->connect(connected); }
     void run_witness(bool runs) override;
+    void allow_bgp(unsigned node, bool allowed) override;
+    void run_bird(unsigned node, bool runs) override;
+    void remove_routes(unsigned node) override;
     void set_condition(unsigned node, const std::string& name, const std::string& value) override;
     void call_service(unsigned node, const std::string& group, const std::string& verb) override;
     void set_address(unsigned node, const std::string& group, bool present) override;
@@ -76,6 +85,9 @@ class Stage final : public Hands {
         std::shared_ptr<lab::Process> cleaning;
         std::shared_ptr<lab::Process> joining;
         unsigned starts = 0;
+        bool has_sessions = true;
+        bool wants_bird = true;
+        std::optional<Time> bird_due;  // it does not run, and may be started then
     };
 
     void supervise(unsigned node, std::vector<Death>& deaths);
@@ -83,9 +95,11 @@ class Stage final : public Hands {
     [[nodiscard]] bool is_configured(unsigned node);
 
     const Clock& clock_;
+    Profile profile_;
     lab::Lab lab_;
     lab::Cluster cluster_;
     std::optional<lab::WitnessHost> witness_;
+    std::unique_ptr<lab::BgpNetwork> bgp_;
     std::map<unsigned, Host> hosts_;
     std::size_t log_read_ = 0;
     std::string invitation_;

@@ -273,6 +273,8 @@ BenchTable measure_all(const BenchOptions& options, const std::string& programs)
     measure_witness(table);
     measure_health(table);
     measure_rest(table);
+    measure_percentiles(table);
+    if (programs.empty()) measure_routed(table);
     if (programs.empty()) measure_postgresql(table);  // it is compared with others, not releases
     return table;
 }

@@ -8,6 +8,7 @@
 //   measurements  in the order of the table, each
 //     name                 as in the table, "power-off, deadtime 1 s"; stable
 //     median, least, most  of `values`; 0 when there are none
+//     p99                  their 99th percentile, by the nearest rank
 //     promised             what the project promises of the median
 //     kept                 whether it is kept: every run has a value, the median is as promised
 //     probe_longest_pause  the longest time in which the machine kept the measurement itself from

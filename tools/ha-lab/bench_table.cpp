@@ -2,6 +2,7 @@
 
 #include <unistd.h>
 
+#include <cmath>
 #include <fstream>
 #include <nlohmann/json.hpp>
 
@@ -32,11 +33,12 @@ double Measurement::at(double share) const {
     if (values.empty()) return 0;
     std::vector<double> sorted = values;
     std::sort(sorted.begin(), sorted.end());
-    return sorted[static_cast<std::size_t>(share * static_cast<double>(sorted.size() - 1))];
+    const double nearest_rank = std::ceil(share * static_cast<double>(sorted.size()));
+    return sorted[static_cast<std::size_t>(std::max(nearest_rank, 1.0)) - 1];
 }
 
 bool Measurement::kept(unsigned runs) const {
-    return values.size() == runs && (promise_ms <= 0 || at(0.5) <= promise_ms);
+    return values.size() == (is_single ? 1 : runs) && (promise_ms <= 0 || at(0.5) <= promise_ms);
 }
 
 void Measurement::take(const ProbeReport& report) {
@@ -113,11 +115,11 @@ void BenchTable::print() const {
     print_rest();
     print_comparisons();
     if (rows_.empty()) return;
-    fmt::print("{:<44} {:>9} {:>9} {:>9} {:>9} {:>5}  {}\n", "milliseconds", "median", "least",
-               "most", "promised", "runs", "");
+    fmt::print("{:<48} {:>9} {:>9} {:>9} {:>9} {:>9} {:>5}  {}\n", "milliseconds", "median",
+               "least", "99th", "most", "promised", "runs", "");
     for (const Measurement& m : rows_) {
-        fmt::print("{:<44} {:>9.1f} {:>9.1f} {:>9.1f} {:>9.0f} {:>5}  {}\n", m.name, m.at(0.5),
-                   m.at(0), m.at(1), m.promise_ms, m.values.size(),
+        fmt::print("{:<48} {:>9.1f} {:>9.1f} {:>9.1f} {:>9.1f} {:>9.0f} {:>5}  {}\n", m.name,
+                   m.at(0.5), m.at(0), m.at(0.99), m.at(1), m.promise_ms, m.values.size(),
                    m.kept(options_.runs) ? "kept" : "NOT KEPT");
         if (!m.error.empty()) fmt::print("    ended early: {}\n", m.error);
     }
@@ -158,6 +160,7 @@ void BenchTable::write_json() const {
         all["measurements"].push_back({{"name", m.name},
                                        {"median", m.at(0.5)},
                                        {"least", m.at(0)},
+                                       {"p99", m.at(0.99)},
                                        {"most", m.at(1)},
                                        {"promised", m.promise_ms},
                                        {"kept", m.kept(options_.runs)},

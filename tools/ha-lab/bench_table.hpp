@@ -22,6 +22,7 @@ struct Measurement {
     std::vector<double> values;
     double longest_pause_ms = 0;  // of the probe itself: how trustworthy the maximum is
     std::string error;            // why there are fewer values than runs
+    bool is_single = false;       // one run takes minutes, so there is only one
 
     [[nodiscard]] double at(double share) const;
     [[nodiscard]] bool kept(unsigned runs) const;
@@ -80,7 +81,7 @@ class BenchTable {
     // is kept in the rows.
     template <typename Cycle>
     void repeat(std::vector<Measurement*> rows, const Cycle& cycle) {
-        for (unsigned run = 0; run < options_.runs; ++run) {
+        for (unsigned run = 0; run < (rows[0]->is_single ? 1 : options_.runs); ++run) {
             show_progress(fmt::format("{:<44} {:>3}/{}", rows[0]->name, run + 1, options_.runs));
             try {
                 cycle();
@@ -130,6 +131,10 @@ void measure_health(BenchTable& table);
 void measure_many_nodes(BenchTable& table);
 // bench_postgresql.cpp: a replicated database, beside Patroni.
 void measure_postgresql(BenchTable& table);
+// bench_percentiles.cpp: short cycles that can be repeated a thousand times, beside keepalived.
+void measure_percentiles(BenchTable& table);
+// bench_routed.cpp: an address that BGP announces, beside keepalived.
+void measure_routed(BenchTable& table);
 // bench_witness.cpp: two nodes and a third machine.
 void measure_witness(BenchTable& table);
 

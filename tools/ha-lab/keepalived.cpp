@@ -9,6 +9,7 @@ namespace {
 
 constexpr const char* kProgram = "/usr/sbin/keepalived";
 constexpr const char* kConfig = "/etc/keepalived/keepalived.conf";
+constexpr const char* kYields = "/run/yields";
 // An advertisement of VRRP has no room for more: the others are excluded from it.
 constexpr std::size_t kAdvertised = 20;
 
@@ -41,6 +42,23 @@ std::shared_ptr<Process> start_keepalived(Node& node, const std::string& config)
     node.write_file(kConfig, config);
     return node.spawn({kProgram, "--dont-fork", "--log-console", "--vrrp", "-f", kConfig},
                       "keepalived");
+}
+
+void start_keepalived_with(Node& node, const std::string& advert_int, const std::string& address,
+                           const std::string& options) {
+    node.write_file(kYields, "0\n");
+    start_keepalived(
+        node,
+        fmt::format("global_defs {{\n vrrp_version 3\n vrrp_rt_priority 1\n}}\n"
+                    "track_file yields {{\n file {}\n weight -100\n}}\n"
+                    "vrrp_instance V {{\n state BACKUP\n interface eth0\n virtual_router_id 51\n"
+                    " priority {}\n advert_int {}\n{}\n track_file {{\n  yields\n }}\n"
+                    " virtual_ipaddress {{\n  {}\n }}\n}}\n",
+                    kYields, node.number() == 1 ? 200 : 171, advert_int, options, address));
+}
+
+void move_keepalived(Node& node1, unsigned to) {
+    node1.write_file(kYields, to == 1 ? "0\n" : "1\n");
 }
 
 }  // namespace hb::lab

@@ -51,18 +51,18 @@ Result<unsigned> parse_mask(std::string_view text, const IpAddress& address) {
     }
     const auto mask = IpAddress::parse(text);
     if (!mask || !mask->is_v4() || !address.is_v4())
-        return failure(fmt::format("'{}' is no netmask", printable(text)));
+        return failure(fmt::format("'{}' is not a valid netmask", printable(text)));
     const std::uint32_t bits = mask->v4_host_order();
     const int prefix = std::countl_one(bits);
     if (prefix == 0 || std::popcount(bits) != prefix)
-        return failure(fmt::format("netmask {} is not of ones followed by zeros", text));
+        return failure(fmt::format("netmask {} is not contiguous", text));
     return static_cast<unsigned>(prefix);
 }
 
 Result<IpAddress> parse_broadcast(std::string_view text, const IpAddress& address) {
     const auto broadcast = IpAddress::parse(text);
     if (!broadcast || !broadcast->is_v4() || !address.is_v4())
-        return failure(fmt::format("'{}' is no broadcast address", printable(text)));
+        return failure(fmt::format("'{}' is not a valid broadcast address", printable(text)));
     return *broadcast;
 }
 
@@ -71,8 +71,8 @@ std::optional<Error> take_label(std::string_view text, AddressSpec& spec) {
     spec.label = text;
     if (text.empty() || spec.interface.size() + 1 + text.size() > limits::kInterfaceNameBytes ||
         text.find_first_of(":%/") != std::string_view::npos)
-        return Error{fmt::format("'{}:{}' is no interface with a label", printable(spec.interface),
-                                 printable(text))};
+        return Error{fmt::format("'{}:{}' is not a valid interface with a label",
+                                 printable(spec.interface), printable(text))};
     return std::nullopt;
 }
 
@@ -114,7 +114,8 @@ IpAddress loopback_peer_of(const IpAddress& address) {
 Result<AddressSpec> address_of_fields(const AddressFields& fields) {
     AddressSpec spec;
     const auto address = IpAddress::parse(fields.address);
-    if (!address) return failure(fmt::format("'{}' is no IP address", printable(fields.address)));
+    if (!address)
+        return failure(fmt::format("'{}' is not an IP address", printable(fields.address)));
     if (!is_usable(*address))
         return failure(fmt::format("{} is not the address of a host", fields.address));
     spec.address = *address;

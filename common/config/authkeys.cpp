@@ -27,8 +27,8 @@ struct Method {
 };
 constexpr std::array kMethods = {
     Method{"crc", AuthMethod::kCrc,
-           "crc only finds damage: any host on the network can forge frames; use hmac-sha256, or "
-           "xchacha20-poly1305, which encrypts as well",
+           "crc only detects corruption: any host on the network can forge frames; use "
+           "hmac-sha256, or xchacha20-poly1305, which encrypts as well",
            true},
     Method{"md5", AuthMethod::kMd5,
            "md5 is out of date; use hmac-sha256, or xchacha20-poly1305, which encrypts as well",
@@ -92,7 +92,7 @@ void AuthkeysParser::parse(std::string_view text, std::string_view file) {
     name_look_alikes(lines, Comments::kWholeLine, diagnostics_);
     const Position whole{std::string(file), 0, 0};
     if (!auth_at_) {
-        diagnostics_.error(whole, "no line 'auth N': which key signs?");
+        diagnostics_.error(whole, "the line 'auth N', which selects the signing key, is missing");
         return;
     }
     if (auth_id_ && !id_at_[*auth_id_])
@@ -108,8 +108,8 @@ void AuthkeysParser::take_line(const std::vector<Word>& words) {
     } else {
         constexpr std::string_view kAuth[] = {"auth"};
         const std::string suggestion = did_you_mean(words[0].text, kAuth);
-        diagnostics_.error(words[0].at,
-                           fmt::format("a line is 'auth N' or 'N METHOD KEY'{}", suggestion));
+        diagnostics_.error(
+            words[0].at, fmt::format("each line must be 'auth N' or 'N METHOD KEY'{}", suggestion));
         const bool is_meant = !suggestion.empty() || words[0].text.starts_with("auth");
         if (is_meant && !auth_at_) auth_at_ = words[0].at;  // there is one, misspelt
     }
@@ -130,7 +130,8 @@ void AuthkeysParser::take_auth(const std::vector<Word>& words) {
         if (is_same)
             diagnostics_.warning(words[0].at, twice + ": one line is enough");
         else
-            diagnostics_.error(words[0].at, twice + ", with another number: which key signs?");
+            diagnostics_.error(words[0].at,
+                               twice + ", with a different number: keep only one line");
         return;
     }
     auth_at_ = words[0].at;
@@ -141,9 +142,9 @@ void AuthkeysParser::take_auth(const std::vector<Word>& words) {
     auth_at_ = words[1].at;
     auth_id_ = id_of(words[1]);
     if (!ends_with_only(words, 2))
-        diagnostics_.warning(words[2].at,
-                             "'auth' has one number: what stands behind it is passed over, as by "
-                             "Heartbeat");
+        diagnostics_.warning(
+            words[2].at,
+            "'auth' takes one number: the rest of the line is ignored, as in Heartbeat");
     if (auth_id_) out_.keys.sign_with = *auth_id_;
 }
 
@@ -200,19 +201,19 @@ void AuthkeysParser::take_key(const std::vector<Word>& words, std::uint8_t id) {
     if (wants_key && !ends_with_only(words, 3)) {
         if (!method->is_heartbeats) {
             diagnostics_.error(words[3].at,
-                               "unexpected word behind the key: a key is one word, without blanks");
+                               "unexpected word after the key: a key is one word, without spaces");
             return;
         }
         // What `openssl md5` prints before the hash: no secret, so it may be named.
         constexpr std::string_view kOpenssl = "(stdin)=";
         diagnostics_.warning(
-            words[3].at,
-            words[2].text.ends_with(kOpenssl)
-                ? "the key is the word before this one, as for Heartbeat: it ends with '(stdin)=', "
-                  "which openssl writes before every hash, so it is no secret. Leave it until "
-                  "all nodes run ha-suite, then change the key on all of them"
-                : "the key is the word before this one, as for Heartbeat; what stands here is no "
-                  "part of it");
+            words[3].at, words[2].text.ends_with(kOpenssl)
+                             ? "only the word before this one is used as the key, as in Heartbeat. "
+                               "That word ends with '(stdin)=', which openssl prints before every "
+                               "hash, so the key is not secret. Leave it until all nodes run "
+                               "ha-suite, then change the key on all of them"
+                             : "only the word before this one is used as the key, as in Heartbeat; "
+                               "the rest of the line is ignored");
     }
     // Heartbeat took it as the key, so both ends agree only if we do, too.
     if (wants_key && words[2].text.starts_with('#'))

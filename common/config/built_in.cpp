@@ -39,7 +39,7 @@ void check_kind(const AgentParameter& parameter, const std::string& value,
             if (!whole_number<long>(value))
                 problems.push_back(
                     {std::string(parameter.name),
-                     fmt::format("{}: '{}' is no number", parameter.name, printable(value))});
+                     fmt::format("{}: '{}' is not a number", parameter.name, printable(value))});
             return;
     }
 }
@@ -144,7 +144,7 @@ ParameterProblems check_parameters(const BuiltInAgent& agent, const Parameters& 
         else if (parameter.required)
             problems.push_back(
                 {std::string(parameter.name),
-                 fmt::format("{} wants {} {}: {}", agent.type, article_of(parameter.name),
+                 fmt::format("{} needs {} {}: {}", agent.type, article_of(parameter.name),
                              parameter.name, parameter.brief)});
     }
     if (problems.empty() && agent.check != nullptr) agent.check(given, problems);

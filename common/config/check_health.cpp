@@ -157,8 +157,8 @@ std::string virtual_address_warning(const Settings& settings, const HealthCheck&
     local.target = target_at(check, *server);
     const bool is_managed = has_service(*group) && is_checked_by(settings, *group, check);
     return fmt::format(
-        "health: {} is a virtual address, so every node asks its owner, all get the same answer, "
-        "and nothing ever moves. Write: {}",
+        "health: {} is a virtual address, so all nodes would check the same server, and the group "
+        "would never move. Write: {}",
         address, is_managed ? line_on_owner(check, *group) : suggested_line(local));
 }
 
@@ -179,8 +179,8 @@ std::string program_address_warning(const Settings& settings, const HealthCheck&
         };
         if (std::ranges::any_of(words, asks_it))
             return fmt::format(
-                "health: {} is a virtual address, so every node asks its owner, all get the same "
-                "answer, and nothing ever moves. Ask 127.0.0.1, or add on=owner",
+                "health: {} is a virtual address, so all nodes would check the same server, and "
+                "the group would never move. Check 127.0.0.1, or add on=owner",
                 address);
     }
     return {};
@@ -219,7 +219,7 @@ std::string constant_program_warning(const HealthCheck& check) {
     if (!command.needs_shell()) {
         const bool is_false = is_called(command.program(), "false");
         if (!is_false && !is_called(command.program(), "true")) return {};
-        return fmt::format("health: {} can never {}: name a program that asks the service",
+        return fmt::format("health: {} can never {}: name a program that tests the service",
                            command.program(), is_false && !is_nagios ? "pass" : "fail");
     }
     return constant_shell_warning(check.target);
@@ -237,7 +237,7 @@ std::string misused_program_warning(const HealthCheck& check) {
         is_one_of({"pgrep", "pidof", "killall", "grep", "test"}))
         return fmt::format(
             "health: {} fails with exit code 1, which is a plugin's warning, so this check can "
-            "never fail: write 'script' for 'nagios'",
+            "never fail: write 'script' instead of 'nagios'",
             name);
     if (check.user.empty() &&
         is_one_of({"ping", "ping6", "fping", "arping", "check_icmp", "sudo", "su"}))
@@ -268,7 +268,8 @@ std::string idle_word_warning(const HealthCheck& check) {
         better.word.clear();
     }
     return fmt::format(
-        "health: only http and https look for a word, so this check passes without it. Write: {}",
+        "health: only http and https support word=, so this check passes even if the word is "
+        "missing. Write: {}",
         suggested_line(better));
 }
 
@@ -310,8 +311,8 @@ void check_managed_service(const Settings& settings, const HealthCheck& check,
     if (group != nullptr)
         diagnostics.note(
             check.position,
-            fmt::format("health: every node makes this check. If it asks {}, which "
-                        "haresources runs on one node only, write: {}",
+            fmt::format("health: every node runs this check. If it tests {}, which haresources "
+                        "runs on one node only, write: {}",
                         printable(service_name(*resource)), line_on_owner(check, *group)));
 }
 

@@ -27,8 +27,9 @@ using Reasons = std::vector<std::string>;
 std::string why_no_message_way(std::span<const std::string> words) {
     constexpr std::array<std::string_view, 4> kWays = {"mail", "webhook", "ntfy", "nagios"};
     const std::string_view meant = words.empty() ? "" : closest(words[0], kWays);
-    if (meant.empty() || meant == words[0]) return fmt::format("it wants {}", kMessageWays);
-    return fmt::format("it does not know '{}'; did you mean '{}'?", words[0], meant);
+    if (meant.empty() || meant == words[0])
+        return fmt::format("its arguments must be {}", kMessageWays);
+    return fmt::format("the method '{}' is unknown; did you mean '{}'?", words[0], meant);
 }
 
 void check_message_url(const std::string& url, Reasons& reasons) {
@@ -47,11 +48,11 @@ void check_message_url(const std::string& url, Reasons& reasons) {
 
 void check_nagios_words(std::span<const std::string> words, bool has_user, Reasons& reasons) {
     if (words[1].contains(';') || words[2].contains(';'))
-        reasons.emplace_back("Nagios takes no ';' in the name of a host or a service");
+        reasons.emplace_back("Nagios allows no ';' in the name of a host or a service");
     const std::string& path = words[3];
     struct stat pipe{};
     if (!path.starts_with('/')) {
-        reasons.push_back(fmt::format("[{}] is no whole path of a command file", path));
+        reasons.push_back(fmt::format("the command file [{}] is not an absolute path", path));
     } else if (::stat(path.c_str(), &pipe) != 0) {
         if (errno == ENOENT)
             reasons.push_back(
@@ -59,10 +60,10 @@ void check_nagios_words(std::span<const std::string> words, bool has_user, Reaso
                             "check_external_commands=1",
                             path));
     } else if (!S_ISFIFO(pipe.st_mode)) {
-        reasons.push_back(fmt::format("[{}] is no pipe: remove it, and restart Nagios", path));
+        reasons.push_back(fmt::format("[{}] is not a pipe: remove it, and restart Nagios", path));
     } else if (!has_user && (pipe.st_mode & S_IWOTH) == 0) {
-        reasons.push_back(
-            fmt::format("it may not write to [{}]: name its owner: notify nagios ...", path));
+        reasons.push_back(fmt::format(
+            "it may not write to [{}]: run it as the file's owner: notify nagios ...", path));
     }
 }
 

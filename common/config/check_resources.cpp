@@ -128,21 +128,22 @@ void check_source_addresses(const Settings& settings, Diagnostics& diagnostics) 
                 }))
                 diagnostics.warning(
                     at->position,
-                    fmt::format("{}: nothing to the left of it gives this host the address {}",
-                                word, source->address.to_string()));
+                    fmt::format(
+                        "{}: no earlier resource of the group gives this host the address {}", word,
+                        source->address.to_string()));
             const Routes routes = {source->table.empty() ? "main" : source->table,
                                    source->destination, source->destination_prefix, source->metric};
             const auto [first, is_new] = of_this.emplace(routes, at->position);
             if (!is_new)
-                diagnostics.error(at->position,
-                                  fmt::format("{}: its routes have a source already, given at {}",
-                                              word, to_string(first->second)));
-            else if (const auto other = of_others.find(routes); other != of_others.end())
-                diagnostics.warning(
+                diagnostics.error(
                     at->position,
-                    fmt::format("{}: the same routes as at {}; on one node only one of the two "
-                                "groups can start",
-                                word, to_string(other->second)));
+                    fmt::format("{}: the source address of these routes is already set at {}", word,
+                                to_string(first->second)));
+            else if (const auto other = of_others.find(routes); other != of_others.end())
+                diagnostics.warning(at->position,
+                                    fmt::format("{}: changes the same routes as the resource at "
+                                                "{}, so the two groups cannot run on the same node",
+                                                word, to_string(other->second)));
         }
         of_others.merge(of_this);
     }
@@ -151,17 +152,17 @@ void check_source_addresses(const Settings& settings, Diagnostics& diagnostics) 
 void check_shared_resources(const Settings& settings, Diagnostics& diagnostics) {
     for (const auto& [thing, uses] : shared_things(settings)) {
         const std::string what =
-            fmt::format("'{}' is in {} groups, first at {}. Groups move one by one",
+            fmt::format("'{}' is in {} groups, first at {}. Groups move independently",
                         printable(thing.name), uses.size(), to_string(uses[0].second->position));
         diagnostics.warning(
             uses[1].second->position,
             thing.is_disk
                 ? what +
-                      ": if it is one disk for all nodes, two of them would mount it, which "
-                      "destroys the file system. Put what needs it on one line"
+                      ": if this is a shared disk, two nodes would mount it, which destroys the "
+                      "file system. Put everything that needs the disk on one line"
                 : what +
-                      ": when one of them leaves a node, it stops there for all. Put what "
-                      "needs it on one line");
+                      ": when one of them leaves a node, the resource stops for the others too. "
+                      "Put everything that needs the resource on one line");
     }
 }
 

@@ -107,12 +107,12 @@ void check_program(std::string_view directive, const std::string& command, const
     const std::string program = first_program(command);
     if (is_executable_file(program)) return;
     const std::size_t blank = program.find_first_of(kBlanks);
-    diagnostics.error(
-        at, blank == std::string::npos
-                ? fmt::format("{}: [{}] is not executable", directive, program)
-                : fmt::format("{}: [{} ...] is not executable: quotes make one word, so put none "
-                              "around a program and its arguments",
-                              directive, program.substr(0, blank)));
+    diagnostics.error(at,
+                      blank == std::string::npos
+                          ? fmt::format("{}: [{}] is not executable", directive, program)
+                          : fmt::format("{}: [{} ...] is not executable: remove the quotes, which "
+                                        "join the program and its arguments into one word",
+                                        directive, program.substr(0, blank)));
 }
 
 // Returns the fault in the first line of the command's program, or nothing if it has none.
@@ -121,7 +121,7 @@ std::string why_not_runnable(const std::string& command) {
     if (!is_executable_file(program) || ::access(program.c_str(), R_OK) != 0) return {};
     const Interpreter interpreter = interpreter_of(program);
     const bool lacks_first_line = interpreter.is_shell && !split_command(command).needs_shell();
-    return lacks_first_line ? "begin it with the line #!/bin/sh" : interpreter.problem;
+    return lacks_first_line ? "begin the script with the line #!/bin/sh" : interpreter.problem;
 }
 
 void check_health(const Settings& settings, const AgentDirectories& directories,
@@ -170,8 +170,8 @@ void check_own_address(const Resource& resource, const AgentDirectories& directo
 
 std::string su_warning(const std::string& script) {
     return fmt::format(
-        "{} starts programs with 'su': at a shutdown they die before their group is stopped "
-        "('runuser' keeps them; else 'hactl standby' before each shutdown)",
+        "{} starts programs with 'su', so a shutdown kills them before their group is stopped: use "
+        "'runuser', or run 'hactl standby' before each shutdown",
         script);
 }
 
@@ -183,9 +183,9 @@ void check_driver(const Resource& resource, const Settings& settings,
     if (!is_executable_file(path))
         diagnostics.error(
             resource.position,
-            fmt::format("the driver '{}' is not there: {} is no program; only '{}' and '{}' "
-                        "are built in",
-                        spec->driver, path, kPostgresqlDriver, kDrbdDriver));
+            fmt::format(
+                "the driver '{}' is missing: {} is not a program; only '{}' and '{}' are built in",
+                spec->driver, path, kPostgresqlDriver, kDrbdDriver));
     const auto warn = [&](const std::string& text) {
         diagnostics.warning(resource.position, text);
     };
@@ -194,11 +194,12 @@ void check_driver(const Resource& resource, const Settings& settings,
     if (spec->driver != kPostgresqlDriver) return;
     if (!spec->instance.starts_with('/') &&
         ::access(("/etc/postgresql/" + spec->instance).c_str(), F_OK) != 0)
-        warn(fmt::format("this host has no cluster {}: pg_lsclusters lists those that it has",
-                         spec->instance));
+        warn(fmt::format(
+            "this host has no PostgreSQL cluster {}: pg_lsclusters lists the existing ones",
+            spec->instance));
     if (const auto bindir = spec->options.find("bindir");
         bindir != spec->options.end() && !is_executable_file(bindir->second + "/postgres"))
-        warn(fmt::format("bindir={}: the program postgres is not there", bindir->second));
+        warn(fmt::format("bindir={}: the program postgres is missing", bindir->second));
 }
 
 void check_agents(const Settings& settings, const AgentDirectories& directories,
@@ -226,7 +227,7 @@ void check_agents(const Settings& settings, const AgentDirectories& directories,
                 diagnostics.warning(resource.position, su_warning(found->path));
             if (needs_resource_agents(text) && !has_resource_agents(directories))
                 diagnostics.warning(resource.position,
-                                    fmt::format("{} reads shell functions that are not there: {}",
+                                    fmt::format("{} reads shell functions that are missing: {}",
                                                 found->path, kInstallResourceAgents));
             if (found->kind == AgentKind::kBuiltIn)
                 check_own_address(resource, directories, diagnostics);
@@ -240,7 +241,7 @@ void check_fence_agents(const Settings& settings, Diagnostics& diagnostics) {
             diagnostics.error(
                 device.position,
                 fmt::format(
-                    "fence agent [{}] is not there, or not executable{}", device.agent,
+                    "fence agent [{}] is missing, or not executable{}", device.agent,
                     device.agent.starts_with('/') ? "" : ": the package fence-agents has it"));
 }
 
@@ -252,10 +253,12 @@ void check_lines(const Settings& settings, Diagnostics& diagnostics) {
         if (::stat(medium.interface.c_str(), &status) != 0)
             diagnostics.warning(
                 medium.position,
-                fmt::format("serial: there is no '{}' here: it is waited for", medium.interface));
+                fmt::format(
+                    "serial: '{}' does not exist on this host: ha-suite will wait for it to appear",
+                    medium.interface));
         else if (!S_ISCHR(status.st_mode))
-            diagnostics.error(medium.position,
-                              fmt::format("serial: '{}' is no character device", medium.interface));
+            diagnostics.error(medium.position, fmt::format("serial: '{}' is not a character device",
+                                                           medium.interface));
     }
 }
 
@@ -308,12 +311,12 @@ void check_interfaces(const Settings& settings, Diagnostics& diagnostics) {
     for (const Medium& medium : settings.media)
         if (medium.kind != MediumKind::kSerial)
             check.look_up(medium.interface, medium.position,
-                          "until there is, no heartbeat goes this way");
+                          "no heartbeats use this link until the interface exists");
     for (const Group& group : settings.groups)
         for (const Resource& resource : group.resources)
             if (const auto address = address_of(resource))
                 check.look_up(address->interface, resource.position,
-                              "until there is, the group cannot run here");
+                              "the group cannot run here until the interface exists");
 }
 
 // A port that belongs to somebody else is legal, and a surprise when that one is installed.
@@ -356,9 +359,10 @@ void check_any_medium(const Settings& settings, Diagnostics& diagnostics) {
     };
     if (settings.media.empty()) return;
     if (std::ranges::none_of(settings.media, may_work))
-        return diagnostics.error(settings.media[0].position,
-                                 "no medium of ha.cf is on this host: it would hear no other node, "
-                                 "and run groups that run there");
+        return diagnostics.error(
+            settings.media[0].position,
+            "none of the heartbeat links in ha.cf exists on this host: it would reach no other "
+            "node, and would start groups that already run elsewhere");
     const std::vector<const Medium*> futile = lines_to_itself(settings, look_at_this_host());
     const bool reaches_a_peer = std::ranges::any_of(settings.media, [&](const Medium& medium) {
         return may_work(medium) && std::ranges::find(futile, &medium) == futile.end();
@@ -369,7 +373,7 @@ void check_any_medium(const Settings& settings, Diagnostics& diagnostics) {
             "same ha.cf suits all of them",
             printable(line->peer),
             reaches_a_peer ? fmt::format("on {} would reach no other node", line->interface)
-                           : "would reach no other node, and groups would run twice");
+                           : "would reach no other node, and groups would run on two nodes");
         if (reaches_a_peer)
             diagnostics.warning(line->position, text);
         else

@@ -65,9 +65,9 @@ class Comparison {
             const Directive& d = *find_directive(name);
             if (name == "node")
                 say(Severity::kError, "ha.cf",
-                    fmt::format("the nodes, in their order, are {}: nodes with different lists do "
-                                "not talk to each other",
-                                both(a, b)));
+                    fmt::format(
+                        "the node list is {}: nodes with different lists do not talk to each other",
+                        both(a, b)));
             else if (d.has_secrets)
                 say(Severity::kWarning, "ha.cf",
                     fmt::format("the fence devices of {} and {} differ", here_.node, there_.node));
@@ -87,8 +87,8 @@ class Comparison {
         const auto missing = [&](const Group& group, const std::string& on,
                                  const std::string& not_on) {
             say(Severity::kError, "haresources",
-                fmt::format("group {} is on {} and not on {}: no node may start it", group.name, on,
-                            not_on));
+                fmt::format("group {} is configured on {} but not on {}: no node may start it",
+                            group.name, on, not_on));
         };
         for (const Group& group : here_.settings.groups) {
             const auto other = find(there_.settings, group.name);
@@ -104,8 +104,8 @@ class Comparison {
                                 both(values_of(group.label), values_of(other->label))));
             if (a != b)
                 say(Severity::kError, "haresources",
-                    fmt::format("group {} is {}: after a takeover it is another one", group.name,
-                                both({a}, {b})));
+                    fmt::format("group {} is {}: the nodes must define the group in the same way",
+                                group.name, both({a}, {b})));
         }
         for (const Group& group : there_.settings.groups)
             if (find(here_.settings, group.name) == here_.settings.groups.end())
@@ -120,10 +120,10 @@ class Comparison {
             const auto known = to.keys.keys.find(key->first);
             if (known != to.keys.keys.end() && known->second == key->second) return;
             say(Severity::kError, "authkeys",
-                fmt::format("{} signs with key {}, which {}: {} takes nothing that {} sends",
+                fmt::format("{} signs with key {}, which {}: {} rejects everything that {} sends",
                             from.node, key->first,
                             known == to.keys.keys.end() ? to.node + " does not have"
-                                                        : "is another one on " + to.node,
+                                                        : "is different on " + to.node,
                             to.node, from.node));
         };
         signs(here_, there_);

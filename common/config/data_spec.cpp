@@ -53,7 +53,7 @@ Result<void> read_data_option(const std::string& key, const std::string& value,
         const Result<Duration> time = parse_time(value);
         if (!time) return std::unexpected(time.error());
         if (*time < kLeastPatience)
-            return failure(fmt::format("the least is {}", hb::to_string(kLeastPatience)));
+            return failure(fmt::format("the minimum is {}", hb::to_string(kLeastPatience)));
         spec.patience = *time;
     } else if (key == "link") {
         if (const auto wrong = bad_interface(value)) return std::unexpected(*wrong);
@@ -133,7 +133,7 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
             spec.instance));
     if (spec.is_mirror() && (spec.instance.starts_with('-') || spec.instance.contains('/')))
         wrong.push_back(
-            fmt::format("'{}' is no name of a resource of drbd.conf", printable(spec.instance)));
+            fmt::format("'{}' is not a valid DRBD resource name", printable(spec.instance)));
     if (spec.is_mirror() && settings.nodes.size() > 2)
         return failure("DRBD needs a cluster of two nodes");
     // A pair of DRBD has always failed over without proof, so it goes on doing that.
@@ -268,8 +268,8 @@ void check_data_specs(const Settings& settings, Diagnostics& diagnostics) {
             else if (spec->is_mirror() && ++mirrors > 1 && seen.contains(all_of_drbd))
                 diagnostics.error(
                     at,
-                    "DRBD without the name of a resource means all of them, and another word names "
-                    "one too: name each resource, as in drbddisk::r0");
+                    "a DRBD entry without a resource name covers all DRBD resources, but another "
+                    "entry names one of them: name each resource, as in drbddisk::r0");
             else if (seen.size() > limits::kDataSets)
                 diagnostics.error_once(
                     at, fmt::format("at most {} resources can be Replicated", limits::kDataSets));

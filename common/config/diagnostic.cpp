@@ -59,7 +59,7 @@ void Diagnostics::add(const Position& at, Severity severity, std::string text) {
     has_overflowed_ = true;
     items_.push_back({{at.file, at.line, at.column},
                       Severity::kError,
-                      "too much is wrong; nothing after this is listed"});
+                      "too many errors; the rest are not listed"});
     has_errors_ = true;
 }
 

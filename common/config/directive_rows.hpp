@@ -64,10 +64,11 @@ constexpr OnReload kMediaAnew = {
 constexpr OnReload kPingsAnew = {true, "hb-comm and hb-ipfail are restarted: no heartbeat is lost",
                                  kCommAndIpfail};
 constexpr OnReload kFencesAnew = {
-    true, "hb-fence is restarted; a fencing that is under way is asked for again", kFence};
-constexpr OnReload kHealthAnew = {true, "hb-health is restarted: checks that stay keep their state",
+    true, "hb-fence is restarted; fencing that is in progress is requested again", kFence};
+constexpr OnReload kHealthAnew = {true, "hb-health is restarted: unchanged checks keep their state",
                                   kHealth};
-constexpr OnReload kOneProgram = takes_effect("only the program of that line is started or ended");
+constexpr OnReload kOneProgram =
+    takes_effect("only the program of that line is started or stopped");
 
 // ---- when a default is printed
 

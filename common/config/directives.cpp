@@ -19,9 +19,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload =
          needs_restart("nodes with different lists do not talk to each other; 'hactl node add' "
                        "and 'hactl node remove' change all nodes together"),
-     .help = "The nodes of the cluster, each as `uname -n` (or the first line of the file "
-             "nodeinfo) says on it, in any letter case. The order counts and has to be the same on "
-             "all nodes: the first node has the lowest rank and coordinates."},
+     .help = "The nodes of the cluster. Each name is what `uname -n` prints on that node (or the "
+             "first line of its file nodeinfo), in any letter case. The order must be the same on "
+             "all nodes: the first node is the coordinator."},
     {.name = "keepalive",
      .syntax = "TIME",
      .form = value<&Settings::keepalive>(),
@@ -40,18 +40,19 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .derive = derive_warntime,
      .prints_default = always,
      .on_reload = takes_effect(),
-     .help = "A heartbeat that comes later than this is logged as late. From then on the addresses "
-             "that would have to be taken over are watched, too."},
+     .help = "A heartbeat that comes later than this is logged as late. From then on, this node "
+             "also probes the addresses that it would have to take over."},
     {.name = "deadtime",
      .syntax = "TIME",
      .form = value<&Settings::deadtime>(),
      .repeat = kLastCounts,
      .shortest = 1ms,
      .prints_default = always,
-     .on_reload = takes_effect("until the peers must know, promises go by the shorter of both and "
-                               "waits by the longer"),
-     .help = "A node that was not heard for so long is dead. More than twice keepalive; with three "
-             "or more nodes at least five times keepalive; never less than 20 ms."},
+     .on_reload = takes_effect("until the peers have learned the new value, this node uses "
+                               "whichever of the old and new values is safer"),
+     .help = "A node that sends no heartbeat for this long is declared dead. The time must be more "
+             "than twice keepalive (with three or more nodes, at least five times keepalive), and "
+             "at least 20 ms."},
     {.name = "initdead",
      .syntax = "TIME",
      .form = value<&Settings::initdead>(),
@@ -60,9 +61,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "deadtime if that is above 10s, 12s if it is below 6s, else twice deadtime",
      .derive = derive_initdead,
      .prints_default = always,
-     .on_reload = takes_effect("it counts for nodes that were not heard yet"),
-     .help = "The deadtime of the first moments after a start, when switches and peers may need "
-             "time. Not less than deadtime."},
+     .on_reload = takes_effect("the new value applies to nodes that have not been seen yet"),
+     .help = "The deadtime that applies just after a start, when switches and peers may need more "
+             "time. It must not be less than deadtime."},
     {.name = "deadping",
      .syntax = "TIME",
      .form = value<&Settings::deadping>(),
@@ -72,7 +73,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .derive = derive_deadping,
      .prints_default = always,
      .on_reload = {.takes_effect = true, .text = "", .replaces = kIpfail},
-     .help = "A ping node that did not answer for so long is dead. More than twice keepalive."},
+     .help = "A ping node that does not answer for this long is declared dead. The time must be "
+             "more than twice keepalive."},
 
     // ---- media; print_media prints them all, as their order is that of the links
     {.name = "udpport",
@@ -82,9 +84,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .least = 1,
      .most = 65535,
      .fallback = "694",
-     .on_reload = needs_restart("nodes with different ports do not hear each other, and would take "
-                                "each other for dead"),
-     .help = "UDP port of the `bcast` and `ucast` lines below it. Stands before all of them."},
+     .on_reload = needs_restart(
+         "nodes with different ports cannot reach each other, and would declare each other dead"),
+     .help =
+         "The UDP port of the `bcast` and `ucast` lines. Put this directive before all of them."},
     {.name = "bcast",
      .syntax = "INTERFACE...",
      .form = lines(&HaCfParser::take_bcast, printed_by_another, kMedium),
@@ -115,8 +118,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = kMediaAnew,
      .per_node = true,
      .help = "Heartbeats by UDP to one host over IPv6, by address or name. The address may be "
-             "link-local: fe80::1, or fe80::1%eth1, is one of the interface. A line with the "
-             "node's own address does no harm."},
+             "link-local, such as fe80::1 or fe80::1%eth1. A line with the node's own address does "
+             "no harm."},
     {.name = "mcast6",
      .syntax = "INTERFACE GROUP PORT HOPS LOOP",
      .form = lines(&HaCfParser::take_mcast, printed_by_another, kMedium),
@@ -130,20 +133,20 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .on_reload = kMediaAnew,
      .per_node = true,
-     .help = "Heartbeats over serial lines, each a null-modem cable to one other node and a link "
-             "of its own. It has the same place among the media on both nodes; what is heard is "
-             "not passed on to others."},
+     .help = "Heartbeats over serial lines. Each line is a separate link: a null-modem cable to "
+             "one other node. List it at the same position among the links on both nodes. "
+             "Heartbeats are not forwarded to other nodes."},
     {.name = "baud",
      .syntax = "RATE",
      .form = lines(&HaCfParser::take_baud, printed_by_another, kChoice),
      .choices = "9600|19200|38400|57600|115200|230400|460800",
-     .refusal = "invalid baudrate [{}] specified. It is one of 9600 19200 38400 57600 115200 "
-                "230400 460800",
+     .refusal =
+         "invalid baudrate [{}] specified. Use one of 9600 19200 38400 57600 115200 230400 460800",
      .fallback = "19200",
      .on_reload = kMediaAnew,
      .per_node = true,
-     .help = "Speed of the serial lines, the same at both ends. Stands before them. `hactl check` "
-             "says when it is too low for keepalive and deadtime."},
+     .help = "Speed of the serial lines, the same at both ends. Put this directive before the "
+             "`serial` lines. `hactl check` says when it is too low for keepalive and deadtime."},
 
     // ---- the way back
     {.name = "auto_failback",
@@ -152,8 +155,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kLastCounts,
      .prints_default = always,
      .on_reload = takes_effect(),
-     .help = "Whether a group goes back to the node that its haresources line names when that node "
-             "returns. `legacy`, and no directive at all, mean `on`, with a warning."},
+     .help = "Whether a group moves back to its preferred node (the one that haresources names) "
+             "when that node returns. The value `legacy`, or a missing directive, means `on` and "
+             "causes a warning."},
     {.name = "nice_failback",
      .syntax = "on|off",
      .form = lines(&HaCfParser::take_nice_failback, printed_by_another, kChoice),
@@ -165,8 +169,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = lines(&HaCfParser::take_crm, printed_by_another, kWord),
      .fallback = "off",
      .on_reload = takes_effect(),
-     .help = "Only `off`: the groups are those of haresources. With Pacemaker in charge this suite "
-             "has no work to do."},
+     .help = "Only `off` is supported: the groups are defined in haresources. This suite does not "
+             "work with Pacemaker."},
     {.name = "pacemaker",
      .syntax = "off",
      .form = lines(&HaCfParser::take_crm, printed_by_another, kWord),
@@ -182,7 +186,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = kOneProgram,
      .per_node = true,
      .help = "A program that is started as USER when communication is up, and again whenever it "
-             "ends, unless it ends with code 100. PROGRAM is an absolute path. A program called "
+             "exits, unless it exits with code 100. PROGRAM is an absolute path. A program called "
              "`ipfail`, whatever its directory, is the suite's own hb-ipfail."},
     {.name = "failfast",
      .syntax = "USER PROGRAM [ARGUMENT...]",
@@ -199,10 +203,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = kOneProgram,
      .per_node = true,
      .redact = shown_notify_line,
-     .help = "A program that is told what happens in the cluster: JSON, one line an event, on its "
-             "standard input (docs/notify-events.md). It runs as USER, or as hacluster. PROGRAM is "
-             "an absolute path. Quotes keep words together, and `${file:PATH}` stands for the "
-             "secret in that file. A directive of this suite, not of Heartbeat."},
+     .help = "A program that receives the cluster's events on its standard input, as one line of "
+             "JSON each (docs/notify-events.md). It runs as USER, or as hacluster. PROGRAM is an "
+             "absolute path. Quotes keep words together, and `${file:PATH}` stands for the secret "
+             "in that file. A directive of this suite, not of Heartbeat."},
 
     // ---- hosts that run nothing of ours; print_pings prints them all, in their order
     {.name = "ping",
@@ -210,16 +214,16 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = lines(&HaCfParser::take_ping, print_pings),
      .repeat = kOften,
      .on_reload = kPingsAnew,
-     .help = "Hosts outside the cluster that answer pings, such as the router: a node that reaches "
-             "none of them is the one that is cut off. What a silent node ran is taken over only "
-             "while one of them answers. IPv4 addresses, or names."},
+     .help = "Hosts outside the cluster that answer pings, such as the router, given as IPv4 "
+             "addresses or names. A node that reaches none of them considers itself cut off, and "
+             "does not take over the groups of an unreachable node."},
     {.name = "ping_group",
      .syntax = "NAME HOST...",
      .form = lines(&HaCfParser::take_ping_group, printed_by_another),
      .repeat = kOften,
      .on_reload = kPingsAnew,
-     .help = "Several hosts that count as one: it is up if any of them answers. IPv4 or IPv6 "
-             "addresses, or names."},
+     .help = "Several hosts that count as one ping node, which is up if any of them answers. IPv4 "
+             "or IPv6 addresses, or names."},
     {.name = "ping6",
      .syntax = "HOST...",
      .form = lines(&HaCfParser::take_ping, printed_by_another),
@@ -234,52 +238,52 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "stop with ping nodes",
      .prints_default = with_pings,
      .on_reload = takes_effect(),
-     .help = "What a node does that reaches no ping node and is acknowledged by no peer: it "
-             "stops all its groups before another node may start them, or keeps them (`keep`), and "
-             "both may run them. A directive of this suite, not of Heartbeat."},
+     .help = "What a node does when it reaches neither a ping node nor a peer. With `stop`, it "
+             "stops all its groups before another node may start them. With `keep`, it keeps them, "
+             "so they may run on two nodes. A directive of this suite, not of Heartbeat."},
     {.name = "quorum",
      .syntax = "majority|off",
      .form = value<&Settings::quorum>(),
-     .fallback = "majority with three and more nodes",
-     .on_reload = needs_restart("the nodes of a majority rely on the others to let go, and they on "
-                                "the rule: stop the suite on all nodes, change the files, start "
-                                "it"),
-     .help = "`majority`: only a node that sees more than half of the configured nodes starts what "
-             "a silent node may run, and one that does not stops its groups. `off` goes by the "
-             "other evidence alone. A directive of this suite, not of Heartbeat."},
+     .fallback = "majority with three or more nodes",
+     .on_reload = needs_restart("quorum is safe only if all nodes follow the same rule: stop the "
+                                "suite on all nodes, change the files, start it"),
+     .help = "With `majority`, a node takes over from an unreachable node only if it is connected "
+             "to more than half of the configured nodes, counting itself; a node without that "
+             "majority stops its groups. With `off`, a takeover needs no majority. A directive of "
+             "this suite, not of Heartbeat."},
     {.name = "witness",
      .syntax = "HOST [PORT]",
      .form = lines(&HaCfParser::take_witness, print_witness),
      .fallback = "none",
      .on_reload = kMediaAnew,
-     .help = "A third machine that gives its vote to one of two nodes when they lose sight of each "
-             "other. It runs `hb-witness`; `hactl witness add HOST` writes this line and makes the "
-             "key (docs/witness.md). PORT is 9694 unless given. A directive of this suite, not of "
-             "Heartbeat."},
+     .help = "A third machine that votes for one of two nodes when they lose contact, which "
+             "prevents a split brain. It runs `hb-witness`; `hactl witness add HOST` writes this "
+             "line and makes the key (docs/witness.md). PORT is 9694 unless given. A directive of "
+             "this suite, not of Heartbeat."},
     {.name = "handover",
      .syntax = "TIME",
      .form = value<&Settings::handover>(),
-     .on_reload =
-         needs_restart("the node that takes over waits as long as the others may need to let go: "
-                       "all nodes need the same"),
-     .help = "How much longer than a quarter of deadtime a node may take to stop what it lets go "
-             "of (majority or ping nodes lost): others wait that much longer before they start it. "
-             "A directive of this suite, not of Heartbeat."},
+     .on_reload = needs_restart("all nodes need the same value, because it tells each node how "
+                                "long the others may take to release their groups"),
+     .help = "Extra time, beyond a quarter of deadtime, for a node to stop its groups after it has "
+             "lost the majority or its ping nodes. Takeovers wait this much longer. A directive of "
+             "this suite, not of Heartbeat."},
     {.name = "watchdog",
      .syntax = "DEVICE",
      .form = value<&Settings::watchdog>(),
-     .on_reload = needs_restart("the device is armed at the start and until the end"),
+     .on_reload =
+         needs_restart("the device is armed when the suite starts, and stays armed until it stops"),
      .per_node = true,
      .help = "The watchdog device of this node, such as /dev/watchdog: it resets the host when the "
-             "suite hangs or dies, or cannot stop what it must let go of. Its timeout is deadtime "
-             "in whole seconds."},
+             "suite hangs or dies, or cannot stop a group that it must release. Its timeout is "
+             "deadtime in whole seconds."},
     {.name = "watchdog_evidence",
      .syntax = "on|off",
      .form = value<&Settings::watchdog_evidence>(),
      .on_reload = needs_restart("every node has to have an armed watchdog before any node relies "
                                 "on it"),
-     .help = "`on` declares that every node has a watchdog: a lost node that had to let go, having "
-             "no majority, counts as off once its watchdog has surely fired. Wants quorum. A "
+     .help = "`on` declares that every node has a watchdog. An unreachable node without a majority "
+             "then counts as off once its watchdog timeout has passed. This requires quorum. A "
              "directive of this suite, not of Heartbeat."},
     {.name = "gate_ignore",
      .syntax = "MAC...",
@@ -288,9 +292,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = takes_effect(),
      .help = "MAC addresses of devices that answer for addresses which they do not have (proxy "
-             "ARP): their answers keep no node from starting a group, and each is logged. Never "
-             "one of a node of the cluster: with that two nodes could have one address. A "
-             "directive of this suite, not of Heartbeat."},
+             "ARP). Their answers are logged, but do not prevent a group from starting. Never list "
+             "a cluster node here, or two nodes could hold the same address. A directive of this "
+             "suite, not of Heartbeat."},
 
     // ---- routed addresses
     {.name = "bgp_socket",
@@ -320,8 +324,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .none = "/dev/null",
      .on_reload = takes_effect(),
      .per_node = true,
-     .help = "File for all messages but those for debugging; /dev/null is none. The journal has "
-             "them all."},
+     .help = "The log file for all messages except debug messages; /dev/null turns it off. The "
+             "journal always gets all messages."},
     {.name = "debugfile",
      .syntax = "PATH",
      .form = value<&Settings::debugfile>(),
@@ -329,7 +333,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .none = "/dev/null",
      .on_reload = takes_effect(),
      .per_node = true,
-     .help = "File for all messages and for what resource scripts print; /dev/null is none."},
+     .help = "The log file for all messages and for the output of resource scripts; /dev/null "
+             "turns it off."},
     {.name = "logfacility",
      .syntax = "FACILITY",
      .form = value<&Settings::logfacility>(kChoice),
@@ -348,9 +353,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .choices = "off|on",  // the first is true
      .on_reload = takes_effect(),
      .per_node = true,
-     .help = "The form of lines in log files: as syslog writes them, `Nov 26 07:52:21 node1 "
-             "hb-comm: [3688]: info: text`; `off`: as Heartbeat did before 2009, `hb-comm[3688]: "
-             "2015/01/27_09:05:29 info: text`."},
+     .help = "The format of lines in log files. With `on`, it is that of syslog: `Nov 26 07:52:21 "
+             "node1 hb-comm: [3688]: info: text`. With `off`, it is that of Heartbeat before 2009: "
+             "`hb-comm[3688]: 2015/01/27_09:05:29 info: text`."},
     {.name = "debug",
      .syntax = "LEVEL",
      .form = value<&Settings::debug>(),
@@ -360,13 +365,13 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .prints_default = always,
      .on_reload = takes_effect(),
      .per_node = true,
-     .help = "How much there is for debugging; 0 is nothing."},
+     .help = "The debug level; 0 turns debug messages off."},
     {.name = "log_badpack",
      .syntax = "on|off",
      .form = value<&Settings::log_badpack>(),
      .repeat = kLastCounts,
      .on_reload = kMediaAnew,
-     .help = "Log frames that are no good, at a bounded rate. They are counted either way."},
+     .help = "Whether invalid packets are logged, at a limited rate. They are counted either way."},
 
     // ---- users, processes, scripts
     {.name = "accept_files",
@@ -385,18 +390,17 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "root and the group haclient",
      .on_reload = needs_restart("its users and groups are looked up when the suite starts"),
      .per_node = true,
-     .help = "Users and groups that may look: `hactl status`, `cl_status` and the like, no command "
-             "that changes anything. Those are for root and the group haclient, who may look too. "
-             "CLIENT is the name that a program gave Heartbeat, and names no more than the line "
-             "here."},
+     .help = "Users and groups with read-only access, such as `hactl status` and `cl_status`. Only "
+             "root and the group haclient may run commands that change something. CLIENT was the "
+             "name of a client program in Heartbeat; here it only labels the line."},
     {.name = "realtime",
      .syntax = "on|off",
      .form = value<&Settings::realtime>(),
      .repeat = kLastCounts,
      .on_reload = needs_restart("scheduling and locked memory are set up at the start"),
      .per_node = true,
-     .help = "Real-time scheduling and locked memory of the daemons; `off` only where a host "
-             "cannot bear it: heartbeats are then as late as its load is high."},
+     .help = "Whether the daemons use real-time scheduling and locked memory. Use `off` only if "
+             "the host requires it, because high load can then delay heartbeats."},
     {.name = "rtprio",
      .syntax = "PRIORITY",
      .form = value<&Settings::rtprio>(),
@@ -405,14 +409,14 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .most = kMostRtprio,
      .on_reload = needs_restart("scheduling is set up at the start"),
      .per_node = true,
-     .help = "Real-time priority (SCHED_RR) of hb-resource; hb-membership has one more, and "
-             "hb-comm, which sends the heartbeats, two; 99 is the most."},
+     .help = "The real-time priority (SCHED_RR) of hb-resource. hb-membership runs one level "
+             "higher, and hb-comm, which sends the heartbeats, two levels higher, up to 99."},
     {.name = "env",
      .syntax = "NAME=VALUE",
      .form = lines(&HaCfParser::take_env, print_env),
      .repeat = kOften,
-     .on_reload = takes_effect("scripts have it at their next call, programs that run when they "
-                               "are restarted"),
+     .on_reload = takes_effect("scripts get the new value at their next call, and running programs "
+                               "when they are restarted"),
      .per_node = true,
      .help = "Resource scripts and respawned programs find HA_NAME in their environment, with that "
              "value."},
@@ -424,9 +428,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .fallback = "10s",
      .on_reload = takes_effect(),
-     .help = "How often running resources are asked for their status. With resources (words of "
-             "haresources, or types such as Filesystem): for these only. A directive of this "
-             "suite, not of Heartbeat."},
+     .help = "How often the status of running resources is checked. If resources are listed (as "
+             "written in haresources, or by a type such as Filesystem), the line applies only to "
+             "them. A directive of this suite, not of Heartbeat."},
     {.name = "status_page",
      .syntax = "ADDRESS:PORT",
      .form = lines(&HaCfParser::take_status_page, print_status_pages),
@@ -434,10 +438,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = kOneProgram,
      .per_node = true,
-     .help =
-         "Where this node shows how the cluster is: a page for people, /metrics for Prometheus, "
-         "/healthz for load balancers (docs/monitoring.md). Nothing there changes anything; "
-         "who can reach it can read it. A directive of this suite, not of Heartbeat."},
+     .help = "The address at which this node serves the status page, /metrics for Prometheus and "
+             "/healthz for load balancers (docs/monitoring.md). All are read-only, and open to "
+             "anyone who can reach the address. A directive of this suite, not of Heartbeat."},
     {.name = "health",
      .syntax = "GROUP[,GROUP...]|all [OPTION=VALUE...] KIND TARGET",
      .form = lines(&HaCfParser::take_health, print_health),
@@ -446,34 +449,33 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = kHealthAnew,
      .redact = shown_health_line,
      .help =
-         "A check of a service (docs/health.md). With `on=owner` it is made where the group runs, "
-         "and a failure restarts the service as a failed monitor does. Otherwise every node makes "
-         "it all the time, and a group leaves a node where it fails for one where it passes. KIND "
-         "and TARGET: `tcp ADDRESS:PORT`, `http URL`, `https URL`, `dns ADDRESS NAME`, `unit "
-         "NAME`, `file PATH`, `process NAME`, `script PROGRAM...` and `nagios PROGRAM...`. "
-         "Options: `interval` (1s), `timeout` (as long), `fall` (3), `rise` (2), `delay` after the "
-         "start of the suite or of the group (0), `user` (hacluster); of http and https `word` in "
-         "the body, `status` codes (200-399), `host` name and `proxy`; `verify=no` for any "
-         "certificate; `name` for the status; "
-         "`env=NAME=VALUE` "
-         "for a program. Quotes keep words together, and `${file:PATH}` stands for the secret in "
-         "that file. A directive of this suite, not of Heartbeat."},
+         "A check of a service (docs/health.md). With `on=owner` the check runs where the group "
+         "runs, and a failure restarts the service as a failed monitor does. Otherwise every node "
+         "runs the check all the time, and when it fails, the group moves to a node that passes "
+         "all checks. KIND and TARGET: `tcp ADDRESS:PORT`, `http URL`, `https URL`, `dns ADDRESS "
+         "NAME`, `unit NAME`, `file PATH`, `process NAME`, `script PROGRAM...` and `nagios "
+         "PROGRAM...`. Options: `interval` (1s), `timeout` (the interval), `fall` (3), `rise` (2), "
+         "`delay` after the start of the suite or of the group (0), `user` (hacluster); for http "
+         "and https, `word` in the body, `status` codes (200-399), `host` name and `proxy`; "
+         "`verify=no` for any certificate; `name` for the status; `env=NAME=VALUE` for a program. "
+         "Quotes keep words together, and `${file:PATH}` stands for the secret in that file. A "
+         "directive of this suite, not of Heartbeat."},
     {.name = "restarts",
      .syntax = "COUNT [TIME]",
      .form = lines(&HaCfParser::take_restarts, print_restarts),
      .fallback = "3 10min",
      .on_reload = takes_effect(),
-     .help = "How often a resource that failed is restarted in place within TIME; one failure "
-             "more, and its group moves. A directive of this suite, not of Heartbeat."},
+     .help = "Restart a failed resource on the same node up to COUNT times within TIME, then move "
+             "its group. A directive of this suite, not of Heartbeat."},
     {.name = "agent_timeout",
      .syntax = "start|stop|status TIME [RESOURCE...]",
      .form = lines(&HaCfParser::take_agent_timeout, print_agent_timeout),
      .repeat = kOften,
      .fallback = "start 60s, stop 60s, status 20s",
      .on_reload = takes_effect(),
-     .help = "How long one call of an agent may take: then it gets SIGTERM, later SIGKILL, and has "
-             "failed. With resources: for these only. A directive of this suite, not of "
-             "Heartbeat."},
+     .help = "How long one call of an agent may take. After that, the agent gets SIGTERM, then "
+             "SIGKILL, and the call counts as failed. If resources are listed, the line applies "
+             "only to them. A directive of this suite, not of Heartbeat."},
     {.name = "failback_window",
      .syntax = "HH:MM-HH:MM...",
      .form = lines(&HaCfParser::take_failback_window, print_failback_window),
@@ -491,8 +493,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = kFencesAnew,
      .has_secrets = true,
-     .help = "Fence devices of one type that every node uses, with their parameters in a file: one "
-             "device a line, the words that a stonith_host line has behind the type."},
+     .help = "Fence devices of one type that every node uses, with their parameters in a file. "
+             "Each line of the file describes one device, with the parameters that follow the type "
+             "in a stonith_host line."},
     {.name = "stonith_host",
      .syntax = "NODE|* TYPE PARAMETER...",
      .form = lines(&HaCfParser::take_stonith_host, print_stonith_host),
@@ -500,17 +503,17 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = kFencesAnew,
      .has_secrets = true,
-     .help = "A fence device: NODE, or every node, switches other nodes off with it. TYPE is "
-             "Heartbeat's (external/ipmi, ipmilan, apcmaster, meatware, ...) with Heartbeat's "
-             "parameters in their order, or a fence agent (fence_ipmilan) with its parameters as "
-             "NAME=VALUE; nodes=, level= and delay= are this suite's own."},
+     .help = "A fence device that NODE, or every node, uses to switch other nodes off. TYPE is one "
+             "of Heartbeat's types (external/ipmi, ipmilan, apcmaster, meatware, ...) with "
+             "Heartbeat's parameters in their order, or a fence agent (fence_ipmilan) with its "
+             "parameters as NAME=VALUE; nodes=, level= and delay= are this suite's own."},
     {.name = "fence_action",
      .syntax = "off|reboot",
      .form = value<&Settings::fencing, &Fencing::action>(),
      .prints_default = with_fencing,
      .on_reload = kFencesAnew,
-     .help = "What becomes of a node that was switched off: `off` leaves it to an admin, `reboot` "
-             "switches it on again. A directive of this suite, not of Heartbeat."},
+     .help = "What happens to a fenced node: `off` leaves it switched off, `reboot` switches it on "
+             "again. A directive of this suite, not of Heartbeat."},
     {.name = "fence_timeout",
      .syntax = "TIME",
      .form = value<&Settings::fencing, &Fencing::timeout>(),
@@ -527,16 +530,16 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "1h",
      .prints_default = with_fencing,
      .on_reload = kFencesAnew,
-     .help = "How often fence devices are asked whether they answer, while no node needs them. A "
-             "directive of this suite, not of Heartbeat."},
+     .help =
+         "How often idle fence devices are checked. A directive of this suite, not of Heartbeat."},
     {.name = "fence_delay",
      .syntax = "TIME",
      .form = value<&Settings::fencing, &Fencing::delay>(),
      .prints_default = with_fencing,
      .on_reload = kFencesAnew,
-     .help = "Without quorum, two nodes that lose each other may fence each other: the one that "
-             "the node lines name later waits so long before it does. A directive of this suite, "
-             "not of Heartbeat."},
+     .help = "Without quorum, two nodes that lose contact could fence each other at the same time. "
+             "To prevent that, the node that is listed later in ha.cf waits this long before it "
+             "fences. A directive of this suite, not of Heartbeat."},
 });
 
 constexpr auto kDirectives = complete(kInEffect, kIdle);

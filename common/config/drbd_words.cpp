@@ -59,8 +59,8 @@ void check_drbd_words(const Settings& settings, const AgentDirectories& director
     for (const RespawnLine& line : settings.respawn)
         if (is_dopd(line.command))
             diagnostics.warning(line.position,
-                                "dopd is not started, and no group has the built-in DRBD that does "
-                                "its work: write drbddisk::RESOURCE in haresources");
+                                "dopd is not started, and no group has the built-in DRBD that "
+                                "replaces dopd: write drbddisk::RESOURCE in haresources");
 }
 
 bool is_dopd(std::string_view command) {

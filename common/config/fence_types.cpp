@@ -63,14 +63,14 @@ constexpr FenceType kTypes[] = {
 };
 
 constexpr std::pair<std::string_view, std::string_view> kNever[] = {
-    {"null", "it says that a node is off and switches nothing off"},
-    {"external/null", "it says that a node is off and switches nothing off"},
+    {"null", "this type reports a node as off without switching it off"},
+    {"external/null", "this type reports a node as off without switching it off"},
     {"ssh", "a node that hangs does not answer, so it can never be known to be off"},
     {"external/ssh", "a node that hangs does not answer, so it can never be known to be off"},
-    {"suicide", "a node that is not heard cannot be asked to switch itself off"},
-    {"fence_ack_manual", "this suite asks humans by itself: use meatware"},
-    {"fence_heuristics_ping", "it switches nothing off"},
-    {"fence_kdump", "it only waits for a word of a node that has crashed"},
+    {"suicide", "an unreachable node cannot be asked to switch itself off"},
+    {"fence_ack_manual", "manual fencing is built in: use meatware"},
+    {"fence_heuristics_ping", "this type switches nothing off"},
+    {"fence_kdump", "this type only waits for a message from a crashed node"},
 };
 
 }  // namespace

@@ -133,7 +133,7 @@ Result<void> named_parameters(const std::vector<std::string>& args, std::size_t 
             found.parameters.back().second += "::" + arg;
         } else {
             return failure(fmt::format(
-                "'{}' is no parameter of an OCF agent: write ocf::{}:{}::name=value::...",
+                "'{}' is not a parameter of an OCF agent: write ocf::{}:{}::name=value::...",
                 printable(arg), found.provider, found.type));
         }
     }
@@ -161,7 +161,7 @@ Result<void> refuse_replication(const FoundAgent& found) {
         if (found.type == "pgsql" && name == "rep_mode" && (value == "async" || value == "sync"))
             return failure(fmt::format(
                 "OCF agent {}:{} with rep_mode={} runs on several nodes and is promoted on one: "
-                "that is not supported; Replicated::postgresql::VERSION/NAME does its work",
+                "that is not supported; use Replicated::postgresql::VERSION/NAME instead",
                 found.provider, found.type, value));
     return {};
 }
@@ -173,7 +173,7 @@ Result<FoundAgent> ocf_instance(const Resource& resource, const AgentDirectories
     if (!found) return found;
     const std::string path = fmt::format("{}/{}/{}", in.ocf_instances, type, resource.args[1]);
     std::ifstream file(path);
-    if (!file) return failure(fmt::format("no parameters for it in {}", path));
+    if (!file) return failure(fmt::format("no parameters for this resource in {}", path));
     for (std::string line; std::getline(file, line);) {
         if (line.starts_with("export ")) line.erase(0, 7);
         const std::size_t equals = line.find('=');
@@ -218,8 +218,8 @@ std::optional<Result<FoundAgent>> named_ocf(const Resource& resource, const Agen
         if (auto good = check_own(*found); !good) return std::unexpected(good.error());
     if (is_address_type(found->type))
         found->warning = fmt::format(
-            "{}: the network is not asked whether its address is free before it is started, as is "
-            "done for {}::...",
+            "{}: this agent is started without checking that its address is free; {}::... makes "
+            "that check",
             resource.word, found->type);
     return found;
 }
@@ -290,7 +290,7 @@ std::optional<Result<FoundAgent>> unit(const Resource& resource, const AgentDire
     if (file->is_masked)
         return failure(fmt::format("unit {0} is masked: 'systemctl unmask {0}'", file->name));
     if (!resource.args.empty())
-        return failure(fmt::format("unit {} takes no arguments, and here is '{}'", file->name,
+        return failure(fmt::format("unit {} takes no arguments, but '{}' is given", file->name,
                                    printable(resource.args[0])));
     FoundAgent found{.kind = AgentKind::kUnit, .unit = file->name};
     if (file->is_enabled) found.warning = boot_warning(file->name);

@@ -106,7 +106,7 @@ bool HaCfParser::check_repetition(const Statement& s) {
         return false;
     }
     if (s.directive->repeat == Repeat::kOnce) {
-        broken(s, s.name.at, twice + ", with another value: which one is meant?");
+        broken(s, s.name.at, twice + ", with a different value: keep only one line");
         return false;
     }
     diagnostics_.warning(s.name.at, fmt::format("{}: '{}' is in effect, not '{}'; of two values "
@@ -195,10 +195,10 @@ void HaCfParser::settle_failback() {
             if (at.line > given->second.line) out_.settings.auto_failback = AutoFailback::kOff;
             const bool is_off = out_.settings.auto_failback == AutoFailback::kOff;
             diagnostics_.warning(
-                at, fmt::format("'nice_failback' is obsolete, and contradicts auto_failback at {}: "
-                                "'auto_failback {}' is in effect, as with Heartbeat; take this "
-                                "line out",
-                                to_string(given->second), is_off ? "off" : "on"));
+                at,
+                fmt::format("'nice_failback' is obsolete, and contradicts auto_failback at {}: "
+                            "'auto_failback {}' is in effect, as with Heartbeat; remove this line",
+                            to_string(given->second), is_off ? "off" : "on"));
             return;
         }
         diagnostics_.warning(
@@ -225,12 +225,11 @@ void HaCfParser::take_nice_failback(const Statement& s) {
 void HaCfParser::take_crm(const Statement& s) {
     const bool is_off = s.words.size() == 1 && parse_boolean(s.words[0].text) == false;
     if (is_off) return;
-    broken(
-        s, s.words[0].at,
-        fmt::format("'{} {}' leaves the resources to Pacemaker, which is not part of this suite: "
-                    "write '{} off' and list the groups in haresources, or go on with Pacemaker "
-                    "on corosync and leave this service disabled",
-                    s.directive->name, printable(s.rest.text), s.directive->name));
+    broken(s, s.words[0].at,
+           fmt::format("'{} {}' leaves the resources to Pacemaker, which is not part of this "
+                       "suite: write '{} off' and list the groups in haresources, or keep using "
+                       "Pacemaker on corosync and leave this service disabled",
+                       s.directive->name, printable(s.rest.text), s.directive->name));
 }
 
 }  // namespace hb::config

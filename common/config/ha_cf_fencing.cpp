@@ -76,9 +76,10 @@ bool FenceReader::read(const Word& type, std::optional<NodeId> from, std::span<c
             if (!seen_.contains(std::string(name))) device_.parameters.emplace_back(name, value);
     if (known != nullptr && known->checks_certificate && !seen_.contains("ssl_insecure"))
         diagnostics_.warning(
-            type.at, fmt::format("{} checks the certificate of the card: add ssl_insecure=1 if the "
-                                 "card signs its own (most do), else ssl_insecure=0",
-                                 known->agent));
+            type.at,
+            fmt::format("{} checks the certificate of the management card: add ssl_insecure=1 if "
+                        "the certificate is self-signed (most are), else ssl_insecure=0",
+                        known->agent));
     return finish(known);
 }
 
@@ -129,8 +130,8 @@ bool FenceReader::slot(const FenceSlot& s, const Word& word) {
             return true;
         case FenceWord::kLanPlus:
             if (text != "lan" && text != "lanplus")
-                return fail(word.at,
-                            fmt::format("the interface of {} is lan or lanplus", device_.type));
+                return fail(word.at, fmt::format("the interface of {} must be lan or lanplus",
+                                                 device_.type));
             if (text == "lanplus") device_.parameters.emplace_back("lanplus", "1");
             return true;
         case FenceWord::kParameter:
@@ -146,7 +147,7 @@ bool FenceReader::slot(const FenceSlot& s, const Word& word) {
 bool FenceReader::named(const Word& word) {
     const std::size_t equals = word.text.find('=');
     if (equals == std::string_view::npos || equals == 0)
-        return fail(word.at, fmt::format("NAME=VALUE is wanted here: {} {}", device_.type,
+        return fail(word.at, fmt::format("NAME=VALUE is expected here: {} {}", device_.type,
                                          device_.is_human() ? "NODE... [level=N] [delay=TIME]"
                                                             : kOwnSyntax));
     const std::string name(word.text.substr(0, equals));
@@ -158,11 +159,14 @@ bool FenceReader::named(const Word& word) {
     // hb-fence says these by itself.
     static constexpr std::string_view kReserved[] = {"action", "plug", "port", "nodename"};
     if (std::ranges::find(kReserved, name) != std::end(kReserved))
-        return fail(word.at, fmt::format("'{}' is set by the suite; what a device calls a node is "
-                                         "written as nodes=NODE:PLUG",
-                                         name));
+        return fail(
+            word.at,
+            fmt::format(
+                "'{}' is set by the suite; give the device's name for a node as nodes=NODE:PLUG",
+                name));
     if (device_.is_human())
-        return fail(word.at, fmt::format("'{}': a human needs no parameter", printable(name)));
+        return fail(word.at,
+                    fmt::format("'{}': manual fencing takes no parameter", printable(name)));
     device_.parameters.emplace_back(name, value);
     return true;
 }
@@ -190,7 +194,7 @@ bool FenceReader::nodes(std::string_view list, const Position& at) {
         const std::string_view plug =
             colon == std::string_view::npos ? std::string_view() : one.substr(colon + 1);
         if (colon != std::string_view::npos && plug.empty())
-            return fail(at, "nodes: nothing stands behind the ':'");
+            return fail(at, "nodes: the plug is missing after the ':'");
         if (!add_node(one.substr(0, colon), plug, at)) return false;
         if (comma == std::string_view::npos) return true;
         list.remove_prefix(comma + 1);
@@ -202,7 +206,7 @@ bool FenceReader::add_node(std::string_view name, std::string_view plug, const P
     const std::optional<NodeId> node = settings_.find_node(name);
     if (!node) {
         std::vector<std::string_view> names(settings_.nodes.begin(), settings_.nodes.end());
-        return fail(at, fmt::format("'{}' is no node of the cluster{}", printable(name),
+        return fail(at, fmt::format("'{}' is not a node of the cluster{}", printable(name),
                                     did_you_mean(name, names)));
     }
     if (device_.find(*node) != nullptr)
@@ -239,7 +243,7 @@ bool FenceReader::finish(const FenceType* known) {
     if (!device_.is_human() && !check_plugs()) return false;
     if (device_.from && device_.targets.size() == 1 && device_.targets[0].node == *device_.from)
         diagnostics_.warning(type_->at,
-                             fmt::format("{} never fences itself: no node uses this device",
+                             fmt::format("{} never fences itself, so no node uses this device",
                                          settings_.node_name(*device_.from)));
     if (settings_.fencing.devices.size() == limits::kFenceDevices) {
         diagnostics_.error_once(type_->at,
@@ -269,8 +273,8 @@ void parse_fence_file(std::string_view text, std::string_view file, const Places
     const FenceType* known = find_fence_type(line.type);
     if (known != nullptr && known->plug_is_node) return;
     diagnostics.error({std::string(file), 0, 0},
-                      fmt::format("no device is in it: one a line is wanted, the words that a "
-                                  "stonith_host line has behind '{}'",
+                      fmt::format("the file lists no device: write one device per line, with the "
+                                  "parameters that follow '{}' in a stonith_host line",
                                   printable(line.type)));
 }
 
@@ -279,13 +283,13 @@ void HaCfParser::take_stonith(const Statement& s) {
     const std::vector<Word> words = split_words(s.rest, kBlanks);
     if (words.size() < 2)
         return broken(s, words[0].at,
-                      fmt::format("something is missing: stonith {}", s.directive->syntax));
+                      fmt::format("too few arguments: stonith {}", s.directive->syntax));
     if (words.size() > 2)
         return broken(s, words[2].at,
-                      fmt::format("stonith {}: more than these two", s.directive->syntax));
+                      fmt::format("too many arguments: stonith {}", s.directive->syntax));
     if (!words[1].text.starts_with('/'))
         return bad_value(s, words[1].at,
-                         fmt::format("'{}' is no absolute path", printable(words[1].text)));
+                         fmt::format("'{}' is not an absolute path", printable(words[1].text)));
     fence_lines_.push_back(s);
 }
 
@@ -294,7 +298,7 @@ void HaCfParser::take_stonith_host(const Statement& s) {
     const std::vector<Word> words = split_words(s.rest, kBlanks);
     if (words.size() < 2)
         return broken(s, words[0].at,
-                      fmt::format("something is missing: stonith_host {}", s.directive->syntax));
+                      fmt::format("too few arguments: stonith_host {}", s.directive->syntax));
     fence_lines_.push_back(s);
 }
 
@@ -314,7 +318,7 @@ void HaCfParser::settle_fencing() {
             if (!from) {
                 bad_value(
                     s, words[0].at,
-                    fmt::format("'{}' is no node of the cluster, and not '*'{}",
+                    fmt::format("'{}' is not a node of the cluster, and not '*'{}",
                                 printable(words[0].text), did_you_mean(words[0].text, names)));
                 continue;
             }

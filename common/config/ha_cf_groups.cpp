@@ -38,11 +38,11 @@ void HaCfParser::take_monitor(const Statement& s) {
     Duration interval{};
     if (parse_boolean(time.text) != false) {
         const Result<Duration> value = parse_time(time.text);
-        if (!value) return bad_value(s, time.at, value.error().text + "; a time, or off");
+        if (!value) return bad_value(s, time.at, value.error().text + "; give a time, or off");
         if (*value < kLeastInterval)
             return bad_value(
                 s, time.at,
-                fmt::format("less than {}; off: not at all", hb::to_string(kLeastInterval)));
+                fmt::format("less than {}; use off to disable it", hb::to_string(kLeastInterval)));
         interval = *value;
     }
     Monitoring& monitoring = out_.settings.monitoring;
@@ -52,7 +52,7 @@ void HaCfParser::take_monitor(const Statement& s) {
                 "'monitor' for all resources is given twice, first at {}", to_string(*monitor_at_));
             if (monitoring.interval == interval)
                 return diagnostics_.warning(s.name.at, twice + ": one line is enough");
-            return broken(s, s.name.at, twice + ", with another value: which one is meant?");
+            return broken(s, s.name.at, twice + ", with a different value: keep only one line");
         }
         monitor_at_ = s.name.at;
         monitoring.interval = interval;
@@ -77,7 +77,7 @@ void HaCfParser::take_agent_timeout(const Statement& s) {
     if (found == std::end(kCalls))
         return bad_value(
             s, words[0].at,
-            fmt::format("'{}' is none of start, stop, status", printable(words[0].text)));
+            fmt::format("'{}' is not one of start, stop, status", printable(words[0].text)));
     if (words.size() < 2)
         return broken(
             s, words[0].at,
@@ -135,7 +135,7 @@ void HaCfParser::take_failback_window(const Statement& s) {
         if (!from || !to || *from == *to) {
             bad_value(
                 s, word.at,
-                fmt::format("'{}' is no span of a day such as 02:00-04:30", printable(word.text)));
+                fmt::format("'{}' is not a time range such as 02:00-04:30", printable(word.text)));
             continue;
         }
         out_.settings.failback_windows.push_back({*from, *to});

@@ -235,28 +235,29 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
     else if (name == "name" && !value.empty() && value.size() <= kCheckNameBytes)
         check.name = value;
     else if (name == "name")
-        bad_value(s, word.at, fmt::format("a name has 1 to {} bytes", kCheckNameBytes));
+        bad_value(s, word.at, fmt::format("a name must have 1 to {} bytes", kCheckNameBytes));
     else if (name == "env" && is_variable(value))
         check.environment.emplace_back(written);
     else if (name == "env")
-        bad_value(s, word.at, "env wants NAME=VALUE, such as env=PGPASSWORD=${file:/etc/ha.d/pg}");
+        bad_value(s, word.at, "env needs NAME=VALUE, such as env=PGPASSWORD=${file:/etc/ha.d/pg}");
     else if (name == "delay")
         time(check.delay);
     else if (name == "on" && (value == "owner" || value == "all"))
         check.on_owner = value == "owner";
     else if (name == "on")
-        bad_value(s, word.at, fmt::format("on wants owner or all, not '{}'", printable(value)));
+        bad_value(s, word.at, fmt::format("on needs owner or all, not '{}'", printable(value)));
     else if (name == "status" && !parse_statuses(value).empty())
         check.statuses = parse_statuses(value);
     else if (name == "status")
-        bad_value(s, word.at,
-                  fmt::format("status wants codes from 200 to 599, such as status=200,204,300-399, "
-                              "not '{}'",
-                              printable(value)));
+        bad_value(
+            s, word.at,
+            fmt::format(
+                "status needs codes from 200 to 599, such as status=200,204,300-399, not '{}'",
+                printable(value)));
     else if (name == "proxy" && is_proxy(value))
         check.proxy = value;
     else if (name == "proxy")
-        bad_value(s, word.at, "proxy wants http://ADDRESS:PORT or socks5://ADDRESS:PORT");
+        bad_value(s, word.at, "proxy needs http://ADDRESS:PORT or socks5://ADDRESS:PORT");
     else if (name == "user" && !value.empty())
         check.user = value;
     else if (name == "host" && is_dns_name(value))
@@ -264,9 +265,10 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
     else if (name == "verify" && parse_boolean(value))
         check.unverified = !*parse_boolean(value);
     else if (std::ranges::find(kOptions, name) != kOptions.end())
-        bad_value(s, word.at,
-                  fmt::format("'{}' is no {}", printable(value),
-                              name == "verify" ? "yes or no" : fmt::format("name of a {}", name)));
+        bad_value(
+            s, word.at,
+            fmt::format("'{}' is not {}", printable(value),
+                        name == "verify" ? "yes or no" : fmt::format("the name of a {}", name)));
     else
         broken(s, word.at,
                fmt::format("health has no option '{}'{}", printable(name),
@@ -291,7 +293,7 @@ void HaCfParser::take_health(const Statement& s) {
     if (kind == kCheckKinds.end())
         return broken(
             s, word.text.empty() ? groups.at : word.at,
-            fmt::format("'{}' is no kind of check: {}{}", printable(word.text),
+            fmt::format("'{}' is not a kind of check: {}{}", printable(word.text),
                         fmt::join(kCheckKinds, ", "), did_you_mean(word.text, kCheckKinds)));
     check.kind = static_cast<CheckKind>(kind - kCheckKinds.begin() + 1);
     if (const std::string_view option = foreign_option(check); !option.empty())
@@ -306,17 +308,16 @@ void HaCfParser::take_health(const Statement& s) {
     if (const std::string_view wanted = wrong_target(check);
         check.target.empty() || !wanted.empty())
         return broken(s, rest.text.empty() ? word.at : rest.at,
-                      fmt::format("health {} wants {}", word.text,
-                                  wanted.empty() ? "something to look at" : wanted));
+                      fmt::format("health {} needs {}", word.text,
+                                  wanted.empty() ? "a target to check" : wanted));
     if (check.kind == CheckKind::kUnit) check.target = unit_name(check.target);
     if (check.interval < kLeastCheckInterval)
-        return broken(
-            s, s.name.at,
-            fmt::format("health: an interval of less than {}", hb::to_string(kLeastCheckInterval)));
+        return broken(s, s.name.at,
+                      fmt::format("health: the interval must be at least {}",
+                                  hb::to_string(kLeastCheckInterval)));
     if (check.timeout > check.interval)
         return broken(s, s.name.at,
-                      "health: the timeout is longer than the interval: one check would meet the "
-                      "next");
+                      "health: the timeout is longer than the interval, so checks would overlap");
     if (out_.settings.health.size() == limits::kHealthChecks)
         return limit(s, s.name.at, fmt::format("more than {} health lines", limits::kHealthChecks));
     out_.settings.health.push_back(std::move(check));
@@ -367,9 +368,10 @@ void HaCfParser::take_status_page(const Statement& s) {
     const auto word = one_word(s);
     if (!word) return;
     if (!is_endpoint(word->text))
-        return bad_value(s, word->at,
-                         fmt::format("'{}' is no ADDRESS:PORT, such as 127.0.0.1:9694 or [::]:9694",
-                                     printable(word->text)));
+        return bad_value(
+            s, word->at,
+            fmt::format("'{}' is not a valid ADDRESS:PORT, such as 127.0.0.1:9694 or [::]:9694",
+                        printable(word->text)));
     out_.settings.status_pages.push_back({std::string(word->text), word->at});
 }
 

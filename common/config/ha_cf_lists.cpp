@@ -70,7 +70,7 @@ void HaCfParser::add_ping(PingNode node) {
         const std::string twice = fmt::format("ping node '{}' is given twice, first at {}",
                                               node.name, to_string(first->position));
         if (first->members == node.members && first->v6 == node.v6)
-            diagnostics_.warning(node.position, twice + ": it is asked once");
+            diagnostics_.warning(node.position, twice + ": it is pinged only once");
         else
             diagnostics_.error(node.position, twice + ", with other hosts");
         return;
@@ -84,8 +84,8 @@ void HaCfParser::add_ping(PingNode node) {
         if (const auto address = IpAddress::parse(host); address && is_link_local(*address))
             diagnostics_.warning(
                 node.position,
-                fmt::format("{} is a link-local address, and a ping node has no interface: it will "
-                            "hardly ever answer. Name an address that every node reaches",
+                fmt::format("{} is a link-local address, which is unlikely to answer because a "
+                            "ping line names no interface. Name an address that every node reaches",
                             host));
     std::size_t hosts = node.members.size();
     for (const PingNode& other : pings)
@@ -129,7 +129,7 @@ void HaCfParser::take_ping_group(const Statement& s) {
         if (const auto bad = bad_ping_host(word.text, PingFamily::kAny))
             bad_value(s, word.at, bad->text);
         else if (std::ranges::find(group.members, host) != group.members.end())
-            diagnostics_.warning(word.at, fmt::format("'{}' is twice in this group", host));
+            diagnostics_.warning(word.at, fmt::format("'{}' appears twice in this group", host));
         else if (group.members.size() == limits::kNodes)
             return limit(s, word.at, fmt::format("ping_group: more than {} hosts", limits::kNodes));
         else
@@ -154,8 +154,9 @@ void HaCfParser::take_gate_ignore(const Statement& s) {
         // The lowest bit of the first byte: a group of hosts, which answers nothing.
         if (!mac || (mac->bytes[0] & 1U) != 0 || *mac == MacAddress{}) {
             bad_value(s, word.at,
-                      fmt::format("'{}' is no MAC address of a device, such as 52:54:00:12:34:56",
-                                  printable(word.text)));
+                      fmt::format(
+                          "'{}' is not a valid MAC address of a device, such as 52:54:00:12:34:56",
+                          printable(word.text)));
             continue;
         }
         out_.settings.gate_ignore.push_back(*mac);
@@ -250,10 +251,11 @@ void HaCfParser::take_respawn(const Statement& s) {
         return;
     }
     if (line.is_heartbeat_client && !is_dopd(line.command))
-        diagnostics_.note(line.position,
-                          fmt::format("'{}' speaks Heartbeat's own programming interface, which is "
-                                      "not offered: accepted, not started",
-                                      program));
+        diagnostics_.note(
+            line.position,
+            fmt::format("'{}' needs Heartbeat's client API, which ha-suite does not provide: the "
+                        "line is accepted, but the program is not started",
+                        program));
     if (s.directive->name == "failfast")
         diagnostics_.warning(line.position,
                              fmt::format("failfast: when '{}' dies it is started again, the host "
@@ -306,14 +308,13 @@ void HaCfParser::explain_words(const Statement& s, const Line& text, bool is_com
     for (const std::string& path : words.files)
         if (!path.starts_with('/'))
             broken(s, text.at,
-                   fmt::format("{}: ${{file:PATH}} wants a path that begins with /", directive));
+                   fmt::format("{}: ${{file:PATH}} needs a path that begins with /", directive));
     if (words.has_open_quote)
         diagnostics_.warning(
-            text.at,
-            fmt::format("{}: a quote is not closed, so it is taken as a letter{}", directive,
-                        text.has_comment ? "; '#' begins a comment in quotes, too: put "
-                                           "such a word into a file, as ${file:PATH}"
-                                         : "; write \\ before it to say so"));
+            text.at, fmt::format("{}: a quote is not closed, so it is taken literally{}", directive,
+                                 text.has_comment ? "; '#' begins a comment in quotes, too: put "
+                                                    "such a word into a file, as ${file:PATH}"
+                                                  : "; if you mean that, write \\ before it"));
     if (!is_command) return;
     if (words.needs_shell())
         diagnostics_.note(text.at, fmt::format("{}: /bin/sh runs this line, because of its '{}'; "
@@ -322,13 +323,14 @@ void HaCfParser::explain_words(const Statement& s, const Line& text, bool is_com
     else if (words.doubtful_sign == '"')
         diagnostics_.warning(text.at,
                              fmt::format("{}: a word looks like JSON, so it keeps its double "
-                                         "quotes: put it in single quotes to say so",
+                                         "quotes: put it in single quotes if you mean that",
                                          directive));
     else if (words.doubtful_sign != 0)
         diagnostics_.warning(
-            text.at, fmt::format("{}: '{}' inside a word is passed on as a letter: put the word in "
-                                 "quotes to say so, or blanks around the sign if it is for a shell",
-                                 directive, words.doubtful_sign));
+            text.at,
+            fmt::format("{}: '{}' inside a word is passed on literally: quote the word if you mean "
+                        "that, or put spaces around the character if it is meant for a shell",
+                        directive, words.doubtful_sign));
 }
 
 void print_notify(const Settings& s, CanonicalText& text) {
@@ -352,7 +354,7 @@ void HaCfParser::take_apiauth(const Statement& s) {
             fmt::format("unexpected '{}': apiauth {}", printable(word.text), s.directive->syntax));
     }
     if (client.users.empty() && client.groups.empty())
-        return broken(s, words[0].at, "apiauth wants uid= or gid=");
+        return broken(s, words[0].at, "apiauth needs uid= or gid=");
     std::vector<ApiClient>& all = out_.settings.apiauth;
     const auto first = std::ranges::find(all, client.name, &ApiClient::name);
     if (first != all.end()) {
@@ -360,7 +362,8 @@ void HaCfParser::take_apiauth(const Statement& s) {
                                               printable(client.name), to_string(first->position));
         if (first->users == client.users && first->groups == client.groups)
             return diagnostics_.warning(words[0].at, twice + ": one line is enough");
-        return broken(s, words[0].at, twice + ", for others: write all of them in one line");
+        return broken(s, words[0].at,
+                      twice + ", with different users or groups: list them all on one line");
     }
     all.push_back(std::move(client));
 }
@@ -383,7 +386,7 @@ void HaCfParser::take_env(const Statement& s) {
                              return c == '_' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') ||
                                     (c >= 'A' && c <= 'Z');
                          });
-    if (!is_name) return broken(s, s.words[0].at, "env wants NAME=VALUE");
+    if (!is_name) return broken(s, s.words[0].at, "env needs NAME=VALUE");
     const std::string value(s.rest.text.substr(equals + 1));
     const bool is_new = out_.settings.env.insert_or_assign(name, value).second;
     if (!is_new)

@@ -93,7 +93,7 @@ void HaCfParser::take_udpport(const Statement& s) {
         return;
     }
     diagnostics_.warning(s.name.at,
-                         fmt::format("'udpport' holds for media below it only; '{}' at {} has "
+                         fmt::format("'udpport' applies only to the links below it; '{}' at {} has "
                                      "the same port, so it makes no difference",
                                      describe(*early), to_string(early->position)));
 }
@@ -107,13 +107,13 @@ void HaCfParser::settle_udpport() {
             return uses_udpport(m) && m.port == port && m.position.line > at.line;
         });
         const std::string above =
-            fmt::format("'{}' at {} stands above it and has port {}, as with Heartbeat",
+            fmt::format("'{}' at {} comes earlier and uses port {}, as in Heartbeat",
                         describe(*first), to_string(first->position), first->port);
         diagnostics_.warning(
             at,
             has_effect
-                ? fmt::format("'udpport {}' holds for media below it only: {}", port, above)
-                : fmt::format("'udpport {}' has no effect: {}. Take this line out", port, above));
+                ? fmt::format("'udpport {}' applies only to the links below it: {}", port, above)
+                : fmt::format("'udpport {}' has no effect: {}. Remove this line", port, above));
     }
     for (const Medium& m : media)
         if (uses_udpport(m)) out_.settings.udpport = m.port;
@@ -128,11 +128,12 @@ void HaCfParser::add_medium(Medium medium) {
         if (first->ttl == medium.ttl && first->loop == medium.loop)
             diagnostics_.warning(medium.position, twice + ": it is opened once");
         else
-            diagnostics_.error(medium.position, twice + ", with other numbers behind the port");
+            diagnostics_.error(medium.position, twice + ", with different values after the port");
         return;
     }
     if (media.size() == limits::kMedia) {
-        diagnostics_.error_once(medium.position, fmt::format("more than {} media", limits::kMedia));
+        diagnostics_.error_once(medium.position,
+                                fmt::format("more than {} heartbeat links", limits::kMedia));
         return;
     }
     media.push_back(std::move(medium));
@@ -224,8 +225,8 @@ void HaCfParser::take_mcast(const Statement& s) {
                fmt::format(
                    "{} [{}] bad addr [{}]: {}", kind, printable(s.words[0].text),
                    printable(s.words[1].text),
-                   v6 ? "ff02:: to ff0e:: and ff12:: to ff1e:: are multicast that leaves the host"
-                      : "224.0.0.0 to 239.255.255.255 are multicast"));
+                   v6 ? "use a multicast address from ff02:: to ff0e:: or from ff12:: to ff1e::"
+                      : "use a multicast address from 224.0.0.0 to 239.255.255.255"));
     const auto port = parse_number(s.words[2].text, 1, 65535);
     if (!port) broken(s, s.words[2].at, "bad port: " + port.error().text);
     const auto ttl = parse_number(s.words[3].text, 0, 255);
@@ -253,13 +254,15 @@ void HaCfParser::take_mcast(const Statement& s) {
 void HaCfParser::take_serial(const Statement& s) {
     for (const Word& word : s.words) {
         if (!word.text.starts_with('/')) {
-            bad_value(s, word.at, fmt::format("'{}' is no absolute path", printable(word.text)));
+            bad_value(s, word.at,
+                      fmt::format("'{}' is not an absolute path", printable(word.text)));
             continue;
         }
         if (word.text.size() > limits::kLinkNameBytes) {
             bad_value(s, word.at,
-                      fmt::format("'{}' is longer than {} characters: a link in /dev may name it",
-                                  printable(word.text), limits::kLinkNameBytes));
+                      fmt::format(
+                          "'{}' is longer than {} characters: use a shorter symbolic link in /dev",
+                          printable(word.text), limits::kLinkNameBytes));
             continue;
         }
         Medium medium;
@@ -286,10 +289,11 @@ void HaCfParser::take_baud(const Statement& s) {
     }
     if (early->baud == baud) return;
     diagnostics_.warning(
-        s.name.at, fmt::format("'baud {}' has no effect: 'serial {}' at {} stands above it and has "
-                               "{} baud, as with Heartbeat. Take this line out, or put it before "
-                               "all serial lines on both nodes",
-                               baud, early->interface, to_string(early->position), early->baud));
+        s.name.at,
+        fmt::format(
+            "'baud {}' has no effect: 'serial {}' at {} comes earlier and uses {} baud, as with "
+            "Heartbeat. Remove this line, or put it before all serial lines on both nodes",
+            baud, early->interface, to_string(early->position), early->baud));
 }
 
 }  // namespace hb::config

@@ -61,7 +61,7 @@ void HaCfParser::read(const Statement& s, Duration& to) {
     else
         bad_value(s, s.words[0].at,
                   fmt::format("less than {}{}", hb::to_string(d.shortest),
-                              d.none.empty() ? "" : "; off: not at all"));
+                              d.none.empty() ? "" : "; use off to disable it"));
 }
 
 void HaCfParser::read(const Statement& s, unsigned& to) {
@@ -86,7 +86,7 @@ void HaCfParser::read(const Statement& s, std::string& to) {
         value = word->text;
         if (!value.starts_with('/'))
             return bad_value(s, word->at,
-                             fmt::format("'{}' is no absolute path", printable(value)));
+                             fmt::format("'{}' is not an absolute path", printable(value)));
     } else {
         const std::optional<std::size_t> index = choice(s);
         if (!index) return;
@@ -120,9 +120,9 @@ std::optional<std::size_t> HaCfParser::choice(const Statement& s) {
     else if (d.is_switch())
         bad_value(s, word->at, fmt::format("'{}' is neither on nor off", given));
     else if (d.is_idle())
-        bad_value(s, word->at, fmt::format("'{}' is none of {}{}", given, d.syntax, hint));
+        bad_value(s, word->at, fmt::format("'{}' is not one of {}{}", given, d.syntax, hint));
     else
-        bad_value(s, word->at, fmt::format("'{}' is none of {}", given, fmt::join(words, ", ")));
+        bad_value(s, word->at, fmt::format("'{}' is not one of {}", given, fmt::join(words, ", ")));
     return std::nullopt;
 }
 

@@ -25,7 +25,7 @@ namespace {
 
 constexpr std::string_view kArgumentMark = "::";
 constexpr std::string_view kJoinsNothing =
-    "this backslash joins nothing: nothing is on the next line";
+    "this backslash continues the line, but the next line is empty";
 constexpr std::size_t kMostResources = 32768;  // of all groups: they travel in one Setup
 
 // Cuts the backslash off that joins the next line, if there is one. Where blanks or a comment
@@ -41,8 +41,8 @@ Continuation cut_backslash(Line& line, Diagnostics& diagnostics) {
     result.at.column += static_cast<unsigned>(last);
     if (last + 1 != line.text.size() || line.has_comment)
         diagnostics.error(result.at,
-                          "a backslash joins lines only as the very last character of its "
-                          "line; blanks or a comment are behind it");
+                          "a backslash joins lines only as the very last character of its line; "
+                          "this one is followed by spaces or a comment");
     line.text = line.text.substr(0, last);
     return result;
 }
@@ -190,10 +190,10 @@ bool HaresourcesParser::is_cut_off(const LogicalLine& line) {
     }
     diagnostics_.error(
         {line.open->file, line.open->line + 1, 1},
-        fmt::format("a comment or an empty line stands within a group: line {} ends with a "
-                    "backslash, but '{}' in line {} does not belong to it. Take out what is "
-                    "between them",
-                    line.open->line, printable(line.words[0].text), line.words[0].at.line));
+        fmt::format(
+            "a comment or an empty line interrupts a group: line {} ends with a backslash, but "
+            "'{}' in line {} does not belong to that group. Remove what is between them",
+            line.open->line, printable(line.words[0].text), line.words[0].at.line));
     return true;
 }
 
@@ -207,9 +207,8 @@ void HaresourcesParser::leave_out_own_pings() {
             if (place == addresses_.end()) return false;
             diagnostics_.warning(
                 ping.position,
-                fmt::format("{} does not count as a ping node: it is an address of haresources "
-                            "({}), and answers no client when the node that has it dies. Name a "
-                            "router or a switch",
+                fmt::format("{} does not count as a ping node: it is a floating address ({}), "
+                            "which stops answering when its owner dies. Name a router or a switch",
                             member, to_string(place->second.at)));
             return true;
         });
@@ -222,7 +221,7 @@ std::optional<NodeId> HaresourcesParser::node_of(const Word& word) {
     if (node) return node;
     const std::vector<std::string_view> names(settings_.nodes.begin(), settings_.nodes.end());
     diagnostics_.error(
-        word.at, fmt::format("Bad nodename in {} [{}]: a line begins with a node of ha.cf{}",
+        word.at, fmt::format("Bad nodename in {} [{}]: a line must begin with a node of ha.cf{}",
                              word.at.file, printable(word.text), did_you_mean(word.text, names)));
     return std::nullopt;
 }
@@ -239,15 +238,17 @@ bool HaresourcesParser::check_type(const Word& word, const Resource& resource) {
         return false;
     }
     if (looks_like_ipv4(type)) {
-        diagnostics_.error(word.at, fmt::format("'{}' is no IPv4 address", printable(word.text)));
+        diagnostics_.error(word.at,
+                           fmt::format("'{}' is not an IPv4 address", printable(word.text)));
         return false;
     }
     const bool is_path = type.find('/') != std::string::npos || type == "." || type == "..";
     if (is_path || type.front() == '-') {
-        diagnostics_.error(word.at,
-                           fmt::format("'{}' is no name of a script (scripts are looked for "
-                                       "in resource.d and init.d)",
-                                       printable(type)));
+        diagnostics_.error(
+            word.at,
+            fmt::format(
+                "'{}' is not a valid script name (scripts are looked for in resource.d and init.d)",
+                printable(type)));
         return false;
     }
     return true;
@@ -267,9 +268,9 @@ bool HaresourcesParser::check_address(const Word& word, const Resource& resource
         return false;
     }
     if (resource.args.size() != 1) {
-        diagnostics_.error(word.at, fmt::format("{} wants one argument: {}::ip/mask/interface/"
-                                                "broadcast",
-                                                resource.type, resource.type));
+        diagnostics_.error(word.at,
+                           fmt::format("{} needs one argument: {}::ip/mask/interface/broadcast",
+                                       resource.type, resource.type));
         return false;
     }
     const Result<AddressSpec> spec =
@@ -279,8 +280,8 @@ bool HaresourcesParser::check_address(const Word& word, const Resource& resource
         return false;
     }
     if (!is_routed && spec->address.is_v4() == (resource.type == "IPv6addr")) {
-        diagnostics_.error(word.at, fmt::format("{} does not go with the address {}", resource.type,
-                                                spec->address.to_string()));
+        diagnostics_.error(word.at, fmt::format("{} does not support the address family of {}",
+                                                resource.type, spec->address.to_string()));
         return false;
     }
     const auto [first, is_new] =
@@ -291,10 +292,11 @@ bool HaresourcesParser::check_address(const Word& word, const Resource& resource
         return false;
     }
     if (first->second.group == group_ && first->second.spec == *spec)
-        diagnostics_.warning(word.at,
-                             fmt::format("address {} is twice in this group, first at {}: it is "
-                                         "placed once",
-                                         spec->address.to_string(), to_string(first->second.at)));
+        diagnostics_.warning(
+            word.at,
+            fmt::format(
+                "address {} appears twice in this group, first at {}: it is added only once",
+                spec->address.to_string(), to_string(first->second.at)));
     else
         refuse_address(word, first->second);
     return false;
@@ -312,9 +314,10 @@ void HaresourcesParser::refuse_address(const Word& word, const Place& first) {
     if (first.group == group_ || group == settings_.groups.end() || settings_.nodes.empty())
         return diagnostics_.error(word.at, text);
     diagnostics_.error(
-        word.at, fmt::format("{}: an address belongs to one group. Write what belongs to it "
-                             "on one line: {} {} ...",
-                             text, settings_.node_name(group->preferred), printable(first.word)));
+        word.at,
+        fmt::format(
+            "{}: an address belongs to one group. Write all its resources on one line: {} {} ...",
+            text, settings_.node_name(group->preferred), printable(first.word)));
 }
 
 // What is wrong with the arguments of an agent of ours; what depends on the host is asked later.
@@ -374,7 +377,7 @@ std::optional<Resource> HaresourcesParser::resource_of(const Word& word) {
         // Heartbeat's shell lost them in splitting; a script must not see its arguments shifted.
         if (std::erase(resource.args, "") > 0)
             diagnostics_.warning(
-                word.at, fmt::format("'{}': empty arguments are left out", printable(word.text)));
+                word.at, fmt::format("'{}': empty arguments are ignored", printable(word.text)));
     }
     const BuiltInAgent* const agent = find_built_in(resource.type);
     if (is_address_type(resource.type)) {
@@ -412,10 +415,11 @@ std::string HaresourcesParser::take_label(std::vector<Word>& words) {
                          !settings_.find_node(label.text);
     if (!is_good)
         diagnostics_.error(
-            label.at, fmt::format("'{}' cannot be the name of a group: it begins with a letter, "
-                                  "then has letters, digits, '-', '_' and '.', and is neither a "
-                                  "node nor one of {}",
-                                  printable(label.text), fmt::join(kWords, ", ")));
+            label.at,
+            fmt::format(
+                "'{}' cannot be the name of a group: a name must begin with a letter, contain only "
+                "letters, digits, '-', '_' and '.', and be neither a node name nor one of {}",
+                printable(label.text), fmt::join(kWords, ", ")));
     return std::string(label.text);
 }
 
@@ -438,9 +442,10 @@ void HaresourcesParser::take_group(std::vector<Word> words) {
     std::string label = take_label(words);
     if (words.size() < 2) {
         if (node)
-            diagnostics_.warning(words[0].at, fmt::format("'{}' has no resources behind it: this "
-                                                          "line does nothing",
-                                                          printable(words[0].text)));
+            diagnostics_.warning(
+                words[0].at,
+                fmt::format("'{}' is not followed by any resource: this line does nothing",
+                            printable(words[0].text)));
         return;
     }
     std::string line;
@@ -476,8 +481,8 @@ void HaresourcesParser::take_group(std::vector<Word> words) {
         // Two lines with one address were reported as such already.
         if (group.resources.size() == words.size() - 1)
             diagnostics_.error(words[1].at,
-                               fmt::format("group '{}' is given twice, first at {}: the first "
-                                           "resource of a line is its name",
+                               fmt::format("group '{}' is given twice, first at {}: a group is "
+                                           "identified by its first resource",
                                            printable(group.name), to_string(first->position)));
         return;
     }

@@ -52,18 +52,17 @@ Interpreter interpreter_of(const std::string& script) {
         return {.is_shell = !line.starts_with("\x7f"
                                               "ELF")};
     if (line.ends_with('\r'))
-        return {
-            .problem =
-                "its lines end with CR and LF, as on Windows, and the kernel takes the CR for a "
-                "part of the interpreter's name (sed -i 's/\\r$//' mends it)"};
+        return {.problem =
+                    "its lines end with CR and LF, as on Windows, and the kernel takes the CR for "
+                    "a part of the interpreter's name (sed -i 's/\\r$//' repairs it)"};
     const std::vector<std::string> words = words_of(std::string_view(line).substr(2));
     if (words.empty()) return {.is_shell = true};
     if (::access(words[0].c_str(), X_OK) != 0)
-        return {.problem = fmt::format("there is no {} to run it", words[0])};
+        return {.problem = fmt::format("its interpreter {} is missing", words[0])};
     const bool asks_env = words[0].ends_with("/env") && words.size() > 1 &&
                           !words[1].starts_with('-') && !words[1].contains('=');
     if (asks_env && !is_in_path(words[1]))
-        return {.problem = fmt::format("there is no {} to run it", words[1])};
+        return {.problem = fmt::format("its interpreter {} is missing", words[1])};
     return {};
 }
 

@@ -127,10 +127,9 @@ std::string read_witness_key(const std::string& dir, const Position& line, FileS
                              Diagnostics& diagnostics) {
     const std::string path = dir + "/" + kWitnessKeyFile;
     if (::access(path.c_str(), F_OK) != 0) {
-        diagnostics.error(line,
-                          fmt::format("the witness has no key here: 'hactl witness add' makes "
-                                      "[{}]",
-                                      path));
+        diagnostics.error(
+            line,
+            fmt::format("this node has no witness key: 'hactl witness add' makes [{}]", path));
         return {};
     }
     const Position whole{kWitnessKeyFile, 0, 0};
@@ -140,7 +139,7 @@ std::string read_witness_key(const std::string& dir, const Position& line, FileS
     std::string key = text->substr(0, text->find_first_of("\r\n"));
     wipe(*text);
     if (is_witness_key(key)) return key;
-    diagnostics.error(whole, "it has no key of 'hactl witness add'");
+    diagnostics.error(whole, "the file does not contain a key made by 'hactl witness add'");
     wipe(key);
     return {};
 }
@@ -176,9 +175,11 @@ void read_secrets_of(std::string_view text, const Position& at, SecretTexts& to,
         if (secret.starts_with(kByteOrderMark)) secret.remove_prefix(kByteOrderMark.size());
         secret = secret.substr(0, secret.find_last_not_of("\r\n") + 1);
         if (secret.empty() || secret.size() > kMostSecretBytes || !is_plain_text(secret))
-            diagnostics.error(at, fmt::format("[{}] has to have one line of UTF-8 text, of 1 to {} "
-                                              "bytes: the secret",
-                                              path, kMostSecretBytes));
+            diagnostics.error(
+                at,
+                fmt::format(
+                    "[{}] must contain the secret as one line of UTF-8 text, 1 to {} bytes long",
+                    path, kMostSecretBytes));
         else
             to[path] = secret;
         wipe(*read);
@@ -210,10 +211,9 @@ void warn_of_passwords(const Settings& settings, const std::string& path,
         });
         if (!has_secret) continue;
         return diagnostics.warning(
-            device.position,
-            fmt::format("every user may read this line's password: chmod 600 {}, or name a script "
-                        "that says it (password_script=)",
-                        path));
+            device.position, fmt::format("every user may read this line's password: chmod 600 {}, "
+                                         "or name a script that prints it (password_script=)",
+                                         path));
     }
 }
 

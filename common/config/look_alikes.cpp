@@ -19,20 +19,20 @@ struct LookAlike {
     bool is_blank = false;  // cannot be seen: worth a word even where it does no harm
 };
 constexpr std::array kLookAlikes = std::to_array<LookAlike>({
-    {0x00a0, 0x00a0, "a no-break space", "write a blank", true},
+    {0x00a0, 0x00a0, "a no-break space", "write an ordinary space", true},
     {0x00ab, 0x00ab, "a typographic quote", "write the word without quotes"},
-    {0x00ad, 0x00ad, "a soft hyphen", "take it out", true},
+    {0x00ad, 0x00ad, "a soft hyphen", "remove it", true},
     {0x00bb, 0x00bb, "a typographic quote", "write the word without quotes"},
-    {0x2000, 0x200a, "a typographic space", "write a blank", true},
-    {0x200b, 0x200f, "a character without width", "take it out", true},
+    {0x2000, 0x200a, "a typographic space", "write an ordinary space", true},
+    {0x200b, 0x200f, "a zero-width character", "remove it", true},
     {0x2010, 0x2015, "a typographic dash", "write '-'"},
     {0x2018, 0x201f, "a typographic quote", "write the word without quotes"},
-    {0x202f, 0x202f, "a narrow no-break space", "write a blank", true},
-    {0x2060, 0x2060, "a character without width", "take it out", true},
+    {0x202f, 0x202f, "a narrow no-break space", "write an ordinary space", true},
+    {0x2060, 0x2060, "a zero-width character", "remove it", true},
     {0x2212, 0x2212, "a minus sign", "write '-'"},
-    {0x3000, 0x3000, "an ideographic space", "write a blank", true},
-    {0x3001, 0x3001, "an ideographic comma", "write a blank"},
-    {0xfeff, 0xfeff, "a byte order mark", "take it out", true},
+    {0x3000, 0x3000, "an ideographic space", "write an ordinary space", true},
+    {0x3001, 0x3001, "an ideographic comma", "write an ordinary space"},
+    {0xfeff, 0xfeff, "a byte order mark", "remove it", true},
     {0xff01, 0xff5e, "a full-width character", "write the ASCII one"},
 });
 
@@ -74,10 +74,11 @@ void name_look_alikes(const std::vector<Line>& lines, Comments comments, Diagnos
         at.column += static_cast<unsigned>(found.offset);
         const std::string what =
             fmt::format("{} (U+{:04X})", found.kind->name, static_cast<unsigned>(found.code));
-        if (diagnostics.explain(at, fmt::format("{} stands here: {}", what, found.kind->remedy)))
+        if (diagnostics.explain(at, fmt::format("found {}: {}", what, found.kind->remedy)))
             continue;
         if (found.kind->is_blank && !has_keys)
-            diagnostics.warning(at, fmt::format("{} stands here, as a part of its word", what));
+            diagnostics.warning(at,
+                                fmt::format("found {}, which is read as a part of the word", what));
     }
 }
 

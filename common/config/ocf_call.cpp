@@ -29,7 +29,7 @@ const char* code_name(int code) {
         case 7:
             return "not running";
         case 8:
-            return "running, promoted: that was not asked for";
+            return "running, but unexpectedly promoted";
         case 9:
             return "failed, promoted";
         case 190:

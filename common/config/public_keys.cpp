@@ -34,15 +34,15 @@ std::string_view why_public(const AuthKey& key) {
     if (key.key.ends_with("(stdin)=")) return "is the word that openssl prints before every hash";
     if (std::ranges::find(kPublishedKeys, key.key) != kPublishedKeys.end())
         return "is publicly known";
-    if (key.key.size() < kShortestSecretKey) return "is so short that a listener can guess it";
+    if (key.key.size() < kShortestSecretKey) return "is so short that an eavesdropper can guess it";
     return {};
 }
 
 std::string why_no_files_travel(const AuthKeys& keys) {
     for (const auto& [index, key] : keys.keys)
         if (const std::string_view why = why_public(key); !why.empty())
-            return fmt::format("key {} of authkeys {}, so no files travel: {}", index, why,
-                               kHowToGetAKey);
+            return fmt::format("key {} of authkeys {}, so files are not sent to other nodes: {}",
+                               index, why, kHowToGetAKey);
     return {};
 }
 

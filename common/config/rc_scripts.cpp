@@ -44,7 +44,7 @@ std::vector<RcScript> find_rc_scripts(const std::string& directory) {
 std::string refusal_of(const RcScript& script) {
     return script.path + " is not run: it calls '" + script.moves_resources +
            "', which would take or give up resources behind the cluster's back. Heartbeat needed "
-           "that, this suite does it itself: remove the file, or the call";
+           "that call, but this suite does not: remove the file, or the call";
 }
 
 std::string word_that_moves_resources(std::string_view script) {

@@ -32,7 +32,7 @@ class Planner {
             found_.push_back({.what = "own name",
                               .before = running_.own_node,
                               .after = fresh_.own_node,
-                              .refused = "a node has one name while it runs"});
+                              .refused = "a node cannot change its name while it runs"});
         directives();
         secrets("health", running_.settings.health, fresh_.settings.health);
         secrets("notify", running_.settings.notify, fresh_.settings.notify);
@@ -73,7 +73,8 @@ class Planner {
         for (const Line& line : after)
             for (const auto& [path, text] : line.secrets)
                 if (known.contains(path) && known.at(path) != text)
-                    add(directive, line.position, "the secret in " + path, "another one", changes);
+                    add(directive, line.position, "the secret in " + path, "a different one",
+                        changes);
         for (auto& [at, change] : changes)
             found_.push_back(std::move(change));
     }
@@ -144,22 +145,24 @@ class Planner {
     void classify(std::string_view name, ReloadChange& change) const {
         const Directive& d = *find_directive(name);
         if (d.is_idle()) {
-            change.note = "it has no effect";
+            change.note = "this directive has no effect";
             return;
         }
         (d.on_reload.takes_effect ? change.note : change.refused) = d.on_reload.text;
         const Settings& s = running_.settings;
         if (name == "respawn" && (is_ipfail(change.before) || is_ipfail(change.after)))
-            change.refused = "hb-ipfail is a daemon of the suite, which runs or does not";
+            change.refused = "hb-ipfail can be turned on or off only when the suite starts";
         if (d.on_reload.replaced(ipc::Program::kFence) && running_.self && fresh_.self &&
             s.fencing.is_used_by(*running_.self) !=
                 fresh_.settings.fencing.is_used_by(*fresh_.self))
-            change.refused = "hb-fence runs when this node has a fence device at the start";
+            change.refused =
+                "hb-fence runs only if this node has a fence device when the suite starts";
         if (name == "health" && s.health.empty() != fresh_.settings.health.empty())
-            change.note = s.health.empty() ? "hb-health is started" : "hb-health ends";
+            change.note = s.health.empty() ? "hb-health is started" : "hb-health is stopped";
         if (name == "deadtime" && (!s.watchdog.empty() || s.watchdog_evidence))
             change.refused =
-                "the timeout of the watchdog is that of deadtime, and is set when it is armed";
+                "the watchdog's timeout follows deadtime, and can be set only when the watchdog is "
+                "armed";
     }
 
     // ---- haresources
@@ -194,13 +197,13 @@ class Planner {
             if (std::ranges::find(after.groups, group.name, &Group::name) == after.groups.end() &&
                 !is_readdressed(group, before, after))
                 add_group(group.name, {}, words_of(before, group), "",
-                          "it is stopped where it runs; no other node starts it");
+                          "the group is stopped, and no other node starts it");
         for (const Group& group : after.groups) {
             if (const Group* const former = under_other_name(group, after, before);
                 former != nullptr && is_readdressed(*former, before, after)) {
                 add_group(group.label, group.position, words_of(before, *former),
                           words_of(after, group),
-                          "where it runs, the address is replaced, and the rest is not touched");
+                          "the owner replaces the address and leaves the other resources alone");
                 found_.back().refused =
                     "all nodes have to rename the group together: 'hactl apply' does that";
                 found_.back().is_new_address = true;
@@ -213,22 +216,22 @@ class Planner {
             if (was == is) continue;
             if (old == before.groups.end())
                 add_group(group.name, group.position, was, is,
-                          "it is started when all nodes have it");
+                          "the group starts once all nodes have it in haresources");
             else if (same_resources(*old, group) && old->preferred == group.preferred)
                 add_group(group.name, group.position, was, is,
-                          old->label == group.label ? "other options of replicated data"
-                                                    : "another name for people");
+                          old->label == group.label ? "the options of the replicated data change"
+                                                    : "only the displayed name changes");
             else if (same_resources(*old, group))
                 add_group(group.name, group.position, was, is,
-                          "another preferred node: with auto_failback the group goes there");
+                          "the preferred node changes; with auto_failback, the group moves there");
             else
                 add_group(group.name, group.position, was, is,
-                          "where it runs what is gone is stopped, then what is new is started; the "
-                          "rest is not touched");
+                          "the owner stops the removed resources, starts the new ones, and leaves "
+                          "the others alone");
             if (const auto moved = moved_into(group, layout_before, layout_after))
                 found_.back().refused = fmt::format(
-                    "{} was in group {}, and may run there on another node: take it out, reload on "
-                    "all nodes, put it in here, and reload on all nodes again",
+                    "{} was in group {}, and may still run on another node: remove it, reload on "
+                    "all nodes, add it here, and reload on all nodes again",
                     moved->word, moved->from);
         }
     }
@@ -251,7 +254,7 @@ class Planner {
                          .what = resource.word,
                          .before = resource.is_drbd ? "a script" : "built in",
                          .after = resource.is_drbd ? "built in" : "a script",
-                         .refused = "a resource keeps its agent while the suite runs"});
+                         .refused = "a resource's agent cannot change while the suite runs"});
         const std::vector<DataSpec> before = data_specs(running_.settings);
         for (const DataSpec& spec : data_specs(fresh_.settings)) {
             const auto old = std::ranges::find(before, spec.name, &DataSpec::name);
@@ -262,8 +265,8 @@ class Planner {
                               .what = fmt::format("data {}", spec.name),
                               .before = fmt::format("in group {}", old->group),
                               .after = "with other options, or in another group",
-                              .refused = "replicated data keeps its group, its nodes and the "
-                                         "options of its driver while the suite runs"});
+                              .refused = "the group, nodes and driver options of replicated data "
+                                         "cannot change while the suite runs"});
         }
     }
 
@@ -285,13 +288,13 @@ class Planner {
             if (old == before.keys.end())
                 add_key(fmt::format("key {}", index), "", "there");
             else if (old->second != key)
-                add_key(fmt::format("key {}", index), "there", "another one");
+                add_key(fmt::format("key {}", index), "there", "a different one");
         }
         if (before.witness != after.witness && !before.witness.empty() && !after.witness.empty())
             found_.push_back({.at = kWitnessKeyFile,
                               .what = "witness",
                               .before = "a key",
-                              .after = "another one",
+                              .after = "a different one",
                               .note = "hb-comm is restarted: no heartbeat is lost"});
         if (before.sign_with != after.sign_with)
             add_key("auth", fmt::format("{}", before.sign_with),

@@ -41,7 +41,7 @@ Result<std::vector<RoleScript>> read_role_words(std::span<const std::string> wor
     if (scripts.empty()) return failure("no program is named");
     for (const RoleScript& script : scripts)
         if (script.argv.empty() || !script.argv.front().starts_with('/'))
-            return failure(fmt::format("behind @{}:{} stands no program with its whole path",
+            return failure(fmt::format("@{}:{} must be followed by the absolute path of a program",
                                        script.group, script.state));
     return scripts;
 }

@@ -88,11 +88,13 @@ void Validator::check_nodes(std::string_view own_node) {
                 "Current node [{}] not in configuration! The names of the node lines are those "
                 "that `uname -n` prints on each node{}",
                 printable(own_node),
-                alike == settings_.nodes.end() ? std::string()
-                                               : fmt::format("; '{}' is another name", *alike)));
+                alike == settings_.nodes.end()
+                    ? std::string()
+                    : fmt::format("; '{}' is not an exact match", *alike)));
     }
     if (settings_.nodes.size() == 1)
-        diagnostics_.warning(places_.nodes[0], "one node only: no other can take over");
+        diagnostics_.warning(places_.nodes[0],
+                             "there is only one node, so no failover is possible");
 }
 
 void Validator::check_times() {
@@ -100,13 +102,13 @@ void Validator::check_times() {
     if (is_sound({"deadtime", "keepalive"}) && s.deadtime <= 2 * s.keepalive)
         diagnostics_.error(
             place("deadtime", "keepalive"),
-            fmt::format("Dead time [{}] is too small compared to keepalive [{}] ({}): "
-                        "more than twice as long is the least",
+            fmt::format("Dead time [{}] is too small compared to keepalive [{}] ({}): it must be "
+                        "more than twice as long",
                         hb::to_string(s.deadtime), hb::to_string(s.keepalive), cite("keepalive")));
     if (is_sound({"deadtime"}) && s.deadtime < kLeastDeadtime)
         diagnostics_.error(place("deadtime", "deadtime"),
-                           fmt::format("Dead time [{}] is too small: {} is the least in which a "
-                                       "takeover can make sure that an address is free",
+                           fmt::format("Dead time [{}] is too small: a takeover needs at least {} "
+                                       "to make sure that an address is free",
                                        hb::to_string(s.deadtime), hb::to_string(kLeastDeadtime)));
     if (is_sound({"deadtime", "initdead"}) && s.initdead < s.deadtime)
         diagnostics_.error(
@@ -137,8 +139,8 @@ void Validator::check_times() {
         s.deadping <= 2 * s.keepalive)
         diagnostics_.error(
             place("deadping", "keepalive"),
-            fmt::format("Ping dead time [{}] is too small compared to keepalive [{}] "
-                        "({}): more than twice as long is the least",
+            fmt::format("Ping dead time [{}] is too small compared to keepalive [{}] ({}): it must "
+                        "be more than twice as long",
                         hb::to_string(s.deadping), hb::to_string(s.keepalive), cite("keepalive")));
     check_lease();
 }
@@ -160,20 +162,21 @@ void Validator::check_lease() {
     else if (!s.pings.empty() && s.isolation_stop)
         diagnostics_.warning(
             place("deadtime", "keepalive"),
-            fmt::format("{}: so the ping nodes ({}) are asked every {}, and a lost heartbeat stops "
-                        "nothing while one of them answers",
+            fmt::format("{}: so the ping nodes ({}) are pinged every {}, and a lost heartbeat "
+                        "stops nothing while one of them answers",
                         text, to_string(s.pings[0].position), hb::to_string(ping_pace())));
 }
 
 void Validator::check_media() {
     if (!settings_.media.empty() || !is_sound({"medium"})) return;
     if (places_.idle_media.empty())
-        diagnostics_.error(whole_file(),
-                           "no medium: 'bcast', 'ucast', 'mcast' or 'serial' is wanted");
+        diagnostics_.error(
+            whole_file(),
+            "no heartbeat link is configured: add a 'bcast', 'ucast', 'mcast' or 'serial' line");
     else
         diagnostics_.error(places_.idle_media[0],
-                           "this medium has no effect and there is no other: 'bcast', 'ucast', "
-                           "'mcast' or 'serial' is wanted");
+                           "this type of link is not supported, and there is no other link: add a "
+                           "'bcast', 'ucast', 'mcast' or 'serial' line");
 }
 
 // A line has to carry a heartbeat of every keepalive, and an answer within a lease.
@@ -202,13 +205,13 @@ void Validator::check_lines() {
         const std::string dead =
             fmt::format("deadtime [{}] ({})", hb::to_string(s.deadtime), cite("deadtime"));
         if (too_slow(m.baud))
-            diagnostics_.error(
-                m.position, fmt::format("{}: too slow for {}: {}", costs, dead, least(too_slow)));
+            diagnostics_.error(m.position, fmt::format("{}, which is too slow for {}: use {}",
+                                                       costs, dead, least(too_slow)));
         else if (late(m.baud))
             diagnostics_.warning(
                 m.position,
-                fmt::format("{}, and an answer over it alone up to {}: longer than a lease, 3/4 "
-                            "of {}. While it is the only link nothing can be started: {}",
+                fmt::format("{}, and a reply over this line takes up to {}, which is more than 3/4 "
+                            "of {}. No group can start while this is the only working link: use {}",
                             costs,
                             hb::to_string(std::chrono::ceil<std::chrono::milliseconds>(
                                 line_answer_time(s.keepalive, frame))),
@@ -226,12 +229,11 @@ void Validator::check_pings() {
     const auto ipfail = std::ranges::find(settings_.respawn, true, &RespawnLine::is_ipfail);
     if (ipfail != settings_.respawn.end() && !have_pings)
         diagnostics_.warning(ipfail->position,
-                             "ipfail without ping nodes compares carrier only: a switch that is "
-                             "cut off behind its ports is not noticed");
+                             "without ping nodes, ipfail detects only a loss of carrier, not a "
+                             "switch that has lost its uplink");
     if (is_given("isolation") && is_sound({"isolation"}) && !have_pings)
-        diagnostics_.warning(
-            places_.directives.at("isolation"),
-            "'isolation' without ping nodes says nothing: there is no host to ask");
+        diagnostics_.warning(places_.directives.at("isolation"),
+                             "'isolation' has no effect without ping nodes");
     check_ping_pace();
 }
 
@@ -242,8 +244,8 @@ void Validator::check_ping_pace() {
     const Duration least = kPingsInDeadping * ping_pace();
     if (s.deadping < least && s.deadping > 2 * s.keepalive)
         diagnostics_.error(place("deadping", "deadtime"),
-                           fmt::format("Ping dead time [{}] is too small for {} hosts to ping, one "
-                                       "request in {}: {} is the least",
+                           fmt::format("Ping dead time [{}] is too small for {} hosts to ping, at "
+                                       "one request every {}: the minimum is {}",
                                        hb::to_string(s.deadping), hosts, hb::to_string(kPingPace),
                                        hb::to_string(least)));
 }
@@ -253,27 +255,25 @@ void Validator::check_quorum() {
     if (s.witness && is_sound({"node"}) && s.nodes.size() != 2)
         diagnostics_.error(
             s.witness->position,
-            fmt::format("a witness is for two nodes: {} have a majority of their own",
+            fmt::format("a witness is only for two nodes: {} nodes can form a majority without one",
                         s.nodes.size()));
     if (!is_sound({"node", "quorum"}) || s.nodes.empty()) return;
     if (s.quorum == true && s.nodes.size() < kQuorumNodes)
-        diagnostics_.error(
-            places_.directives.at("quorum"),
-            fmt::format("'quorum majority' with {} node{} ({}): a node that loses the only other "
-                        "one never has a majority, and nothing would be taken over; with two "
-                        "nodes rest on ping nodes or fencing",
-                        s.nodes.size(), s.nodes.size() == 1 ? "" : "s",
-                        to_string(places_.nodes[0])));
+        diagnostics_.error(places_.directives.at("quorum"),
+                           fmt::format("'quorum majority' with {} node{} ({}): a node that loses "
+                                       "the only other one never has a majority, and nothing would "
+                                       "be taken over; with two nodes use ping nodes or fencing",
+                                       s.nodes.size(), s.nodes.size() == 1 ? "" : "s",
+                                       to_string(places_.nodes[0])));
     if (s.quorum == false && s.nodes.size() >= kQuorumNodes)
         diagnostics_.warning(places_.directives.at("quorum"),
-                             "'quorum off': every part of a cluster that is cut up may run all "
-                             "groups, unless other evidence keeps it from that");
+                             "with 'quorum off', each partition of a split cluster may run all "
+                             "groups (split brain), unless another safeguard prevents it");
     const bool some_let_go = s.has_quorum() || s.witness || (!s.pings.empty() && s.isolation_stop);
     if (is_given("handover") && is_sound({"handover"}) && !some_let_go &&
         s.handover > Duration::zero())
         diagnostics_.warning(places_.directives.at("handover"),
-                             "'handover' without quorum and without ping nodes says nothing: "
-                             "no node lets go of anything");
+                             "'handover' has no effect without quorum or ping nodes");
 }
 
 // G5: a watchdog proves something of a node that is bound to let go only.
@@ -283,13 +283,12 @@ void Validator::check_watchdog() {
     const Position& at = places_.directives.at("watchdog_evidence");
     if (!is_given("watchdog"))
         diagnostics_.error(at,
-                           "'watchdog_evidence on' without 'watchdog': this node has none, and "
-                           "others would wait for it and then take what it still runs");
+                           "'watchdog_evidence on' needs 'watchdog': the other nodes would assume "
+                           "that this node was reset, and take over groups that it still runs");
     if (is_sound({"node", "quorum"}) && !s.nodes.empty() && !s.has_quorum())
         diagnostics_.error(at,
-                           "'watchdog_evidence on' without quorum: a healthy node behind a cut "
-                           "feeds its watchdog for ever, so its silence would never prove "
-                           "anything, and nothing would be taken over");
+                           "'watchdog_evidence on' needs quorum: without it, a node that is cut "
+                           "off keeps feeding its watchdog, so no group could ever be taken over");
 }
 
 // A node that no device covers is taken over as if there were no fencing.
@@ -302,11 +301,10 @@ void Validator::check_fencing() {
             if (x != y && !fencing.covers(node_id(y), node_id(x)))
                 without.push_back(settings_.nodes[y]);
         if (without.empty()) continue;
-        diagnostics_.warning(
-            fencing.devices[0].position,
-            fmt::format("no fence device lets {} switch {} off: a takeover from it rests on "
-                        "its silence",
-                        fmt::join(without, ", "), settings_.nodes[x]));
+        diagnostics_.warning(fencing.devices[0].position,
+                             fmt::format("no fence device lets {} switch {} off, so a takeover "
+                                         "from that node relies on missing heartbeats alone",
+                                         fmt::join(without, ", "), settings_.nodes[x]));
     }
 }
 

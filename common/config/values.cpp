@@ -57,8 +57,8 @@ Result<std::int64_t> unit_micros(std::string_view name) {
         if (u.name == unit) return u.micros;
     if (unit == "m")
         return failure("unit 'm' could be minutes or milliseconds: write 'min' or 'ms'");
-    return failure(
-        fmt::format("unknown unit '{}': use us, ms, s or min (none: seconds)", printable(name)));
+    return failure(fmt::format("unknown unit '{}': use us, ms, s or min (the default is seconds)",
+                               printable(name)));
 }
 
 // `digits` as a whole number; more than fits counts as the most.
@@ -90,12 +90,12 @@ Result<Duration> parse_time(std::string_view text) {
         rest.remove_prefix(fraction.size());
     }
     if (rest.size() > 1 && rest[0] == ',' && is_digit(rest[1]) && fraction.empty())
-        return failure(fmt::format("a comma separates words, it is no decimal point: write {}.{}",
+        return failure(fmt::format("a comma is not a decimal point: write {}.{}",
                                    whole.empty() ? "0" : whole, printable(rest.substr(1))));
     if (whole.empty() && fraction.empty())
         return failure(
-            fmt::format("'{}' is no time: a number is wanted, with us, ms, s or min after "
-                        "it (none: seconds)",
+            fmt::format("'{}' is not a time: write a number followed by us, ms, s or min (the "
+                        "default is seconds)",
                         printable(text)));
     rest.remove_prefix(std::min(rest.find_first_not_of(kBlanks), rest.size()));
     const Result<std::int64_t> unit = unit_micros(rest);
@@ -127,7 +127,7 @@ Result<std::int64_t> parse_number(std::string_view text, std::int64_t least, std
     std::int64_t value = 0;
     const auto [end, code] = std::from_chars(text.data(), text.data() + text.size(), value);
     if (code == std::errc::invalid_argument || end != text.data() + text.size())
-        return failure(fmt::format("'{}' is no whole number", printable(text)));
+        return failure(fmt::format("'{}' is not a whole number", printable(text)));
     if (code != std::errc() || value < least || value > most)
         return failure(fmt::format("{} is not within {} to {}", printable(text), least, most));
     return value;
@@ -135,14 +135,14 @@ Result<std::int64_t> parse_number(std::string_view text, std::int64_t least, std
 
 std::optional<Error> bad_node_name(std::string_view name) {
     if (name.size() > limits::kNodeNameBytes)
-        return Error{
-            fmt::format("'{}' is longer than {} letters", printable(name), limits::kNodeNameBytes)};
+        return Error{fmt::format("'{}' is longer than {} characters", printable(name),
+                                 limits::kNodeNameBytes)};
     const auto is_good = [](char c) {
         return is_letter_or_digit(c) || c == '-' || c == '.' || c == '_';
     };
     if (name.empty() || !std::ranges::all_of(name, is_good) || !is_letter_or_digit(name.front()))
-        return Error{
-            fmt::format("'{}' is no node name (letters, digits, '-', '.', '_')", printable(name))};
+        return Error{fmt::format("'{}' is not a valid node name (letters, digits, '-', '.', '_')",
+                                 printable(name))};
     return std::nullopt;
 }
 
@@ -152,11 +152,11 @@ std::optional<Error> bad_interface(std::string_view name) {
         return Error{fmt::format("'{}' is the label of an address, not an interface: write '{}'",
                                  printable(name), printable(name.substr(0, colon)))};
     if (name.size() > limits::kInterfaceNameBytes)
-        return Error{fmt::format("'{}' is no interface: longer than {} letters", printable(name),
-                                 limits::kInterfaceNameBytes)};
+        return Error{fmt::format("'{}' is not a valid interface: longer than {} characters",
+                                 printable(name), limits::kInterfaceNameBytes)};
     const auto is_good = [](char c) { return c > 0x20 && c < 0x7f && c != '/' && c != ':'; };
     if (name.empty() || name == "." || name == ".." || !std::ranges::all_of(name, is_good))
-        return Error{fmt::format("'{}' is no interface", printable(name))};
+        return Error{fmt::format("'{}' is not a valid interface", printable(name))};
     return std::nullopt;
 }
 
@@ -180,13 +180,14 @@ bool is_digits_and_dots(std::string_view text) {
 std::optional<Error> bad_host(std::string_view text) {
     if (const auto address = IpAddress::parse(text)) {
         if (address->is_v4()) return std::nullopt;
-        return Error{fmt::format(
-            "'{}' is an IPv6 address; an IPv4 address or a host name is wanted", printable(text))};
+        return Error{
+            fmt::format("'{}' is an IPv6 address; an IPv4 address or a host name is expected",
+                        printable(text))};
     }
     if (!is_host_name(text))
         return Error{fmt::format("'{}' is neither an address nor a host name", printable(text))};
     if (is_digits_and_dots(text))
-        return Error{fmt::format("'{}' is no IPv4 address", printable(text))};
+        return Error{fmt::format("'{}' is not an IPv4 address", printable(text))};
     return std::nullopt;
 }
 
@@ -198,8 +199,9 @@ std::optional<Error> bad_host_v6(std::string_view text) {
             fmt::format("'{}' is neither an IPv6 address nor a host name", printable(text))};
     }
     if (address->is_v4())
-        return Error{fmt::format(
-            "'{}' is an IPv4 address; an IPv6 address or a host name is wanted", printable(text))};
+        return Error{
+            fmt::format("'{}' is an IPv4 address; an IPv6 address or a host name is expected",
+                        printable(text))};
     // ::ffff:10.0.0.1 is an IPv4 address in disguise.
     constexpr std::array<std::uint8_t, 12> kMapped = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
     if (address->bytes[0] == 0xff ||
@@ -214,16 +216,15 @@ std::optional<Error> bad_ping_host(std::string_view text, PingFamily family) {
     if (!address) {
         if (text.find('%') != std::string_view::npos && text.find(':') != std::string_view::npos)
             return Error{
-                fmt::format("'{}' names an interface: an address that every node reaches "
-                            "is wanted",
+                fmt::format("'{}' names an interface: use an address that every node reaches",
                             printable(text))};
         return bad_host(text);
     }
     if (family == PingFamily::kV4 && !address->is_v4())
-        return Error{fmt::format(
-            "'{}' is an IPv6 address: that is for 'ping6', or for a ping_group", printable(text))};
+        return Error{
+            fmt::format("'{}' is an IPv6 address: use 'ping6' or a ping_group", printable(text))};
     if (family == PingFamily::kV6 && address->is_v4())
-        return Error{fmt::format("'{}' is an IPv4 address: that is for 'ping'", printable(text))};
+        return Error{fmt::format("'{}' is an IPv4 address: use 'ping'", printable(text))};
     return std::nullopt;
 }
 

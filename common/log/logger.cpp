@@ -145,8 +145,8 @@ Event Logger::lost_event(std::uint64_t lost) {
     return Event{
         .id = "log-lost",
         .level = Level::kWarn,
-        .text = fmt::format("{} log line{} lost here: the log did not take {} at once", lost,
-                            lost == 1 ? " was" : "s were", lost == 1 ? "it" : "them"),
+        .text = fmt::format("{} log line{} lost here: the log could not accept {} fast enough",
+                            lost, lost == 1 ? " was" : "s were", lost == 1 ? "it" : "them"),
         .fields = {}};
 }
 

@@ -47,7 +47,7 @@ std::string cgroup_tree_below(std::string_view own_directory, std::string_view r
 }
 
 Result<std::string> make_cgroup_tree(std::string_view run_dir) {
-    std::string problem = "no cgroup2 hierarchy shows this process's own group";
+    std::string problem = "this process's cgroup was not found in any cgroup2 hierarchy";
     for (const std::string& own :
          cgroup_directories(read_file("/proc/self/cgroup"), read_file("/proc/self/mountinfo"))) {
         if (const auto there = Cgroup::open(own); !there) {

@@ -18,7 +18,7 @@ const char* to_string(CloseReason r) {
     return word_of(r, {{kPeerGone, "the peer is gone"},
                        {kStuck, "the peer does not read"},
                        {kOversized, "an oversized message"},
-                       {kDescriptors, "descriptors that were not asked for"},
+                       {kDescriptors, "unexpected file descriptors"},
                        {kError, "a socket error"}});
 }
 

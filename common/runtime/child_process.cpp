@@ -131,7 +131,7 @@ std::string ExitStatus::to_string() const {
     std::string text =
         signalled ? "killed by signal " + std::to_string(code) + " (" + ::strsignal(code) + ")"
                   : "exited with return code " + std::to_string(code);
-    if (timed_out) text += " after its time was over";
+    if (timed_out) text += " after it timed out";
     return text;
 }
 
@@ -202,7 +202,7 @@ Result<std::unique_ptr<ChildProcess>> ChildProcess::start(EventLoop& loop, const
     std::string why = go ? "" : std::string("pidfd_open: ") + std::strerror(errno);
     if (go && child->callbacks_.before_exec && !child->callbacks_.before_exec(pid)) {
         go = false;
-        why = "refused before it ran";
+        why = "the process was cancelled before it ran";
     }
     if (!go) {
         // It waits for a byte that never comes: closing our end ends it, at once.
@@ -351,7 +351,7 @@ void ChildProcess::emit(std::string_view line) {
     if (lines_++ < most_lines_)
         callbacks_.on_line(line);
     else
-        callbacks_.on_line("(more output than is kept: the rest is dropped)");
+        callbacks_.on_line("(too much output: the rest is dropped)");
 }
 
 }  // namespace hb::runtime

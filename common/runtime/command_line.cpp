@@ -38,12 +38,12 @@ void print_help(const CommandLine& line) {
 // Why the text is no value of the option; empty: it is taken.
 std::string take(const Option& option, std::string_view text) {
     if (!option.words.empty() && std::ranges::find(option.words, text) == option.words.end())
-        return fmt::format("--{} is one of {}, not '{}'", option.name,
+        return fmt::format("--{} must be one of {}, not '{}'", option.name,
                            fmt::join(option.words, ", "), text);
     if (auto* const* word = std::get_if<std::string*>(&option.value)) **word = text;
     if (auto* const* number = std::get_if<unsigned*>(&option.value)) {
         const auto value = whole_number<unsigned>(text);
-        if (!value) return fmt::format("--{} is a whole number, not '{}'", option.name, text);
+        if (!value) return fmt::format("--{} must be a whole number, not '{}'", option.name, text);
         **number = *value;
     }
     return {};
@@ -85,7 +85,7 @@ std::optional<int> parse_command_line(int argc, char** argv, const CommandLine& 
         if (found == '?' || found == ':') {
             const bool is_letter = ::optopt > 0 && ::optopt < kFirstOption;
             wrong.push_back(fmt::format("{} '{}'",
-                                        found == ':' ? "no value behind" : "unknown option",
+                                        found == ':' ? "no value after" : "unknown option",
                                         is_letter ? std::string{'-', static_cast<char>(::optopt)}
                                                   : std::string(argv[::optind - 1])));
             continue;
@@ -100,7 +100,7 @@ std::optional<int> parse_command_line(int argc, char** argv, const CommandLine& 
     if (line.rest != nullptr)
         line.rest->assign(argv + ::optind, argv + argc);
     else if (::optind < argc)
-        wrong.push_back(fmt::format("'{}' is no option", argv[::optind]));
+        wrong.push_back(fmt::format("'{}' is not an option", argv[::optind]));
     for (const Option& option : line.options)
         if (option.required && !given.contains(option.name))
             wrong.push_back(fmt::format("--{} is missing", option.name));

@@ -60,10 +60,10 @@ void PreparedExec::run() const noexcept {
     if (spec_.is_confined) confine();
     if (spec_.identity) become_user();
     if (spec_.gid && ::setresgid(*spec_.gid, *spec_.gid, *spec_.gid) != 0)
-        cannot("cannot take the group of", 126);
+        cannot("cannot set the group ID for", 126);
     // After the change of user, which would clear it.
     if (spec_.death_signal != 0) ::prctl(PR_SET_PDEATHSIG, spec_.death_signal, 0, 0, 0);
-    if (::chdir(spec_.directory.c_str()) != 0) cannot("no working directory for", 126);
+    if (::chdir(spec_.directory.c_str()) != 0) cannot("cannot set the working directory for", 126);
     if (spec_.function) {
         ::close_range(3, ~0U, 0);
         ::_exit(spec_.function());
@@ -139,7 +139,7 @@ void PreparedExec::arrange_descriptors() const noexcept {
     const int input = input_ >= 0 ? ::fcntl(input_, F_DUPFD_CLOEXEC, kParking) : -1;
     const int null = ::open("/dev/null", O_RDWR | O_CLOEXEC);
     if (input_ >= 0 ? ::dup2(input, 0) < 0 : null >= 0 && ::dup2(null, 0) < 0)
-        cannot("no input for", 126);
+        cannot("cannot set up standard input for", 126);
     if (output >= 0) {
         ::dup2(output, 1);
         ::dup2(output, 2);
@@ -149,7 +149,7 @@ void PreparedExec::arrange_descriptors() const noexcept {
     }
     for (std::size_t i = 0; i < spec_.fds.size(); ++i)
         if (parked[i] < 0 || ::dup2(parked[i], spec_.fds[i].as) < 0)
-            cannot("no descriptor for", 126);
+            cannot("cannot pass a file descriptor to", 126);
 }
 
 void PreparedExec::confine() const noexcept {
@@ -163,7 +163,7 @@ void PreparedExec::become_user() const noexcept {
     const Identity& who = *spec_.identity;
     if (::setgroups(who.groups.size(), who.groups.data()) != 0 ||
         ::setresgid(who.gid, who.gid, who.gid) != 0 || ::setresuid(who.uid, who.uid, who.uid) != 0)
-        cannot("cannot become the user of", 126);
+        cannot("cannot set the user ID for", 126);
 }
 
 }  // namespace hb::runtime

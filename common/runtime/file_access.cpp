@@ -42,7 +42,7 @@ Result<std::optional<FileAccess>> access_of(const std::string& path) {
         if (errno == ENOENT) return std::optional<FileAccess>();
         return errno_failure(path);
     }
-    if (!S_ISREG(status.st_mode)) return failure(path + ": it has to be a plain file");
+    if (!S_ISREG(status.st_mode)) return failure(path + ": must be a regular file");
     std::string acl(XATTR_SIZE_MAX, '\0');
     const ssize_t size = ::getxattr(path.c_str(), kAclName, acl.data(), acl.size());
     if (size < 0 && !errno_says_no_acl()) return errno_failure(path);

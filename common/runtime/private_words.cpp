@@ -24,7 +24,7 @@ Result<std::vector<std::string>> read_private_words() {
     while (true) {
         const ssize_t got =
             ::pread(file.get(), part.data(), part.size(), static_cast<off_t>(packed.size()));
-        if (got < 0) return errno_failure("the words of its line");
+        if (got < 0) return errno_failure("cannot read the program's arguments");
         if (got == 0) break;
         packed.append(part.data(), static_cast<std::size_t>(got));
     }

@@ -141,9 +141,9 @@ Result<void> verify_privileges(const PrivilegePlan& plan) {
     if (plan.identity.uid == 0) return {};
     // Every way back to root has to be shut, not only written down as shut.
     if (::setuid(0) == 0 || ::setresuid(0, 0, 0) == 0 || ::seteuid(0) == 0)
-        return failure("could become root again");
+        return failure("the process could still regain root");
     if (::setgid(0) == 0 || ::setresgid(0, 0, 0) == 0)
-        return failure("could become group root again");
+        return failure("the process could still regain the group root");
     return {};
 }
 

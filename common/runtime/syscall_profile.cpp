@@ -236,7 +236,8 @@ void explain(int, siginfo_t* info, void*) {
     char* name = ::seccomp_syscall_resolve_num_arch(SCMP_ARCH_NATIVE, info->si_syscall);
     char line[160];
     const int n =
-        ::snprintf(line, sizeof line, "ERROR: system call %d (%s) is not in this daemon's list\n",
+        ::snprintf(line, sizeof line,
+                   "ERROR: system call %d (%s) is not in this daemon's seccomp allow list\n",
                    info->si_syscall, name != nullptr ? name : "?");
     if (n > 0 && ::write(2, line, static_cast<std::size_t>(n)) < 0) ::_exit(159);
     ::_exit(159);
@@ -261,7 +262,7 @@ Result<void> load_syscall_filter(SyscallProfile profile, bool explain_denied) {
         ::sigaction(SIGSYS, &action, nullptr);
     }
     Filter filter(explain_denied ? SCMP_ACT_TRAP : SCMP_ACT_KILL_PROCESS);
-    if (!filter.usable()) return failure("seccomp: no filter can be made");
+    if (!filter.usable()) return failure("seccomp: cannot create a filter");
     switch (profile) {
         case SyscallProfile::kNone:
             return {};
@@ -277,7 +278,7 @@ Result<void> load_syscall_filter(SyscallProfile profile, bool explain_denied) {
     }
     if (Result<void> done = filter.load(); !done) return done;
     if (::prctl(PR_GET_SECCOMP, 0, 0, 0, 0) != 2)
-        return failure("seccomp: the filter is not there");
+        return failure("seccomp: the filter is not active");
     return {};
 }
 

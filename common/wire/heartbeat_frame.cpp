@@ -122,7 +122,7 @@ bool is_heartbeat_frame(std::string_view datagram) {
 std::expected<HeartbeatFrame, std::string> open_heartbeat_frame(std::string_view datagram,
                                                                 const KeyRing& keys) {
     const auto refused = [](std::string_view why) {
-        return std::unexpected(fmt::format("a frame of Heartbeat, {}", why));
+        return std::unexpected(fmt::format("a frame from Heartbeat, {}", why));
     };
     if (datagram.starts_with(kClassic)) return refused("in a form that is not understood");
     // A binary field may contain anything; what stands behind the last field may not.
@@ -140,7 +140,7 @@ std::expected<HeartbeatFrame, std::string> open_heartbeat_frame(std::string_view
     std::string_view rest = covered.substr(kBegin.size(), end - kBegin.size());
     while (!rest.empty()) {
         const auto field = take_string(rest);
-        if (!field) return refused("authentic, but its fields cannot be read");
+        if (!field) return refused("correctly signed, but its fields cannot be read");
         if (const auto type = value_of(*field, "t")) {
             if (*type == "status") frame.kind = HeartbeatFrame::Kind::kStatus;
             if (*type == "shutdone") frame.kind = HeartbeatFrame::Kind::kShutdown;

@@ -111,7 +111,7 @@ Result<std::string> covers_for_readers(std::string_view key_of_text, const confi
         ::sodium_memzero(shared->data(), shared->size());
     }
     ::sodium_memzero(secret.data(), secret.size());
-    if (!are_usable) return failure("a node has named a public key that is none");
+    if (!are_usable) return failure("a node has sent an invalid public key");
     return covers;
 }
 
@@ -144,11 +144,11 @@ Result<std::string> SealReader::open(std::string_view sealed, const config::Auth
         return failure(std::move(why));
     if (public_key_.empty()) return failure("libsodium does not work");
     if (sealed.size() < 2 || (sealed[0] != kFormatOfKeys && sealed[0] != kFormatOfReaders))
-        return failure("these files are of another version of ha-suite");
+        return failure("these files come from a different version of ha-suite");
     const std::size_t sender_bytes = sealed[0] == kFormatOfReaders ? kKeyBytes : 0;
     const std::size_t cover_bytes = static_cast<std::uint8_t>(sealed[1]) * (kCover + kKeyBytes);
     sealed.remove_prefix(2);
-    if (sealed.size() < sender_bytes + cover_bytes) return failure("these files are cut off");
+    if (sealed.size() < sender_bytes + cover_bytes) return failure("these files are truncated");
     const std::string_view sender = sealed.substr(0, sender_bytes);
     for (const auto& [index, key] : keys.keys) {
         const std::optional<Key> shared =
@@ -159,9 +159,9 @@ Result<std::string> SealReader::open(std::string_view sealed, const config::Auth
                                   sealed.substr(sender_bytes + cover_bytes), *shared))
             return std::move(*text);
     }
-    return failure(sender.empty() ? "no key of this node's authkeys opens these files"
-                                  : "these files were sealed under another key, or before this "
-                                    "node was heard: ask again");
+    return failure(sender.empty() ? "no key in this node's authkeys can decrypt these files"
+                                  : "these files were encrypted with a different key, or before "
+                                    "this node was reachable: try again");
 }
 
 bool has_old_reader(const std::vector<std::string>& readers) {
@@ -174,9 +174,9 @@ Result<std::string> seal_text(std::string_view text, const config::AuthKeys& key
         return failure(std::move(why));
     if (::sodium_init() < 0) return failure("libsodium does not work");
     const auto signing = keys.keys.find(keys.sign_with);
-    if (signing == keys.keys.end()) return failure("authkeys has no key that signs");
+    if (signing == keys.keys.end()) return failure("authkeys has no signing key");
     if (readers.empty() || readers.size() > kMostCovers)
-        return failure("a seal has 1 to 255 readers");
+        return failure("files can be encrypted for 1 to 255 nodes");
     Key own{};
     ::randombytes_buf(own.data(), own.size());
     std::string key_text(own.begin(), own.end());

@@ -40,16 +40,16 @@ std::unexpected<Trouble> cannot_connect(const std::string& path, int error) {
     if (error == EACCES || error == EPERM)
         return std::unexpected(
             Trouble{.code = ExitCode::kNotRunning,
-                    .text = fmt::format("{}: only root and the group haclient may ask", path),
+                    .text = fmt::format("{}: only root and the group haclient may connect", path),
                     .denied = true});
-    if (error == EAGAIN) return passing("hb-membership takes no more questions at the moment");
+    if (error == EAGAIN) return passing("hb-membership accepts no more requests at the moment");
     return trouble(ExitCode::kNotRunning, fmt::format("{}: {}", path, std::strerror(error)));
 }
 
 std::unexpected<Trouble> lost() {
     return passing(
-        "hb-membership closed the connection: it has ended, or is older than this program and does "
-        "not know the request (after an upgrade, restart ha-suite)");
+        "hb-membership closed the connection: it has exited, or is older than this program and "
+        "does not know the request (after an upgrade, restart ha-suite)");
 }
 std::unexpected<Trouble> no_answer() {
     return passing("hb-membership does not answer");
@@ -83,8 +83,8 @@ Outcome<Client> Client::connect(const std::string& run_dir) {
     if (!answer)
         return std::unexpected(
             Trouble{ExitCode::kNotRunning,
-                    "hb-membership closed the connection: it talks to root and the group haclient "
-                    "only, and to so many at a time; its log says why",
+                    "hb-membership closed the connection: it accepts only root and the group "
+                    "haclient, and a limited number of clients; its log says why",
                     true, true});
     if (!*answer) return no_answer();
     const auto theirs = proto::decode<ipc::Hello>(**answer);
@@ -123,11 +123,10 @@ Outcome<std::optional<ipc::MembershipToTool>> Client::receive(MonoTime deadline)
     if (!*bytes) return std::nullopt;
     auto message = proto::decode<ipc::MembershipToTool>(**bytes);
     if (!message)
-        return trouble(
-            ExitCode::kLost,
-            fmt::format("hb-membership sent what this program does not understand ({}): are "
-                        "both of one version?",
-                        message.error().text));
+        return trouble(ExitCode::kLost,
+                       fmt::format("hb-membership sent a reply that this program does not "
+                                   "understand ({}): check that both have the same version",
+                                   message.error().text));
     if (auto* answer = std::get_if<ipc::Status>(&*message)) note_older_daemons(answer->status);
     return std::move(*message);
 }

@@ -172,7 +172,7 @@ void CommCore::Impl::take(const FramesRefused& m, MonoTime now, Out& out) {
     for (auto& [node, peer] : peers) {
         const auto known = peer.sends_from.find(m.link);
         if (known == peer.sends_from.end() || known->second.to_string() == m.from)
-            peer.refused[m.link] = {fmt::format("frames of {} are refused: {}", m.from, m.reason),
+            peer.refused[m.link] = {fmt::format("frames from {} are refused: {}", m.from, m.reason),
                                     now};
     }
     if (m.count > 0) to_membership(ipc::BadFramesSeen{m.reason, m.count}, out);

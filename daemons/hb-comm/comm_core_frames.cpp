@@ -35,12 +35,13 @@ Peer* CommCore::Impl::sender_of(LinkId link, const FrameHeader& header, MonoTime
     if (header.cluster != settings.cluster) {
         ++stats.foreign_cluster;
         if (complaints.allow("foreign-cluster", now)) {
-            out.emplace_back(Event{"foreign-cluster",
-                                   Level::kWarn,
-                                   fmt::format("{}: frames of another cluster that has our key: do "
-                                               "the node lines of ha.cf differ between the hosts?",
-                                               interface),
-                                   {{"HB_LINK", interface}}});
+            out.emplace_back(
+                Event{"foreign-cluster",
+                      Level::kWarn,
+                      fmt::format("{}: frames arrive with the right key but a different node list: "
+                                  "check that the node lines of ha.cf are the same on all hosts",
+                                  interface),
+                      {{"HB_LINK", interface}}});
         }
         return nullptr;
     }
@@ -71,7 +72,7 @@ void CommCore::Impl::complain_of_twin(MonoTime now, Out& out) {
     if (!complaints.allow("node-name-twice", now)) return;
     out.emplace_back(Event{"node-name-twice",
                            Level::kError,
-                           fmt::format("another host says that it is {}", name(settings.self)),
+                           fmt::format("another host claims to be {}", name(settings.self)),
                            {{"HB_NODE", name(settings.self)}}});
 }
 
@@ -103,8 +104,8 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
         out.emplace_back(Event{
             "node-name-taken",
             Level::kCrit,
-            fmt::format("{} is another host already{}: this one, a clone?, runs nothing. Give it "
-                        "a name of its own, in ha.cf of all nodes",
+            fmt::format("another host already uses the name {}{}, so this host runs nothing. If it "
+                        "is a clone, give it a name of its own and add that to ha.cf on all nodes",
                         name(settings.self), from_where(arrived)),
             {{"HB_NODE", name(settings.self)}}});
         out.emplace_back(NameTaken{});
@@ -143,14 +144,13 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
         timer.at_once(now);
     }
     if (judgement.verdict == PeerOrder::Verdict::kLostDisk)
-        complain(
-            node, "generation-fell",
-            fmt::format("{0} comes with generation {1}{2}, lower than {3} before (a lost disk, "
-                        "a clock set back, or two hosts of this name?): let in, for it "
-                        "answers our present session",
-                        name(node), arrived.header.generation, from_where(arrived),
-                        peer->order.highest_generation()),
-            now, out);
+        complain(node, "generation-fell",
+                 fmt::format("{0} reports generation {1}{2}, lower than its earlier {3}. The node "
+                             "is accepted because its frames are current; look for a lost disk, a "
+                             "clock set back, or two hosts with this name",
+                             name(node), arrived.header.generation, from_where(arrived),
+                             peer->order.highest_generation()),
+                 now, out);
     good_frame(node, arrived, echo, now, out);
 }
 
@@ -164,14 +164,15 @@ void CommCore::Impl::count_refused(const FrameArrived& arrived, PeerOrder::Verdi
     const std::string& interface = settings.link_interfaces[index(arrived.link)];
     if (verdict == Verdict::kReplayed)
         complain(node, "frame-repeated",
-                 fmt::format("{}: frames of {} came again{} and were dropped: a recording, or a "
-                             "network that doubles packets",
+                 fmt::format("{}: dropped duplicate frames of {}{}: either they are being "
+                             "replayed, or the network duplicates packets",
                              interface, name(node), from_where(arrived)),
                  now, out);
     if (verdict == Verdict::kRefused)
         complain(node, "generation-refused",
-                 fmt::format("{}: a frame of {}{} of generation {}, lower than {} before, was "
-                             "dropped: a recording, or a lost disk and no link back yet",
+                 fmt::format("{}: dropped a frame of {}{} with generation {}, lower than its "
+                             "earlier {}: either it is a replay, or that node has lost its disk "
+                             "and does not receive this node's heartbeats yet",
                              interface, name(node), from_where(arrived), arrived.header.generation,
                              peers.at(node).order.highest_generation()),
                  now, out);
@@ -236,12 +237,12 @@ void CommCore::Impl::good_frame(NodeId node, const FrameArrived& arrived, const 
         return;
     }
     ++stats.unproven;
-    complain(node, "frames-unproven",
-             fmt::format(
-                 "{}: frames from {}{} do not acknowledge those of this node: a one-way link, or a "
-                 "recording; the node counts as silent",
-                 settings.link_interfaces[index(arrived.link)], name(node), from_where(arrived)),
-             now, out);
+    complain(
+        node, "frames-unproven",
+        fmt::format("{}: frames from {}{} do not acknowledge those of this node: a one-way link, "
+                    "or a replay; the node counts as unreachable",
+                    settings.link_interfaces[index(arrived.link)], name(node), from_where(arrived)),
+        now, out);
 }
 
 // Section 8: what may be a recording counts as heard for at most d, of however many lives it is.
@@ -353,8 +354,8 @@ void CommCore::Impl::take(const OldHeartbeatSeen& seen, MonoTime now, Out& out) 
         if (!complaints.allow("old-heartbeat-here", now)) return;
         out.emplace_back(Event{"old-heartbeat-here",
                                Level::kError,
-                               fmt::format("Heartbeat runs as {}, this node ({}): it must not run "
-                                           "beside ha-suite, stop it",
+                               fmt::format("Heartbeat is running under this node's name, {} ({}): "
+                                           "stop Heartbeat, which must not run beside ha-suite",
                                            name(settings.self), where),
                                {{"HB_NODE", name(settings.self)}}});
         return;

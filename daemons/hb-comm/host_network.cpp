@@ -131,9 +131,9 @@ std::string HostNetwork::prepare_settings(const ipc::Setup& fresh) {
         peer_ways_.cut_off(plans_, plan_links(by_kernel_names(fresh.settings.media)));
     if (lost.empty()) return {};
     return fmt::format(
-        "with these media this node would lose {}, and groups would run twice. Add the new medium "
-        "on all nodes first, and remove the old one when 'hactl status' shows that the new link is "
-        "up",
+        "with these links this node would lose contact with {}, and groups would run on two nodes. "
+        "Add the new link on all nodes first, and remove the old one when 'hactl status' shows "
+        "that the new link is up",
         node_names_.at(rank(lost.front())));
 }
 
@@ -143,11 +143,11 @@ std::string HostNetwork::keys_cut_off(const wire::KeyRing& fresh) const {
          peer_keys_.not_heard_with(fresh, process_.now() - setup_.settings.deadtime))
         text += fmt::format("{}{} signs with key {}, which the new authkeys {}",
                             text.empty() ? "" : "; ", node_names_.at(rank(peer)), key,
-                            fresh.method(key) ? "has as another one" : "does not have");
+                            fresh.method(key) ? "defines differently" : "does not have");
     return text.empty() ? text
                         : text +
-                              ": this node would not hear it. Keep that key until every node "
-                              "signs with another one";
+                              ": this node would reject those heartbeats. Keep that key until "
+                              "every node signs with another one";
 }
 
 void HostNetwork::adopt_settings(const ipc::Setup& /*before*/) {
@@ -156,7 +156,7 @@ void HostNetwork::adopt_settings(const ipc::Setup& /*before*/) {
     auto ring = ring_of(setup_);
     if (!ring)
         return process_.logger().log(Level::kError, "keys-refused",
-                                     ring.error().text + "; the keys in use stay");
+                                     ring.error().text + "; the current keys stay in use");
     keys_ = std::move(*ring);
     peer_keys_.forget();
     process_.logger().log(
@@ -194,9 +194,11 @@ void HostNetwork::interface_changed(const std::string& name) {
         if (interfaces_.table().state(plan.interface).index != 0 ||
             runtime::kernel_name(plan.interface) != name || plan.interface == name)
             continue;
-        process_.logger().log(Level::kWarn, "medium-other-name",
-                              fmt::format("{} came as {}: hb-comm restarts", plan.interface, name),
-                              {{"HB_LINK", name}});
+        process_.logger().log(
+            Level::kWarn, "medium-other-name",
+            fmt::format("interface {} has appeared under the name {}: restarting hb-comm",
+                        plan.interface, name),
+            {{"HB_LINK", name}});
         return process_.exit(1);
     }
     open_media(name);
@@ -268,7 +270,7 @@ void HostNetwork::old_heartbeat(LinkId link, std::string_view bytes,
         return ::strcasecmp(name.c_str(), frame->node.c_str()) == 0;
     });
     if (named == node_names_.end())
-        return bad_frame(link, from, "a frame of Heartbeat, of a node that ha.cf does not name");
+        return bad_frame(link, from, "a frame from Heartbeat on a node that is not in ha.cf");
     on_input_(OldHeartbeatSeen{
         .frame = {.node = node_id(static_cast<std::size_t>(named - node_names_.begin())),
                   .generation = frame->generation,
@@ -294,8 +296,9 @@ void HostNetwork::part(LinkId link, std::optional<IpAddress> from, wire::OpenedP
     }
     auto body = proto::decode<FrameBody>(whole->body);
     if (!body)
-        return bad_frame(link, from,
-                         fmt::format("authentic, but its body is refused: {}", body.error().text));
+        return bad_frame(
+            link, from,
+            fmt::format("correctly signed, but its body is refused: {}", body.error().text));
     on_input_(FrameArrived{link, whole->header, std::move(*body), from});
 }
 
@@ -350,10 +353,9 @@ void HostNetwork::link_changed(const ipc::LinkChanged& link) {
 }
 
 void HostNetwork::say_short_way() {
-    process_.logger().log(
-        Level::kWarn, "long-frames-lost",
-        "heartbeats get through since they are short: the way to another node carries "
-        "less than the MTU of its interface. They stay below 1280 bytes");
+    process_.logger().log(Level::kWarn, "long-frames-lost",
+                          "only short heartbeats get through: the path to another node has a "
+                          "smaller MTU than the interface. Heartbeats now stay below 1280 bytes");
 }
 
 }  // namespace hb::comm

@@ -63,14 +63,14 @@ Result<std::string> outlet_of(std::string_view node, const std::vector<std::stri
             numbers.push_back(line.substr(0, comma));
     }
     if (numbers.size() == 1) return numbers.front();
-    return failure(numbers.empty() ? fmt::format("none of its outlets is called {}", node)
-                                   : fmt::format("{} of its outlets are called {}: one of them "
-                                                 "alone may not switch it off",
+    return failure(numbers.empty() ? fmt::format("the device has no outlet named {}", node)
+                                   : fmt::format("{} outlets of the device are named {}: switching "
+                                                 "only one of them may leave the node on",
                                                  numbers.size(), node));
 }
 
 std::string complaint(const runtime::ExitStatus& status, const std::vector<std::string>& lines) {
-    if (status.timed_out) return "no answer within its time (fence_timeout)";
+    if (status.timed_out) return "no answer within fence_timeout";
     std::string_view last;
     bool is_error = false;
     for (const std::string& line : lines) {

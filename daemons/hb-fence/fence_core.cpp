@@ -90,7 +90,7 @@ ipc::FenceState FenceCore::state_of(const Job& job) const {
                           .needs_human = job.human_asked && job.problem.empty()};
     if (state.needs_human)
         state.text =
-            fmt::format("waiting for a human: hactl fence confirm {}", name_of(job.wish.peer));
+            fmt::format("waiting for an admin: hactl fence confirm {}", name_of(job.wish.peer));
     if (job.stage == Stage::kPause) state.phase = ipc::FencePhase::kWaiting;
     if (job.stage == Stage::kConfirmed) {
         state.phase = ipc::FencePhase::kConfirmed;
@@ -110,7 +110,7 @@ void FenceCore::on(const ipc::FenceWishes& in, MonoTime now, Out& out) {
             if (job.stage != Stage::kConfirmed)
                 out.emplace_back(
                     event(Level::kInfo, "fencing-ended", name_of(it->first),
-                          fmt::format("{} need not be switched off any more", name_of(it->first))));
+                          fmt::format("{} no longer needs to be fenced", name_of(it->first))));
             abandon(job, out);
         }
         it = goes_on ? std::next(it) : jobs_.erase(it);
@@ -128,7 +128,7 @@ void FenceCore::on(const ipc::FenceWishes& in, MonoTime now, Out& out) {
             job.until = now + delay;
             out.emplace_back(event(
                 Level::kWarn, "fencing-wanted", name_of(wish.peer),
-                fmt::format("{} has to be switched off{}: {}", name_of(wish.peer),
+                fmt::format("{} has to be fenced{}: {}", name_of(wish.peer),
                             delay > Duration::zero() ? fmt::format(", in {}", hb::to_string(delay))
                                                      : std::string(),
                             wish.why),
@@ -199,7 +199,8 @@ void FenceCore::try_failed(Job& job, MonoTime now, Out& out) {
     job.stage = Stage::kPause;
     job.until = now + pause;
     job.devices.clear();
-    if (job.problem.empty() && !job.human_asked) job.problem = "no device for it";
+    if (job.problem.empty() && !job.human_asked)
+        job.problem = "no fence device is configured for the node";
     // With humans alone there is nothing that could fail.
     const bool only_humans =
         std::ranges::none_of(settings_.fencing.devices, [&](const config::FenceDevice& d) {
@@ -239,7 +240,7 @@ void FenceCore::call_of_job(Job& job, const Call& call, const CallDone& done, Mo
     }
     std::string why = !job.off_said.empty() ? job.off_said
                       : done.outcome == Outcome::kDone
-                          ? std::string("it is still on after it was switched off")
+                          ? std::string("the node is still on after it was switched off")
                           : done.text;
     device_failed(job, call.device, std::move(why), now, out);
 }

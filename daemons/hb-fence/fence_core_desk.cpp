@@ -42,9 +42,9 @@ void FenceCore::on(const ipc::FenceRequest& in, MonoTime now, Out& out) {
             test.devices.push_back(d);
     if (test.devices.empty() || tests_.size() >= kTestsAtOnce) {
         const std::string why =
-            test.devices.empty()
-                ? fmt::format("no device that could be asked switches {} off", name_of(*in.peer))
-                : std::string("too many tests at once");
+            test.devices.empty() ? fmt::format("there is no fence device for {} that can be tested",
+                                               name_of(*in.peer))
+                                 : std::string("too many tests at once");
         out.emplace_back(ipc::AdminAnswer{in.id, false, why, {}});
         return;
     }
@@ -56,12 +56,12 @@ void FenceCore::confirm_by_human(const ipc::FenceRequest& in, MonoTime now, Out&
     const std::string& node = name_of(*in.peer);
     const auto job = jobs_.find(*in.peer);
     if (job == jobs_.end() || job->second.wish.generation != in.generation) {
-        out.emplace_back(ipc::AdminAnswer{
-            in.id, false, fmt::format("nothing waits for {} to be off", node), {}});
+        out.emplace_back(
+            ipc::AdminAnswer{in.id, false, fmt::format("no fencing of {} is pending", node), {}});
         return;
     }
     if (job->second.stage != Stage::kConfirmed)
-        confirmed(job->second, fmt::format("a human, {}", in.who), now, out);
+        confirmed(job->second, fmt::format("an admin, {}", in.who), now, out);
     out.emplace_back(
         ipc::AdminAnswer{in.id, true, fmt::format("{} counts as switched off", node), {}});
 }

@@ -46,7 +46,8 @@ int run_checker(const std::vector<std::string>& arguments) {
         if (!message) return loop.stop();
         const auto& [id, line] = std::get<ipc::MakeCheck>(*message);
         const auto check = mine.find(line);
-        if (check == mine.end()) return answer({id, "its process was started without it", false});
+        if (check == mine.end())
+            return answer({id, "the checker process was started without this check", false});
         checks.start(check->second, [id, answer](const CheckResult& result) {
             answer({id, result.problem, result.is_known, result.output});
         });

@@ -81,7 +81,7 @@ void CheckerLink::look_at_time() noexcept {
         on_silent_();
     }
     for (const Done& done : late)
-        done({"its process does not answer", false, {}});
+        done({"the checker process does not answer", false, {}});
 }
 
 }  // namespace hb::health

@@ -55,7 +55,8 @@ int look_for_process(const std::string& name) {
 
 CheckResult result_of_look(const config::HealthCheck& check, const runtime::ExitStatus& end) {
     if (end.ok()) return {};
-    if (end.signalled || end.code >= kErrnoEnd) return {"its process " + end.to_string(), false};
+    if (end.signalled || end.code >= kErrnoEnd)
+        return {"the check's process " + end.to_string(), false};
     if (check.kind == config::CheckKind::kFile) return {.problem = std::strerror(end.code)};
     if (end.code == kNoProcess) return {.problem = "no process has that name"};
     // A line that names a user means that user's processes, and those are visible.

@@ -42,20 +42,21 @@ bool has_soa_in_authority(Packet packet) {
 
 std::string dns_problem(Packet answer) {
     constexpr std::array<const char*, 6> kCodes = {"",
-                                                   "it cannot read the question",
-                                                   "it has failed",
-                                                   "it does not know the name",
-                                                   "it does not do that",
+                                                   "the server cannot parse the query",
+                                                   "the server reports a failure",
+                                                   "the server does not know the name",
+                                                   "the server does not support the query",
                                                    "refused"};
     const unsigned char* const head = answer.data();
-    if (answer.size() < NS_HFIXEDSZ || DNS_HEADER_QR(head) == 0) return "no answer of DNS";
+    if (answer.size() < NS_HFIXEDSZ || DNS_HEADER_QR(head) == 0)
+        return "the reply is not valid DNS";
     if (const auto code = static_cast<std::size_t>(DNS_HEADER_RCODE(head)); code != ns_r_noerror)
         return code < kCodes.size() ? kCodes.at(code) : fmt::format("DNS error {}", code);
     // A name may exist without an IPv4 address. RFC 2308, 2.2, tells that from a referral.
     if (DNS_HEADER_ANCOUNT(head) > 0 || has_soa_in_authority(answer)) return {};
-    if (DNS_HEADER_NSCOUNT(head) > 0) return "it only refers to other servers";
+    if (DNS_HEADER_NSCOUNT(head) > 0) return "the server only refers to other servers";
     if (DNS_HEADER_AA(head) != 0 || DNS_HEADER_RA(head) != 0) return {};
-    return "it has no zone for the name, and asks no other server";
+    return "the server has no zone for the name, and does not recurse";
 }
 
 }  // namespace hb::health

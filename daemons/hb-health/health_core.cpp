@@ -205,13 +205,13 @@ void HealthCore::await(std::size_t check, const std::string& problem,
                        std::vector<HealthAction>& out) {
     if (std::exchange(states_[check].kept.is_awaited, true)) return;
     const config::HealthCheck& line = settings_.checks[check].line;
-    out.emplace_back(
-        Event{"health-awaited",
-              Level::kInfo,
-              fmt::format("{} does not pass yet, which counts {} after the start of {}: {}",
-                          to_string(line), to_string(line.delay),
-                          line.on_owner ? "its group" : "the suite", problem),
-              {{"HB_REASON", problem}}});
+    out.emplace_back(Event{
+        "health-awaited",
+        Level::kInfo,
+        fmt::format("{} does not pass yet, which is tolerated for {} after the start of {}: {}",
+                    to_string(line), to_string(line.delay),
+                    line.on_owner ? "its group" : "the suite", problem),
+        {{"HB_REASON", problem}}});
 }
 
 // The verdict stays, also when there is none.
@@ -223,7 +223,7 @@ void HealthCore::not_made(const CheckDone& m, std::vector<HealthAction>& out) {
     if (++state.kept.not_made < check.fall) return;
     out.emplace_back(Event{"health-unknown",
                            Level::kWarn,
-                           fmt::format("{} cannot be made: {}", to_string(check), m.result.problem),
+                           fmt::format("{} cannot be run: {}", to_string(check), m.result.problem),
                            {{"HB_REASON", m.result.problem}}});
 }
 

@@ -38,7 +38,7 @@ class HttpChecks::Transfer final : public RunningCheck {
           search_(config::unquoted(check.word)),
           easy_(multi_ != nullptr ? curl_.easy_init() : nullptr) {
         if (easy_ == nullptr) {
-            made_({multi_ == nullptr ? all.problem_ : "libcurl has no memory", false});
+            made_({multi_ == nullptr ? all.problem_ : "libcurl is out of memory", false});
             return;
         }
         set_request(check);
@@ -67,7 +67,7 @@ class HttpChecks::Transfer final : public RunningCheck {
     [[nodiscard]] CheckResult overdue() const override {
         if (easy_ == nullptr || status() < kLeastFinalStatus) return RunningCheck::overdue();
         const std::string problem = answer_problem();
-        return {.problem = problem.empty() ? "the answer does not end in time" : problem};
+        return {.problem = problem.empty() ? "the response was not complete in time" : problem};
     }
 
   private:
@@ -146,9 +146,11 @@ class HttpChecks::Transfer final : public RunningCheck {
 
     void begin() {
         if (refused_ != CURLE_OK)
-            made_({fmt::format("libcurl cannot ask: {}", curl_.easy_strerror(refused_)), false});
+            made_(
+                {fmt::format("libcurl cannot send the request: {}", curl_.easy_strerror(refused_)),
+                 false});
         else if (curl_.multi_add_handle(multi_, easy_) != CURLM_OK)
-            made_({"libcurl takes no further transfer", false});
+            made_({"libcurl accepts no further transfer", false});
     }
 
     static std::size_t on_body(char* bytes, std::size_t /*one*/, std::size_t size,
@@ -171,14 +173,14 @@ class HttpChecks::Transfer final : public RunningCheck {
     [[nodiscard]] std::string answer_problem() const {
         if (!is_accepted(status(), statuses_)) return fmt::format("HTTP status {}", status());
         if (search_.is_found()) return {};
-        return fmt::format("the answer does not have '{}'", search_.word());
+        return fmt::format("the response does not contain '{}'", search_.word());
     }
 
     [[nodiscard]] std::string transfer_problem(CURLcode code) const {
         const auto error = static_cast<int>(info<long>(CURLINFO_OS_ERRNO));
         if (code == CURLE_COULDNT_CONNECT && error != 0) return std::strerror(error);
         if (code == CURLE_UNSUPPORTED_PROTOCOL || code == CURLE_GOT_NOTHING)
-            return "no answer of HTTP";
+            return "the response is not valid HTTP";
         // The details of that error would show the path, which may be a secret.
         const bool has_details = error_.front() != '\0' && code != CURLE_URL_MALFORMAT;
         const char* const text = has_details ? error_.data() : curl_.easy_strerror(code);
@@ -215,7 +217,7 @@ HttpChecks::~HttpChecks() {
 void HttpChecks::prepare() {
     if (multi_ != nullptr) return;
     const Result<CurlLibrary> loaded = load_curl();
-    problem_ = loaded ? "libcurl has no memory" : loaded.error().text;
+    problem_ = loaded ? "libcurl is out of memory" : loaded.error().text;
     if (!loaded) return;
     curl_ = *loaded;
     multi_ = curl_.multi_init();

@@ -19,7 +19,7 @@ namespace {
 std::string judge_unit(std::string_view loaded, std::string_view active, std::string_view sub) {
     if (loaded == "not-found") return "this host has no such unit";
     if (active == "active" || active == "reloading" || active == "refreshing") return {};
-    return fmt::format("it is {} ({})", active, loaded == "masked" ? loaded : sub);
+    return fmt::format("the unit is {} ({})", active, loaded == "masked" ? loaded : sub);
 }
 
 }  // namespace
@@ -57,7 +57,7 @@ int UnitStates::connect() {
 
 void UnitStates::ask(std::uint64_t id, const std::string& unit, Answer answer) {
     if (const int rc = connect(); rc < 0)
-        return answer({fmt::format("systemd cannot be asked, there is no system bus here: {}",
+        return answer({fmt::format("cannot query systemd, because this host has no system bus: {}",
                                    std::strerror(-rc)),
                        false});
     auto question = std::make_unique<Question>(*this, id, std::move(answer), nullptr);
@@ -84,13 +84,13 @@ int UnitStates::on_answer(sd_bus_message* message, void* data, void*) noexcept {
                *sub = nullptr;
     const sd_bus_error* const error = sd_bus_message_get_error(message);
     if (error != nullptr)
-        its.answer({fmt::format("systemd does not say: {}",
+        its.answer({fmt::format("systemd does not report the unit's state: {}",
                                 error->message != nullptr ? error->message : error->name),
                     false});
     else if (sd_bus_message_enter_container(message, 'a', "(ssssssouso)") <= 0 ||
              sd_bus_message_enter_container(message, 'r', "ssssssouso") <= 0 ||
              sd_bus_message_read(message, "sssss", &name, &text, &loaded, &active, &sub) <= 0)
-        its.answer({"systemd gave an answer without a unit", false});
+        its.answer({"systemd's reply names no unit", false});
     else
         its.answer({judge_unit(loaded, active, sub)});
     return 1;

@@ -81,7 +81,7 @@ class ClientList {
         std::string path = find_program(options_.libexec_dir, name);
         if (path.empty())
             log_.log(Level::kError, "no-program",
-                     fmt::format("{}/{}: not there, or not executable: {}", options_.libexec_dir,
+                     fmt::format("{}/{}: missing, or not executable: {}", options_.libexec_dir,
                                  name, loss));
         return path;
     }
@@ -104,7 +104,7 @@ class ClientList {
 
     void add_notifier(std::size_t number) {
         const config::NotifyLine& line = loaded_.settings.notify[number];
-        const std::string path = find("hb-notify", "no program is told what happens");
+        const std::string path = find("hb-notify", "notify programs will not run");
         const auto login = line.user.empty() ? std::nullopt : runtime::login_of(line.user);
         if (path.empty() || (!line.user.empty() && !login)) return;  // errors, said before
         const Role role = role_of_line(line);

@@ -104,9 +104,9 @@ void DaemonProcess::received(std::string_view bytes, std::vector<runtime::Unique
     if (deaf_) return;
     if (!greeted_) {
         const auto hello = proto::decode<ipc::Hello>(bytes);
-        if (!hello) return malformed(fmt::format("no good Hello ({})", hello.error().text));
+        if (!hello) return malformed(fmt::format("invalid Hello message ({})", hello.error().text));
         if (hello->program != to_string(program_))
-            return malformed(fmt::format("it calls itself {}", hello->program));
+            return malformed(fmt::format("the daemon identifies itself as {}", hello->program));
         greeted_ = true;
         return;
     }

@@ -23,7 +23,7 @@ Result<DataEntry> parse_data_entry(const std::vector<std::string_view>& words,
                                    const std::vector<std::string>& nodes) {
     if (words.size() != kEntryWords + kMemberWords &&
         words.size() != kEntryWords + 2 * kMemberWords)
-        return failure("it has too few or too many words");
+        return failure("the line has too few or too many words");
     bool are_numbers = true;
     const auto number = [&](std::size_t place) {
         const auto value = whole_number<std::uint64_t>(words[place]);
@@ -51,7 +51,7 @@ Result<DataEntry> parse_data_entry(const std::vector<std::string_view>& words,
     const bool has_name = !entry.name.empty() && entry.name.size() <= limits::kGroupNameBytes &&
                           is_plain_text(entry.name);
     if (!are_numbers || !has_name || !fault(entry.record).empty())
-        return failure("it is no record");
+        return failure("the line is not a record");
     return entry;
 }
 
@@ -78,7 +78,8 @@ Result<std::string> data_text(const ipc::DataFile& file, const std::vector<std::
 
 Result<ipc::DataFile> parse_data_text(std::string_view text,
                                       const std::vector<std::string>& nodes) {
-    if (take_until(text, '\n') != kDataHeading) return failure("it begins with an unknown line");
+    if (take_until(text, '\n') != kDataHeading)
+        return failure("the file begins with an unknown line");
     std::string_view second = take_until(text, '\n');
     const bool names_witness = take_until(second, ' ') == "witness";
     const auto word = whole_number<std::uint64_t>(second);
@@ -89,15 +90,16 @@ Result<ipc::DataFile> parse_data_text(std::string_view text,
         if (words.size() == 1 && words.front() == kDataEnd && text.empty()) return file;
         Result<DataEntry> entry = words.front() == "data"
                                       ? parse_data_entry(words, nodes)
-                                      : failure("it begins with an unknown word");
+                                      : failure("the line begins with an unknown word");
         if (!entry) return failure(fmt::format("line {}: {}", line, entry.error().text));
         if (!entry->record.exists()) continue;
         const bool is_in_order = file.entries.empty() || file.entries.back().name < entry->name;
         if (!is_in_order || file.entries.size() == limits::kDataSets)
-            return failure(fmt::format("line {}: it is out of order, or one too many", line));
+            return failure(
+                fmt::format("line {}: the record is out of order, or there are too many", line));
         file.entries.push_back(std::move(*entry));
     }
-    return failure("its end is missing");
+    return failure("the file is truncated");
 }
 
 }  // namespace hb::master

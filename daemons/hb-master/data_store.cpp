@@ -30,8 +30,8 @@ DataStore::DataStore(runtime::EventLoop& loop, log::Logger& log, Spec spec)
     if (std::rename(path.c_str(), (path + ".unusable").c_str()) != 0)
         throw std::runtime_error(errno_failure(path).error().text);
     log_.log(Level::kError, "data-records-lost",
-             fmt::format("{0} cannot be used, and is {0}.unusable now: {1}. This node learns the "
-                         "in-sync sets from the other nodes",
+             fmt::format("{0} cannot be used, and was renamed to {0}.unusable: {1}. This node will "
+                         "learn from the other nodes which copies are in sync",
                          path, loaded.error().text));
 }
 
@@ -43,7 +43,7 @@ Result<void> DataStore::load() {
     if (!file) return std::unexpected(file.error());
     // This release writes a word here first. An earlier one takes steps without the records (D5).
     if (spec_.word > file->word)
-        return failure("an earlier release has run here since it was written");
+        return failure("an earlier release has run here since the file was written");
     spec_.word = file->word;
     memory_.kept = std::move(file->entries);
     return {};
@@ -69,9 +69,7 @@ void DataStore::is_kept(const std::string& text) noexcept {
 void DataStore::is_not_kept(const std::string& why) noexcept {
     if (std::exchange(has_complained_, true)) return;
     log_.log(Level::kError, "data-not-kept",
-             fmt::format("the in-sync sets cannot change, because their records cannot be written: "
-                         "{}",
-                         why));
+             fmt::format("cannot record on disk which copies are in sync: {}", why));
 }
 
 Result<void> write_data_file(const std::string& state_dir, const std::string& text) {

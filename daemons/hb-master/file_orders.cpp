@@ -68,7 +68,8 @@ void FileOrders::begin() {
         return answer({.ok = true});
     const bool only_seals = order_.task == FilesTask::kShow || order_.task == FilesTask::kGive;
     if (!only_seals && order_.task != FilesTask::kTake && files_.has_open_change())
-        return refuse("a change of all nodes has not ended yet: see 'hactl status'");
+        return refuse(
+            "a cluster-wide configuration change is still in progress: see 'hactl status'");
     const Result<void> begun = order_.task == FilesTask::kShow    ? show()
                                : order_.task == FilesTask::kGive  ? give()
                                : order_.task == FilesTask::kOffer ? offer()
@@ -93,7 +94,8 @@ Result<void> FileOrders::show() {
 }
 
 Result<void> FileOrders::give() {
-    if (order_.number != stored_.in_force) return failure("other files have just come into force");
+    if (order_.number != stored_.in_force)
+        return failure("other configuration files have just been applied");
     FileSet set = with_history(stored_, files_.history());
     // ha-suite 0.1.0 has stored neither a history nor a time, and the receiver needs one of them.
     if (Result<FileSet> on_disk = files_.read_files()) {
@@ -151,9 +153,9 @@ Result<void> FileOrders::open_sealed() {
     if (!text) return std::unexpected(text.error());
     auto offered = config::parse_file_set(*text);
     config::wipe(*text);
-    if (!offered) return failure("these files are of another version of ha-suite");
+    if (!offered) return failure("these files come from a different version of ha-suite");
     if (offered->in_force != order_.number)
-        return failure("these files are those of another 'hactl apply'");
+        return failure("these files belong to another 'hactl apply'");
     auto on_disk = files_.read_files();
     if (!on_disk) return std::unexpected(on_disk.error());
     Result<void> done = plan(*offered, *on_disk);
@@ -216,7 +218,7 @@ void FileOrders::reload_staged(bool dry_run, Reload::Then then) {
         const Result<std::string> staged = stage();
         if (!staged) return refuse(staged.error().text);
         supervisor_.reload().ask({.dry_run = dry_run,
-                                  .who = fmt::format("'hactl apply' of {}", order_.who),
+                                  .who = fmt::format("'hactl apply' by {}", order_.who),
                                   .directory = *staged,
                                   .then = then});
     });
@@ -261,8 +263,8 @@ void FileOrders::take() {
             return reload_staged(false, [this](const ReloadOutcome& outcome) { answer(outcome); });
         host_.log({"restart-for-files",
                    Level::kNotice,
-                   "this node has taken newer files from the others, which need a restart: "
-                   "nothing runs here yet",
+                   "restarting to use newer configuration files from the other nodes; no group "
+                   "runs here yet",
                    {}});
         supervisor_.restart();
         answer(done_.outcome);
@@ -273,7 +275,7 @@ void FileOrders::write(FilesHost::Write how, const FileSet& set, Step then) {
     waiting_ = std::move(then);
     const Result<void> begun = files_.write(how, set, [this](const Result<void>& written) {
         if (written) return std::exchange(waiting_, nullptr)();
-        refuse(fmt::format("the files cannot be kept on disk: {}", written.error().text));
+        refuse(fmt::format("the files cannot be saved to disk: {}", written.error().text));
     });
     if (!begun) refuse(begun.error().text);
 }

@@ -148,7 +148,7 @@ std::string FileHistory::text() const {
 
 Result<FileHistory> FileHistory::parse(std::string_view text) {
     if (take_until(text, '\n') != kHistoryFirstLine)
-        return failure("it begins with an unknown line");
+        return failure("the file begins with an unknown line");
     FileHistory all;
     while (!text.empty()) {
         std::string_view line = take_until(text, '\n');
@@ -163,7 +163,7 @@ Result<FileHistory> FileHistory::parse(std::string_view text) {
 Result<FilesPlan> plan_files(FileSet offered, const OwnFiles& own, bool is_trial) {
     // F6
     if (offered.in_force <= own.stored.in_force)
-        return failure("these files are older than those in force on this node");
+        return failure("these files are older than those in effect on this node");
     FilesPlan plan;
     for (SharedFile& file : offered.files) {
         const Fate fate = fate_of(file, offered, own, is_trial);
@@ -174,9 +174,10 @@ Result<FilesPlan> plan_files(FileSet offered, const OwnFiles& own, bool is_trial
                 file.name, file.name == config::kWitnessKeyFile ? "ha.cf" : file.name));
         file.is_pending = fate == Fate::kWritten;
         if (file.is_pending && !own.accepts_files)
-            return failure(fmt::format(
-                "this node has 'accept_files off': change its {} in the way that it is managed",
-                file.name));
+            return failure(
+                fmt::format("this node has 'accept_files off': change its {} by hand or with the "
+                            "tool that manages it",
+                            file.name));
         if (fate == Fate::kLeftAlone) continue;
         if (file.name == config::kAuthkeysFile)
             if (std::string why = why_keys_do_not_fit(file, own.keys); !why.empty())
@@ -238,8 +239,8 @@ Result<std::string> seal_files(FileSet set, const config::AuthKeys& keys,
         const SharedFile* const authkeys = set.find(config::kAuthkeysFile);
         if (authkeys != nullptr && authkeys->text.contains(config::kRotationMark))
             return failure(
-                "a node runs ha-suite 0.1.0 and needs the upgrade first: a listener who knows the "
-                "old key could read the new one");
+                "a node runs ha-suite 0.1.0 and needs the upgrade first: an eavesdropper who knows "
+                "the old key could read the new one");
         // Such a seal opens for ever, so it must not be one that overwrites anything.
         set.is_forced = false;
         std::erase_if(set.files,

@@ -76,7 +76,7 @@ Result<config::FileSet> read_config_files(const Disk& disk, const std::string& c
         const std::string path = fmt::format("{}/{}", config_dir, name);
         const Disk::Entry entry = disk.look_at(path);
         if (entry.kind != Disk::Kind::kNone && entry.kind != Disk::Kind::kPlain)
-            return failure(path + ": it has to be a plain file");
+            return failure(path + ": must be a regular file");
         auto read = disk.read(path);
         if (!read) return std::unexpected(read.error());
         std::optional<std::string>& text = *read;

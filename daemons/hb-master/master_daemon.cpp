@@ -66,8 +66,9 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
       child_(suite_.loop, SIGCHLD, [this]() noexcept { reap_orphans(); }) {
     // What hb-resource's agents leave behind becomes our child, so that we can tell what it is.
     if (::prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0)
-        suite_.log.log(Level::kWarn, "no-subreaper",
-                       "cannot adopt what agents leave behind, ignoring");
+        suite_.log.log(
+            Level::kWarn, "no-subreaper",
+            "cannot become the subreaper for processes that agents leave behind, ignoring");
     suite_.data.when_kept([this](const ipc::DataFile& file) noexcept { is_kept(file); });
     logs_.look_at_files();
     open_control_socket();
@@ -412,8 +413,8 @@ void MasterDaemon::enlarge_buffer(int socket) {
     has_said_receive_buffers_ = true;
     suite_.log.log(
         Level::kNotice, "small-receive-buffers",
-        fmt::format("receive buffers cannot be enlarged to {} bytes ({}): a flood at the port "
-                    "of heartbeats may crowd them out (raise net.core.rmem_max)",
+        fmt::format("receive buffers cannot be enlarged to {} bytes ({}): a flood on the heartbeat "
+                    "port may cause heartbeats to be lost (raise net.core.rmem_max)",
                     bytes, std::strerror(errno)));
 }
 
@@ -467,14 +468,14 @@ void MasterDaemon::is_kept(const std::string& text) noexcept {
 void MasterDaemon::is_not_kept(const std::string& why) noexcept {
     suite_.log.log(
         Level::kError, "generation-not-kept",
-        fmt::format("the generations of the other nodes cannot be kept on disk: {}", why));
+        fmt::format("the generations of the other nodes cannot be saved to disk: {}", why));
 }
 
 void MasterDaemon::keeps_slowly() noexcept {
     suite_.log.log(
         Level::kWarn, "disk-slow",
-        fmt::format("the disk of {} takes longer than {} s for a few bytes: generations of the "
-                    "other nodes are kept later",
+        fmt::format("a small write to {} takes longer than {} s: the generation numbers of the "
+                    "other nodes will be saved late",
                     suite_.prepared.options.state_dir, runtime::BackgroundWriter::kSlow / 1s));
 }
 

@@ -56,8 +56,8 @@ std::string missing_capabilities(const config::Settings& settings) {
     const auto needs = std::to_array<Need>({
         {CAP_NET_ADMIN, "to set addresses"},
         {CAP_NET_RAW, "for ARP and ping"},
-        {CAP_SETUID, "to leave root"},
-        {CAP_SETGID, "to leave root"},
+        {CAP_SETUID, "to drop root privileges"},
+        {CAP_SETGID, "to drop root privileges"},
         {CAP_SETPCAP, "to confine the daemons"},
         {CAP_CHOWN, "for the control socket"},
         {CAP_KILL, "to stop the daemons"},

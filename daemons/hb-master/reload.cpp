@@ -20,8 +20,8 @@ void judge_changes(ReloadOutcome& outcome) {
     if (outcome.ok)
         outcome.text = outcome.changes.empty() ? "nothing has changed" : changes;
     else
-        outcome.text =
-            fmt::format("{} of {} needs a restart: what runs stays as it is", refused, changes);
+        outcome.text = fmt::format(
+            "{} of {} needs a restart: the running configuration is unchanged", refused, changes);
 }
 
 Reload::Reload(runtime::Clock& clock, MasterHost& host, SettingsHost& settings,
@@ -48,21 +48,23 @@ void Reload::ask(const Wanted& wanted) {
     const bool is_signal = wanted.who.empty();
     const auto refuse = [&](const char* why) {
         if (wanted.then) return wanted.then({.text = why});
-        host_.log(
-            {"reload-refused", Level::kError, fmt::format("nothing is read again: {}", why), {}});
+        host_.log({"reload-refused",
+                   Level::kError,
+                   fmt::format("the configuration is not reloaded: {}", why),
+                   {}});
     };
     if (supervisor_.is_stopping()) return refuse("the suite is stopping");
     if (core_.busy() && is_signal) {  // nothing repeats a signal
         hangup_waits_ = true;
         return;
     }
-    if (core_.busy()) return refuse("another reload is under way; ask again");
+    if (core_.busy()) return refuse("another reload is under way; try again");
     if (!wanted.dry_run) {
         host_.log({"keys-reread", Level::kInfo, "Rereading authentication file.", {}});
         host_.log({"reload-started",
                    Level::kInfo,
-                   fmt::format("reading the configuration again{}",
-                               is_signal ? "" : fmt::format(", for {}", wanted.who)),
+                   fmt::format("reloading the configuration{}",
+                               is_signal ? "" : fmt::format(", requested by {}", wanted.who)),
                    {}});
     }
     fresh_ = settings_.read_fresh(wanted.directory, wanted.dry_run);
@@ -72,7 +74,7 @@ void Reload::ask(const Wanted& wanted) {
     if (!outcome.ok || outcome.changes.empty()) return end();
     if (!supervisor_.all_ready()) {
         outcome.ok = false;
-        outcome.text = "a daemon is just being started; ask again";
+        outcome.text = "a daemon is just being started; try again";
         return end();
     }
     std::set<Program> ready = supervisor_.ready_programs();
@@ -135,7 +137,7 @@ void Reload::act(const std::vector<ReloadAction>& actions) {
         },
         [this](const ReloadEnded& a) {
             fresh_.outcome.ok = a.ok;
-            if (!a.ok) fresh_.outcome.text = a.why + ": what runs stays as it is";
+            if (!a.ok) fresh_.outcome.text = a.why + ": the running configuration is unchanged";
             end();
         },
     };
@@ -184,12 +186,12 @@ void Reload::say(const ReloadOutcome& outcome) {
     if (outcome.ok)
         host_.log({"reload-done",
                    Level::kInfo,
-                   fmt::format("the configuration was read again: {}", outcome.text),
+                   fmt::format("the configuration was reloaded: {}", outcome.text),
                    {}});
     else
         host_.log({"reload-refused",
                    Level::kError,
-                   fmt::format("the configuration is not taken: {}", outcome.text),
+                   fmt::format("the configuration was rejected: {}", outcome.text),
                    {}});
 }
 

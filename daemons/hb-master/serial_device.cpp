@@ -67,7 +67,7 @@ std::string terminal_of(dev_t line) {
         const auto pid = whole_number<long>(entry->d_name);
         if (!pid) continue;
         if (const auto program = user_of(line, *pid))
-            return fmt::format("it is the terminal of {} (pid {})", *program, *pid);
+            return fmt::format("the device is the terminal of {} (pid {})", *program, *pid);
     }
     return {};
 }
@@ -79,12 +79,12 @@ std::string locked_by(std::string_view device) {
     long pid = 0;
     if (!(in >> pid) || pid <= 1 || pid == ::getpid()) return {};
     if (::kill(static_cast<pid_t>(pid), 0) != 0 && errno == ESRCH) return {};
-    return fmt::format("process {} has it ({})", pid, path);
+    return fmt::format("process {} has locked the device ({})", pid, path);
 }
 
 std::string set_line(int fd, speed_t speed) {
     termios line{};
-    if (::tcgetattr(fd, &line) != 0) return "it is no serial line";
+    if (::tcgetattr(fd, &line) != 0) return "the device is not a serial line";
     ::cfmakeraw(&line);
     line.c_cflag &= ~static_cast<tcflag_t>(CSTOPB | CRTSCTS | PARENB | HUPCL);
     line.c_cflag |= CLOCAL | CREAD | CS8;
@@ -95,10 +95,10 @@ std::string set_line(int fd, speed_t speed) {
     ::cfsetispeed(&line, speed);
     ::cfsetospeed(&line, speed);
     if (::tcsetattr(fd, TCSANOW, &line) != 0)
-        return fmt::format("it cannot be set: {}", ::strerror(errno));
+        return fmt::format("the device cannot be configured: {}", ::strerror(errno));
     termios now{};
     if (::tcgetattr(fd, &now) != 0 || ::cfgetospeed(&now) != speed)
-        return "it does not take this rate";
+        return "the device does not support this baud rate";
     return {};
 }
 
@@ -114,15 +114,16 @@ void close_at_once(int fd) {
 
 Result<runtime::UniqueFd> open_serial(const std::string& device, unsigned baud) {
     const auto speed = speed_of(baud);
-    if (!speed) return failure(fmt::format("no line has {} baud", baud));
+    if (!speed) return failure(fmt::format("{} baud is not a supported rate", baud));
     runtime::UniqueFd fd(::open(device.c_str(), O_RDWR | O_NOCTTY | O_NONBLOCK | O_CLOEXEC));
     if (!fd) return failure(::strerror(errno));
     struct stat status{};
     if (::fstat(fd.get(), &status) != 0 || !S_ISCHR(status.st_mode) || ::isatty(fd.get()) == 0)
-        return failure("it is no serial line");
+        return failure("the device is not a serial line");
     for (const std::string& used : {terminal_of(status.st_rdev), locked_by(device)})
         if (!used.empty()) return failure(used);
-    if (::flock(fd.get(), LOCK_EX | LOCK_NB) != 0) return failure("another program has locked it");
+    if (::flock(fd.get(), LOCK_EX | LOCK_NB) != 0)
+        return failure("another program has locked the device");
     // Root may open it all the same; all others are kept out.
     (void)::ioctl(fd.get(), TIOCEXCL);
     if (std::string problem = set_line(fd.get(), *speed); !problem.empty())
@@ -142,7 +143,7 @@ OpenedLine open_line(const config::Settings& settings, const std::string& device
             opened.answer.problem = fd.error().text;
         return opened;
     }
-    return {{device, "ha.cf names no such line"}, {}};
+    return {{device, "ha.cf names no such serial line"}, {}};
 }
 
 }  // namespace hb::master

@@ -114,7 +114,7 @@ bool find_programs(const Options& options, bool ipfail, bool fence, bool health,
         if (program == ipc::Program::kHealth && !health) continue;
         if (!path.empty()) continue;
         fail(log, "no-program",
-             fmt::format("{}/{}: not there, or not executable", options.libexec_dir,
+             fmt::format("{}/{}: missing, or not executable", options.libexec_dir,
                          to_string(program)));
         all = false;
     }
@@ -196,8 +196,8 @@ std::string cgroup_tree(const std::string& run_dir, log::Logger& log) {
         return *tree;
     } else {
         log.log(Level::kInfo, "no-cgroup",
-                fmt::format("no control group can be made ({}): what a resource operation starts "
-                            "is known by its process group alone",
+                fmt::format("cannot create a cgroup ({}): the processes of resource operations are "
+                            "tracked only by process group",
                             tree.error().text));
         return {};
     }
@@ -249,8 +249,8 @@ const char* program_file(const std::string& path) {
 static config::FileSet finish_files(const Options& options, log::Logger& log) {
     const auto cannot = [&log](const std::string& why) {
         fail(log, "files-not-kept",
-             fmt::format("the files that 'hactl apply' left here: {}; the configuration is read as "
-                         "it is",
+             fmt::format("cannot use the files that 'hactl apply' left here: {}; reading the "
+                         "installed configuration instead",
                          why));
     };
     Result<config::FileSet> set = read_stored_files(host_disk(), options.state_dir);
@@ -276,7 +276,7 @@ Result<config::ClusterChange> settle_change(const Options& options) {
     wipe(change->before);
     wipe(change->after);
     // A node that ran with the files of another phase could arrive where it is not (N3).
-    if (!done) throw std::runtime_error("the files of a change: " + done.error().text);
+    if (!done) throw std::runtime_error("the files of a cluster-wide change: " + done.error().text);
     return config::ClusterChange{.notice = change->notice, .phase = change->phase};
 }
 
@@ -355,8 +355,9 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     // On disk before anything is started: a frame of this generation may leave soon after.
     if (const Result<void> begun = store.begin(runtime::wall_time().seconds); !begun) {
         fail(log, "generation-not-kept",
-             fmt::format("the generation cannot be kept on disk, so it could be used twice: {}",
-                         begun.error().text));
+             fmt::format(
+                 "the generation number cannot be saved to disk, so it could be used twice: {}",
+                 begun.error().text));
         return std::nullopt;
     }
     if (!store.note().empty()) log.log(Level::kWarn, "generation-new", store.note());

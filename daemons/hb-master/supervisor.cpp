@@ -77,7 +77,8 @@ void Supervisor::handle(SupervisorInput input) {
 
 bool Supervisor::hear(Program from, const ipc::DaemonToMaster& message) {
     if (!may_say(from, message)) {
-        handle(FaultFound{from, Program::kMaster, "it sent what another daemon sends"});
+        handle(FaultFound{from, Program::kMaster,
+                          "the daemon sent a message that only another daemon may send"});
         return false;
     }
     std::visit(Overloaded{

@@ -72,11 +72,11 @@ void SupervisorCore::on_deadline(MonoTime now, Out& out) {
     }
     if (calls_warning_ <= now) {
         calls_warning_ = now + 5 * kCallsTakeLong;
-        out.emplace_back(event(
-            Level::kError, "calls-do-not-die", Program::kResource,
-            fmt::format("{} unfinished resource operation{} of the dead hb-resource cannot be "
-                        "killed yet; no new hb-resource before they are gone",
-                        dying_calls_.size(), dying_calls_.size() == 1 ? "" : "s")));
+        out.emplace_back(
+            event(Level::kError, "calls-do-not-die", Program::kResource,
+                  fmt::format("{} unfinished resource operation{} of the dead hb-resource cannot "
+                              "be killed yet; hb-resource restarts when they are gone",
+                              dying_calls_.size(), dying_calls_.size() == 1 ? "" : "s")));
     }
     step(now, out);
 }
@@ -116,8 +116,8 @@ void SupervisorCore::on(const ProgramExited& in, MonoTime now, Out& out) {
     if (phase_ != Phase::kLeaving || left_) return;
     if (++deaths_while_leaving_ < kMostDeathsWhileLeaving) return;
     out.emplace_back(event(Level::kCrit, "leave-failed", Program::kResource,
-                           "hb-resource dies again and again while it should stop its resources: "
-                           "going on without it; what runs may still be here"));
+                           "hb-resource keeps crashing while it should stop its resources: "
+                           "shutting down without it; resources may still be running"));
     left_ = true;
     all_stopped_ = false;
 }
@@ -140,7 +140,7 @@ void SupervisorCore::bury_daemon(Daemon& dead, const ProgramExited& in, MonoTime
         dead.start_at = now;
         out.emplace_back(
             event(Level::kInfo, "daemon-replaced", in.program,
-                  fmt::format("{} is started anew, with the new settings", to_string(in.program))));
+                  fmt::format("{} is restarted with the new settings", to_string(in.program))));
         return;
     }
     if (expected && in.exit.code == 0 && !in.exit.signalled) {
@@ -159,10 +159,10 @@ void SupervisorCore::bury_daemon(Daemon& dead, const ProgramExited& in, MonoTime
             event(Level::kError, "daemon-died", in.program,
                   fmt::format("{} {}{}{}", to_string(in.program), in.exit.text,
                               in.exit.signalled && in.exit.code == 31
-                                  ? ": it used a system call that is not in its list"
+                                  ? ": it used a system call that is not in its seccomp allow list"
                                   : "",
                               is_over    ? ""
-                              : ends_all ? ": the suite ends"
+                              : ends_all ? ": the suite stops"
                               : pause > Duration::zero()
                                   ? fmt::format(", respawning it in {} ms", to_ms(pause))
                                   : ", respawning it")));
@@ -236,15 +236,15 @@ void SupervisorCore::on(const FaultFound& in, MonoTime now, Out& out) {
         // A daemon that accuses one that it has no channel to is at fault itself.
         on(FaultFound{.program = in.by,
                       .by = Program::kMaster,
-                      .reason =
-                          fmt::format("it reported a fault of {}, which it is not connected to",
-                                      to_string(in.program))},
+                      .reason = fmt::format(
+                          "the daemon reported a fault of {}, which it is not connected to",
+                          to_string(in.program))},
            now, out);
         return;
     }
     if (at == daemons_.end() || !at->second.alive) return;
     out.emplace_back(event(Level::kError, "daemon-faulty", in.program,
-                           fmt::format("{} is killed and respawned: {} found: {}",
+                           fmt::format("{} is killed and respawned, because {} reported: {}",
                                        to_string(in.program), to_string(in.by), in.reason)));
     out.emplace_back(KillProgram{in.program});
 }

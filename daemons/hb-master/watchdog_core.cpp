@@ -10,15 +10,15 @@ std::vector<std::string> problems_of(const DeviceFacts& device, Duration deadtim
     std::vector<std::string> problems;
     if (!device.stays_armed)
         problems.emplace_back(
-            "the watchdog's driver disarms it when its holder dies: a crash of hb-master resets "
-            "nothing");
+            "this driver disarms the watchdog when the process that holds it dies, so a crash of "
+            "hb-master will not reset the host");
     const Duration wanted = watchdog_timeout(deadtime);
     if (!device.timeout)
         problems.push_back(fmt::format(
             "the watchdog's timeout should be {}: {}", to_string(wanted),
-            device.refusal.empty() ? "the device does not say what it is" : device.refusal));
+            device.refusal.empty() ? "the device does not report its timeout" : device.refusal));
     else if (*device.timeout > wanted)
-        problems.push_back(fmt::format("the watchdog's timeout should be {}, and is {}{}{}",
+        problems.push_back(fmt::format("the watchdog's timeout should be {}, but is {}{}{}",
                                        to_string(wanted), to_string(*device.timeout),
                                        device.refusal.empty() ? "" : ": ", device.refusal));
     else if (*device.timeout < 2 * watchdog_report_interval(deadtime))
@@ -53,7 +53,7 @@ std::string WatchdogCore::what_is_wrong(MonoTime now) const {
         text += health.well
                     ? fmt::format("{} has not reported for {} ms", to_string(program),
                                   to_ms(limit_ + (now - health.until)))
-                    : fmt::format("{} could not let go of what it had to", to_string(program));
+                    : fmt::format("{} could not release its resources in time", to_string(program));
     }
     return text;
 }
@@ -71,11 +71,11 @@ bool WatchdogCore::may_feed(MonoTime now, std::vector<Event>& events) {
         return true;
     }
     if (!starved_since_)
-        events.push_back(
-            {.id = "watchdog-starved",
-             .level = Level::kCrit,
-             .text = fmt::format("the watchdog is fed no more: {}; this host will be reset", wrong),
-             .fields = {{"HB_REASON", wrong}}});
+        events.push_back({.id = "watchdog-starved",
+                          .level = Level::kCrit,
+                          .text = fmt::format(
+                              "the watchdog is no longer fed: {}; this host will be reset", wrong),
+                          .fields = {{"HB_REASON", wrong}}});
     if (!starved_since_) starved_since_ = now;
     return false;
 }

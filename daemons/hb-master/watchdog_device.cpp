@@ -19,12 +19,12 @@ std::string advice(int error) {
         case ENOENT:
         case ENODEV:
         case ENXIO:
-            return ": no driver is loaded for it (softdog is one for hosts without such hardware: "
-                   "modprobe softdog)";
+            return ": no watchdog driver is loaded (on a host without watchdog hardware: modprobe "
+                   "softdog)";
         case EBUSY:
             return ": another program holds it (systemd's RuntimeWatchdogSec=, or watchdogd)";
         case ENOTTY:
-            return ": it is no watchdog device";
+            return ": it is not a watchdog device";
         default:
             return {};
     }

@@ -40,7 +40,7 @@ std::optional<ArmedWatchdog> arm_watchdog(const config::Settings& settings,
         }
         // Others would count on a reset that comes later than they think, or not at all.
         if (!after_a_death) (void)device->disarm();
-        return refuse(problem + ", and 'watchdog_evidence on' counts on it");
+        return refuse(problem + ", and 'watchdog_evidence on' relies on the watchdog");
     }
     return ArmedWatchdog{std::move(*device), mark, after_a_death};
 }
@@ -61,8 +61,8 @@ Watchdog::Watchdog(runtime::EventLoop& loop, log::Logger& log, ArmedWatchdog arm
 Watchdog::~Watchdog() {
     if (is_over_) return;
     log_.log(Level::kCrit, "watchdog-stays-armed",
-             "something may still be here that could not be stopped: the watchdog is left armed, "
-             "this host will be reset so that others can take over");
+             "a resource may still be running after a failed stop: the watchdog stays armed and "
+             "will reset this host, so that other nodes can take over");
 }
 
 void Watchdog::report(Program program, bool well) {
@@ -79,7 +79,7 @@ void Watchdog::turn() noexcept {
     if (!may || armed_.device.feed() || has_said_refused_) return;
     has_said_refused_ = true;
     log_.log(Level::kError, "watchdog-not-fed",
-             "the watchdog device refuses to be fed: this host may be reset");
+             "the watchdog device rejects the keepalive: this host may be reset");
 }
 
 void Watchdog::resources_ended(ResourcesEnded::Rest rest) {

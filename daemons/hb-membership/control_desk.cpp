@@ -15,7 +15,7 @@ ToClient refusal(ClientId client, std::uint64_t id, std::string why) {
 }
 
 std::string log_level_text(const std::string& level) {
-    return fmt::format("debug level {}: lines for debugging are {}logged", level,
+    return fmt::format("debug level {}: debug messages are {}logged", level,
                        level == "0" ? "not " : "");
 }
 
@@ -61,7 +61,7 @@ Result<void> ControlDesk::open(ClientId id, Caller caller, MonoTime now) {
         return failure("neither root nor a member of haclient, nor named by apiauth");
     const std::size_t places = limits::kControlClients - (caller.uid == 0 ? 0 : kForRoot);
     if (clients_.size() >= places)
-        return failure(fmt::format("{} clients are here already", clients_.size()));
+        return failure(fmt::format("{} clients are connected already", clients_.size()));
     clients_[id] = {.caller = std::move(caller), .heard = now};
     return {};
 }
@@ -223,7 +223,7 @@ void ControlDesk::resource_here(std::vector<DeskAction>& out) {
 
 void ControlDesk::resource_gone(std::vector<DeskAction>& out) {
     resource_here_ = false;
-    refuse_waiting("hb-resource died; ask again", out);
+    refuse_waiting("hb-resource died; try again", out);
 }
 
 void ControlDesk::refuse_waiting(const std::string& why, std::vector<DeskAction>& out) {
@@ -278,7 +278,7 @@ void ControlDesk::on_deadline(MonoTime now, std::vector<DeskAction>& out) {
         const auto [id, idle] =
             std::pair(it->first, it->second.idle() && now >= it->second.heard + kIdle);
         it = idle ? clients_.erase(it) : std::next(it);
-        if (idle) out.emplace_back(DropClient{id, "it asked for nothing"});
+        if (idle) out.emplace_back(DropClient{id, "the client sent no request"});
     }
 }
 

@@ -47,7 +47,7 @@ void ControlSocket::accept(runtime::UniqueFd socket, const runtime::PeerCredenti
         complained_ = now;
         process_.log({"control-refused",
                       Level::kWarn,
-                      fmt::format("control socket: {} is not let in: {}", describe(caller),
+                      fmt::format("control socket: {} is refused: {}", describe(caller),
                                   let_in.error().text),
                       {}});
         return;
@@ -62,7 +62,8 @@ void ControlSocket::accept(runtime::UniqueFd socket, const runtime::PeerCredenti
                 },
             .on_closed =
                 [this, id](runtime::CloseReason reason) noexcept {
-                    drop(id, reason == runtime::CloseReason::kStuck ? "it does not read" : "");
+                    drop(id,
+                         reason == runtime::CloseReason::kStuck ? "the client does not read" : "");
                 }},
         kClientChannel);
     client.channel->send(proto::encode(ipc::Hello{.program = to_string(ipc::Program::kMembership),
@@ -88,7 +89,7 @@ void ControlSocket::send(ClientId client, const ipc::MembershipToTool& message) 
     const auto it = clients_.find(client);
     if (it == clients_.end()) return;
     if (it->second.channel->send(proto::encode(message)) == runtime::SendResult::kTooLarge)
-        drop(client, "the status does not fit into its socket");
+        drop(client, "the status does not fit into the client's socket");
 }
 
 // The channel itself goes later: this may be one of its callbacks.

@@ -77,8 +77,8 @@ void Edge::complain(const ipc::FrameSeen& seen, Topic topic, const std::string& 
     const std::string& node = node_names_[rank(seen.peer)];
     events.push_back({"topic-unreadable",
                       Level::kError,
-                      fmt::format("node {} published a {} that does not decode ({}): ignored; are "
-                                  "both of one version?",
+                      fmt::format("node {} sent a {} that cannot be decoded ({}) and is ignored; "
+                                  "check that both nodes run the same version",
                                   node, to_string(topic), why),
                       {{"HB_NODE", node}, {"HB_REASON", why}}});
 }

@@ -34,7 +34,7 @@ Event node_dead(const std::string& node, bool left_in_order) {
             left_in_order ? Level::kInfo : Level::kWarn,
             fmt::format("node {}: is dead", node),
             {{"HB_NODE", node}}};
-    if (left_in_order) e.fields.emplace_back("HB_REASON", "it left in order");
+    if (left_in_order) e.fields.emplace_back("HB_REASON", "the node shut down cleanly");
     return e;
 }
 
@@ -80,7 +80,9 @@ Event link_flaps(const std::string& node, const std::string& link, std::uint32_t
 Event link_one_way(const std::string& node, const std::string& link, const std::string& detail) {
     return {"link-one-way",
             Level::kWarn,
-            detail.empty() ? fmt::format("{} does not hear this node on {}", node, link) : detail,
+            detail.empty()
+                ? fmt::format("{} does not receive this node's heartbeats on {}", node, link)
+                : detail,
             {{"HB_NODE", node}, {"HB_LINK", link}}};
 }
 
@@ -89,10 +91,11 @@ bool logged_by_hb_comm(const Event& event) {
 }
 
 Event view_accepted(const View& view, const std::string& members, const std::string& coordinator) {
-    return {"view-accepted",
-            Level::kInfo,
-            fmt::format("view {}: {} (coordinator {})", view.id.number, members, coordinator),
-            {{"HB_VIEW", to_string(view.id)}, {"HB_NODE", coordinator}}};
+    return {
+        "view-accepted",
+        Level::kInfo,
+        fmt::format("view {}: members {} (coordinator {})", view.id.number, members, coordinator),
+        {{"HB_VIEW", to_string(view.id)}, {"HB_NODE", coordinator}}};
 }
 
 Event view_installed(const View& view) {
@@ -105,8 +108,8 @@ Event view_installed(const View& view) {
 Event left_out(const std::string& node, const View& view, Duration hold) {
     return {"node-left-out",
             Level::kWarn,
-            fmt::format("node {} did not accept view {} within its deadtime: it is left out until "
-                        "it was connected for {}",
+            fmt::format("node {} did not accept the new membership (view {}) within its deadtime: "
+                        "it is excluded until it has been connected for {}",
                         node, view.id.number, to_string(hold)),
             {{"HB_NODE", node}, {"HB_VIEW", to_string(view.id)}}};
 }
@@ -114,17 +117,17 @@ Event left_out(const std::string& node, const View& view, Duration hold) {
 Event goodbye_unanswered(const View& view) {
     return {"goodbye-unanswered",
             Level::kNotice,
-            fmt::format("view {}: a node left before all its groups were taken over: going on "
-                        "without it",
-                        view.id.number),
+            fmt::format(
+                "view {}: a node left before all its groups were taken over: continuing without it",
+                view.id.number),
             {{"HB_VIEW", to_string(view.id)}}};
 }
 
 Event stood_still(Duration gap) {
     return {"stood-still",
             Level::kNotice,
-            fmt::format("hb-membership paused for {} ms: no peer is declared dead before a whole "
-                        "deadtime from now",
+            fmt::format("hb-membership paused for {} ms: no peer is declared dead until a full "
+                        "deadtime has passed",
                         to_ms(gap)),
             {{"HB_INTERVAL_MS", std::to_string(to_ms(gap))}}};
 }
@@ -133,8 +136,8 @@ Event config_differs(const std::string& node, const ConfigDifference& what) {
     const std::string files = to_string(what);
     return {"config-differs",
             Level::kWarn,
-            fmt::format("not the same as here: {} of {}; 'hactl diff {}' says in what", files, node,
-                        node),
+            fmt::format("{1} and this node differ in {0}; 'hactl diff {2}' shows the differences",
+                        files, node, node),
             {{"HB_NODE", node}, {"HB_FILE", files}}};
 }
 
@@ -151,19 +154,21 @@ Event witness_word(WitnessWord word, bool by_vote) {
     if (by_vote)
         return {"witness-vote",
                 Level::kWarn,
-                "the witness gave its vote to this node, which goes on alone",
+                "the witness voted for this node, which continues without its peer",
                 {field}};
     if (word.step() == Step::kWith)
         return {"witness-counts",
                 Level::kInfo,
-                "the witness counts: a node goes on alone only with its support",
+                "the witness is in use: a node now needs its vote to continue without the peer",
                 {field}};
     if (word.step() == Step::kParting)
-        return {
-            "witness-lost", Level::kWarn, "the witness is lost: both nodes set it aside", {field}};
+        return {"witness-lost",
+                Level::kWarn,
+                "the witness is lost: both nodes continue without it",
+                {field}};
     return {"witness-set-aside",
             Level::kInfo,
-            "the witness does not count until both nodes have heard it for a while",
+            "the witness cannot vote until both nodes have had steady contact with it for a while",
             {field}};
 }
 
@@ -172,11 +177,11 @@ Event data_record(const DataEntry& entry, const std::vector<std::string>& nodes)
     std::string set;
     for (const DataMember& member : record.set)
         set += fmt::format("{}{}{}", set.empty() ? "" : " and ", nodes.at(rank(member.node)),
-                           record.yielded.contains(member.node) ? " (has yielded)" : "");
+                           record.yielded.contains(member.node) ? " (will not take over)" : "");
     return {"data-record",
             record.set.size() == 1 ? Level::kWarn : Level::kInfo,
-            fmt::format("the in-sync set of {} is {}{}, by record {}", entry.name, set,
-                        record.set.size() == 1 ? " alone" : "", record.id.number),
+            fmt::format("the up-to-date copies of {} are on {}{} (record {})", entry.name, set,
+                        record.set.size() == 1 ? " only" : "", record.id.number),
             {{"HB_DATA", entry.name}}};
 }
 

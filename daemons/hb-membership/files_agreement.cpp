@@ -81,7 +81,9 @@ FilesAgreement::FilesAgreement(const MembershipSettings& settings, const std::ve
 void FilesAgreement::ask(const FilesRequest& request, std::vector<FilesAction>& out) {
     if (request_) {
         out.emplace_back(FilesAnswer{
-            request.id, refusal("another one is under way here: ask again"), std::nullopt});
+            request.id,
+            refusal("another configuration request is in progress on this node: try again"),
+            std::nullopt});
         return;
     }
     request_ = request;
@@ -137,10 +139,10 @@ void FilesAgreement::done(const ipc::FilesDone& done, MonoTime now, std::vector<
         case FilesTask::kGive:
             gift_ = {done.number, order_readers_, done.sealed};
             if (done.outcome.ok) return;
-            out.emplace_back(event("files-not-given", Level::kError,
-                                   "a node has older files, and this node cannot give it those in "
-                                   "force: " +
-                                       done.outcome.text));
+            out.emplace_back(
+                event("files-not-given", Level::kError,
+                      "a node has older files, and this node cannot send it the current ones: " +
+                          done.outcome.text));
             return;
     }
 }
@@ -159,15 +161,15 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
             offer_->since = now;
             gift_ = {done.number, offer_->readers, offer_->made.sealed};
         }
-        out.emplace_back(done.outcome.ok
-                             ? event("files-taken", Level::kInfo,
-                                     fmt::format("this node runs with the files that 'hactl apply' "
-                                                 "took from {} (number {})",
-                                                 from, done.number.count))
-                             : event("files-need-restart", Level::kError,
-                                     fmt::format("the files that 'hactl apply' took from {} are on "
-                                                 "disk here, but not in effect: {}",
-                                                 from, done.outcome.text)));
+        out.emplace_back(
+            done.outcome.ok
+                ? event("files-taken", Level::kInfo,
+                        fmt::format("this node uses the configuration applied from {} (version {})",
+                                    from, done.number.count))
+                : event("files-need-restart", Level::kError,
+                        fmt::format("the configuration applied from {} is on this node's disk, but "
+                                    "not in effect: {}",
+                                    from, done.outcome.text)));
         return;
     }
     if (offer_ && offer_->made.number == done.number) return answer(done.outcome, out);
@@ -175,10 +177,11 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
     const Duration pause = is_known ? std::min(failure_->pause * 2, kTakeAgainMost) : kTakeAgain;
     failure_ = Failure{done.number, pause, now + pause};
     if (!is_known)
-        out.emplace_back(event("files-not-taken", Level::kError,
-                               fmt::format("this node cannot run with the files that 'hactl apply' "
-                                           "took from {}, and keeps its own: {}",
-                                           from, fmt::join(problems_in(done.outcome), "; "))));
+        out.emplace_back(event(
+            "files-not-taken", Level::kError,
+            fmt::format(
+                "this node cannot use the configuration applied from {}, and keeps its own: {}",
+                from, fmt::join(problems_in(done.outcome), "; "))));
 }
 
 // ---- what follows
@@ -255,7 +258,7 @@ std::optional<ipc::FilesOrder> FilesAgreement::order_to_check() {
         });
         if (((has_offer || another) && !settings_.dropped.f2_one) || number <= memory_.seen) {
             topic_.judged = number;
-            topic_.problems = {"another 'hactl apply' is under way: do it again"};
+            topic_.problems = {"another 'hactl apply' is under way: try again"};
             continue;
         }
         return ipc::FilesOrder{.task = FilesTask::kCheck,
@@ -333,10 +336,11 @@ void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<File
         request_begun_with_ = in_force();
     }
     if (request_->kind == Kind::kShow) return;
-    if (!judged) return refuse("the cluster is just starting, ask again", out);
+    if (!judged) return refuse("the cluster is just starting, try again", out);
     if (in_force() != request_begun_with_ && !settings_.dropped.f2_one)
-        return refuse(
-            fmt::format("{} has just applied its files, also here", author_of(in_force())), out);
+        return refuse(fmt::format("{} has just applied its own files, including on this node",
+                                  author_of(in_force())),
+                      out);
     for (const Peer& p : peers_) {
         if (p.node == settings_.self || !p.heard()) continue;
         const std::string& name = settings_.node_names[rank(p.node)];
@@ -349,8 +353,8 @@ void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<File
             return refuse(fmt::format("{} is just applying its files", name), out);
         // Files that this node has refused do not keep it from offering its own.
         if (files_of(p) > in_force() && !(failure_ && failure_->number == files_of(p)))
-            return refuse(fmt::format("{} has newer files, which this node is about to take", name),
-                          out);
+            return refuse(
+                fmt::format("{} has newer files, which this node is about to fetch", name), out);
         if (!reader_of(p) && now >= *requested_at_ + kAnswerWithin)
             return refuse(fmt::format("{} does not answer", name), out);
     }
@@ -372,9 +376,9 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
     const auto away = names_of([](const Peer& p) { return !p.heard(); });
     if (offer_->made.needs_all && !away.empty())
         return refuse(
-            fmt::format("{} would be shut out: it is away, and may come back with "
-                        "other keys or heartbeat media. While it is away, no key and no medium can "
-                        "be removed; 'hactl apply haresources' gives that file only",
+            fmt::format("{} is unreachable, and would be locked out if it came back with different "
+                        "keys or heartbeat links. No key or link can be removed until it is back; "
+                        "'hactl apply haresources' applies only that file",
                         fmt::join(away, " and ")),
             out);
     std::vector<std::string_view> silent;
@@ -433,7 +437,7 @@ std::vector<std::string> FilesAgreement::reloads_that_failed() const {
 ReloadOutcome FilesAgreement::spread() const {
     if (const auto failed = reloads_that_failed(); !failed.empty())
         return refusal(
-            fmt::format("the files are written, but apply them again: they are not in effect on {}",
+            fmt::format("the files are written, but are not in effect on {}: apply them again",
                         fmt::join(failed, ", ")));
     std::vector<std::string_view> have, lack, away;
     for (const Peer& p : peers_) {
@@ -451,11 +455,10 @@ ReloadOutcome FilesAgreement::spread() const {
                                     .text = "does not run with these files yet: its log says why"});
     for (const std::string_view name : away)
         outcome.findings.push_back(
-            {.severity = Severity::kNote, .at = std::string(name), .text = "is away"});
+            {.severity = Severity::kNote, .at = std::string(name), .text = "is unreachable"});
     if (!away.empty())
         outcome.text += fmt::format(
-            "; {} {} away and will take these files before any group starts "
-            "there",
+            "; {} {} unreachable and will get these files before any group starts there",
             fmt::join(away, ", "), away.size() == 1 ? "is" : "are");
     return outcome;
 }

@@ -421,9 +421,10 @@ News MembershipCore::Impl::keep_topics(Peer& p, const PeerFrame& frame) {
 // What an authentic but broken peer may not do to us. Said once for each of its lives.
 bool MembershipCore::Impl::plausible(Peer& p, const TopicVersion& version, const ViewTopic& view) {
     const char* wrong = nullptr;
-    if (view.incarnation != version.incarnation) wrong = "a view of another incarnation";
+    if (view.incarnation != version.incarnation)
+        wrong = "a membership view from a different run of the node";
     if (view.accepted && view.accepted->id.number > kLargestViewNumber)
-        wrong = "a view number beyond all bounds";
+        wrong = "a view number that is out of range";
     if (view.accepted && !view.accepted->contains(view.accepted->id.coordinator))
         wrong = "a view without its coordinator";
     if (view.accepted)

@@ -394,8 +394,8 @@ std::string MembershipDaemon::prepare_settings(const ipc::Setup& fresh) noexcept
         core_.witness_word().step() == WitnessWord::Step::kWithout ||
         std::ranges::none_of(own->groups, is_here))
         return {};
-    return "without the other node, a change of the witness would stop the groups of this node: "
-           "make it when both nodes are together";
+    return "changing the witness while the peer is unreachable would stop this node's groups: try "
+           "again when both nodes are connected";
 }
 
 void MembershipDaemon::adopt_settings(const ipc::Setup& before) noexcept {

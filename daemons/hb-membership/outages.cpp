@@ -48,7 +48,7 @@ Event Outages::runs(NodeId node, const GroupName& name, const std::string& shown
     const std::string& from = nodes_.at(rank(gone->from));
     event.text += fmt::format(", {} after {}", in_words(away),
                               gone->with_its_node  ? from + " was lost"
-                              : gone->from != node ? from + " let it go"
+                              : gone->from != node ? from + " released it"
                               : node == self_      ? "it stopped here"
                                                    : "it stopped there");
     event.fields.emplace_back("HB_AFTER", gone->with_its_node  ? "loss"

@@ -126,7 +126,8 @@ int hb::message_main(int argc, char** argv) {
     std::vector<std::string> words;
     bool are_private = false;
     const std::string about = fmt::format(
-        "Sends messages about the cluster. For a 'notify' line of ha.cf; the words are: {}",
+        "Sends messages about the cluster. Use it in a 'notify' line of ha.cf, with the arguments: "
+        "{}",
         kMessageWays);
     const runtime::CommandLine line = {.program = "hb-message",
                                        .about = about,

@@ -267,7 +267,7 @@ Health MessageCore::health() const {
 std::string MessageCore::state() const {
     std::string text = outages_.empty() ? "Now all groups run.\n" : "Now there is an outage.\n";
     if (!without_node_.empty())
-        text = fmt::format("Now clients are without {}.\n",
+        text = fmt::format("Now clients cannot reach {}.\n",
                            fmt::join(without_node_ | std::views::values | std::views::take(10) |
                                          std::views::transform(&Away::shown),
                                      ", "));
@@ -297,7 +297,8 @@ Message MessageCore::write(MonoTime now) {
     if (left_out_ > 0) message.body += fmt::format("and {} more before that\n", left_out_);
     message.health = health();
     sent_health_ = message.health;
-    message.body += fmt::format("\n{}\nMore on {}: hactl status; hactl timeline\n", state(), host_);
+    message.body +=
+        fmt::format("\n{}\nFor details, run on {}: hactl status; hactl timeline\n", state(), host_);
     stories_.erase(stories_.begin(), rest.begin());
     left_out_ = 0;
     return message;

@@ -14,7 +14,7 @@ std::optional<GroupRoles::Role> GroupRoles::role_in(const ClusterStatus& status,
         case GroupState::kRunning:
             return Role{"owner", {}};
         case GroupState::kFailed:
-            return Role{"unfit", "its stop failed here"};
+            return Role{"unfit", "the group failed to stop on this node"};
         case GroupState::kStopped:
             break;
         case GroupState::kUnknown:
@@ -38,7 +38,7 @@ std::vector<Event> GroupRoles::take(const ClusterStatus& status, bool anew) {
         const auto& [group, known] = each;
         if (std::ranges::find(status.groups, group, &GroupSummary::name) != status.groups.end())
             return false;
-        all.push_back(news(group, known.label, {"unfit", "it is not in haresources any more"}));
+        all.push_back(news(group, known.label, {"unfit", "the group is no longer in haresources"}));
         return true;
     });
     for (const GroupSummary& group : status.groups) {

@@ -236,14 +236,15 @@ int hb::notify_main(int argc, char** argv) {
     const runtime::CommandLine line = {
         .program = "hb-notify",
         .about =
-            "Tells a program, or Heartbeat's hooks, what happens in the cluster. The words are the "
-            "program, which is told on its standard input.",
+            "Passes cluster events to a program or to Heartbeat's hooks. The arguments are the "
+            "program's command line; it gets the events on its standard input.",
         .options =
             {
-                {"run-dir", "of the suite", &options.run_dir},
-                {"rc-dir", "run the hooks there", &options.rc_dir},
+                {"run-dir", "the runtime directory of ha-suite", &options.run_dir},
+                {"rc-dir", "run the hooks in this directory", &options.rc_dir},
                 {runtime::kWordsOption, "", &has_private_words},
-                {"test", "tell the program of a test, and end as it does", &options.is_test},
+                {"test", "send the program a test event, and exit with its result",
+                 &options.is_test},
                 {"host", "this node's name", &options.host, true},
                 {"log", "journal or stderr", &options.log, false, {"journal", "stderr"}},
             },
@@ -257,7 +258,7 @@ int hb::notify_main(int argc, char** argv) {
     }
     if (options.program.words.empty() == options.rc_dir.empty() ||
         (options.is_test && options.program.words.empty())) {
-        fmt::print(stderr, "hb-notify: either --rc-dir or a program\n");
+        fmt::print(stderr, "hb-notify: give either --rc-dir or a program\n");
         return runtime::kWrongUsage;
     }
     return notify::run(options);

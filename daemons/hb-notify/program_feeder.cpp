@@ -45,7 +45,7 @@ void ProgramFeeder::push(std::string line) {
     if (!queue_.push(std::move(line)))
         if (const auto more = losses_.allow("lost", runtime::now()))
             say(Level::kWarn, "notify-lost",
-                fmt::format("{} does not read what happens: the oldest events are dropped{}",
+                fmt::format("{} does not read its input: the oldest events are dropped{}",
                             command_.program(), log::more_suffix(*more, 60s)));
     if (process_)
         writable_.watch(input_.get(), runtime::Interest::kWrite);

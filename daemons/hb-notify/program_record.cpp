@@ -24,7 +24,7 @@ bool ProgramRecord::look(bool has_unread, std::uint64_t read) {
 std::optional<HostTrouble> ProgramRecord::trouble() const {
     constexpr HostTrouble::Kind kKind = HostTrouble::Kind::kNotifyFails;
     if (stuck_looks_ >= (reads_at_once_ ? kShortWhile / 2 : kLongWhile))
-        return HostTrouble{.kind = kKind, .detail = "it does not read its input"};
+        return HostTrouble{.kind = kKind, .detail = "the program does not read its input"};
     if (failures_ >= kKeepsFailing && good_looks_ < kShortWhile)
         return HostTrouble{.kind = kKind, .detail = how_};
     return std::nullopt;

@@ -34,8 +34,8 @@ std::string required_text(const Path& file) {
     auto text = read_text(file);
     if (!text)
         fail(
-            "{} is missing; for a cluster of Debian, give its name (such as 15/main) as the "
-            "instance",
+            "{} is missing; for a Debian PostgreSQL cluster, give its name (such as 15/main) as "
+            "the instance",
             file.string());
     return std::move(*text);
 }

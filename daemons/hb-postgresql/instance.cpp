@@ -146,7 +146,7 @@ Instance enter_instance(const std::string& name, const Options& options, Access 
     else
         enter_cluster(instance, name, access);
     if (instance.version != 0 && instance.version < kOldestVersion) {
-        instance.missing = fmt::format("{} is of PostgreSQL {}: upgrade it to {} or later", name,
+        instance.missing = fmt::format("{} uses PostgreSQL {}: upgrade it to {} or later", name,
                                        instance.version, kOldestVersion);
         instance.is_entered = false;
     }

@@ -134,7 +134,8 @@ void swap_in(const Instance& instance, const Path& copy, std::uint64_t lineage) 
 
 void discard_kept_data(const Instance& instance) {
     if (instance.data_state() != Data::kGood)
-        fail("{} has no complete database, so the kept data stays", instance.data.string());
+        fail("{} has no complete database, so the saved old data is not deleted",
+             instance.data.string());
     const auto own_lineage = fmt::format("kept-{}-", lineage_of_data(instance));
     for (const auto& spare : {outer_spare(instance), instance.data / kInnerSpare})
         for (const auto& name : names_in(spare))

@@ -127,7 +127,7 @@ void change_or_explain(const Call& call, const Instance& instance) {
     } catch (const ConnectionLost&) {
         const Server server(instance);
         if (call.action != "follow" || !wait_until(1s, [&] { return !server.find(); })) throw;
-        fail("the local server has ended: {}", server.complaint());
+        fail("the local server has stopped: {}", server.complaint());
     }
 }
 

@@ -81,7 +81,7 @@ void await_standby_name(Connection& session, const Instance& instance, const std
         return session.value("SHOW synchronous_standby_names") == standby_names(name);
     };
     if (!wait_until(30s, has_name))
-        fail("the server does not take over {}; {} may name an error in its configuration",
+        fail("the server has not loaded {}; {} may name an error in its configuration",
              instance.settings_file().string(), instance.log.string());
     if (name.empty()) return;
     const auto others = fmt::format(

@@ -46,12 +46,13 @@ void make_as_root(const Path& directory, const passwd& user) {
         runtime::UniqueFd next(::openat(parent.get(), name.c_str(), kFlags | links));
         if (!next)
             fail(
-                "{} is no directory, or a link that root does not control; make {} for the user {}",
+                "{} is not a directory, or is a link that root does not control; make {} for the "
+                "user {}",
                 walked.string(), directory.string(), user.pw_name);
         if (made && ((is_last ? ::fchown(next.get(), user.pw_uid, user.pw_gid)
                               : ::fchmod(next.get(), 0755)) != 0 ||
                      ::fsync(parent.get()) != 0))
-            fail_with_errno("hand over", walked);
+            fail_with_errno("change the owner of", walked);
         parent = std::move(next);
     }
 }

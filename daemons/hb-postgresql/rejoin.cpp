@@ -62,14 +62,14 @@ void prove_and_finish(const Instance& instance, const Upstream& primary) {
     const Server server(instance);
     restore_node_files(instance);
     server.restart(Purpose::kTrial, {.upstream = primary.for_streaming("ha-suite rejoin")});
-    if (!server.await_open()) fail("the new copy does not open: {}", server.complaint());
+    if (!server.await_open()) fail("the new copy does not start: {}", server.complaint());
     const auto end = end_of_local_wal(instance);
-    if (!end) fail("the new copy does not open without {}", primary.host());
+    if (!end) fail("the new copy does not start without {}", primary.host());
     try {
         Upstream(instance, primary.host(), kRejoinConnectLimit)
             .require_can_serve(instance.history(), *end);
     } catch (const Failure& refusal) {
-        fail("the new copy cannot follow: {}", refusal.what());  // with exit code 1
+        fail("the new copy cannot follow the primary: {}", refusal.what());  // with exit code 1
     }
     server.stop(Stop::kClean);
     remove_file(instance.outside_marker());
@@ -88,7 +88,8 @@ void rewind_copy(const Instance& instance, const Upstream& primary, Connection& 
                    "--source-server", primary.for_tools(), "--no-ensure-shutdown", "--progress"});
     // This directory was empty, so whatever it has now is the data that the primary keeps.
     std::filesystem::remove_all(instance.data / kInnerSpare);
-    if (!is_present(instance.data / "backup_label")) fail("pg_rewind has found no fork");
+    if (!is_present(instance.data / "backup_label"))
+        fail("pg_rewind found no point at which the timelines diverge");
     // The copy needs a record behind the end of the rewind, which an idle primary does not write.
     sql.ask("CHECKPOINT");
     prove_and_finish(instance, primary);
@@ -201,7 +202,7 @@ void rejoin(Instance instance, const std::string& host, bool full) {
     if (instance.data_state() != Data::kGood) server.stop(Stop::kNow);
     // The primary's own address as HOST must not cost the only copy.
     if (const auto note = server.note(); note && note->token == primary.history().back().token)
-        fail("{} is this very copy", host);
+        fail("{} is this copy itself, not another node's", host);
     settle_killed_promotion(instance);
     clear_killed_swap(instance);
     if (instance.data_state() == Data::kGood) {

@@ -134,13 +134,13 @@ void follow(const Instance& instance, const std::string& host, const std::string
     const auto end = end_of_local_wal(instance);
     Upstream primary(instance, host, kFollowConnectLimit);
     if (const auto lineage = instance.control().value().lineage; lineage != primary.lineage())
-        throw Failure(fmt::format("this copy is another database than that of {}: its system "
+        throw Failure(fmt::format("this copy is a different database from that of {}: its system "
                                   "identifier is {}, not {}",
                                   host, lineage, primary.lineage()),
                       Exit::kNeedsRejoin);
     if (!end)
         throw Failure(
-            "this copy cannot be compared, because it does not open with the WAL that it has",
+            "this copy cannot be compared, because it does not start with the WAL that it has",
             Exit::kNeedsRejoin);
     primary.require_can_serve(instance.history(), *end);
     remove_file(instance.outside_marker());

@@ -213,7 +213,7 @@ std::string Server::complaint() const {
 
 PidFile Server::require_running() const {
     auto running = find();
-    if (!running) fail("PostgreSQL has stopped; its last complaint was: {}", complaint());
+    if (!running) fail("PostgreSQL has stopped; its last error was: {}", complaint());
     return std::move(*running);
 }
 

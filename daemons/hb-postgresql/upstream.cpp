@@ -119,7 +119,7 @@ void Upstream::require_can_serve(const History& copy, Lsn copy_end) {
                            .value_or(""),
                        copy_end, segment))
         throw Failure(
-            fmt::format("this copy ends in a part of a record that {} lacks ({})", host_, where),
+            fmt::format("this copy ends in a partial WAL record that {} lacks ({})", host_, where),
             Exit::kNeedsRejoin);
     // A standby asks for the whole segment in which its WAL ends.
     const Lsn start = copy_end - (copy_end % segment);

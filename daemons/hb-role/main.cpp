@@ -106,9 +106,9 @@ int hb::role_main(int argc, char** argv) {
     const runtime::CommandLine line = {
         .program = "hb-role",
         .about =
-            "Calls programs as keepalived does when a node becomes MASTER, BACKUP, FAULT or "
-            "STOP. For a 'notify' line of ha.cf; the words are: "
-            "@GROUP:STATE[@NODE] PROGRAM [ARGUMENT...], as often as wanted",
+            "Calls programs as keepalived does when a node becomes MASTER, BACKUP, FAULT or STOP. "
+            "Use it in a 'notify' line of ha.cf, with the arguments: @GROUP:STATE[@NODE] PROGRAM "
+            "[ARGUMENT...], which may be repeated",
         .options = {{runtime::kWordsOption, "", &are_private}},
         .rest = &words};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;

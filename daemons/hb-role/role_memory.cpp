@@ -23,7 +23,7 @@ void RoleMemory::keep(const KnownStates& states) {
     for (const auto& [key, state] : states) {
         if (std::exchange(kept_[key], state) == state) continue;
         if (const auto done = runtime::replace_state_file(directory_ + "/" + key, state); !done)
-            fmt::print(stderr, "cannot remember a role: {}\n", done.error().text);
+            fmt::print(stderr, "cannot save this node's role: {}\n", done.error().text);
     }
 }
 

@@ -31,11 +31,12 @@ int refuse(const std::string& why) {
 // `hactl witness add` prints the line: add HOST NODES KEY.
 int add(const WitnessStore& store, const std::vector<std::string>& words) {
     if (words.size() != 4 || !config::is_witness_key(words[3]))
-        return refuse("add HOST NODES KEY: the line is printed by 'hactl witness add' on a node");
+        return refuse(
+            "add HOST NODES KEY: run 'hactl witness add' on a node to get the full command");
     const auto added = store.add(words[2], words[3]);
     if (!added) return refuse(added.error().text);
-    fmt::print("{}\n", *added ? fmt::format("a witness of {} from now on", words[2])
-                              : fmt::format("{} was served already", words[2]));
+    fmt::print("{}\n", *added ? fmt::format("this host is now the witness of {}", words[2])
+                              : fmt::format("this host is already the witness of {}", words[2]));
     return 0;
 }
 
@@ -49,9 +50,9 @@ int list(const WitnessStore& store) {
         const auto ballot = store.ballot(cluster.name);
         fmt::print("{}  {}\n", cluster.name,
                    !ballot                     ? ballot.error().text
-                   : ballot->round.number == 0 ? "no round yet"
-                   : ballot->vote ? fmt::format("its vote has node {}", rank(*ballot->vote) + 1)
-                                  : "its vote is free");
+                   : ballot->round.number == 0 ? "not used by its nodes yet"
+                   : ballot->vote ? fmt::format("votes for node {}", rank(*ballot->vote) + 1)
+                                  : "votes for neither node");
     }
     return 0;
 }
@@ -72,21 +73,22 @@ int run(int argc, char** argv) {
     const runtime::CommandLine line = {
         .program = "hb-witness",
         .about =
-            "The witness of clusters of two nodes. Commands: add HOST NODES KEY, list, remove "
-            "NAME; without one it runs in the foreground.",
-        .options = {{"state-dir", "the clusters that it serves", &options.state_dir},
+            "Breaks ties in clusters of two nodes. Commands: add HOST NODES KEY, list, remove "
+            "NAME; without a command, it runs in the foreground.",
+        .options = {{"state-dir", "the directory with the keys and votes of the clusters",
+                     &options.state_dir},
                     {"port", "UDP port", &options.port},
                     {"log", "stderr or journal", &options.log, false, {"stderr", "journal"}}},
         .rest = &options.words};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;
-    if (options.port == 0 || options.port > 65535) return refuse("--port: 1 to 65535");
+    if (options.port == 0 || options.port > 65535) return refuse("--port must be from 1 to 65535");
     if (options.words.empty()) return serve(options);
     const WitnessStore store(options.state_dir);
     const std::string& command = options.words.front();
     if (command == "add") return add(store, options.words);
     if (command == "list" && options.words.size() == 1) return list(store);
     if (command != "remove" || options.words.size() != 2)
-        return refuse(fmt::format("'{}' is no command: add, list, remove NAME", command));
+        return refuse(fmt::format("'{}' is not a command: add, list, remove NAME", command));
     const auto removed = store.remove(options.words[1]);
     return removed ? 0 : refuse(removed.error().text);
 }

@@ -94,13 +94,13 @@ void WitnessCore::kept(const Ballot& ballot, MonoTime now, Out& out) {
     asked_at_ = kNever;
     ballot_ = ballot;
     if (ballot.vote)
-        out.emplace_back(
-            Event{"witness-votes",
-                  Level::kNotice,
-                  fmt::format("the vote of round {} goes to node {}: the other node {}",
-                              ballot.round.round(), rank(*ballot.vote) + 1,
-                              hears(nodes_[1 - rank(*ballot.vote)]) ? "runs nothing" : "is silent"),
-                  {}});
+        out.emplace_back(Event{
+            "witness-votes",
+            Level::kNotice,
+            fmt::format("the vote of round {} goes to node {}: the other node {}",
+                        ballot.round.round(), rank(*ballot.vote) + 1,
+                        hears(nodes_[1 - rank(*ballot.vote)]) ? "runs nothing" : "is unreachable"),
+            {}});
     for (std::size_t node = 0; node < nodes_.size(); ++node)
         if (hears(nodes_[node])) send(node, now, out);
     wake_at_ = next_deadline();

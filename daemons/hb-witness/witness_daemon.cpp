@@ -82,7 +82,7 @@ void WitnessDaemon::look_at_clusters() noexcept {
     std::erase_if(served_, [&](const auto& served) {
         if (there.contains(served.first)) return false;
         log_.log(Level::kInfo, "witness-serves",
-                 fmt::format("no longer a witness of {}", served.second.name));
+                 fmt::format("no longer the witness of {}", served.second.name));
         return true;
     });
 }
@@ -96,7 +96,7 @@ void WitnessDaemon::test_disk() {
         log_.log(Level::kNotice, "witness-disk", "the disk accepts writes again");
     else
         log_.log(Level::kError, "witness-disk",
-                 fmt::format("no vote can be given: {}", written.error().text));
+                 fmt::format("the witness cannot vote: {}", written.error().text));
 }
 
 void WitnessDaemon::serve(const ServedCluster& cluster) {
@@ -105,8 +105,8 @@ void WitnessDaemon::serve(const ServedCluster& cluster) {
     const auto ballot = store_.ballot(cluster.name);
     if (!ballot)
         log_.log(Level::kError, "witness-file",
-                 fmt::format("{}: {}: its next vote waits for both nodes", cluster.name,
-                             ballot.error().text));
+                 fmt::format("{}: {}: the witness will not vote until both nodes have contacted it",
+                             cluster.name, ballot.error().text));
     if (!keys) return log_.log(Level::kError, "witness-file", keys.error().text);
     const std::uint32_t id = wire::witness_cluster(cluster.key);
     const WitnessCore::Identity self{
@@ -115,7 +115,8 @@ void WitnessDaemon::serve(const ServedCluster& cluster) {
                                std::move(*keys),
                                WitnessCore(self, ballot.value_or(Ballot{}), runtime::now()),
                                {}});
-    log_.log(Level::kInfo, "witness-serves", fmt::format("a witness of {}", cluster.name));
+    log_.log(Level::kInfo, "witness-serves",
+             fmt::format("serving as the witness of {}", cluster.name));
 }
 
 // ---- frames
@@ -145,9 +146,11 @@ void WitnessDaemon::take(std::string_view datagram, const ReturnPath& from) {
     if (served == served_.end()) {
         const std::string host = host_of(from.node).to_string();
         if (const auto more = complaints_.allow(host, runtime::now()))
-            log_.log(Level::kWarn, "witness-stranger",
-                     fmt::format("a cluster that is not served asks from {}{}: hb-witness add",
-                                 host, log::more_suffix(*more)));
+            log_.log(
+                Level::kWarn, "witness-stranger",
+                fmt::format(
+                    "request from an unknown cluster at {}{}: register it with 'hb-witness add'",
+                    host, log::more_suffix(*more)));
         return;
     }
     Served& cluster = served->second;
@@ -216,7 +219,8 @@ void WitnessDaemon::keep(Served& served, const Ballot& ballot) {
     const Result<void> kept =
         ballot.vote || served.rounds.take(runtime::now())
             ? store_.keep(served.name, ballot)
-            : failure("its nodes begin rounds too often; the next one waits a second");
+            : failure(
+                  "the nodes start voting rounds too often; the next one is delayed by a second");
     if (!kept) {
         if (const auto more = complaints_.allow(served.name, runtime::now()))
             log_.log(Level::kError, "witness-disk",

@@ -43,16 +43,16 @@ std::string to_text(const Ballot& ballot) {
 }
 
 Result<Ballot> parse_ballot(std::string_view text) {
-    if (!text.starts_with(kBallotLine)) return failure("it begins with an unknown line");
+    if (!text.starts_with(kBallotLine)) return failure("the file begins with an unknown line");
     text.remove_prefix(kBallotLine.size());
     Ballot ballot;
     std::size_t vote = 0;
     const char* const end = std::to_address(text.end());
     const auto [space, first] =
         std::from_chars(std::to_address(text.begin()), end, ballot.round.number);
-    if (first != std::errc{} || space == end) return failure("it has no round");
+    if (first != std::errc{} || space == end) return failure("the file has no round");
     const auto [rest, second] = std::from_chars(space + 1, end, vote);
-    if (second != std::errc{} || rest == end || vote > 2) return failure("it has no vote");
+    if (second != std::errc{} || rest == end || vote > 2) return failure("the file has no vote");
     if (vote > 0) ballot.vote = node_id(vote - 1);
     return ballot;
 }
@@ -87,7 +87,7 @@ Result<bool> WitnessStore::add(const std::string& nodes, const std::string& key)
         return std::isalnum(c) != 0 || c == '-' || c == '.' || c == '_' || c == ',';
     };
     if (nodes.empty() || nodes.starts_with('.') || !std::ranges::all_of(nodes, is_of_name))
-        return failure(fmt::format("'{}' are no names of nodes: a,b", nodes));
+        return failure(fmt::format("'{}' is not a list of node names such as a,b", nodes));
     // As systemd makes it when the service starts.
     if (::mkdir(directory_.c_str(), 0700) != 0 && errno != EEXIST) return errno_failure(directory_);
     std::vector<std::string> problems;

@@ -14,10 +14,10 @@ void add_arguments(const Accounts& accounts, std::vector<std::string>& argv) {
 
 void add_options(Accounts& accounts, bool are_required, runtime::CommandLine& line) {
     line.options.insert(line.options.end(),
-                        {{"uid", "of hacluster", &accounts.hacluster, are_required},
-                         {"gid", "of haclient", &accounts.haclient, are_required},
-                         {"reader-uid", "of hareader", &accounts.reader},
-                         {"reader-gid", "of the group hareader", &accounts.readers}});
+                        {{"uid", "the user ID of hacluster", &accounts.hacluster, are_required},
+                         {"gid", "the group ID of haclient", &accounts.haclient, are_required},
+                         {"reader-uid", "the user ID of hareader", &accounts.reader},
+                         {"reader-gid", "the group ID of hareader", &accounts.readers}});
 }
 
 std::vector<std::string> to_argv(const std::string& program, const Arguments& a) {
@@ -45,10 +45,9 @@ Arguments parse_arguments(int argc, char** argv, const std::string& program) {
                  "master on descriptor 3.",
         .options = {
             {"log", "stderr or journal", &target, false, {"stderr", "journal"}},
-            {"debug", "debug lines; a refused system call is named", &a.debug},
+            {"debug", "log debug messages, and name any refused system call", &a.debug},
             {"realtime",
-             "ask for real-time priority, 1 to 99, the least of all daemons' as given, and locked "
-             "memory",
+             "lock memory and use real-time scheduling, with this base priority (1 to 99)",
              &realtime},
             {"host", "name of this node", &a.host, true},
             {"low-port", "keep the right to bind a port below 1024", &a.binds_low_port},

@@ -226,7 +226,7 @@ void Skeleton::enlarge_buffer(int socket) {
 
 void Skeleton::carry_out(ipc::SetupPart& part, std::vector<UniqueFd>&) {
     if (setup_ || setup_bytes_.size() + part.bytes.size() > limits::kSetupBytes)
-        return give_up("hb-master sent an impossible Setup");
+        return give_up("hb-master sent an invalid Setup message");
     if (setup_bytes_.capacity() == 0) setup_bytes_.reserve(limits::kSetupPartBytes);
     setup_bytes_ += part.bytes;
     wipe(part.bytes);
@@ -273,7 +273,7 @@ void Skeleton::forget_prepared() {
 
 void Skeleton::carry_out(ipc::SettingsPart& part, std::vector<UniqueFd>&) {
     if (!daemon_ || setup_bytes_.size() + part.bytes.size() > limits::kSetupBytes)
-        return give_up("hb-master sent impossible settings");
+        return give_up("hb-master sent invalid settings");
     if (prepared_) forget_prepared();
     setup_bytes_.reserve(limits::kSetupPartBytes);
     setup_bytes_ += part.bytes;
@@ -342,7 +342,7 @@ void Skeleton::report_health() {
 
 void Skeleton::carry_out(ipc::LogFiles& message, std::vector<UniqueFd>& fds) {
     if (fds.size() != std::size_t{message.logfile} + std::size_t{message.debugfile})
-        return give_up("hb-master sent other log files than it said");
+        return give_up("hb-master sent different log files than it announced");
     UniqueFd logfile = message.logfile ? std::move(fds.front()) : UniqueFd();
     UniqueFd debugfile = message.debugfile ? std::move(fds.back()) : UniqueFd();
     log_.set_files(std::move(logfile), std::move(debugfile));
@@ -360,7 +360,7 @@ void Skeleton::carry_out(ipc::CheckerChannel& message, std::vector<UniqueFd>& fd
 
 void Skeleton::carry_out(ipc::LineOpened& message, std::vector<UniqueFd>& fds) {
     if (!daemon_ || fds.size() != (message.problem.empty() ? 1U : 0U))
-        return give_up("hb-master sent no line");
+        return give_up("hb-master sent no serial line");
     daemon_->on_line(message.device, fds.empty() ? UniqueFd() : std::move(fds.front()),
                      message.problem);
 }
@@ -413,7 +413,7 @@ void Skeleton::neighbour_message(Program from, std::string_view bytes) {
     const auto hello = proto::decode<ipc::Hello>(bytes);
     if (!hello) return fault(from, hello.error().text);
     if (hello->program != to_string(from))
-        return fault(from, fmt::format("calls itself {}", hello->program));
+        return fault(from, fmt::format("identifies itself as {}", hello->program));
     neighbour.greeted = true;
     daemon_->on_neighbour(from);
 }
@@ -492,7 +492,7 @@ int start(const DaemonSpec& spec, const Arguments& arguments) {
     plan.explain_denied = arguments.debug;
     if (const auto dropped = runtime::drop_privileges(plan); !dropped) {
         log.log(Level::kError, "privileges-not-dropped",
-                fmt::format("refusing to run with privileges that are not as they should be: {}",
+                fmt::format("refusing to run, because privileges were not dropped correctly: {}",
                             dropped.error().text));
         return kExitPrivileges;
     }

@@ -13,9 +13,9 @@ control::Outcome<void> ask_admin(bool is_sure) {
     if (is_sure) return {};
     if (::isatty(STDIN_FILENO) != 1)
         return std::unexpected(
-            control::Trouble{ExitCode::kRefused, "nothing was changed; --yes does it"});
+            control::Trouble{ExitCode::kRefused, "nothing was changed; use --yes to confirm"});
     std::fflush(stdout);
-    fmt::print(stderr, "Type yes to go on: ");
+    fmt::print(stderr, "Type yes to continue: ");
     std::string answer;
     std::getline(std::cin, answer);
     if (answer == "yes") return {};

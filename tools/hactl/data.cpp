@@ -52,9 +52,10 @@ ExitCode wait_for_force(control::Client& client, const ClusterStatus& before,
         if (runtime::now() < until) continue;
         return data_fails(
             {ExitCode::kNotYet,
-             is_written ? fmt::format("the in-sync set is changed, but {} does not run yet: {}",
-                                      group.shown(), now->reason)
-                        : "the new in-sync set is not on disk yet: journalctl -u ha-suite"});
+             is_written
+                 ? fmt::format("this copy now counts as up to date, but {} does not run yet: {}",
+                               group.shown(), now->reason)
+                 : "the change is not saved to disk yet: see journalctl -u ha-suite"});
     }
 }
 
@@ -96,7 +97,7 @@ ExitCode run_data_change(const DataOptions& options, ipc::RequestKind kind) {
     const auto again = client->request(request);
     if (!again) return data_fails(again.error());
     if (again->text != stake->text)
-        return data_fails({ExitCode::kRefused, "the cluster has changed meanwhile; ask again"});
+        return data_fails({ExitCode::kRefused, "the cluster has changed meanwhile; try again"});
     request.force = true;
     const auto done = client->request(request);
     if (!done) return data_fails(done.error());

@@ -52,7 +52,7 @@ std::string difference_of_keys(const std::string& ours, const std::string& their
         else if (!here.keys.contains(index))
             say(fmt::format("key {} is on {} only", index, sides.there));
         else if (here.keys.at(index) != there.keys.at(index))
-            say(fmt::format("key {} is another one on {}", index, sides.there));
+            say(fmt::format("key {} is different on {}", index, sides.there));
     if (here.sign_with != there.sign_with)
         say(fmt::format("{} signs with key {}, {} with key {}", sides.here, here.sign_with,
                         sides.there, there.sign_with));
@@ -82,7 +82,7 @@ std::string difference_of(const config::SharedFile& theirs, const std::string& o
     if (theirs.name == config::kAuthkeysFile) return difference_of_keys(ours, theirs.text, sides);
     if (theirs.name != config::kWitnessKeyFile)
         return difference_of_texts(theirs.name, ours, theirs.text, sides);
-    return fmt::format("{}: it is another one on {}\n", theirs.name, sides.there);
+    return fmt::format("{}: the file is different on {}\n", theirs.name, sides.there);
 }
 
 }  // namespace

@@ -70,10 +70,11 @@ std::string entry(const config::Directive& d) {
     line("Value", values(d));
     line("Default", d.default_text());
     line("May be given", d.repeat == config::Repeat::kOften ? "more than once" : "once");
-    if (d.per_node) line("Every node", "may have its own");
+    if (d.per_node) line("Every node", "may have its own value");
     line("Changed by a reload", config::on_reload(d));
     if (d.is_idle())
-        line("In effect", fmt::format("no, it is accepted for Heartbeat's sake: {}", d.idle));
+        line("In effect",
+             fmt::format("no, it is accepted only for compatibility with Heartbeat: {}", d.idle));
     return text;
 }
 
@@ -94,7 +95,7 @@ ExitCode run_explain(const std::string& directive) {
         names.push_back(d.name);
     const std::string similar = config::did_you_mean(directive, names);
     fmt::print(stderr, "hactl explain: there is no directive '{}'{}\n", directive,
-               similar.empty() ? "; without a name all are listed" : similar);
+               similar.empty() ? "; 'hactl explain' lists all directives" : similar);
     return ExitCode::kUsage;
 }
 

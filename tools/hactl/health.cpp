@@ -107,7 +107,7 @@ std::string own_libexec_dir() {
 ExitCode run_health_test(const HealthOptions& options) {
     const config::Loaded loaded = config::load_directory(options.config_dir);
     if (!loaded.ok()) {
-        fmt::print(stderr, "hactl health: the files have errors: hactl check\n");
+        fmt::print(stderr, "hactl health: the files have errors: run 'hactl check'\n");
         return ExitCode::kBadConfig;
     }
     const std::string program = master::find_program(options.libexec_dir, "hb-health");
@@ -118,8 +118,8 @@ ExitCode run_health_test(const HealthOptions& options) {
     for (const config::HealthCheck& check : loaded.settings.health) {
         if (!is_about(loaded.settings, check, options.group)) continue;
         if (is_for_another_node(loaded, check, options.run_dir)) {
-            fmt::print("{}: not made, its group does not run here (line {})\n", to_string(check),
-                       check.position.line);
+            fmt::print("{}: skipped, because its group does not run here (line {})\n",
+                       to_string(check), check.position.line);
             has_left_out = true;
             continue;
         }
@@ -135,8 +135,8 @@ ExitCode run_health_test(const HealthOptions& options) {
     if (wanted.empty() && has_left_out) return ExitCode::kDone;
     if (!wanted.empty() && ::geteuid() != 0)
         fmt::print(stderr,
-                   "hactl health: only root can make checks as their users. These are made as you, "
-                   "so the suite may get other results\n");
+                   "hactl health: only root can run checks as their configured users. They now run "
+                   "as you, so the suite may get other results\n");
     std::size_t running = wanted.size();
     std::size_t failed = 0;
     for (const config::HealthCheck& check : wanted) {
@@ -145,7 +145,7 @@ ExitCode run_health_test(const HealthOptions& options) {
             .checks()
             .start(check, [&, began](const health::CheckResult& result) {
                 const std::chrono::duration<double, std::milli> took = runtime::now() - began;
-                const std::string how = !result.is_known ? "cannot be made: " + result.problem
+                const std::string how = !result.is_known ? "cannot be run: " + result.problem
                                         : result.problem.empty() ? "passes"
                                                                  : "fails: " + result.problem;
                 fmt::print("{}: {}, after {:.1f} ms (line {})\n", to_string(check), how,

@@ -127,7 +127,7 @@ ExitCode write_imported(const keepalived::Imported& imported, const ImportOption
     for (const auto& [name, file] : files)
         if (::access((options.config_dir + "/" + name).c_str(), F_OK) == 0) {
             fmt::print(stderr,
-                       "hactl import: {}/{} is there already, and stays (--print shows "
+                       "hactl import: {}/{} already exists and is not overwritten (--print shows "
                        "what would be written)\n",
                        options.config_dir, name);
             return ExitCode::kRefused;
@@ -138,11 +138,13 @@ ExitCode write_imported(const keepalived::Imported& imported, const ImportOption
     }
     fmt::print("ha.cf, haresources and authkeys are in {}. Next: hactl check, then {} to {}\n",
                options.config_dir,
-               options.peers.size() == 1 ? "'hactl init --no-start' gives them" : "copy them",
+               options.peers.size() == 1 ? "'hactl init --no-start' to send them" : "copy them",
                fmt::join(options.peers, ", "));
     for (const auto& [name, text] : imported.balancers)
-        fmt::print("{}/{} has virtual servers, for a keepalived that does nothing else\n",
-                   options.config_dir, name);
+        fmt::print(
+            "{}/{} contains the virtual servers, so that keepalived can continue as a load "
+            "balancer only\n",
+            options.config_dir, name);
     return ExitCode::kDone;
 }
 
@@ -151,7 +153,7 @@ ExitCode write_imported(const keepalived::Imported& imported, const ImportOption
 ExitCode run_import(const ImportOptions& options) {
     if (options.peer_files.size() > options.peers.size()) {
         fmt::print(stderr,
-                   "hactl import: each --peer-file belongs to one --peer, in their order\n");
+                   "hactl import: give one --peer-file for each --peer, in the same order\n");
         return ExitCode::kUsage;
     }
     keepalived::Site site{.nodes = {},

@@ -64,9 +64,11 @@ class FirstHost {
                 if (!other.keeps_closed) warn_of_open_copies(other.facts.name);
                 return line.send(start_message(), runtime::now() + kTalk);
             });
-        return has_come
-                   ? ExitCode::kDone
-                   : cannot_init("no host came; run it again for a new line", ExitCode::kNotYet);
+        return has_come ? ExitCode::kDone
+                        : cannot_init(
+                              "no host has joined; run this command again to get a new 'hactl "
+                              "join' line",
+                              ExitCode::kNotYet);
     }
 
     // The peer is taken to have interfaces of the same names.
@@ -202,7 +204,7 @@ class FirstHost {
             if (!file.is_open && !holds_keys(name))
                 fmt::print(stderr,
                            "hactl init: {0} has an older ha-suite, which lets every user read its "
-                           "copy of {1}. Close it there: chmod 600 {2}/{1}*\n",
+                           "copy of {1}. Run on that host: chmod 600 {2}/{1}*\n",
                            host, name, options_.config_dir);
     }
 
@@ -223,16 +225,19 @@ ExitCode run_init(InitOptions options) {
     const Files there = read_files(options.config_dir);
     if (there.contains("ha.cf")) {
         if (options.peer.empty())
-            fmt::print("{} has a configuration: it is kept, and given to the other host\n",
-                       options.config_dir);
+            fmt::print(
+                "{} already has a configuration, which is kept and copied to the other host\n",
+                options.config_dir);
     } else if (options.wanted.address.empty() && ::isatty(STDIN_FILENO) == 1) {
-        fmt::print("Which address is to move with the service (10.0.0.5/24)? ");
+        fmt::print(
+            "Which floating IP address should move with the service (such as 10.0.0.5/24)? ");
         std::fflush(stdout);
         std::getline(std::cin, options.wanted.address);
     }
     if (!there.contains("ha.cf") && options.wanted.address.empty())
-        return cannot_init("--address is missing: the one that moves, such as 10.0.0.5/24",
-                           ExitCode::kUsage);
+        return cannot_init(
+            "--address is missing: give the floating IP address, such as 10.0.0.5/24",
+            ExitCode::kUsage);
     const Result<std::string> data = with_instance(options.wanted.replicated, kPostgresqlClusters);
     if (!data) return cannot_init(data.error().text, ExitCode::kBadConfig);
     options.wanted.replicated = *data;

@@ -61,9 +61,9 @@ Result<void> Invitation::open(const config::Settings& settings) {
     if (port_ != kSetUpPort) host += fmt::format(":{}", port_);
     fmt::print("On the other host, as root, within 15 minutes:\n\n  hactl join {} {}\n\n", host,
                secret_);
-    fmt::print("Until then, the firewall of this host has to let in tcp/{}.\n", port_);
+    fmt::print("Until then, the firewall of this host has to allow incoming tcp/{}.\n", port_);
     if (const std::string ports = heartbeat_ports(settings); !ports.empty())
-        fmt::print("For heartbeats, both firewalls have to let in {}.\n", ports);
+        fmt::print("For heartbeats, both firewalls have to allow incoming {}.\n", ports);
     return {};
 }
 
@@ -79,7 +79,8 @@ bool Invitation::wait(const FilesFor& files_for, const Agreed& agreed) {
             if (strangers == kMostStrangersNamed) return;
             complain(host, why);
             if (++strangers == kMostStrangersNamed)
-                fmt::print(stderr, "hactl {}: further callers without the secret are not named\n",
+                fmt::print(stderr,
+                           "hactl {}: further connections without the secret are not reported\n",
                            command_);
         });
     while (auto caller = door.next(until)) {
@@ -127,8 +128,8 @@ Result<void> Invitation::try_links(control::PrivateLine& line, const Files& file
     const LinkVerdict verdict = judge_links(settings, *heard, here_.name, other);
     if (verdict.is_hopeless)
         return failure(
-            fmt::format("no heartbeat would get through. {}. Nothing was changed, and the same "
-                        "line works again",
+            fmt::format("no heartbeat would get through. {}. Nothing was changed, and you can run "
+                        "the same 'hactl join' command again",
                         fmt::join(verdict.faults, ". ")));
     print_verdict(verdict, command_);
     return {};

@@ -112,7 +112,7 @@ ExitCode agree_to_start(control::PrivateLine& line, const std::string& trial,
     print_verdict(verdict, "join");
     const bool all_work = verdict.working.size() == settings.media.size();
     if (const std::string ports = heartbeat_ports(settings); !all_work && !ports.empty())
-        fmt::print("For heartbeats, both firewalls have to let in {}.\n", ports);
+        fmt::print("For heartbeats, both firewalls have to allow incoming {}.\n", ports);
     return ExitCode::kDone;
 }
 

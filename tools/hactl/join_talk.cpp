@@ -92,7 +92,8 @@ Result<std::string> files_message(const Files& files, const std::string& trial) 
     for (const auto& [name, file] : files) {
         texts[name] = file.text;
         if (Talk::parse(message_of(texts[name])) != texts[name])
-            return failure(name + " has to be in UTF-8, its comments too: iconv converts it");
+            return failure(name +
+                           " must be in UTF-8, including its comments: convert it with iconv");
         if (file.is_open) open.push_back(name);
     }
     return message_of({{"files", texts}, {"open", open}, {"trial", trial}});

@@ -75,13 +75,13 @@ std::string why_nodes_are_not_ready(const ClusterStatus& status) {
     }
     if (!away.empty())
         return fmt::format(
-            "{} would be shut out: it is away, and would come back with the old key alone. Do it "
-            "when all nodes are up",
+            "{} is unreachable, and would be locked out when it comes back with only the old key. "
+            "Rotate the key when all nodes are up",
             fmt::join(away, " and "));
     if (!old.empty())
         return fmt::format(
-            "{} runs ha-suite 0.1.0 and needs the upgrade first: a listener who knows the old key "
-            "could read the new one",
+            "{} runs ha-suite 0.1.0 and needs the upgrade first: an eavesdropper who knows the old "
+            "key could read the new one",
             fmt::join(old, " and "));
     return {};
 }
@@ -103,13 +103,13 @@ class Rotation {
         const auto outcome =
             apply_proposal(client_, run_dir_, proposal, false, {config::kAuthkeysFile});
         wipe(proposal);
-        if (!outcome) return no(outcome.error().text + ": run it again to go on");
+        if (!outcome) return no(outcome.error().text + ": run the command again to continue");
         if (outcome->ok && outcome->findings.empty()) {
             fmt::print("{}\n", what);
             return true;
         }
-        std::string why = outcome->ok ? "not every node has this step; all nodes still understand "
-                                        "each other. Run it again when all are up"
+        std::string why = outcome->ok ? "not every node has completed this step, but the nodes can "
+                                        "still communicate. Run the command again when all are up"
                                       : outcome->text;
         for (const ReloadFinding& f : outcome->findings)
             if (outcome->ok || f.severity == Severity::kError)
@@ -132,19 +132,19 @@ ExitCode rotate(Rotation& rotation, config::AuthKeys& keys, std::optional<std::u
     const std::uint8_t fresh = marked.value_or(free_index(keys));
     if (!marked) {
         if (fresh == keys.sign_with)
-            return cannot_rotate(ExitCode::kRefused, "authkeys has no free number");
+            return cannot_rotate(ExitCode::kRefused, "authkeys has no free key number");
         keys.keys[fresh] = {keys.keys.at(keys.sign_with).method, new_key()};
         if (keys.keys[fresh].key.empty())
             return cannot_rotate(ExitCode::kLost, "libsodium does not work");
     }
     if (keys.sign_with != fresh &&
-        !rotation.step(keys, fresh, fmt::format("all nodes know key {}, which is new", fresh)))
+        !rotation.step(keys, fresh, fmt::format("all nodes know the new key {}", fresh)))
         return ExitCode::kRefused;
     keys.sign_with = fresh;
     if (!rotation.step(keys, fresh, fmt::format("all nodes sign with key {}", fresh)))
         return ExitCode::kRefused;
     config::AuthKeys last{fresh, {{fresh, keys.keys.at(fresh)}}, {}};
-    const bool is_done = rotation.step(last, std::nullopt, "the old key is gone on all nodes");
+    const bool is_done = rotation.step(last, std::nullopt, "the old key is removed from all nodes");
     config::wipe(last);
     return is_done ? ExitCode::kDone : ExitCode::kRefused;
 }

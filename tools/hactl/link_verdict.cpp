@@ -29,12 +29,14 @@ LinkVerdict judge_links(const config::Settings& settings, const HeardLinks& hear
         }
         verdict.faults.push_back(
             comes || goes
-                ? fmt::format("{} of {}: {} does not hear {}. Open that port in the firewall of {}",
-                              port_of_link(medium), here, comes ? there : here,
-                              comes ? here : there, comes ? there : here)
-                : fmt::format("{0} of {1}: {1} and {2} do not hear each other. Open that port in "
-                              "both firewalls, and see that the network carries broadcasts",
-                              port_of_link(medium), here, there));
+                ? fmt::format(
+                      "{} of {}: {} receives nothing from {}. Open that port in the firewall of {}",
+                      port_of_link(medium), here, comes ? there : here, comes ? here : there,
+                      comes ? there : here)
+                : fmt::format(
+                      "{0} of {1}: {1} and {2} receive nothing from each other. Open that port in "
+                      "both firewalls, and check that the network carries broadcasts",
+                      port_of_link(medium), here, there));
     }
     verdict.is_hopeless = tried > 0 && tried == settings.media.size() && verdict.working.empty();
     return verdict;

@@ -45,12 +45,14 @@ TestMessage send_test_message(runtime::ChildSpec start, const std::string& line)
 
 control::Outcome<std::vector<TestMessage>> send_test_messages(const NotifyOptions& options) {
     if (::geteuid() != 0)
-        return cannot_test_messages(ExitCode::kRefused,
-                                    "only root can send as the users of the lines");
+        return cannot_test_messages(
+            ExitCode::kRefused,
+            "only root can send messages as the users named in the notify lines");
     config::Loaded loaded = config::load_directory(options.config_dir);
     config::wipe(loaded);
     if (!loaded.ok())
-        return cannot_test_messages(ExitCode::kBadConfig, "the files have errors: hactl check");
+        return cannot_test_messages(ExitCode::kBadConfig,
+                                    "the files have errors: run 'hactl check'");
     const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
     if (!accounts) return cannot_test_messages(ExitCode::kBadConfig, accounts.error().text);
     if (master::find_program(options.libexec_dir, "hb-notify").empty())
@@ -79,8 +81,8 @@ control::Outcome<std::vector<TestMessage>> send_test_messages(const NotifyOption
 ExitCode run_notify_test(const NotifyOptions& options) {
     auto messages = send_test_messages(options);
     if (messages && messages->empty())
-        messages =
-            cannot_test_messages(ExitCode::kRefused, "ha.cf has no notify line of hb-message");
+        messages = cannot_test_messages(ExitCode::kRefused,
+                                        "ha.cf has no notify line that runs hb-message");
     if (!messages) {
         fmt::print(stderr, "hactl notify test: {}\n", messages.error().text);
         return messages.error().code;

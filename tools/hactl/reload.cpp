@@ -51,8 +51,7 @@ control::Outcome<ReloadOutcome> apply_by_restart(const ApplyOptions& options) {
     if (auto begun = run.begin(); !begun || !begun->ok) return begun;
     const auto status = run.wait();
     if (!status) return std::unexpected(status.error());
-    outcome->text =
-        "in effect on all nodes; the suite was restarted, and the groups went on running";
+    outcome->text = "in effect on all nodes; the suite was restarted, and the groups kept running";
     return outcome;
 }
 

@@ -134,7 +134,8 @@ std::vector<std::string> write_problems(const Files& files, const std::string& c
     };
     if (!std::ranges::all_of(files, is_there) && control::Client::connect(run_dir))
         problems.emplace_back(
-            "ha-suite runs on this host with other files: 'systemctl stop ha-suite' comes first");
+            "ha-suite runs on this host with a different configuration: run 'systemctl stop "
+            "ha-suite' first");
     return problems;
 }
 
@@ -177,7 +178,7 @@ void stop_units(const config::Settings& settings) {
 
 ExitCode start_suite(const config::Settings& settings, const std::string& run_dir) {
     if (::access(kSystemdRuns, F_OK) != 0) {
-        fmt::print("systemd does not run here: start ha-suite as this host starts its services\n");
+        fmt::print("systemd does not run here: start ha-suite with this host's service manager\n");
         return ExitCode::kDone;
     }
     disable_units(settings);

@@ -22,7 +22,7 @@ std::string networks_of(const HostFacts& host) {
             if (one.can_arp && !config::is_link_local(a.address))
                 all.push_back(
                     fmt::format("{} has {}/{}", one.name, a.address.to_string(), a.prefix));
-    return all.empty() ? "it has no network" : fmt::format("{}", fmt::join(all, ", "));
+    return all.empty() ? "the host has no network" : fmt::format("{}", fmt::join(all, ", "));
 }
 
 // A host that balances and serves has the address on lo as well, where it stays.
@@ -84,17 +84,17 @@ std::vector<std::string> address_problems(const config::AddressSpec& spec, const
                         address, networks_of(host))};
     std::vector<std::string> problems;
     if (!interface->up)
-        problems.push_back(fmt::format("{} of {} is down, so {} cannot be there: set it up",
-                                       interface->name, host.name, address));
+        problems.push_back(
+            fmt::format("{} of {} is down, so {} cannot be added: bring the interface up",
+                        interface->name, host.name, address));
     const control::LocalAddress* const network = network_with(spec.address, *interface);
     if (network == nullptr) return problems;
     const std::string own = fmt::format("{} of {} has {}/{}", interface->name, host.name,
                                         network->address.to_string(), network->prefix);
     if (is_edge_of(*network, spec.address))
-        problems.push_back(
-            fmt::format("{} is the network's own or its broadcast address ({}): choose one between "
-                        "these two",
-                        address, own));
+        problems.push_back(fmt::format(
+            "{} is the network address or the broadcast address ({}): choose one between these two",
+            address, own));
     // Who names the interface is taken to mean the mask as well.
     if (spec.interface.empty() && spec.prefix && *spec.prefix < network->prefix)
         problems.push_back(fmt::format(

@@ -57,9 +57,10 @@ std::vector<std::string> data_problems_here(const config::Settings& settings,
         if (why.empty() && !is_good && is_first_host) why = "this host has no such database";
         if (is_good && !is_first_host && !status->is_empty)
             why =
-                "the database on this host has data of users, and would be replaced by that of the "
-                "first host. Run 'hactl init' on the host whose data is to stay; or remove this "
-                "database; or join with --keep-data, and decide later with 'hactl data rebuild'";
+                "the database on this host contains user data, and would be replaced by that of "
+                "the first host. Run 'hactl init' on the host whose data you want to keep; or "
+                "remove this database; or join with --keep-data, and decide later with 'hactl data "
+                "rebuild'";
         if (!why.empty()) problems.push_back(fmt::format("{}: {}", spec.name, why));
     }
     return problems;

@@ -81,11 +81,12 @@ Result<bool> change_file(const std::string& path, const std::string& text, mode_
 ExitCode run_witness_add(const WitnessOptions& options) {
     std::optional<NewWitness> wanted = understand(options.words);
     if (!wanted)
-        return no("HOST [PORT], or the line that it printed on the other node", ExitCode::kUsage);
+        return no("give HOST [PORT], or the arguments that this command printed on the other node",
+                  ExitCode::kUsage);
     const std::string ha_cf = options.config_dir + "/ha.cf";
     const auto text = runtime::read_state_file(ha_cf);
     if (!text || !*text)
-        return no(text ? ha_cf + ": there is none" : text.error().text, ExitCode::kBadConfig);
+        return no(text ? ha_cf + ": no such file" : text.error().text, ExitCode::kBadConfig);
     const config::Loaded loaded = config::load_directory(options.config_dir);
     if (loaded.settings.nodes.size() != 2)
         return no(fmt::format("a witness is for two nodes, and ha.cf names {}",
@@ -110,7 +111,7 @@ ExitCode run_witness_add(const WitnessOptions& options) {
     if (!has_new_line) return no(has_new_line.error().text, ExitCode::kRefused);
     if (*has_new_line) fmt::print("{}: {}\n", ha_cf, line);
     if (*has_new_key)
-        fmt::print("{}: a key that the nodes share with the witness alone\n", key_file);
+        fmt::print("{}: the key that only the nodes and the witness share\n", key_file);
     if (!*has_new_line && !*has_new_key)
         fmt::print("Nothing has changed: this node has that witness already.\n");
     if (!is_first_node) {
@@ -118,10 +119,11 @@ ExitCode run_witness_add(const WitnessOptions& options) {
         return ExitCode::kDone;
     }
     fmt::print(
-        "\nOn the witness, as root, once hb-witness is installed there:\n\n"
+        "\n"
+        "On the witness, as root, once hb-witness is installed there:\n\n"
         "  hb-witness add {}{}{} {} {}\n\n"
         "Then on this node: hactl apply ha.cf\n"
-        "If each node has an ha.cf of its own, put the same line behind 'hactl witness add' on "
+        "If each node has an ha.cf of its own, give the same arguments to 'hactl witness add' on "
         "the\n"
         "other node instead, and run 'hactl reload' on both.\n",
         wanted->host, wanted->port.empty() ? "" : ",", wanted->port,
@@ -134,7 +136,7 @@ ExitCode run_witness_remove(const WitnessOptions& options) {
     const auto read = runtime::read_state_file(ha_cf);
     if (!read) return no(read.error().text, ExitCode::kBadConfig);
     const std::optional<std::string>& text = *read;
-    if (!text) return no(ha_cf + ": there is none", ExitCode::kBadConfig);
+    if (!text) return no(ha_cf + ": no such file", ExitCode::kBadConfig);
     if (!config::parse_ha_cf(*text).settings.witness) {
         fmt::print("Nothing has changed: {} names no witness.\n", ha_cf);
         return ExitCode::kDone;

@@ -126,11 +126,11 @@ std::string catalog(const std::vector<LogRow>& rows) {
                     together += (together.empty() ? "" : ", ") + name;
                 out += wrapped(together + " (" + row->level + "):");
             }
-            if (!row->text.empty()) out += wrapped("It says: " + row->text);
-            if (!row->meaning.empty()) out += wrapped("It means: " + row->meaning);
+            if (!row->text.empty()) out += wrapped("Message: " + row->text);
+            if (!row->meaning.empty()) out += wrapped("Meaning: " + row->meaning);
             group = group || speaks_of_a_group(row->text);
         }
-        if (group) out += "\nThe whole story: hactl why @HB_GROUP@\n";
+        if (group) out += "\nFor details: hactl why @HB_GROUP@\n";
         out += '\n';
     }
     return out;

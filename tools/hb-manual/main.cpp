@@ -37,7 +37,8 @@ std::string entry(const Directive& d) {
     if (!d.syntax.empty())
         text = fmt::format(".TP\n.BI {} \" {}\"\n", escaped(d.name), escaped(d.syntax));
     text += escaped(d.help) + "\n";
-    if (d.is_idle()) return text + fmt::format("Here {}.\n", escaped(d.idle));
+    if (d.is_idle())
+        return text + fmt::format("It has no effect in ha-suite: {}.\n", escaped(d.idle));
     if (d.form.type == ValueType::kNumber) text += fmt::format("{} to {}.\n", d.least, d.most);
     if (const std::string value = d.default_text(); !value.empty())
         text += fmt::format("Default: {}.\n", escaped(value));

@@ -150,7 +150,7 @@ Reply client_status(const std::optional<Entry>& entry, const Question& q,
 Reply parameter_value(const Question& q, const std::optional<std::string>& value) {
     if (!value)
         return error(ClCode::kFail, fmt::format("Cannot get parameter {}'s value", q.parameter),
-                     "it is not given, and has no default");
+                     "the parameter is not set, and has no default");
     return {ClCode::kOk,
             q.human ? fmt::format("Heartbeat parameter {}'s value: {}\n", q.parameter, *value)
                     : *value + "\n",

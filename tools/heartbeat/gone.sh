@@ -7,12 +7,12 @@ case $name in
             "node has one vote (directive quorum of ha.cf)." ;;
     ha_propagate)
         echo "$name: 'hactl apply' gives ha.cf, haresources and authkeys to all nodes, which run with" \
-            "them at once; 'hactl diff' shows in what the files of the nodes differ." ;;
+            "them at once; 'hactl diff' shows how the files of the nodes differ." ;;
     ResourceManager)
         echo "$name: groups are taken with 'hactl takeover --group KEY', given away with 'hactl standby" \
             "--group KEY', shown by 'hactl status' and 'hactl check --print haresources'." ;;
     mach_down | req_resource)
-        echo "$name: part of Heartbeat's inner works; ha-suite takes over by itself. By hand:" \
+        echo "$name: part of Heartbeat's internals; ha-suite takes over by itself. By hand:" \
             "hb_takeover, or 'hactl takeover'." ;;
     *)
         echo "$name: a command of Heartbeat that ha-suite does not have." ;;

@@ -21,7 +21,7 @@ struct Words {
 Result<IpAddress> parse_address(const std::string& text) {
     const auto address = IpAddress::parse(text);
     if (!address) return failure(fmt::format("{}: not an IP address", text));
-    if (!address->is_v4()) return failure(fmt::format("{}: ARP knows IPv4 only", text));
+    if (!address->is_v4()) return failure(fmt::format("{}: ARP supports IPv4 only", text));
     return *address;
 }
 
@@ -35,7 +35,7 @@ std::optional<MacAddress> parse_mac(std::string text) {
 
 // As arping has it: one kind of packet a second, from the device's own MAC.
 Result<ArpJob> like_arping(const Words& w) {
-    if (w.rest.size() != 1) return failure("one address, please");
+    if (w.rest.size() != 1) return failure("give exactly one address");
     if (w.device.empty()) return failure("-I DEVICE is missing");
     const auto address = parse_address(w.rest[0]);
     if (!address) return std::unexpected(address.error());
@@ -60,10 +60,9 @@ Result<ArpJob> like_arping(const Words& w) {
 // the MAC was never used.
 Result<ArpJob> like_heartbeat(const Words& w) {
     if (w.rest.size() != 5 && w.rest.size() != 4)
-        return failure(
-            fmt::format("{} words, where there are five: DEVICE IP MAC BROADCAST "
-                        "NETMASK",
-                        w.rest.size()));
+        return failure(fmt::format(
+            "{} arguments were given, but five are needed: DEVICE IP MAC BROADCAST NETMASK",
+            w.rest.size()));
     const bool has_device = w.rest.size() == 5;
     const std::string& ip = w.rest[has_device ? 1 : 0];
     const std::string& mac = w.rest[has_device ? 2 : 1];
@@ -115,8 +114,8 @@ Result<ArpJob> parse_send_arp(const std::vector<std::string>& words) {
     if (w.unsolicited || w.answer) return like_arping(w);
     if (!w.device.empty() || !w.source.empty() || w.count > 0 || w.seconds > 0)
         return failure(
-            "only -U and -A are here, announcements; to ask who has an address: arping, "
-            "or 'hactl net'");
+            "only announcements (-U and -A) are supported; to find out who has an address, use "
+            "arping or 'hactl net'");
     return like_heartbeat(w);
 }
 

@@ -37,11 +37,11 @@ Result<control::LocalInterface> look_up(const ArpJob& job) {
                                                ? control::network_of(*all, job.address)
                                                : control::find_interface(*all, job.device);
     if (found == nullptr && job.device.empty())
-        return failure(fmt::format("{} is in the network of no interface: name the device",
+        return failure(fmt::format("no interface is in the network of {}: name the device",
                                    job.address.to_string()));
     if (found == nullptr) return failure(fmt::format("{}: no such device", job.device));
     if (!found->up) return failure(fmt::format("{} is down", found->name));
-    if (!found->can_arp) return failure(fmt::format("{} knows no ARP", found->name));
+    if (!found->can_arp) return failure(fmt::format("{} does not use ARP", found->name));
     return *found;
 }
 

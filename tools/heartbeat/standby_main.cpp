@@ -63,9 +63,10 @@ int carry_out(Mover mover, const Move& move, Duration timeout) {
 }
 
 int move_groups(Mover mover, int argc, char** argv) {
-    CLI::App app{mover == Mover::kStandby
-                     ? "Gives resources of this node to the other nodes, and waits for it."
-                     : "Takes resources of the other nodes over, and waits for it."};
+    CLI::App app{
+        mover == Mover::kStandby
+            ? "Moves resources from this node to the other nodes, and waits until they have moved."
+            : "Takes over resources from the other nodes, and waits until they have moved."};
     std::string word = "all";
     unsigned timeout = 300;
     app.add_option("resources", word, "all, local, foreign or failback")->capture_default_str();

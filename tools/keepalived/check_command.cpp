@@ -59,7 +59,8 @@ std::string operator_in(const std::string& command) {
 
 HealthTarget health_target(const CheckScript& script, const FindProgram& find_program) {
     const std::string& command = script.command;
-    if (command.size() > kLongest) return {"", "it is too long: put it into a script of its own"};
+    if (command.size() > kLongest)
+        return {"", "the command is too long: put it into a script of its own"};
     std::vector<std::string> words = words_in(command);
     if (words.empty()) return {"", "it has no script"};
     // keepalived 2 still gives this form to a shell.

@@ -122,7 +122,7 @@ class Reader {
 
     void read_file(const ConfFile& file, std::size_t depth) {
         config::Position at{.file = file.path, .line = 0, .column = 1};
-        if (!file.problem.empty()) return refuse(at, "it cannot be read: " + file.problem);
+        if (!file.problem.empty()) return refuse(at, "the file cannot be read: " + file.problem);
         bytes_ += file.text.size();
         if (bytes_ > kMostConfBytes)
             return refuse(at, fmt::format("the files have more than {} bytes", kMostConfBytes));
@@ -170,18 +170,18 @@ class Reader {
         if (++lines_ > kMostLines)
             refuse(at, fmt::format("there are more than {} lines", kMostLines));
         else if (depth > kMostDepth)
-            refuse(at, fmt::format("includes and definitions are more than {} deep, as in a file "
-                                   "or definition that contains itself",
+            refuse(at, fmt::format("includes and definitions are nested more than {} deep: check "
+                                   "for a file or definition that contains itself",
                                    kMostDepth));
         else if (defined_bytes_ > kMostDefinedBytes)
-            refuse(at, fmt::format("definitions grow to more than {} bytes, as one does that "
-                                   "contains itself",
+            refuse(at, fmt::format("definitions expand to more than {} bytes: check for a "
+                                   "definition that contains itself",
                                    kMostDefinedBytes));
         else if (line.size() > kMostLineBytes)
             refuse(at,
                    fmt::format(
                        "this line has more than {} bytes{}", kMostLineBytes,
-                       line.contains('$') ? ", as with a definition that contains itself" : ""));
+                       line.contains('$') ? ": check for a definition that contains itself" : ""));
         return !is_refused_;
     }
 
@@ -203,7 +203,7 @@ class Reader {
         if (line.starts_with('$') && define(line, at)) return;
         if (line.starts_with("~SEQ") || line.starts_with("~LST"))
             return tree_.diagnostics.error(
-                at, "~SEQ and ~LST are not read: write out what they stand for");
+                at, "~SEQ and ~LST are not supported: write out what they stand for");
         const std::string meant = with_values(line);
         if (meant == line)
             return is_include(first) && !rest.empty() ? include(rest, at, depth)
@@ -287,7 +287,7 @@ class Reader {
     // Braces open and close blocks, wherever they stand.
     void take_words(std::string_view line, const config::Position& at) {
         if (line.contains(kNoBreakSpace))
-            tree_.diagnostics.warning(at, "a no-break space is a letter, not a blank");
+            tree_.diagnostics.warning(at, "a no-break space does not separate words");
         const Statement empty{.words = {}, .written = {}, .at = at, .block = {}};
         Statement statement = empty;
         const auto end_statement = [&] {
@@ -319,8 +319,8 @@ class Reader {
     // A brace on a line of its own belongs to the statement before it.
     void open(Statement statement) {
         if (open_.size() > kMostOpenBlocks)
-            return refuse(statement.at, fmt::format("too many blocks in each other: more than {}",
-                                                    kMostOpenBlocks));
+            return refuse(statement.at,
+                          fmt::format("blocks are nested more than {} deep", kMostOpenBlocks));
         std::vector<Statement>& before = open_.back().block;
         if (statement.words.empty() && !before.empty() && !before.back().has_braces) {
             statement = std::move(before.back());

@@ -113,25 +113,27 @@ class Joiner {
         const Line* const theirs = group.lines[node];
         if (theirs == nullptr)
             return remarks_.warning(
-                ours.at,
-                fmt::format("the file of {0} has no such virtual_router_id and group as {1}, "
-                            "but {0} can run that group now",
-                            name_of(node), ours.name));
+                ours.at, fmt::format("the file of {0} has no instance with the virtual_router_id "
+                                     "and group of {1}, but {0} can now run that group",
+                                     name_of(node), ours.name));
         for (const Instance& instance : ours.instances)
             if (const Instance* const other = same_router(instance, theirs);
                 other != nullptr && other->interface != instance.interface)
                 remarks_.warning(
-                    other->at, fmt::format("{} uses {}, not {}, so these files will not do there: "
-                                           "give the interfaces one name on all nodes",
-                                           name_of(node), other->interface, instance.interface));
+                    other->at,
+                    fmt::format("{} uses {}, not {}, so these files will not work on that node: "
+                                "give the interfaces the same name on all nodes",
+                                name_of(node), other->interface, instance.interface));
         for (const Check* check : missing(theirs->checks, ours.checks, &Check::text))
             remarks_.warning(
                 check->at, fmt::format("{} checks something else, '{}': write that into its ha.cf",
                                        name_of(node), check->text));
         for (const Check* check : missing(ours.checks, theirs->checks, &Check::text))
-            remarks_.warning(check->at, fmt::format("the file of {} lacks this check, but it gets "
-                                                    "it with this ha.cf",
-                                                    name_of(node)));
+            remarks_.warning(
+                check->at,
+                fmt::format(
+                    "the file of {} lacks this check, but the new ha.cf runs it on that node too",
+                    name_of(node)));
         for (const auto& [from, other] : {std::pair(&ours, theirs), std::pair(theirs, &ours)})
             for (const Resource* one :
                  missing(from->resources, other->resources, &Resource::identity))
@@ -163,11 +165,10 @@ class Joiner {
                 if (is_new || (owner != &group && !resource.is_address))
                     group.resources.push_back(resource);
                 else if (owner != &group || placed->word != resource.word)
-                    remarks_.warning(
-                        resource.at,
-                        fmt::format("{} is left out: haresources takes an address once, and has {} "
-                                    "in {}",
-                                    resource.word, placed->word, owner->label));
+                    remarks_.warning(resource.at,
+                                     fmt::format("{} is left out: haresources allows each address "
+                                                 "only once, and already has {} in {}",
+                                                 resource.word, placed->word, owner->label));
             }
         }
         // Routes need the addresses.
@@ -202,18 +203,18 @@ class Joiner {
         for (const Instance& instance : group.first->instances)
             if (const auto own = ranking(group, instance).front();
                 own.first != group.preferred || own.second->preempts != best.preempts)
-                remarks_.warning(instance.at,
-                                 fmt::format("{} has another preference than {}, which decides for "
-                                             "their group",
-                                             instance.name, leader.name));
+                remarks_.warning(
+                    instance.at,
+                    fmt::format(
+                        "{} prefers a different node than {}, which decides for their group",
+                        instance.name, leader.name));
         const auto unknown = std::ranges::find(site_.nodes, nullptr, &Node::conf);
         if (unknown == site_.nodes.end() || best.is_master) return;
         if (ranks.size() == 1 && best.priority <= kDefaultPriority)
             group.preferred = static_cast<std::size_t>(unknown - site_.nodes.begin());
-        remarks_.note(leader.at,
-                      fmt::format("that it prefers {} is a guess: --peer-file FILE of {} lets the "
-                                  "priorities decide",
-                                  name_of(group.preferred), unknown->name));
+        remarks_.note(leader.at, fmt::format("the preferred node {} is a guess: give the file of "
+                                             "{} with --peer-file, so that the priorities decide",
+                                             name_of(group.preferred), unknown->name));
     }
 
     // A single weight that lets the next node win means what a check means here.
@@ -232,14 +233,14 @@ class Joiner {
                 if (check.is_left_out) continue;
                 if (check.weight == 0)
                     remarks_.note(check.at,
-                                  "where checks fail on all nodes the group stays; "
-                                  "keepalived gives the addresses up");
+                                  "if checks fail on all nodes, the group keeps running, whereas "
+                                  "keepalived releases the addresses");
                 else if (weighted.size() > 1)
                     remarks_.warning(
                         check.at,
-                        fmt::format("{} adds up several weights, but checks have no weight: it "
-                                    "leaves a node only for one where all of them pass. Take out "
-                                    "those that a good node may fail",
+                        fmt::format("{} adds up several weights, but checks have no weight: the "
+                                    "group moves only to a node that passes all checks. Remove the "
+                                    "checks that a healthy node may fail",
                                     group.label));
                 else if (std::abs(check.weight) <= lead || !is_taken_away)
                     remarks_.warning(
@@ -253,8 +254,8 @@ class Joiner {
                                         : "nopreempt"));
                 else
                     remarks_.note(check.at,
-                                  "checks have no weight: a group leaves a node where "
-                                  "one fails for a node where all pass");
+                                  "checks have no weight: when a check fails, the group moves to a "
+                                  "node that passes all checks");
             }
         }
     }

@@ -50,21 +50,20 @@ void add_unicast(const Group& group, const Instance& instance, const Site& site,
     const bool lacks_own = instance.own_address.empty() && has_one_list;
     const std::size_t count = hosts.size() + (lacks_own ? 1 : 0);
     if (lacks_own)
-        remarks.warning(instance.at,
-                        fmt::format("its own address is not named: add 'ucast {} ADDRESS', with "
-                                    "that of {}",
-                                    instance.interface, site.nodes.front().name));
+        remarks.warning(instance.at, fmt::format("the instance does not name this host's address: "
+                                                 "add 'ucast {} ADDRESS' with the address of {}",
+                                                 instance.interface, site.nodes.front().name));
     if (count < site.nodes.size())
-        remarks.warning(instance.at, fmt::format("it names {} of the {} nodes: add 'ucast {} "
-                                                 "ADDRESS' for each of the others",
+        remarks.warning(instance.at, fmt::format("the instance names {} of the {} nodes: add "
+                                                 "'ucast {} ADDRESS' for each of the others",
                                                  count, site.nodes.size(), instance.interface));
     if (count <= site.nodes.size()) return;
     for (const auto& [host, at] : named)
         if (!of_nodes.contains(host))
             remarks.warning(
-                at, fmt::format("{} may be a host that is left over: {} hosts share the addresses, "
-                                "but there are {} nodes. A host that goes on with keepalived takes "
-                                "the addresses, too. Name each with --peer",
+                at, fmt::format("{} may be missing from the cluster: {} hosts share the addresses, "
+                                "but there are {} nodes. A host that keeps running keepalived "
+                                "takes the addresses, too. Name each host with --peer",
                                 host, count, site.nodes.size()));
 }
 
@@ -103,21 +102,23 @@ std::string timing_lines(const Groups& groups, Remarks& remarks) {
     const bool returns = std::ranges::any_of(groups, &Group::returns);
     for (const auto& [group, instance] : all) {
         if (time_of(instance->deadtime) != time_of(deadtime))
-            remarks.note(instance->at,
-                         fmt::format("deadtime is for all groups: {}, where this instance has {}",
-                                     time_of(deadtime), time_of(instance->deadtime)));
+            remarks.note(
+                instance->at,
+                fmt::format(
+                    "one deadtime applies to all groups: it is {}, although this instance had {}",
+                    time_of(deadtime), time_of(instance->deadtime)));
         if (returns && !group->returns)
             remarks.warning(instance->at,
-                            fmt::format("{} now returns to the node that it prefers: auto_failback "
-                                        "is for all groups, and on for the others",
+                            fmt::format("{} now returns to its preferred node: auto_failback "
+                                        "applies to all groups, and the other groups need it on",
                                         group->label));
         if (!instance->preempt_delay) continue;
         if (returns)
             remarks.warning(
                 *instance->preempt_delay,
-                fmt::format("preempt_delay: a group returns once its node is back, and {} after a "
-                            "check or a cable there has failed; after 'auto_failback off' when you "
-                            "say 'hactl failback'",
+                fmt::format("preempt_delay: a group returns as soon as its node is back, or after "
+                            "{} if a check or a cable had failed there. To choose the time "
+                            "yourself, set 'auto_failback off' and run 'hactl failback'",
                             time_of(2 * deadtime)));
         else
             remarks.note(*instance->preempt_delay, "this delay is not needed: no group returns");
@@ -202,7 +203,7 @@ std::string mail_lines(const Routers& routers, const Site& site, Remarks& remark
     std::set<std::string> lines;
     for (const auto& [address, at] : recipients) {
         if (address.empty() || address.starts_with('-') || !why_unwritable(address).empty()) {
-            remarks.warning(at, fmt::format("'{}' is no mail address: it is left out", address));
+            remarks.warning(at, fmt::format("'{}' is not a mail address: it is left out", address));
             continue;
         }
         lines.insert(
@@ -221,8 +222,7 @@ std::string mail_lines(const Routers& routers, const Site& site, Remarks& remark
         else if (site.find_program("sendmail").empty())
             remarks.warning(at, "smtp_alert: hb-message needs a sendmail, and this host has none");
         else
-            remarks.note(at,
-                         "smtp_alert: hb-message tells of the moves and problems of all groups");
+            remarks.note(at, "smtp_alert: hb-message reports the moves and problems of all groups");
     return fmt::format("{}", fmt::join(lines, ""));
 }
 

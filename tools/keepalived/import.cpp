@@ -64,8 +64,8 @@ std::string ha_cf_of(const Groups& groups, const Routers& routers, const Site& s
         if (!part.empty()) text += "\n" + part;
     if (site.nodes.size() > 2)
         remarks.note(groups.front().first->at,
-                     "with three and more nodes, only a majority runs groups ('quorum off' lets "
-                     "the last node go on, as keepalived does), and priorities decide only which "
+                     "with three or more nodes, only a majority runs groups ('quorum off' lets the "
+                     "last node continue, as keepalived does), and priorities decide only which "
                      "node is preferred");
     return text;
 }
@@ -81,11 +81,11 @@ std::string haresources_of(const Groups& groups, const Site& site, Remarks& rema
                                              : fmt::format(" Delay::0::0.{:06}", without_address);
             ++without_address;
             text += "# A group needs a resource, and this Delay does nothing.\n";
-            remarks.note(group.first->at,
-                         fmt::format("{} has no address that the network could be asked for. As "
-                                     "with keepalived, two nodes that lose sight of each other may "
-                                     "both run it; 'hactl witness add' prevents that",
-                                     group.label));
+            remarks.note(
+                group.first->at,
+                fmt::format("{} has no address that can be probed. As with keepalived, two nodes "
+                            "that lose contact may both run it; 'hactl witness add' prevents that",
+                            group.label));
         }
         for (const Resource& resource : group.resources)
             resources += " " + resource.word;

@@ -59,41 +59,43 @@ constexpr auto kReasons = std::to_array<Reason>({
      "the sysctl net.ipv4.conf.all.promote_secondaries does the same for the host"},
     {"notification_email_from smtp_server smtp_helo_name smtp_connect_timeout", kNote,
      "mail goes through the sendmail of the host"},
-    {"no_email_faults", kWarning, "mail tells of all problems"},
+    {"no_email_faults", kWarning, "mail is sent for all problems"},
     {"enable_script_security", kNote,
      "make sure that only root can change the scripts that root runs"},
-    {"init_fail", kNote, "a group goes to no node where a check has not passed yet"},
+    {"init_fail", kNote, "a group moves to a node only after its checks have passed there"},
     {"sync_group_tracking_weight", kNote, "checks have no weight"},
     {"vrrp_startup_delay", kNote, "see initdead in ha.cf"},
-    {"linkbeat_*", kWarning, "the carrier counts as the kernel reports it"},
+    {"linkbeat_*", kWarning, "a change of carrier takes effect as soon as the kernel reports it"},
     {"notify_fifo* vrrp_notify_fifo* fifo_write_vrrp_states_on_reload", kWarning,
-     "the program of a 'notify' line in ha.cf is told every event, as JSON"},
+     "the program of a 'notify' line in ha.cf receives every event, as JSON"},
     {"notify_priority_changes vrrp_notify_priority_changes", kWarning, "nodes have no priorities"},
     {"enable_snmp* enable_traps snmp_socket enable_dbus dbus_service_name", kWarning,
      "see status_page in ha.cf"},
     {"startup_script* shutdown_script*", kWarning,
      "use ExecStartPre= and ExecStopPost= in a drop-in for ha-suite.service"},
     {"net_namespace* namespace_with_ipsets vrf", kWarning,
-     "the suite works in the network in which it is started"},
-    {"notify_master_rx_lower_pri", kWarning, "no second node takes a group that runs"},
-    {"notify_deleted", kWarning, "a group that is taken out of haresources is FAULT"},
-    {"track_bfd bfd_instance", kWarning, "heartbeats find a dead peer as fast; see deadtime"},
-    {"track_src_ip", kWarning, "write a health check for it"},
+     "the suite uses the network namespace in which it is started"},
+    {"notify_master_rx_lower_pri", kWarning,
+     "a second node does not start a group that is already running"},
+    {"notify_deleted", kWarning, "a group that is removed from haresources is reported as FAULT"},
+    {"track_bfd bfd_instance", kWarning,
+     "heartbeats detect a dead peer just as fast; see deadtime"},
+    {"track_src_ip", kWarning, "write a health check instead"},
     {"quorum quorum_max", kWarning, "one process of that name is enough"},
     {"delay fork_delay terminate_delay", kWarning,
-     "a process counts as it is at each check; see 'fall'"},
-    {"full_command param_match", kWarning, "the name of the process alone counts"},
+     "each check uses the current state of the process; see 'fall'"},
+    {"full_command param_match", kWarning, "only the name of the process is compared"},
     {"init_file", kWarning, "nothing writes the file, and a missing file counts as 0"},
     {"lvs_sync_daemon*", kWarning, "start both daemons on each node with 'ipvsadm --start-daemon'"},
     {"static_ipaddress static_routes static_rules track_group", kWarning,
-     "it belongs to the network configuration of the host"},
+     "put this in the network configuration of the host"},
 });
 
 void report_statement(const Statement& statement, Ledger& ledger) {
     const auto* const reason = std::ranges::find_if(
         kReasons, [&](const Reason& one) { return is_among(statement.name(), one.keywords); });
     if (reason == kReasons.end())
-        ledger.leave_out(statement, kWarning, "is not known here, and left out");
+        ledger.leave_out(statement, kWarning, "is unknown and is left out");
     else
         ledger.leave_out(statement, reason->severity,
                          fmt::format("has no counterpart: {}", reason->text));
@@ -120,7 +122,7 @@ void report_block(const std::vector<Statement>& block, Ledger& ledger) {
         if (!rest.empty())
             ledger.remarks().warning(
                 statement.at,
-                fmt::format("'{}' behind {} is left out", fmt::join(rest, " "), statement.name()));
+                fmt::format("'{}' after {} is left out", fmt::join(rest, " "), statement.name()));
         report_block(statement.block, ledger);
     }
 }

@@ -78,9 +78,10 @@ std::optional<double> Ledger::number_at(const Statement& statement, std::size_t 
                                               number, std::chars_format::fixed);
     const bool is_good = error == std::errc() && number >= least && number <= most;
     if (!is_good)
-        remarks_.warning(statement.at,
-                         fmt::format("{}: '{}' is no number from {} to {}, so the default counts",
-                                     statement.name(), text, least, most));
+        remarks_.warning(
+            statement.at,
+            fmt::format("{}: '{}' is not a number from {} to {}, so the default is used",
+                        statement.name(), text, least, most));
     else if (end != last)
         remarks_.warning(statement.at,
                          fmt::format("{}: '{}' is read as {}", statement.name(), text, number));
@@ -112,7 +113,7 @@ const Statement* Ledger::setting(const Block& block, std::string_view name, Wins
     for (const Statement* other : found)
         if (other != winner)
             leave_out(*other, Severity::kWarning,
-                      fmt::format("is left out: line {} counts", winner->at.line));
+                      fmt::format("is left out: line {} overrides it", winner->at.line));
     return winner;
 }
 

@@ -77,7 +77,7 @@ class RouterReader {
                     const auto member = group_of.find(name);
                     if (member == group_of.end() || member->second != nullptr) {
                         remarks().warning(entry->at,
-                                          fmt::format("'{}' is left out of its group: it is no "
+                                          fmt::format("'{}' is left out of its group: it is not an "
                                                       "instance, or is in a group already",
                                                       name));
                         continue;
@@ -179,8 +179,8 @@ class RouterReader {
             instance.preempts = is_wanted || instance.is_master;
             if (instance.preempts != is_wanted)
                 remarks().note(statement->at,
-                               "beside 'state MASTER' keepalived ignores nopreempt: "
-                               "say 'auto_failback off' if you want it");
+                               "with 'state MASTER' keepalived ignores nopreempt: set "
+                               "'auto_failback off' if groups should not move back");
         }
         constexpr double kMostPreemptDelay = 1000;
         if (const Statement* const delay = ledger_.setting(block, "preempt_delay"))
@@ -193,7 +193,8 @@ class RouterReader {
         const std::string word = ledger_.word(statement, index);
         const auto address = IpAddress::parse(word.substr(0, word.find('/')));
         if (address) return address->to_string();
-        remarks().warning(statement.at, fmt::format("'{}' is no IP address: it is left out", word));
+        remarks().warning(statement.at,
+                          fmt::format("'{}' is not an IP address: it is left out", word));
         return {};
     }
 

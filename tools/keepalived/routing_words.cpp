@@ -64,22 +64,22 @@ std::string RoutingWords::word_of(config::RoutingKind kind, const Statement& ent
 
     const auto commands = config::routing_commands(kind, text);
     if (!commands || word.size() > limits::kGroupNameBytes) {
-        ledger_.remarks().warning(entry.at,
-                                  fmt::format("'{}' is left out: {}", fmt::join(entry.words, " "),
-                                              commands ? "it is too long for a word of haresources"
-                                                       : commands.error().text));
+        ledger_.remarks().warning(
+            entry.at, fmt::format("'{}' is left out: {}", fmt::join(entry.words, " "),
+                                  commands ? "it is too long for a resource in haresources"
+                                           : commands.error().text));
         return {};
     }
     for (const char* order : {"add", "append"})
         if (std::ranges::find(entry.words, order) != entry.words.end())
             ledger_.remarks().warning(
-                entry.at, fmt::format("'{}' has no counterpart: a route comes before the host's "
-                                      "own to that destination, unless it has a higher metric",
-                                      order));
-    ledger_.remarks().note(
-        entry.at,
-        "as with keepalived, a group runs without a route or rule that cannot be added; "
-        "take '::optional=yes' off one that it needs");
+                entry.at,
+                fmt::format("'{}' has no counterpart: a group's route takes precedence over the "
+                            "host's own route to that destination, unless it has a higher metric",
+                            order));
+    ledger_.remarks().note(entry.at,
+                           "as with keepalived, a group runs without a route or rule that cannot "
+                           "be added; remove '::optional=yes' from those that the group needs");
     return word;
 }
 

@@ -71,9 +71,13 @@ void Scripts::add_notify(const Statement& conf, const char* type, double priorit
         const std::string command = quoted_command(words);
         const std::optional<std::string> user = user_at(script, 2);
         std::string_view why = why_unwritable(command);
-        if (is_misread) why = "hb-role would take an argument for its own. Put it into a script";
+        if (is_misread)
+            why =
+                "hb-role would mistake an argument for one of its own. Put the command into a "
+                "script";
         if (!words.front().starts_with('/')) why = "there is no such program here";
-        if (!user) why = "the word behind the program is no user. Put a whole command in quotes";
+        if (!user)
+            why = "the word after the program is not a user. Put the whole command in quotes";
         if (!why.empty() || !user) {
             ledger_.leave_out(*script, Severity::kWarning, fmt::format("is left out: {}", why));
             continue;
@@ -83,8 +87,8 @@ void Scripts::add_notify(const Statement& conf, const char* type, double priorit
             std::ranges::all_of(site_.nodes, [](const Node& node) { return node.conf != nullptr; });
         if (is_any && priority > 0 && !knows_all)
             ledger_.remarks().note(script->at,
-                                   "it is told this node's priority on a peer, too, unless "
-                                   "--peer-file names the file of that peer");
+                                   "the script gets this node's priority even when it runs on a "
+                                   "peer, unless --peer-file names the file of that peer");
     }
 }
 

@@ -50,7 +50,7 @@ Tracking::Tracking(const Block& top, Scripts& scripts, const Site& site, Ledger&
         for (const Statement* conf : ledger.all(top, keyword))
             if (!definitions_.try_emplace({kind, ledger.word(*conf, 1)}, Definition{conf}).second)
                 ledger.leave_out(*conf, Severity::kWarning,
-                                 "is left out: the first one of that name counts");
+                                 "is left out: the first one of that name is used");
 }
 
 void Tracking::report_unused() {
@@ -120,10 +120,10 @@ void Tracking::add_tracked(Kind kind, const Statement& entry, const Statement& p
     if (kind == Kind::kScript && definition.conf > &place)
         ignored = "that is defined below its use";
     if (!ignored.empty())
-        ledger_.remarks().warning(
-            entry.at, fmt::format("keepalived 2 ignores a check {}, but {} now counts: remove its "
-                                  "health line if it is not wanted",
-                                  ignored, name));
+        ledger_.remarks().warning(entry.at,
+                                  fmt::format("keepalived 2 ignores a check {}, but {} now takes "
+                                              "effect: remove its health line if it is not wanted",
+                                              ignored, name));
     check.adds_weight =
         kind != Kind::kFile && weight.value > 0 && !weight.is_reversed && ignored.empty();
     checks.push_back(kind == Kind::kFile ? check : usable(check, name, weight.is_reversed));
@@ -182,7 +182,7 @@ Check Tracking::script_check(const Statement& conf) {
         remarks.warning(conf.at, fmt::format("{} is left out: {}", name, target.text));
     else if (!target.shell_sign.empty())
         remarks.warning(conf.at,
-                        fmt::format("{} gets a shell, as with keepalived 1; keepalived 2 passes "
+                        fmt::format("{} runs in a shell, as with keepalived 1; keepalived 2 passes "
                                     "'{}' to the program as text. Try 'hactl health test'",
                                     name, target.shell_sign));
     else if (target.kind != "script")
@@ -216,9 +216,10 @@ void Tracking::look_into(const std::string& command, const config::Position& at)
         return false;
     };
     const auto warn = [&](const std::string& script) {
-        ledger_.remarks().warning(at, fmt::format("{} ends keepalived when something is wrong: let "
-                                                  "it end with 'exit 1' there",
-                                                  script));
+        ledger_.remarks().warning(
+            at,
+            fmt::format("{} stops keepalived when something is wrong: make it use 'exit 1' instead",
+                        script));
     };
     if (ends_keepalived(command)) warn("this command");
     // The script may be the argument of its interpreter.

@@ -13,27 +13,24 @@ constexpr AgentParameter kPrefix = {
     .name = "cidr_netmask",
     .brief = "netmask",
     .text =
-        "As a number of bits (24), or of IPv4 as a dotted quad. Not given: that of the route "
-        "which leads to the address.",
+        "The prefix length (24) or, for IPv4, a dotted netmask. Default: the netmask of the route "
+        "to the address.",
 };
 constexpr AgentParameter kInterface = {
     .name = "nic",
     .brief = "network interface",
     .text =
-        "The interface that gets the address. Not given: that of the route which leads to the "
-        "address.",
+        "The interface that gets the address. Default: the interface of the route to the address.",
 };
 constexpr AgentParameter kBroadcast = {
     .name = "broadcast",
     .brief = "broadcast address",
-    .text = "Of IPv4. Not given: the highest address of the subnet.",
+    .text = "The broadcast address, for IPv4 only. Default: the highest address of the subnet.",
 };
 constexpr AgentParameter kLabel = {
     .name = "iflabel",
     .brief = "label of the address",
-    .text =
-        "What stands behind the colon in eth0:web, of IPv4. Not given: the first number that "
-        "is free.",
+    .text = "The part after the colon in eth0:web, for IPv4 only. Default: the first free number.",
 };
 
 constexpr AgentParameter kIpv4[] = {
@@ -73,8 +70,8 @@ void check_family(const Parameters& given, bool v4, bool v6, ParameterProblems& 
     const char* const name = given.contains("ipv6addr") ? "ipv6addr" : "ip";
     if (!spec) return problems.push_back({name, spec.error().text});
     if (spec->address.is_v4() ? !v4 : !v6)
-        problems.push_back(
-            {name, fmt::format("{} is no IPv{} address", spec->address.to_string(), v4 ? 4 : 6)});
+        problems.push_back({name, fmt::format("{} is not an IPv{} address",
+                                              spec->address.to_string(), v4 ? 4 : 6)});
 }
 
 }  // namespace
@@ -121,9 +118,9 @@ const BuiltInAgent kIPv6addrAgent = {
     .type = "IPv6addr",
     .brief = "An IPv6 address",
     .text =
-        "Adds an IPv6 address to an interface, without duplicate address detection, announces "
-        "it by a neighbour advertisement, and removes it. It is there as deprecated: no "
-        "traffic of this host begins with it unasked.",
+        "Adds an IPv6 address to an interface, without duplicate address detection, announces it "
+        "by a neighbour advertisement, and removes it. The address is marked as deprecated, so "
+        "that the host does not choose it as a source address.",
     .parameters = kIpv6,
     .times = kOfAddresses,
     .check = [](const Parameters& given,

@@ -38,7 +38,7 @@ std::optional<IpAddress> prefix_address(std::string_view word) {
 }
 
 std::unexpected<Error> no_prefix(const std::string& keyword, const std::string& value) {
-    return failure(fmt::format("{}: '{}' is no address or network", keyword, printable(value)));
+    return failure(fmt::format("{}: '{}' is not an address or network", keyword, printable(value)));
 }
 
 // As the first word says, else as the first address is.
@@ -73,7 +73,8 @@ Result<IpWords> route_selector(const IpWords& words) {
         }
     }
     if (has_destination) return selector;
-    return failure("it has no destination: write 192.0.2.0/24,via,10.0.0.1 or default,dev,eth0");
+    return failure(
+        "the route has no destination: write 192.0.2.0/24,via,10.0.0.1 or default,dev,eth0");
 }
 
 Result<IpWords> rule_selector(const IpWords& words) {
@@ -91,7 +92,7 @@ Result<IpWords> rule_selector(const IpWords& words) {
     }
     // Without one, the order of the rules would be the order in which groups came to this node.
     if (std::ranges::any_of(words, names_priority)) return selector;
-    return failure("it has no priority: write from,192.0.2.0/24,table,7,priority,1000");
+    return failure("the rule has no priority: write from,192.0.2.0/24,table,7,priority,1000");
 }
 
 template <RoutingKind Kind>
@@ -105,22 +106,22 @@ void check_routing(const Parameters& given, ParameterProblems& problems) {
 
 constexpr AgentParameter kOptionalEntry = {
     .name = "optional",
-    .brief = "whether the group runs without it",
-    .text = "yes: if it cannot be added, the log says why, and the group starts all the same.",
+    .brief = "whether the group may run without this route or rule",
+    .text = "With yes, a failure to add the route or rule is logged, and the group starts anyway.",
     .kind = ParameterKind::kBoolean,
     .standard = "false"};
 
 constexpr AgentParameter kVirtualRouteParameters[] = {
     {.name = "route",
      .brief = "the words of 'ip route add', with commas between them",
-     .text = "192.0.2.0/24,via,10.0.0.1,dev,eth0. With IPv6 addresses in brackets.",
+     .text = "192.0.2.0/24,via,10.0.0.1,dev,eth0. Put IPv6 addresses in brackets.",
      .required = true},
     kOptionalEntry};
 
 constexpr AgentParameter kVirtualRuleParameters[] = {
     {.name = "rule",
      .brief = "the words of 'ip rule add', with commas between them",
-     .text = "from,192.0.2.0/24,table,7,priority,1000. With IPv6 addresses in brackets.",
+     .text = "from,192.0.2.0/24,table,7,priority,1000. Put IPv6 addresses in brackets.",
      .required = true},
     kOptionalEntry};
 

@@ -23,21 +23,23 @@ std::optional<ipc::OldHeartbeatHeard> OldHeartbeats::heard(const OldHeartbeat& f
     if (frame.released) {
         seen.released_generation = frame.generation;
         seen.heard.reset();
-        events.push_back(Event{
-            "old-heartbeat-ends",
-            Level::kInfo,
-            fmt::format("Heartbeat on {} has released everything, and ends", name(frame.node)),
-            {{"HB_NODE", name(frame.node)}}});
+        events.push_back(
+            Event{"old-heartbeat-ends",
+                  Level::kInfo,
+                  fmt::format("Heartbeat on {} has released all resources and is stopping",
+                              name(frame.node)),
+                  {{"HB_NODE", name(frame.node)}}});
         return ipc::OldHeartbeatHeard{
             .peer = frame.node, .when = now, .gone = true, .hold = hold(seen)};
     }
     if (!seen.heard)
-        events.push_back(Event{
-            "old-heartbeat",
-            Level::kWarn,
-            fmt::format("{} still runs Heartbeat ({}): nothing is started here before it ends",
-                        name(frame.node), where),
-            {{"HB_NODE", name(frame.node)}}});
+        events.push_back(
+            Event{"old-heartbeat",
+                  Level::kWarn,
+                  fmt::format(
+                      "{} still runs Heartbeat ({}): nothing is started here until Heartbeat stops",
+                      name(frame.node), where),
+                  {{"HB_NODE", name(frame.node)}}});
     seen.heard = now;
     if (frame.deadtime > Duration::zero()) seen.deadtime = frame.deadtime;
     return ipc::OldHeartbeatHeard{
@@ -58,7 +60,7 @@ std::vector<ipc::OldHeartbeatHeard> OldHeartbeats::on_deadline(MonoTime now,
         seen.heard.reset();
         events.push_back(Event{"old-heartbeat-silent",
                                Level::kWarn,
-                               fmt::format("Heartbeat on {} is not heard any more", name(node)),
+                               fmt::format("Heartbeat on {} has stopped sending", name(node)),
                                {{"HB_NODE", name(node)}}});
     }
     return gone;

@@ -25,15 +25,15 @@ std::optional<Event> LinkLosses::see(NodeId peer, LinkId link, const std::string
         l.named = false;
         return Event{
             "link-good", Level::kInfo,
-            fmt::format("Link {}:{} loses hardly any frames any more.", peer_name, interface),
+            fmt::format("Link {}:{} has recovered from packet loss.", peer_name, interface),
             fields};
     }
     const bool one_direction = least <= kGood;
     l.detail =
-        fmt::format("{} % of what {} sends on {} is lost, and {} % of what we send: {}", here,
-                    peer_name, interface, there,
+        fmt::format("{} % of what {} sends on {} is lost, and {} % of what this node sends: {}",
+                    here, peer_name, interface, there,
                     one_direction ? "one direction is bad (a cable, a port, a duplex setting?)"
-                                  : "a bad cable, or a network that is full?");
+                                  : "check for a bad cable or a congested network");
     if (l.named || (l.said != kNever && now - l.said < kSayAgain)) return std::nullopt;
     l.said = now;
     l.named = true;

@@ -105,7 +105,7 @@ ipc::LinkChanged LinkWatch::change(NodeId peer, std::size_t link) const {
         case LinkFault::kNone:
             break;
         case LinkFault::kSilent:
-            c.state.detail = fmt::format("nothing heard from {} on {}", name, interface);
+            c.state.detail = fmt::format("nothing received from {} on {}", name, interface);
             break;
         case LinkFault::kNoCarrier:
             c.state.detail =
@@ -115,14 +115,14 @@ ipc::LinkChanged LinkWatch::change(NodeId peer, std::size_t link) const {
                     : fmt::format("{} has no carrier: is its cable unplugged?", interface);
             break;
         case LinkFault::kOneWayOut:
-            c.state.detail =
-                port == 0
-                    ? fmt::format(
-                          "{} does not hear this node on {}: is the cable whole in that direction?",
-                          name, interface)
-                    : fmt::format(
-                          "{0} does not hear this node on {1}: is udp/{2} open in {0}'s firewall?",
-                          name, interface, port);
+            c.state.detail = port == 0 ? fmt::format(
+                                             "{} does not receive this node's heartbeats on {}: is "
+                                             "the cable intact in that direction?",
+                                             name, interface)
+                                       : fmt::format(
+                                             "{0} does not receive this node's heartbeats on {1}: "
+                                             "is udp/{2} open in {0}'s firewall?",
+                                             name, interface, port);
             break;
     }
     return c;
@@ -138,12 +138,13 @@ LinkNews LinkWatch::news(NodeId peer, Turn turn, bool begins_to_flap, MonoTime n
     const Pair& pair = peers_.at(peer).links[link];
     const bool died = was_up && !n.change.state.up;
     if (begins_to_flap) {
-        n.events.push_back({"link-flaps", Level::kWarn,
-                            fmt::format("Link {}:{} flaps: dead for the {}rd time in {} minutes. "
-                                        "No more is said of it until it was steady for {}.",
-                                        name, interface, ipc::kLinkFlaps, LinkFlaps::kWindow / 1min,
-                                        LinkFlaps::kSteady / 1min),
-                            fields});
+        n.events.push_back(
+            {"link-flaps", Level::kWarn,
+             fmt::format("Link {}:{} flaps: dead for the {}rd time in {} minutes. Its changes are "
+                         "not logged until it has been steady for {} minutes.",
+                         name, interface, ipc::kLinkFlaps, LinkFlaps::kWindow / 1min,
+                         LinkFlaps::kSteady / 1min),
+             fields});
         return n;
     }
     if (pair.flaps.flaps()) return n;

@@ -223,7 +223,7 @@ bool Serial::read_some() {
     if (n < 0 && (errno == EAGAIN || errno == EINTR)) return false;
     if (n <= 0) {
         if (n == 0) check_settings();  // a terminal ends at a character
-        if (fd_) lost(n == 0 ? "it was hung up" : std::strerror(errno));
+        if (fd_) lost(n == 0 ? "the line was hung up" : std::strerror(errno));
         return false;
     }
     decoder_.feed({buffer.data(), static_cast<std::size_t>(n)}, [this](std::string_view datagram) {
@@ -243,9 +243,9 @@ void Serial::count_faults() {
     const wire::LineCounts counts = decoder_.counts();
     if (counts.garbled != told_.garbled) {
         complain(Level::kWarn, "serial-garbled", "garbled",
-                 fmt::format("serial {}: what comes is garbled ({} good and {} bad pieces so far): "
-                             "noise, a bad cable, a getty at the other end, or another rate there "
-                             "(this node has {} baud)",
+                 fmt::format("serial {}: the input is garbled ({} good and {} bad pieces so far): "
+                             "noise, a bad cable, a getty at the other end, or a different baud "
+                             "rate there (this node has {} baud)",
                              plan().interface, counts.good, counts.garbled, plan().baud));
         if (fd_) check_settings();
     } else if (counts.lost != told_.lost) {

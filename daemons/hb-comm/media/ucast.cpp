@@ -84,13 +84,13 @@ void Ucast::resolved(std::size_t i, Result<IpAddress> answer) {
         if (peer.address || !peer.complained) {
             peer.complained = true;
             log(Level::kWarn, "ucast-unresolved",
-                fmt::format("{} {}: {} is not resolved: {}", kind(), plan().interface, peer.name,
+                fmt::format("{} {}: {} cannot be resolved: {}", kind(), plan().interface, peer.name,
                             answer.error().text));
         }
     } else if (peer.address != *answer) {
         peer.address = *answer;
         log(Level::kInfo, "ucast-resolved",
-            fmt::format("{} {}: {} is {}", kind(), plan().interface, peer.name,
+            fmt::format("{} {}: {} resolves to {}", kind(), plan().interface, peer.name,
                         answer->to_string()));
     }
     const bool all_known = std::all_of(peers_.begin(), peers_.end(),

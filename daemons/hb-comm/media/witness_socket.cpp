@@ -85,7 +85,7 @@ void WitnessSocket::resolved(IpAddress::Family family,
     --questions_;
     if (!answer) {
         if (questions_ == 0 && !address_)
-            complain("its name is not resolved: " + answer.error().text);
+            complain("its name cannot be resolved: " + answer.error().text);
         return;
     }
     const bool is_v4 = family == IpAddress::Family::kV4;
@@ -148,7 +148,7 @@ void WitnessSocket::connect_to(const IpAddress& address) {
 void WitnessSocket::complain(const std::string& why) {
     if (std::exchange(complained_, true)) return;
     process_.logger().log(Level::kWarn, "witness-unreachable",
-                          fmt::format("the witness {} cannot be asked: {}", host_.host, why));
+                          fmt::format("the witness {} cannot be contacted: {}", host_.host, why));
 }
 
 // ---- frames

@@ -10,7 +10,7 @@ std::optional<Event> IgnoredAnswers::note(const PlacedAddress& where, const MacA
     if (said_.size() >= kMost || !said_.try_emplace({where, by}, now).second) return std::nullopt;
     return Event{"gate-ignored",
                  Level::kWarn,
-                 fmt::format("{} answers for {} on {}, and is disregarded: gate_ignore names it",
+                 fmt::format("{} answers for {} on {}, but is ignored because gate_ignore lists it",
                              by.to_string(), where.address.to_string(), where.interface),
                  {{"HB_LINK", where.interface}}};
 }

@@ -129,7 +129,7 @@ void PingSocket::packet(std::span<const std::uint8_t> bytes, const IpAddress& se
     const std::string name = sender.to_string();
     if (const auto more = complaints_.allow("forged", runtime::now()))
         context_.log.log(Level::kWarn, "ping-forged",
-                         fmt::format("an answer of {} to a ping that was never sent was dropped{}",
+                         fmt::format("dropped a reply from {} to a ping that was never sent{}",
                                      name, log::more_suffix(*more)),
                          {{"HB_NODE", name}});
 }

@@ -136,7 +136,7 @@ ipc::PingStatus PingWatch::status(const Node& node) const {
         s.quality.lost += static_cast<std::uint32_t>(std::ranges::count(h.lost, true));
     }
     if (unknown == 1 && node.hosts == 1)
-        s.quality.detail = "its name is not resolved";
+        s.quality.detail = "its name cannot be resolved";
     else if (unknown > 0)
         s.quality.detail = fmt::format("{} of {} names are not resolved", unknown, node.hosts);
     else if (node.state == PingState::kDead && !node.answered)

@@ -245,7 +245,7 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
     else if (name == "on" && (value == "owner" || value == "all"))
         check.on_owner = value == "owner";
     else if (name == "on")
-        bad_value(s, word.at, fmt::format("on needs owner or all, not '{}'", printable(value)));
+        bad_value(s, word.at, fmt::format("on= must be owner or all, not '{}'", printable(value)));
     else if (name == "status" && !parse_statuses(value).empty())
         check.statuses = parse_statuses(value);
     else if (name == "status")

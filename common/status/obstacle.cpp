@@ -27,7 +27,7 @@ Obstacle obstacle(const ClusterStatus& status, const GroupSummary& group, NodeId
 
 const char* to_string(Obstacle obstacle) {
     using enum Obstacle;
-    return word_of(obstacle, {{kNone, "can take over"},
+    return word_of(obstacle, {{kNone, "can take it over"},
                               {kAway, "is not available"},
                               {kStandby, "is on standby"},
                               {kLeaving, "is leaving"},

@@ -176,8 +176,9 @@ Event data_record(const DataEntry& entry, const std::vector<std::string>& nodes)
     const DataRecord& record = entry.record;
     std::string set;
     for (const DataMember& member : record.set)
-        set += fmt::format("{}{}{}", set.empty() ? "" : " and ", nodes.at(rank(member.node)),
-                           record.yielded.contains(member.node) ? " (will not take over)" : "");
+        set +=
+            fmt::format("{}{}{}", set.empty() ? "" : " and ", nodes.at(rank(member.node)),
+                        record.yielded.contains(member.node) ? " (will not continue alone)" : "");
     return {"data-record",
             record.set.size() == 1 ? Level::kWarn : Level::kInfo,
             fmt::format("the up-to-date copies of {} are on {}{} (record {})", entry.name, set,

@@ -81,7 +81,7 @@ TEST_F(Apply, reaches_a_node_that_was_away_before_it_starts_a_group) {
     cluster().wait_owner(1, kSecond);
     // The second group is gone from the files, and its address is another host's by now.
     node(1).write_file(kHaresources, fmt::format("node1 {}/24/eth0\n", kVip));
-    EXPECT_THAT(hactl(1, {"apply"}), HasSubstr("node2 is away and will take these files"));
+    EXPECT_THAT(hactl(1, {"apply"}), HasSubstr("node2 is unreachable and will get these files"));
     cluster().wait("the address is gone", [&] { return !node(1).holds(kSecond); });
     const std::size_t mark = lab().addresses().mark();
     cluster().start(2);
@@ -93,14 +93,14 @@ TEST_F(Apply, reaches_a_node_that_was_away_before_it_starts_a_group) {
     expect_same_files();
     EXPECT_TRUE(lab().addresses().events_of(kSecond, mark).empty())
         << lab().addresses().text(kSecond);
-    says(2, "runs with the files that 'hactl apply' took from node1");
+    says(2, "uses the configuration applied from node1");
 }
 
 TEST_F(Apply, rotates_the_key_in_one_command) {
     run_cluster();
     const std::string before = node(1).read_file("/etc/ha.d/authkeys");
     node(1).write_file("/etc/ha.d/authkeys", "# Ask Ann before you change this.\n" + before, 0600);
-    EXPECT_THAT(hactl(1, {"key", "rotate"}), HasSubstr("the old key is gone on all nodes"));
+    EXPECT_THAT(hactl(1, {"key", "rotate"}), HasSubstr("the old key is removed from all nodes"));
     EXPECT_THAT(node(2).read_file("/etc/ha.d/authkeys"),
                 testing::MatchesRegex("# Ask Ann before you change this.\nauth 2\n2 [^\n]*\n"));
     expect_same_files();
@@ -108,7 +108,8 @@ TEST_F(Apply, rotates_the_key_in_one_command) {
     unsaid({"is dead", "bad frame"});
     nothing_moved();
     cluster().stop(2);
-    EXPECT_THAT(hactl(1, {"key", "rotate"}, 3), HasSubstr("node2 would be shut out"));
+    EXPECT_THAT(hactl(1, {"key", "rotate"}, 3),
+                HasSubstr("node2 is unreachable, and would be locked out"));
 }
 
 TEST_F(Apply, leaves_the_old_key_in_no_file_and_in_no_daemon) {

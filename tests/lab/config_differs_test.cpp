@@ -14,8 +14,8 @@ TEST_F(ConfigDiffers, is_said_and_shown_until_it_is_over) {
     ASSERT_NE(at, std::string::npos) << other;
     node(2).write_file("/etc/ha.d/ha.cf", other.replace(at, keepalive.size(), "keepalive 200ms"));
     start_cluster();
-    cluster().wait_log(1, "not the same as here: ha.cf of node2;");
-    cluster().wait_log(2, "not the same as here: ha.cf of node1;");
+    cluster().wait_log(1, "node2 and this node differ in ha.cf;");
+    cluster().wait_log(2, "node1 and this node differ in ha.cf;");
     const auto differs = [&](unsigned asked, unsigned about) {
         const auto status = cluster().status(asked);
         return status ? status->at("nodes").at(about - 1).at("config_differs") : nlohmann::json();
@@ -31,7 +31,7 @@ TEST_F(ConfigDiffers, is_said_and_shown_until_it_is_over) {
     cluster().wait_log(1, "ha.cf and haresources of node2 are the same as here");
     cluster().wait_settled();
     EXPECT_EQ(differs(1, 2), nlohmann::json::array());
-    EXPECT_EQ(lab().log().count("node1", "not the same as here"), 1U);
+    EXPECT_EQ(lab().log().count("node1", "and this node differ in"), 1U);
 }
 
 }  // namespace

@@ -103,7 +103,7 @@ TEST_F(ControlGroups, a_call_that_must_be_killed_is_killed_with_its_runaways) {
     if (!has_cgroups_) GTEST_SKIP() << "no control groups on this machine";
     const pid_t runaway = wait_for_runaway("stuck");
     EXPECT_TRUE(cgroup_of(runaway).starts_with("0::/ha-suite/call-")) << cgroup_of(runaway);
-    cluster().wait_log(1, "after its time was over");
+    cluster().wait_log(1, "after it timed out");
     wait_running("stuck", 2);
     EXPECT_FALSE(lives(runaway)) << "started on node2 while node1 still had a part of it";
     EXPECT_EQ(tree(), "./ha-suite\n");
@@ -147,7 +147,7 @@ TEST_F(ControlGroups, without_them_process_groups_do) {
     run_thing("service", false);
     wait_running("service", 1);
     EXPECT_TRUE(lives(pid_of("service")));
-    cluster().wait_log(1, "no control group can be made");
+    cluster().wait_log(1, "cannot create a cgroup");
     EXPECT_EQ(cluster().stop(1), 0);
     EXPECT_FALSE(lives(pid_of("service")));
 }

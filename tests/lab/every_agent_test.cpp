@@ -90,7 +90,7 @@ TEST_F(EveryAgent, may_fail_on_a_spare_node_and_stops_nothing) {
         "all run on node1, and node2 has asked", [&] { return all_run_on_node1(lines.size()); },
         120s);
     EXPECT_TRUE(stays([&] { return all_run_on_node1(lines.size()); }));
-    EXPECT_FALSE(lab().log().find("node1", "giving up"));
+    EXPECT_FALSE(lab().log().find("node1", "releasing"));
 }
 
 }  // namespace

@@ -80,7 +80,7 @@ TEST_F(Fencing, a_wrong_password_blocks_the_takeover_until_a_human_confirms) {
     cluster().wait_log(2, "STONITH device fence_ipmilan (for node1) not operational!");
     hactl(2, {"fence", "test", "node1"}, 3);
     EXPECT_THAT(hactl(2, {"fence", "confirm", "node1"}, 3),
-                HasSubstr("node1 is heard: it is not off"));
+                HasSubstr("node1 is still sending heartbeats, so it is not off"));
 
     node(1).power_off();
     cluster().wait(
@@ -101,7 +101,7 @@ TEST_F(Fencing, an_unreachable_bmc_gives_way_when_the_node_returns) {
     node(1).block_heartbeats(Direction::kBoth);
     cluster().wait_log(2, "Resetting node node1 with [fence_ipmilan]");
     node(1).open_firewall();
-    cluster().wait_log(2, "node1 need not be switched off any more");
+    cluster().wait_log(2, "node1 no longer needs to be fenced");
     cluster().wait_settled();
     EXPECT_TRUE(node(1).holds(kVip));
 }
@@ -144,7 +144,7 @@ TEST_F(Fencing, meatware_asks_a_human) {
     cluster().wait_log(2, "OPERATOR INTERVENTION REQUIRED to reset node1.");
     EXPECT_TRUE(stays([&] { return !node(2).holds(kVip); }));
     cluster().wait("status says what it waits for", [&] {
-        return reason(2).find("waiting for a human: hactl fence confirm node1") !=
+        return reason(2).find("waiting for an admin: hactl fence confirm node1") !=
                std::string::npos;
     });
     hactl(2, {"fence", "confirm", "node1"});
@@ -168,7 +168,7 @@ TEST_F(Fencing, an_admin_fences_a_node_with_fence_dummy) {
     run_with({"stonith_host node2 fence_dummy nodes=node1 status_file=/tmp/power"});
     node(2).run({"/bin/sh", "-c", "echo -n on >/tmp/power; chmod 666 /tmp/power"});
     EXPECT_EQ(hactl(2, {"fence", "test", "node1"}), "fence_dummy: on\n");
-    EXPECT_THAT(hactl(2, {"fence", "node1"}, 3), HasSubstr("node1 is heard"));
+    EXPECT_THAT(hactl(2, {"fence", "node1"}, 3), HasSubstr("node1 is still running"));
     hactl(2, {"fence", "node1", "--force", "--no-wait"});
     // It says off and the node goes on: what it said is not believed, and said aloud.
     cluster().wait_log(2, "node node1 now reset. It is off, confirmed by fence_dummy");
@@ -193,7 +193,7 @@ TEST_F(Fencing, an_outlet_is_looked_up_before_each_call) {
     }
     node(2).write_file("/run/outlets", "1,router\n");
     EXPECT_THAT(hactl(2, {"fence", "test", "node1"}, 3),
-                HasSubstr("none of its outlets is called node1"));
+                HasSubstr("the device has no outlet named node1"));
 }
 
 }  // namespace

@@ -36,7 +36,7 @@ TEST_F(FileSystem, is_mounted_on_one_node_kept_and_moved) {
     cluster().respawn(1, "hb-resource");
     cluster().wait("the successor has found it", [&] {
         const std::string story = cluster().hactl(1, {"why", word}).out;
-        return story.find("runs it", story.find("hb-resource is being restarted")) !=
+        return story.find("runs the group", story.find("hb-resource is being restarted")) !=
                std::string::npos;
     });
     EXPECT_TRUE(is_mounted(1));

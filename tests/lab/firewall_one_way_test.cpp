@@ -40,11 +40,13 @@ TEST_P(Firewall, gives_a_reason_and_never_a_second_owner) {
             const nlohmann::json group = cluster().group(2, name);
             return group.is_object() && group.at("owner") == "node1" &&
                    group.at("reason").get<std::string>().find(
-                       "node1 is heard, but does not hear this node") != std::string::npos;
+                       "node1 is sending heartbeats, but does not receive those of this node") !=
+                       std::string::npos;
         });
     }
     // The side that still hears names the likely cause.
-    if (node1_deaf != node2_deaf) says(node1_deaf ? 2 : 1, "does not hear this node on eth1");
+    if (node1_deaf != node2_deaf)
+        says(node1_deaf ? 2 : 1, "does not receive this node's heartbeats on eth1");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }));
 
     node(GetParam().node).open_firewall();

@@ -72,7 +72,7 @@ class ForgedFrames : public ClusterTest {
         act();
         EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }, 2s));
         nothing_moved();
-        unsaid({"is dead", "(coordinator", "another host says"});
+        unsaid({"is dead", "(coordinator", "another host claims to be"});
         for (const unsigned n : {1U, 2U}) {
             EXPECT_EQ(view(n), before);
             EXPECT_LT(complaints(n), 40U) << "a log that a stranger can fill";
@@ -206,8 +206,9 @@ TEST_F(ForgedFrames, a_recording_has_no_effect_on_who_heard_the_true_ones) {
     });
     for (const unsigned n : {1U, 2U}) {
         const std::string name = node(n).name();
-        EXPECT_EQ(lab().log().count(name, "came again (from 10.77.1.66) and were dropped", log_),
-                  1U);
+        EXPECT_EQ(
+            lab().log().count(name, "dropped duplicate frames of node1 (from 10.77.1.66)", log_),
+            1U);
     }
 }
 
@@ -223,7 +224,7 @@ TEST_F(ForgedFrames, a_recording_does_not_disturb_a_restarted_receiver) {
     const std::size_t log = lab().log().mark();
     cluster().start(2);
     cluster().wait_settled();
-    cluster().wait_log(2, "a frame of node1 (from 10.77.1.66) of generation", log);
+    cluster().wait_log(2, "a frame of node1 (from 10.77.1.66) with generation", log);
     expect_no_effect([] {});
     EXPECT_TRUE(lab().addresses().events_of(kVip, addresses).empty());
 }

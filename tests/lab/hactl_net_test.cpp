@@ -25,10 +25,11 @@ class HactlNet : public ClusterTest {
 TEST_F(HactlNet, shows_who_answers_and_who_sends) {
     run_cluster(config());
     expect(cluster().hactl(1, {"net"}), 0,
-           {fmt::format("  {}: group {}/24/eth0, running on node1\n    here, on eth0:0\n"
-                        "    on eth0 no other host answers for it\n",
+           {fmt::format("  {}: group {}/24/eth0, running on node1\n"
+                        "    here, on eth0:0\n"
+                        "    on eth0 no other host answers for the address\n",
                         kVip, kVip),
-            fmt::format("running on node2\n    not here\n    on eth0 {} answers for it\n",
+            fmt::format("running on node2\n    not here\n    on eth0, {} answers for the address\n",
                         node(2).mac(Cable::kService)),
             "  eth1, udp/694\n", "sent from here\n",
             fmt::format("from {} (node2), key 1\n", node(2).address(Cable::kHeartbeat))});
@@ -45,11 +46,12 @@ TEST_F(HactlNet, finds_the_firewall) {
     node(1).block_heartbeats(Direction::kIn);
     cluster().wait_log(1, "node node2: is dead");
     expect(cluster().hactl(1, {"net"}), 7,
-           {"  ! they reach eth1, but hb-comm hears nothing of node2 on it: something on this host "
-            "drops udp/694 that comes in\n",
+           {"  ! packets reach eth1, but hb-comm receives none from node2: something on this host "
+            "drops incoming udp/694\n",
             "udp dport 694 drop\n"});
     // The other side sees that it is not heard.
-    expect(cluster().hactl(2, {"net"}), 7, {"  ! node1 does not hear this node on eth1"});
+    expect(cluster().hactl(2, {"net"}), 7,
+           {"  ! node1 does not receive this node's heartbeats on eth1"});
     node(1).open_firewall();
     cluster().wait_settled();
 }
@@ -64,18 +66,19 @@ TEST_F(HactlNet, over_ipv6) {
                    {2, fmt::format("IPv6addr::{}/64/eth0", vip2)}};
     run_cluster(with);
     expect(cluster().hactl(1, {"net"}), 0,
-           {fmt::format("  {0}: group IPv6addr::{0}/64/eth0, running on node1\n    here, on eth0\n"
-                        "    on eth0 no other host answers for it\n",
+           {fmt::format("  {0}: group IPv6addr::{0}/64/eth0, running on node1\n"
+                        "    here, on eth0\n"
+                        "    on eth0 no other host answers for the address\n",
                         vip),
-            fmt::format("running on node2\n    not here\n    on eth0 {} answers for it\n",
+            fmt::format("running on node2\n    not here\n    on eth0, {} answers for the address\n",
                         node(2).mac(Cable::kService)),
             "  eth1, udp/694\n", "sent from here\n",
             fmt::format("from {} (node2), key 1\n", node(2).address_v6(Cable::kHeartbeat))});
     node(1).block_heartbeats(Direction::kIn);
     cluster().wait_log(1, "node node2: is dead");
     expect(cluster().hactl(1, {"net"}), 7,
-           {"  ! they reach eth1, but hb-comm hears nothing of node2 on it: something on this host "
-            "drops udp/694 that comes in\n"});
+           {"  ! packets reach eth1, but hb-comm receives none from node2: something on this host "
+            "drops incoming udp/694\n"});
     node(1).open_firewall();
     cluster().wait_settled();
 }
@@ -90,7 +93,7 @@ TEST_F(HactlNet, finds_another_key) {
     const CommandResult result = cluster().hactl(1, {"net"});
     expect(result, 7,
            {fmt::format("from {}: wrong key 1 (sha1)\n", node(2).address(Cable::kHeartbeat)),
-            "  ! nothing genuine from node2: frames that are refused may be its\n"});
+            "  ! no valid heartbeat from node2: the rejected packets may come from that node\n"});
 }
 
 }  // namespace

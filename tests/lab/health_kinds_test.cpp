@@ -56,9 +56,9 @@ TEST_F(HealthKinds, http_is_parsed) {
     cluster().wait("the server listens", [&] { return node(1).has_file("/run/listens"); });
     EXPECT_THAT(
         test(1, 7),
-        AllOf(HasSubstr("head: fails: the answer does not have 'OK'"), HasSubstr("far: passes"),
-              HasSubstr("unlisted: fails: HTTP status 401"), HasSubstr("listed: passes"),
-              HasSubstr("port: passes"), HasSubstr("proxy: passes")));
+        AllOf(HasSubstr("head: fails: the response does not contain 'OK'"),
+              HasSubstr("far: passes"), HasSubstr("unlisted: fails: HTTP status 401"),
+              HasSubstr("listed: passes"), HasSubstr("port: passes"), HasSubstr("proxy: passes")));
 }
 
 TEST_F(HealthKinds, programs_and_processes_follow_their_conventions) {
@@ -124,13 +124,13 @@ TEST_F(HealthKinds, on_the_owner_a_failure_restarts_the_service_and_then_moves_i
     cluster().write_script("/etc/ha.d/resource.d/shop", kShop);
     start_cluster();
     shows(2, "node1  passes");
-    shows(1, "node2  not made");
-    EXPECT_THAT(test(2, 0), HasSubstr("not made, its group does not run here"));
+    shows(1, "node2  not run");
+    EXPECT_THAT(test(2, 0), HasSubstr("skipped, because its group does not run here"));
     cluster().respawn(1, "hb-resource");
     cluster().respawn(1, "hb-health");
 
     hactl(1, {"maintenance", "on"});
-    shows(1, "node1  not made");
+    shows(1, "node1  not run");
     node(1).remove_file("/run/answers");
     EXPECT_TRUE(stays([&] { return !node(1).has_file("/run/answers"); }));
     unsaid({"file /run/answers fails"});
@@ -171,7 +171,7 @@ TEST_F(HealthKinds, a_frozen_checker_is_replaced_and_a_check_without_results_goe
     shell(1, "pkill -STOP -u daemon -x hb-health");
     says(1, "the process for the health checks of daemon does not answer: killing it");
     says(1, "Respawning client");
-    shows(2, "node1  no fresh result: systemd cannot be asked");
+    shows(2, "node1  no recent result: cannot query systemd");
     shows(2, "node1  fails");
     nothing_moved();
 }

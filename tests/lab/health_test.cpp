@@ -54,7 +54,7 @@ TEST_F(Health, the_address_goes_where_the_service_answers) {
     EXPECT_THAT(checks(1, 7), HasSubstr("healthz: fails: Connection refused"));
     cluster().wait_owner(2);
     says(1, "http http://127.0.0.1/healthz fails: Connection refused");
-    says(1, "its health check fails on node1");
+    says(1, "the group's health check fails on node1");
     cluster().wait("node2 has the result, which travels with the next heartbeat",
                    [&] { return cluster().hactl(2, {"health"}).exit_code == 7; });
     for (const unsigned n : {1U, 2U}) {  // both know of both
@@ -220,7 +220,7 @@ TEST_F(Health, another_user_sees_what_hacluster_does_not) {
     start_cluster();
     EXPECT_THAT(checks(1, 7),
                 AllOf(HasSubstr("cat ...: passes"), HasSubstr("Permission denied"),
-                      HasSubstr("unit nginx.service: cannot be made: systemd cannot be asked")));
+                      HasSubstr("unit nginx.service: cannot be run: cannot query systemd")));
 }
 
 // Both services come up later than the suite, and then work.
@@ -231,7 +231,7 @@ TEST_F(Health, within_its_delay_a_failure_says_nothing) {
     prepare_cluster(config);
     cluster().run();
     for (const unsigned n : {1U, 2U})
-        says(n, "does not pass yet, which counts 30s after the start of the suite");
+        says(n, "does not pass yet, which is tolerated for 30s after the start of the suite");
     EXPECT_TRUE(stays_on(1)) << "its owner gives nothing up";
     node(2).write_file(kReady, "yes");
     says(2, "file /run/ready passes");

@@ -31,7 +31,7 @@ TEST_P(Ipv6Media, CarriesACluster) {
     for (const unsigned n : {1U, 2U})
         cluster().wait("all links are up", [&] { return good_links(n) == GetParam().links; });
     // Both ways: one that works one way only is named. And the line with the own address.
-    for (const char* text : {"does not hear us", "Unable to send"})
+    for (const char* text : {"does not receive this node's heartbeats", "Unable to send"})
         EXPECT_EQ(lab().log().count("node", text), 0U) << text;
 
     // The cable is out, and in again.
@@ -49,7 +49,7 @@ TEST_P(Ipv6Media, CarriesACluster) {
     begin();
     node(2).block_heartbeats(Direction::kIn);
     says(2, "node node1: is dead");
-    says(1, "does not hear this node on eth1");
+    says(1, "does not receive this node's heartbeats on eth1");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }));
     node(2).open_firewall();
     cluster().wait_settled();

@@ -103,8 +103,8 @@ TEST_F(Links, one_that_loses_in_one_direction_is_named_on_both_sides) {
     log_ = lab().log().mark();
     node(1).lose_packets(Cable::kHeartbeat, 45);
     says(1,
-         "% of what node2 sends on eth1 is lost, and 0 % of what we send: one "
-         "direction is bad");
+         "% of what node2 sends on eth1 is lost, and 0 % of what this node sends: one direction is "
+         "bad");
     const LogLine other = says(2, " of what node1 sends on eth1 is lost, and ");
     EXPECT_TRUE(other.text.contains(" 0 % of what node1 sends")) << other.text;
     cluster().wait("both say how much", [&] {
@@ -115,7 +115,7 @@ TEST_F(Links, one_that_loses_in_one_direction_is_named_on_both_sides) {
     EXPECT_EQ(link(1, "eth1").at("status"), "up");
     node(1).open_firewall();
     for (unsigned n = 1; n <= 2; ++n)
-        says(n, ":eth1 loses hardly any frames any more.");
+        says(n, ":eth1 has recovered from packet loss.");
     nothing_happened();
 }
 

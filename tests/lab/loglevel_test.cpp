@@ -36,7 +36,7 @@ TEST_F(LogLevel, goes_up_and_down_by_signal) {
 TEST_F(LogLevel, is_set_by_command_and_kept_by_who_is_respawned) {
     run_cluster();
     const std::string set = hactl(1, {"loglevel", "2"});
-    EXPECT_EQ(set, "debug level 2: lines for debugging are logged\n");
+    EXPECT_EQ(set, "debug level 2: debug messages are logged\n");
     says(1, "debug level is 2 now (root");
     node(1).run({"sh", "-c", "kill -9 $(pidof hb-membership)"});
     cluster().wait_all_active();

@@ -27,7 +27,8 @@ TEST_F(Maintenance, the_suite_of_the_owner_restarts_without_a_gap) {
     Probe probe(lab().client(), kVip);
     begin();
     EXPECT_EQ(cluster().stop(1), 0);
-    wait_group(2, "unknown", "node1 kept it in maintenance and has not come back");
+    wait_group(2, "unknown",
+               "node1 left while running the group in maintenance and has not come back");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }));
     cluster().start(1);
     cluster().wait_all_active();
@@ -59,9 +60,10 @@ TEST_F(Maintenance, nobody_takes_over_from_a_dead_node_before_it_ends_and_that_i
     run_cluster();
     maintenance("on");
     node(1).power_off();
-    wait_group(2, "unknown", "node1 kept it in maintenance");
+    wait_group(2, "unknown", "node1 left while running the group in maintenance");
     EXPECT_TRUE(stays([&] { return !node(2).holds(kVip); }));
-    EXPECT_THAT(hactl(2, {"maintenance", "off"}), HasSubstr("starts nowhere before node1 is back"));
+    EXPECT_THAT(hactl(2, {"maintenance", "off"}),
+                HasSubstr("will not start anywhere until node1 is back"));
     EXPECT_TRUE(stays([&] { return !node(2).holds(kVip); }));
     cluster().boot(1);
     cluster().wait_settled();

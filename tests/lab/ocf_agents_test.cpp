@@ -221,10 +221,10 @@ TEST_F(OcfAgents, that_cannot_run_on_the_spare_node_stop_nothing) {
         std::size_t mark = lab().log().mark();
         cluster().start(2);
         cluster().wait_all_active();
-        cluster().wait_log(2, picky("a") + " says to a status: ", mark);
+        cluster().wait_log(2, picky("a") + ": the status action returned: ", mark);
         mark = lab().log().mark();
         node(2).kill("hb-resource");
-        cluster().wait_log(2, picky("a") + " says to a status: ", mark);
+        cluster().wait_log(2, picky("a") + ": the status action returned: ", mark);
         cluster().wait_all_active();
         wait_picky("a", 1, "running");
         wait_picky("b", 1, "running");
@@ -249,8 +249,8 @@ TEST_F(OcfAgents, that_never_came_up_and_fail_to_stop_run_elsewhere) {
     node(2).write_file("/run/thing-code", "1");
     node(2).write_file("/run/thing-code-monitor", "7");
     cluster().start_all();
-    cluster().wait_log(2,
-                       picky("b") + " says to a stop: generic error (1): no thing here. No start");
+    cluster().wait_log(
+        2, picky("b") + " failed to stop: generic error (1): no thing here. It counts as stopped");
     wait_picky("a", 1, "running");
     wait_picky("b", 1, "running");
 }
@@ -261,7 +261,9 @@ TEST_F(OcfAgents, that_fail_at_every_call_run_elsewhere) {
     install(1);
     node(2).write_file("/run/thing-code", "1");
     cluster().start_all();
-    cluster().wait_log(2, "to a status it says generic error (1): it counts as stopped");
+    cluster().wait_log(2,
+                       "It counts as stopped, because it never started successfully on this node "
+                       "and its status is generic error (1)");
     wait_picky("b", 1, "running");
 }
 

@@ -142,16 +142,16 @@ TEST_F(PostgresqlSetUp, overwrites_no_tables_of_the_second_host_unasked) {
     db().sql(2, "CREATE TABLE precious (n int)");
     db().shell(2, pg_ctl + "stop");
     const std::string before = digest_of_data(2);
-    EXPECT_THAT(hactl(2, join, 6), HasSubstr("has data of users"));
+    EXPECT_THAT(hactl(2, join, 6), HasSubstr("contains user data"));
     EXPECT_FALSE(node(2).has_file("/etc/ha.d/ha.cf"));
 
     join.emplace_back("--keep-data");
     hactl(2, join);
     add_witness_and_start();
     for (const unsigned n : {1U, 2U})
-        db().wait_complaint(n, "is another database, and is not replaced unasked");
+        db().wait_complaint(n, "is a different database, and is not replaced automatically");
     db().wait_complaint(1, "has only one copy");
-    expect_refused_move("another database");
+    expect_refused_move("a different database");
     EXPECT_THAT(hactl(2, {"data", "rebuild", "db"}, 3), HasSubstr("--yes"));
     db().pass(2s);
     EXPECT_EQ(digest_of_data(2), before);
@@ -168,7 +168,7 @@ TEST_F(Postgresql, only_an_admin_replaces_a_dead_primary_without_a_witness) {
     run(Arbiter::kNone);
     EXPECT_THAT(hactl(1, {"check"}), HasSubstr("only an admin can promote its replica"));
     db().wait_complaint(2, "only an admin can promote its replica");
-    EXPECT_THAT(hactl(2, {"data", "force", "db", "--yes"}, 3), HasSubstr("loses nothing"));
+    EXPECT_THAT(hactl(2, {"data", "force", "db", "--yes"}, 3), HasSubstr("loses no data"));
 
     node(1).power_off();
     db().wait_complaint(2, "hactl data force db");

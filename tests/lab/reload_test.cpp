@@ -15,7 +15,7 @@ class Reload : public ClusterTest {
         write_ha_cf(n, config);
         hactl(n, {"reload"});
     }
-    void expect_nothing_noticed(const std::string& given_up = "giving up") {
+    void expect_nothing_noticed(const std::string& given_up = "releasing") {
         unsaid({"is dead", given_up.c_str()});
         nothing_moved();
     }
@@ -53,10 +53,10 @@ TEST_F(Reload, that_is_wrong_is_refused_whole_and_says_where) {
     write_ha_cf(1, config);
     const std::string wrong = hactl(1, {"reload"}, 6);
     EXPECT_THAT(wrong, HasSubstr("ha.cf:"));
-    EXPECT_THAT(wrong, HasSubstr("what runs stays as it is"));
+    EXPECT_THAT(wrong, HasSubstr("the running configuration is unchanged"));
     // The old way of asking, too.
     node(1).signal(cluster().master(1), SIGHUP);
-    says(1, "the configuration is not taken");
+    says(1, "the configuration was rejected");
 
     config.more = {"realtime off"};
     write_ha_cf(1, config);
@@ -86,7 +86,8 @@ TEST_F(Reload, that_one_daemon_does_not_answer_changes_nothing) {
     write_ha_cf(1, config);
     node(1).signal("hb-ipfail", SIGSTOP);
     const std::string late = hactl(1, {"reload"}, 3);
-    EXPECT_THAT(late, HasSubstr("hb-ipfail does not answer: what runs stays as it is"));
+    EXPECT_THAT(late,
+                HasSubstr("hb-ipfail does not answer: the running configuration is unchanged"));
     // It goes on, answers the first question late and the second one in time.
     node(1).signal("hb-ipfail", SIGCONT);
     hactl(1, {"reload"});
@@ -96,9 +97,9 @@ TEST_F(Reload, that_one_daemon_does_not_answer_changes_nothing) {
     node(1).signal("hb-ipfail", SIGSTOP);
     const std::size_t mark = lab().log().mark();
     node(1).signal(cluster().master(1), SIGHUP);
-    cluster().wait_log(1, "reading the configuration again", mark);
+    cluster().wait_log(1, "reloading the configuration", mark);
     node(1).kill("hb-ipfail");
-    cluster().wait_log(1, "hb-ipfail died meanwhile: what runs stays as it is", mark);
+    cluster().wait_log(1, "hb-ipfail died meanwhile: the running configuration is unchanged", mark);
     cluster().wait_log(1, "started hb-ipfail", mark);
     cluster().wait("the reload that is asked for again",
                    [&] { return cluster().hactl(1, {"reload"}).exit_code == 0; });
@@ -135,7 +136,7 @@ TEST_F(Reload, of_log_files_writes_to_the_new_ones) {
     reload(1, config);
     cluster().wait("the new file", [&] {
         const std::string text = node(1).run({"cat", "/run/second.log"}).out;
-        return text.find("the configuration was read again") != std::string::npos;
+        return text.find("the configuration was reloaded") != std::string::npos;
     });
 }
 
@@ -196,7 +197,7 @@ TEST_F(Reload, adds_ping_nodes_and_removes_them) {
         reload(n, config);
     cluster().wait("none is left", [&] { return pings(1).empty() && pings(2).empty(); });
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }));
-    unsaid({"node node", "giving up", "isolated"});
+    unsaid({"node node", "releasing", "isolated"});
     nothing_moved();
 }
 
@@ -314,7 +315,7 @@ TEST_F(ReloadResources, touches_only_what_changed) {
     cluster().wait("the new ones are there", [&] { return node(1).holds("10.77.0.102"); });
     EXPECT_EQ(done(1), "stop two\nstart three\n");
     EXPECT_EQ(done(2), "");
-    expect_nothing_noticed("giving up " + vip + ":");
+    expect_nothing_noticed("releasing " + vip + ":");
     // The other node, which has the line before, takes it over, and is told then.
     hactl(1, {"standby"});
     cluster().wait_owner(2);
@@ -324,7 +325,7 @@ TEST_F(ReloadResources, touches_only_what_changed) {
     reload_line(2, line);
     cluster().wait("the new ones are there", [&] { return node(2).holds("10.77.0.102"); });
     EXPECT_EQ(done(2), "start one\nstart two\nstop two\nstart three\n");
-    expect_nothing_noticed("giving up " + vip + ":");
+    expect_nothing_noticed("releasing " + vip + ":");
 }
 
 TEST_F(ReloadResources, leaves_alone_what_is_in_maintenance) {
@@ -346,11 +347,11 @@ TEST_F(ReloadResources, blocks_the_group_when_what_is_gone_does_not_stop) {
     reload_line(1, vip + " one three");
     const auto status = [&] { return cluster().hactl(1, {"status"}).out; };
     cluster().wait("it is said", [&] {
-        return status().find("what was taken out of it does not stop") != std::string::npos;
+        return status().find("a removed resource does not stop") != std::string::npos;
     });
     EXPECT_TRUE(node(1).holds(kVip));
     EXPECT_EQ(done(1), "") << "three waits, one is not touched";
-    EXPECT_THAT(reload_line(1, vip + " one", 3), HasSubstr("is not gone yet"));
+    EXPECT_THAT(reload_line(1, vip + " one", 3), HasSubstr("earlier have not stopped yet"));
     // Nor does the group go elsewhere: the other node's line has what is still here.
     hactl(1, {"standby", "--no-wait"});
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }, 1s));
@@ -387,7 +388,8 @@ TEST_F(ReloadResources, moves_nothing_from_one_group_to_another_at_once) {
     reload_line(1, vip + " one");
     cluster().wait("it is stopped", [&] { return done(1) == "stop two\n"; });
     const std::string second = vip + " one\nnode2 10.77.0.102/24/eth0 two";
-    EXPECT_THAT(reload_line(1, second, 3), HasSubstr("node2: it may still run two in group"));
+    EXPECT_THAT(reload_line(1, second, 3),
+                HasSubstr("node2: that node may still run two in group"));
     reload_line(2, vip + " one");
     reload_line(1, second);
     reload_line(2, second);

@@ -147,7 +147,7 @@ TEST_F(ReplaceHeartbeat, node_by_node_with_one_outage) {
     const ProbeReport outage = client.report();
     std::printf("Heartbeat took %.0f ms to stop\n", to_ms(stopping));
     told("from Heartbeat on node1 to ha-suite on node2", outage);
-    cluster().wait_log(2, "Heartbeat on node1 has released everything, and ends");
+    cluster().wait_log(2, "Heartbeat on node1 has released all resources and is stopping");
 
     client.restart();
     replace_on_node1();  // auto_failback: back to node1
@@ -180,7 +180,8 @@ TEST_F(ReplaceHeartbeat, beside_it_on_one_host_is_said) {
     run_heartbeat();
     begin();
     cluster().start(1);
-    cluster().wait_log(1, "Heartbeat runs as node1, this node (its frames come from 10.77.1.1");
+    cluster().wait_log(
+        1, "Heartbeat is running under this node's name, node1 (its frames come from 10.77.1.1");
     cluster().wait_log(1, "node2 still runs Heartbeat");
     cluster().wait("what runs there is known as its own", [&] {
         const auto group = cluster().group(1, "scribe");
@@ -199,7 +200,7 @@ TEST_F(ReplaceHeartbeat, half_way_the_pair_is_still_one) {
     cluster().wait("the client is served",
                    [&] { return client.answered_since(LabClock::now() - 50ms); });
     told("power-off of the node that runs Heartbeat", client.report());
-    cluster().wait_log(2, "Heartbeat on node1 is not heard any more");
+    cluster().wait_log(2, "Heartbeat on node1 has stopped sending");
 }
 
 }  // namespace

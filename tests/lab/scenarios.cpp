@@ -35,7 +35,7 @@ void orderly_stop(Narrator& n) {
     n.says(1, "Heartbeat shutdown in progress.");
     n.says(1, "Giving up all HA resources: node1 is leaving the cluster.");
     n.says(1, "All HA resources relinquished.");
-    n.says(2, "moved because it is on standby or being stopped");
+    n.says(2, "the previous owner is on standby or being stopped");
     n.says(1, "Heartbeat shutdown complete.");
     n.measure_outage(kPlanned);
     n.step("It is started again.");
@@ -43,7 +43,7 @@ void orderly_stop(Narrator& n) {
     n.cluster().wait_settled();
     n.wait_owner(1);
     n.says(2, "Heartbeat restart on node node1");
-    n.says(2, "node1 owns it: failback to its preferred node");
+    n.says(2, "node1 is the owner now: failback to its preferred node");
     n.says(1, "failback to its preferred node");
     n.measure_outage(kPlanned);
     n.show_status(1);
@@ -72,13 +72,13 @@ void witness(Narrator& n) {
         "the line that it prints goes to the witness and to node2.");
     WitnessHost host(n.lab());
     host.serve(n.cluster());
-    n.says(1, "the witness counts");
-    n.says(2, "the witness counts");
+    n.says(1, "the witness is in use");
+    n.says(2, "the witness is in use");
     n.show_status(1);
     n.step("Switch ports are isolated: the nodes see neither heartbeats nor ARP of each other.");
     n.lab().split({1}, {2});
     n.says(2, "node node1: is dead");
-    n.says(2, "the witness has not given its vote");
+    n.says(2, "the witness has not voted for this node");
     n.watch(2s);
     n.nothing_moved();
     n.lab().heal();
@@ -86,7 +86,7 @@ void witness(Narrator& n) {
     n.step("node1 loses its power.");
     n.node(1).power_off();
     n.wait_owner(2);
-    n.says(2, "the witness gave its vote to this node");
+    n.says(2, "the witness voted for this node");
     n.measure_outage(n.settings().deadtime + kVote);
     n.show_status(2);
 }
@@ -213,7 +213,9 @@ void firewall(Narrator& n) {
     n.node(2).block_heartbeats(Direction::kIn);
     n.says(2, "node node1: is dead");
     n.says(2, "is held by " + n.mac(1));
-    n.says(1, "node2 does not hear this node on eth1: is udp/694 open in node2's firewall?");
+    n.says(1,
+           "node2 does not receive this node's heartbeats on eth1: is udp/694 open in node2's "
+           "firewall?");
     n.watch(2 * n.settings().deadtime);
     n.nothing_moved();
     n.show_status(2);
@@ -263,15 +265,15 @@ void public_cable(Narrator& n) {
     n.step("The public cable of node1 is pulled; its interface loses the carrier.");
     n.node(1).pull(Cable::kService, Carrier::kLost);
     n.wait_owner(2);
-    n.says(1, "eth0 has no carrier: no client reaches what runs here on it");
-    n.says(1, "goes to node2: node1 has no carrier for it");
+    n.says(1, "eth0 has no carrier: clients cannot reach the groups that use this interface");
+    n.says(1, "goes to node2: node1 has no carrier on the group's network");
     n.says(2, "acquiring");
     n.measure_outage(kCarrierLost);
     n.show_status(1);
     n.step("It is plugged in again; failback waits until node1 was no worse off for a while.");
     n.node(1).plug(Cable::kService);
     n.says(1, "eth0 has a carrier again");
-    n.says(1, "is no worse connected than node2 any more");
+    n.says(1, "is now as well connected as node2");
     n.wait_owner(1);
     n.says(1, "goes to node1: failback to its preferred node");
     n.measure_outage(kPlanned);
@@ -288,7 +290,7 @@ void ping_dead(Narrator& n) {
     n.says(1, "NS: We are dead. :<");
     n.says(1, "Giving up because we have less visible ping nodes.");
     n.says(2, "Telling other node that we have more visible ping nodes.");
-    n.says(1, "goes to node2: it reaches more ping nodes");
+    n.says(1, "goes to node2: the new owner reaches more ping nodes");
     n.measure_outage(n.settings().deadping + kBeyondDeadping);
     n.show_status(1);
     n.step("It is repaired.");
@@ -327,7 +329,7 @@ void all_cables(Narrator& n) {
     n.node(1).pull(Cable::kHeartbeat, Carrier::kKept);
     n.node(1).pull(Cable::kService, Carrier::kKept);
     n.wait_owner(2);
-    n.says(1, "no ping node answers and no peer acknowledges this node: stopping all resources");
+    n.says(1, "neither a ping node nor a peer answers this node: stopping all resources");
     n.says(2, "node node1: is dead");
     n.says(2, "Resources being acquired from node1.");
     n.measure_outage(n.settings().deadtime + kBeyondDeadtime);
@@ -358,14 +360,14 @@ void cables_in_turn(Narrator& n) {
     n.step("Then its public cable: node1 is alone, lets go of everything, and node2 takes over.");
     n.node(1).pull(Cable::kService, Carrier::kLost);
     n.wait_owner(2);
-    n.says(1, "no ping node answers and no peer acknowledges this node: stopping all resources");
+    n.says(1, "neither a ping node nor a peer answers this node: stopping all resources");
     n.says(2, "Resources being acquired from node1.");
     n.measure_outage(after_last_answer(n.settings()));
     n.show_status(1);
     n.step("The heartbeat cable is plugged in: they are one cluster again. Nobody restarts.");
     n.node(1).plug(Cable::kHeartbeat);
     n.says(2, "Cluster node node1 returning after partition.");
-    n.says(1, "goes to node2: it runs there");
+    n.says(1, "goes to node2: the group already runs there");
     n.watch(2 * n.settings().deadtime);
     n.nothing_moved();
     n.step("And the public one: node1 is as good as node2 again, and gets its address back.");

@@ -32,7 +32,7 @@ void postgresql_fails_over(Narrator& n) {
     n.step("node1, the primary, loses its power in the middle of the commits.");
     const LabTime lost = n.node(1).power_off();
     if (db.wait_writes() != 2) throw LabError("node2 is not the primary");
-    n.says(2, "the witness gave its vote to this node");
+    n.says(2, "the witness voted for this node");
     n.says(2, "is the primary now");
     const AcknowledgedCommits commits = db.writers().acknowledged();
     db.judge(2);

@@ -61,8 +61,8 @@ const Row kStarted[] = {
     {"good", 1, "running", "Running /etc/ha.d/resource.d/thing good start"},
     {"fails-here", 2, "running", "Return code 7 from /etc/ha.d/resource.d/thing"},
     {"fails", 0, "stopped", "Return code 1 from /etc/ha.d/resource.d/thing"},
-    {"hangs", 2, "running", "after its time was over"},
-    {"stubborn", 2, "running", "killed by signal 9 (Killed) after its time was over"},
+    {"hangs", 2, "running", "after it timed out"},
+    {"stubborn", 2, "running", "killed by signal 9 (Killed) after it timed out"},
     {"signal", 2, "running", "killed by signal 11 (Segmentation fault)"},
     {"forks", 1, "running", "Running /etc/ha.d/resource.d/thing forks start"},
     {"holds", 1, "running", "Running /etc/ha.d/resource.d/thing holds start"},
@@ -74,8 +74,10 @@ const Row kStarted[] = {
     {"brief", 2, "running", "thing::brief has failed (not running)"},
     {"odd-code", 2, "running", "Return code 255 from /etc/ha.d/resource.d/thing"},
     {"binary", 1, "running", "Running /etc/ha.d/resource.d/thing binary start"},
-    {"liar", 1, "running", "thing::liar was started well and its status does not say that it runs"},
-    {"silent", 1, "running", "thing::silent was started well and its status does not say"},
+    {"liar", 1, "running",
+     "thing::liar started successfully, but its status action does not report it as running"},
+    {"silent", 1, "running",
+     "thing::silent started successfully, but its status action does not report"},
     {"mumbles", 1, "running", "thing::mumbles: is it running?"},
     {"stays", 1, "running", nullptr},
     {"not-lsb", 1, "running", nullptr},
@@ -165,8 +167,9 @@ TEST_F(Scripts, come_to_the_end_that_the_manual_says) {
             cluster().wait_log(n, "thing::worn has failed (not running)", mark);
         }
     }
-    wait_group("worn", 0, "failed",
-               "tried again every few minutes, at once after 'hactl cleanup thing::worn'");
+    wait_group(
+        "worn", 0, "failed",
+        "the start is retried every few minutes, or at once after 'hactl cleanup thing::worn'");
     hactl(1, {"cleanup", "thing::worn"});
     wait_group("worn", 1, "running");
 
@@ -181,7 +184,8 @@ TEST_F(Scripts, come_to_the_end_that_the_manual_says) {
     cluster().wait_log(1, "Resource script for thing::not-lsb probably not LSB-compliant");
     wait_group("hangs-once", 2, "running");
     cluster().wait_log(1, "Retrying failed stop operation [thing::hangs-once]");
-    wait_group("stays", 1, "failed", "no node starts it before 'hactl cleanup thing::stays'");
+    wait_group("stays", 1, "failed",
+               "no node starts the group until you run 'hactl cleanup thing::stays'");
     cluster().wait_log(1, "Resource STOP failure");
     EXPECT_FALSE(is_up(2, "stays")) << "started although it may still run on node1";
 

@@ -135,7 +135,7 @@ TEST_F(Serial, carries_large_state_in_pieces_between_heartbeats) {
 TEST_F(Serial, noise_is_named_and_goes_by) {
     run(38400, true);
     cable().noise(20);
-    says(1, "serial /run/ttyS0: what comes is garbled");
+    says(1, "serial /run/ttyS0: the input is garbled");
     wait_line("dead");
     expect_quiet();
     EXPECT_LE(lab().log().count("node1", "garbled", log_), 2U);
@@ -151,7 +151,7 @@ TEST_F(Serial, an_echo_is_named_and_no_peer) {
     wait_line("dead");
     expect_quiet();
     EXPECT_EQ(lab().log().count("node1", "our own frames come back", log_), 1U);
-    EXPECT_FALSE(lab().log().find("node", "another host says that it is", log_));
+    EXPECT_FALSE(lab().log().find("node", "another host claims to be", log_));
     cable().loop_back(false);
     wait_line("up");
 }
@@ -202,7 +202,8 @@ TEST_F(Serial, a_line_that_is_a_terminal_is_refused) {
                       "getty");
     cluster().wait_log(1, "here");
     start_cluster();
-    cluster().wait_log(1, "Unable to open serial /run/ttyS0: it is the terminal of python3");
+    cluster().wait_log(1,
+                       "Unable to open serial /run/ttyS0: the device is the terminal of python3");
     node(1).kill("python3");
     wait_line("up");
 }

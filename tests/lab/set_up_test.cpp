@@ -73,7 +73,8 @@ TEST_F(SetUpFiles, silent_and_slow_connections_do_not_block_a_join) {
     // They stay for as long as the node does, and every second one has begun to send a key.
     shell(2, "for i in {1..200}; do exec {c}<>/dev/tcp/" + words[1] +
                  "/694; ((i % 2)) || echo slow >&$c; done; sleep infinity >/dev/null 2>&1 &");
-    EXPECT_THAT(hactl(2, {"join", words[1], std::string(32, '0')}, 3), HasSubstr("another secret"));
+    EXPECT_THAT(hactl(2, {"join", words[1], std::string(32, '0')}, 3),
+                HasSubstr("a different secret"));
     hactl(2, words);
 }
 
@@ -119,7 +120,8 @@ TEST_F(FreshHosts, init_names_all_that_is_wrong_in_one_run) {
          {"10.77.0.1 is an address of node1 itself", "10.77.0.2 is in use", "fd77::2 is in use",
           "10.99.0.5 is in no network of node1", "nothing.service", "--heartbeat eht0"})
         EXPECT_THAT(said, HasSubstr(problem));
-    EXPECT_THAT(hactl(1, {"init", "--address", "nginx"}, 6), HasSubstr("'nginx' is no IP address"));
+    EXPECT_THAT(hactl(1, {"init", "--address", "nginx"}, 6),
+                HasSubstr("'nginx' is not an IP address"));
     nothing_was_written();
 }
 
@@ -138,7 +140,7 @@ TEST_F(FreshHosts, a_closed_port_is_found_before_anything_is_written) {
         nothing_was_written();
         node(n).open_firewall();
     }
-    EXPECT_THAT(node(1).read_file("/run/init.out"), HasSubstr("has to let in tcp/694"));
+    EXPECT_THAT(node(1).read_file("/run/init.out"), HasSubstr("has to allow incoming tcp/694"));
     EXPECT_THAT(hactl(2, words), HasSubstr("both ways: udp/694 on eth0, udp/694 on eth1"));
 }
 
@@ -160,7 +162,7 @@ TEST_F(SetUpFiles, a_host_joins_one_whose_suite_runs_but_not_under_its_own) {
     start_cluster();
     shell(2, "echo '# other' >>ha.cf");
     const Argv words = invite();
-    EXPECT_THAT(hactl(2, words, 6), HasSubstr("runs on this host with other files"));
+    EXPECT_THAT(hactl(2, words, 6), HasSubstr("runs on this host with a different configuration"));
     cluster().stop(2);
     EXPECT_THAT(hactl(2, words), HasSubstr("both ways: udp/694 on eth1"));
     nothing_moved();

@@ -105,7 +105,7 @@ TEST_F(StandbyOfAService, is_not_done_while_it_stops_after_its_removal) {
     node(1).write_file("/run/hold", "");
     remove_it();
     EXPECT_THAT(hactl(1, {"standby", "--stay", "--timeout", "1"}, 4),
-                HasSubstr("removed from haresources has not stopped"));
+                HasSubstr("removed from haresources have not stopped"));
     node(1).remove_file("/run/hold");
     hactl(1, {"standby", "--stay"});
     EXPECT_FALSE(node(1).has_file("/run/held"));

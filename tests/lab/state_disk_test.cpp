@@ -55,7 +55,7 @@ TEST_F(StateDisk, that_hangs_holds_nothing_up) {
     const std::string before = node(2).read_file(std::string(kStateDir) + "/generations");
     const std::size_t mark = lab().log().mark();
     node2_returns();
-    cluster().wait_log(1, "the disk of /var/lib/ha-suite takes longer than 5 s", mark);
+    cluster().wait_log(1, "a small write to /var/lib/ha-suite takes longer than 5 s", mark);
     // hb-master does all that it has to.
     for (const char* daemon : {"hb-comm", "hb-membership", "hb-resource"}) {
         const std::size_t killed = lab().log().mark();
@@ -64,7 +64,7 @@ TEST_F(StateDisk, that_hangs_holds_nothing_up) {
         cluster().wait_settled();
     }
     EXPECT_FALSE(dog(1).expired());
-    EXPECT_EQ(lab().log().find("node1", "the watchdog is fed no more", mark), std::nullopt);
+    EXPECT_EQ(lab().log().find("node1", "the watchdog is no longer fed", mark), std::nullopt);
     EXPECT_EQ(lab().log().find("node2", "node node1: is dead", mark), std::nullopt);
 
     thaw_disk();
@@ -90,7 +90,7 @@ TEST_F(StateDisk, that_is_full_is_said_and_refuses_a_start) {
     const std::string before = kept(1);
     const std::size_t mark = lab().log().mark();
     node2_returns();
-    cluster().wait_log(1, "the generations of the other nodes cannot be kept on disk", mark);
+    cluster().wait_log(1, "the generations of the other nodes cannot be saved to disk", mark);
     EXPECT_EQ(kept(1), before);
     cluster().wait_settled();
     EXPECT_FALSE(dog(1).expired());
@@ -100,8 +100,8 @@ TEST_F(StateDisk, that_is_full_is_said_and_refuses_a_start) {
     cluster().wait_owner(2);
     const std::size_t stopped = lab().log().mark();
     cluster().start(1);
-    cluster().wait_log(1, "the generation cannot be kept on disk, so it could be used twice",
-                       stopped);
+    cluster().wait_log(
+        1, "the generation number cannot be saved to disk, so it could be used twice", stopped);
     cluster().wait("node1 does not start", [&] { return !cluster().is_running(1); });
     must(1, {"rm", std::string(kStateDir) + "/junk"});
     cluster().start(1);
@@ -118,7 +118,7 @@ TEST_F(StateDisk, that_is_full_keeps_new_files_from_all_nodes) {
     const std::string before = node(1).read_file(kHaresources);
     node(2).write_file(kHaresources, before + "node2 10.77.0.51/24\n");
     const std::string said = hactl(2, {"apply"}, 6);
-    EXPECT_THAT(said, HasSubstr("node1: the files cannot be kept on disk"));
+    EXPECT_THAT(said, HasSubstr("node1: the files cannot be saved to disk"));
     EXPECT_THAT(said, HasSubstr("No space left on device"));
     EXPECT_EQ(node(1).read_file(kHaresources), before);
     must(1, {"rm", std::string(kStateDir) + "/junk"});

@@ -118,7 +118,7 @@ TEST_F(StatusPage, is_read_in_a_browser_before_during_and_after_a_power_off) {
     node(1).power_off();
     EXPECT_TRUE(shows(2, "starting on node2"));
     read_in_browser(2, {": clients are without 10.77.0.100", "starting on node2",
-                        "node1 is not heard", "is it on?"});
+                        "node1 is unreachable", "check that the node is on"});
     node(2).write_file("/run/go", "");
     EXPECT_TRUE(shows(2, kAfterwards));
     read_in_browser(2, {"Clients are served", "running on node2", kAfterwards,

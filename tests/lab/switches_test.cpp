@@ -84,7 +84,7 @@ TEST_F(Switches, that_lose_long_packets_pass_short_ones) {
     for (unsigned n : {1U, 2U})
         lab().switch_network().ip("link set " + node(n).port(Cable::kHeartbeat) + " mtu 1300\n");
     cluster().start_all();
-    cluster().wait_log(1, "get through since they are short");
+    cluster().wait_log(1, "only short heartbeats get through");
     cluster().wait_settled();
     node2_takes_over();
 }
@@ -134,7 +134,7 @@ TEST_F(Switches, a_clone_of_a_node_runs_nothing) {
     cluster().start(3);
     cluster().wait("the clone's suite ends", [&] { return cluster().master(3).has_ended(); });
     EXPECT_EQ(cluster().master(3).exit_code(), 6);
-    cluster().wait_log(3, "node1 is another host already");
+    cluster().wait_log(3, "another host already uses the name node1");
     cluster().wait_owner(1);
 }
 

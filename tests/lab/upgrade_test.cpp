@@ -209,7 +209,7 @@ TEST_F(BesideRelease, what_an_apply_has_stored_is_given_on_after_the_upgrade) {
         return node(1).read_file("/etc/ha.d/haresources").contains("while node1 was away");
     });
     hactl(1, {"key", "rotate"});
-    unsaid({"the configuration is read as it is", "has lost its list of incidents"});
+    unsaid({"the installed configuration instead", "has lost its list of incidents"});
 }
 
 // The released node lacks the line of the new group, as before an upgrade of its files.

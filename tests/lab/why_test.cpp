@@ -69,7 +69,7 @@ TEST_F(Why, a_group_that_is_nowhere_waits_for_something) {
         return moment.at("kind") == "silent" && moment.at("node") == "node1";
     })) << said.dump(2);
     const CommandResult text = cluster().hactl(2, {"why", group()});
-    EXPECT_THAT(text.out, HasSubstr("It waits for that since "));
+    EXPECT_THAT(text.out, HasSubstr("The group has been waiting since "));
     EXPECT_TRUE(node(1).holds(kVip));
     node(2).open_firewall();
     cluster().wait_settled();

@@ -65,7 +65,7 @@ void WitnessHost::wait_counts(Cluster& cluster, bool counts) {
         return status && status->at("witness").is_object() &&
                status->at("witness").at("counts") == counts;
     };
-    cluster.wait(counts ? "the witness counts" : "the witness is set aside",
+    cluster.wait(counts ? "the witness is in use" : "the witness is set aside",
                  [&] { return says_so(1) && says_so(2); });
 }
 

@@ -87,7 +87,7 @@ TEST_F(Witness, keeps_a_group_from_running_twice_when_the_nodes_lose_each_other)
     run_with_witness();
     lab().split({1}, {2});
     says(2, "node node1: is dead");
-    says(2, "not taking over thing: the witness has not given its vote");
+    says(2, "not taking over thing: the witness has not voted for this node");
     EXPECT_TRUE(stays([&] { return has_thing(1) && !has_thing(2); }));
     nothing_moved();
     lab().heal();
@@ -121,7 +121,7 @@ TEST_F(Witness, lets_the_other_node_take_over) {
     node(1).power_off();
     cluster().wait_owner(2);
     cluster().wait("node2 has the thing", [&] { return has_thing(2); });
-    says(2, "the witness gave its vote to this node");
+    says(2, "the witness voted for this node");
     // It needs no witness now.
     witness().kill();
     EXPECT_TRUE(stays([&] { return has_thing(2); }));
@@ -163,7 +163,7 @@ TEST_F(Witness, is_not_changed_on_a_node_that_needs_its_support) {
     node(1).pull(Cable::kHeartbeat, Carrier::kKept);
     says(1, "is dead");
     hactl(1, {"witness", "remove"});
-    EXPECT_TRUE(hactl(1, {"reload"}, 3).contains("would stop the groups of this node"));
+    EXPECT_TRUE(hactl(1, {"reload"}, 3).contains("would stop this node's groups"));
     both_groups_stayed();
 }
 
@@ -224,7 +224,9 @@ TEST_P(WitnessCuts, never_give_a_group_two_owners) {
         pass(kLongEnough);
         return both_groups_stayed();
     }
-    says(1, "neither the other node nor the witness supports this node: stopping all resources");
+    says(1,
+         "this node has neither contact with its peer nor the witness's vote: stopping all "
+         "resources");
     cluster().wait("node1 has let go", [&] { return !has_thing(1) && !node(1).holds(kVip); });
     if (GetParam().owner == 0) {
         EXPECT_TRUE(stays([&] { return !has_thing(2) && !node(2).holds(kVip); }));

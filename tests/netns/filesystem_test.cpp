@@ -246,8 +246,9 @@ TEST_F(Filesystem, EndsWhoKeepsItBusyFirstPolitely) {
     {
         Holder sitting(Holder::Way::kDirectory, at("mnt"));
         expect("stop", kSuccess,
-               fmt::format("sending SIGTERM to busybody (pid {}, user root: its directory is {})",
-                           sitting.pid(), at("mnt")));
+               fmt::format(
+                   "sending SIGTERM to busybody (pid {}, user root: its working directory is {})",
+                   sitting.pid(), at("mnt")));
         EXPECT_EQ(sitting.ended_by(), SIGTERM);
     }
     expect("start", kSuccess);
@@ -353,7 +354,7 @@ TEST_F(Filesystem, SaysWhatIsMissing) {
     parameters_.erase("fstype");
     must("touch " + at("mnt-file"));
     parameters_["directory"] = at("mnt-file");
-    expect("start", kNotInstalled, "is no directory");
+    expect("start", kNotInstalled, "is not a directory");
 }
 
 TEST_F(Filesystem, AnUnpluggedDiskIsStopped) {
@@ -375,7 +376,8 @@ TEST_F(Filesystem, ABusyBoundDirectoryEndsOnlyWhoIsInIt) {
     Holder same_disk(Holder::Way::kFile, at("file"));
     Holder in_source(Holder::Way::kDirectory, at("from/other"));
     for (const auto& [way, path, how] :
-         {std::tuple(Holder::Way::kDirectory, "other", "its directory is " + at("mnt x/other")),
+         {std::tuple(Holder::Way::kDirectory, "other",
+                     "its working directory is " + at("mnt x/other")),
           std::tuple(Holder::Way::kFile, "open", at("mnt x/open")),
           std::tuple(Holder::Way::kMapped, "mapped", "maps " + at("mnt x/mapped")),
           std::tuple(Holder::Way::kSocket, "socket", "its socket is " + at("mnt x/socket"))}) {
@@ -400,7 +402,7 @@ TEST_F(Filesystem, EndsHoldersInOtherMountNamespaces) {
         expect("start", kSuccess);
         Holder service(Holder::Way::kTold, directory);
         Holder neighbour(Holder::Way::kTold, "/");
-        expect("stop", kSuccess, "its directory is " + directory);
+        expect("stop", kSuccess, "its working directory is " + directory);
         EXPECT_EQ(service.ended_by(), SIGTERM);
         EXPECT_EQ(neighbour.ended_by(), 0);
     }
@@ -439,7 +441,7 @@ TEST_F(Filesystem, NeverEndsADaemonOfTheSuite) {
         fmt::format("cd {} && (env OCF_RESKEY_startdelay=60 {} Delay start >/dev/null 2>&1 & "
                     "echo $! > {})",
                     at("mnt"), HB_AGENT, at("pid")));
-    expect("stop", kFailed, "it is not ended", "OCF_RESKEY_CRM_meta_timeout=3000");
+    expect("stop", kFailed, "this process is not killed", "OCF_RESKEY_CRM_meta_timeout=3000");
     must("kill $(cat " + at("pid") + ")");
     expect("stop", kSuccess);
 }

@@ -188,7 +188,7 @@ TEST_F(GroupAgentsTest, AHungScriptIsKilledWithItsChildren) {
     dir_.write("hang-start", "");
     const GroupDone done = start();
     EXPECT_EQ(done.answer, Answer::kStopped);
-    EXPECT_THAT(done.detail, HasSubstr("after its time was over"));
+    EXPECT_THAT(done.detail, HasSubstr("after it timed out"));
     EXPECT_THAT(running_, IsEmpty());
     pid_t sleeper = 0;
     std::ifstream(dir_ / "sleeper") >> sleeper;
@@ -304,8 +304,8 @@ TEST_F(GroupAgentsTest, AStatusThatSurvivesItsKillIsAnsweredWithoutIt) {
     }
     const GroupDone done = result();
     EXPECT_EQ(done.answer, Answer::kPartial) << "not stopped: nobody knows";
-    EXPECT_THAT(done.detail, HasSubstr("killed, and it does not end"));
-    EXPECT_THAT(log_, HasSubstr("status was killed and does not end: it hangs in the kernel\n"));
+    EXPECT_THAT(done.detail, HasSubstr("the process was killed but does not exit"));
+    EXPECT_THAT(log_, HasSubstr("status was killed but does not exit: it hangs in the kernel\n"));
     EXPECT_EQ(running_.size(), 1U) << "the master still knows of it";
     kill(tracer, SIGKILL);
     waitpid(tracer, nullptr, 0);

@@ -98,7 +98,8 @@ TEST_F(Routing, ARefusedRouteFailsTheStartUnlessItIsOptional) {
     const std::string entry = "route=192.0.2.0/24,via,198.51.100.1";
     EXPECT_THAT(expect(1, "start", entry), testing::HasSubstr("invalid gateway"));
     expect(7, "monitor", entry);
-    EXPECT_THAT(expect(0, "start", entry, true), testing::HasSubstr("runs without it: ip -4"));
+    EXPECT_THAT(expect(0, "start", entry, true),
+                testing::HasSubstr("runs without this route or rule: ip -4"));
     expect(0, "monitor", entry, true);
     expect(0, "stop", entry, true);
     expect(7, "monitor", entry, true);
@@ -113,13 +114,13 @@ TEST_F(Routing, AFullRunDirectoryIsNamed) {
 
 TEST_F(Routing, WrongWordsAreNamed) {
     for (const auto& [entry, why] : std::initializer_list<std::pair<const char*, const char*>>{
-             {"route=via,10.0.0.9", "it has no destination"},
-             {"route=192.0.2.0/33,dev,eth0", "it has no destination"},
-             {"route=inet6", "it has no destination"},
+             {"route=via,10.0.0.9", "the route has no destination"},
+             {"route=192.0.2.0/33,dev,eth0", "the route has no destination"},
+             {"route=inet6", "the route has no destination"},
              {"route=default,via", "'via' has no value"},
-             {"route=default,via,10.0.0", "via: '10.0.0' is no address"},
+             {"route=default,via,10.0.0", "via: '10.0.0' is not an address"},
              {"route=default,,dev,eth0", "a word is missing"},
-             {"rule=from,192.0.2.0/24,table,7", "it has no priority"}})
+             {"rule=from,192.0.2.0/24,table,7", "the rule has no priority"}})
         EXPECT_THAT(expect(6, "validate-all", entry), testing::HasSubstr(why));
 }
 

@@ -164,9 +164,8 @@ TEST_F(SourceAddress, WithoutADefaultRouteThereItIsRefused) {
         "ip addr add 10.1.0.1/24 dev eth1; ip route add default via 10.1.0.254");
     const ShellResult refused = source("start");
     EXPECT_EQ(refused.code, 1);
-    EXPECT_THAT(refused.output,
-                HasSubstr("there is no default route over eth0, where 10.0.0.5 is (but default via "
-                          "10.1.0.254 dev eth1)"));
+    EXPECT_THAT(refused.output, HasSubstr("there is no default route over eth0, the interface of "
+                                          "10.0.0.5 (but default via 10.1.0.254 dev eth1)"));
     EXPECT_EQ(source("monitor").code, 7);
     EXPECT_EQ(source("stop").code, 0);
 }
@@ -194,7 +193,8 @@ TEST_F(SourceAddress, TwoDoNotTakeTheRouteFromEachOther) {
     const std::string other = "ipaddress=10.0.0.6";
     const ShellResult refused = call("IPsrcaddr start", other, "other");
     EXPECT_EQ(refused.code, 1);
-    EXPECT_THAT(refused.output, HasSubstr("another IPsrcaddr has given it source 10.0.0.5"));
+    EXPECT_THAT(refused.output,
+                HasSubstr("another IPsrcaddr has given this route source 10.0.0.5"));
     EXPECT_EQ(call("IPsrcaddr monitor", other, "other").code, 7);
     EXPECT_EQ(call("IPsrcaddr stop", other, "other").code, 0);
     EXPECT_EQ(routes("route"), kSet);
@@ -220,7 +220,7 @@ TEST_F(Announced, SendArpAnnouncesInTheBackgroundUntilItIsStopped) {
     const std::string it = "ip=10.0.0.77 nic=eth0:0";
     const ShellResult done = call("SendArp start", it);
     ASSERT_EQ(done.code, 0) << done.output;
-    EXPECT_THAT(done.output, HasSubstr("10.0.0.77 is announced, and this host does not have it"));
+    EXPECT_THAT(done.output, HasSubstr("10.0.0.77, although this host does not have that address"));
     EXPECT_TRUE(cable_.hears("10.0.0.77"));
     EXPECT_EQ(call("SendArp monitor", it).code, 0);
     ASSERT_EQ(call("SendArp stop", it).code, 0);
@@ -234,7 +234,7 @@ TEST_F(Announced, SendArpInTheForegroundFailsWhereItCannotBeSent) {
     EXPECT_TRUE(cable_.hears("10.0.0.77"));
     must("ip link add down0 type veth peer name down1");
     for (const auto& [nic, why] :
-         {std::pair{"lo", "lo knows no ARP"}, std::pair{"eth7", "eth7: no such device"},
+         {std::pair{"lo", "lo does not use ARP"}, std::pair{"eth7", "eth7: no such device"},
           std::pair{"down0", "down0 is down"}}) {
         const ShellResult refused =
             call("SendArp start", fmt::format("ip=10.0.0.77 nic={}", nic), nic);

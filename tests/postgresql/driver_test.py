@@ -324,7 +324,7 @@ def standby_that_cannot_open_is_promoted_or_rewound():
     a.do('demote', 'now')
     a.sh('rm -r /srv/db; mv /srv/crashed /srv/db')
     b.do('promote', 't3', 'none')
-    has(a.refuses('follow', b.address, 'a_t3', code=20), 'does not open')
+    has(a.refuses('follow', b.address, 'a_t3', code=20), 'does not start')
     add(b, a, 'a_t3')
     same(a.sql(ROWS), '1 2')
 
@@ -426,7 +426,7 @@ def clear_messages():
     for action in ('follow', a.address, 'b_t1'), ('rejoin', a.address, 'full'):
         has(b.refuses(*action, password='0' * 64), 'refuses the password', 'authkeys')
     has(b.refuses('follow', '10.77.0.9', 'b_t1'), '10.77.0.9 port 5432')
-    has(a.refuses('rejoin', a.address, 'full'), 'this very copy')
+    has(a.refuses('rejoin', a.address, 'full'), "this copy itself, not another node's")
     has(b.refuses('follow', a.address, 'B'), 'usage')
     a.do('wait', 'b_t1', password='0' * 64)
     b.do('follow', a.address, 'b_t1', password='0' * 64)
@@ -471,7 +471,7 @@ def another_database_on_a_mount_point_is_kept():
     b.sh(f'initdb {INITDB} /srv/db', as_postgres=True)
     append(f'/proc/{b.holder.pid}/root/srv/db/postgresql.conf', SOCKETS)
     lineage = b.status()['lineage']
-    has(b.refuses('follow', a.address, 'b_t1', code=20), 'another database')
+    has(b.refuses('follow', a.address, 'b_t1', code=20), 'a different database')
     kept = f'/srv/db/pgsql_tmp.ha-suite/kept-{lineage}-1'
     has(add(a, b, 'b_t1'), kept)
     b.do('discard')

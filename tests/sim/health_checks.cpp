@@ -20,7 +20,7 @@ void HealthChecks::start(const config::HealthCheck& check, Done done) {
         hangs ? check.timeout : node_.cluster().world().prng().between(100us, check.timeout / 2);
     node_.post(Kind::kHealth, node_.life(Kind::kHealth), takes,
                [fails, is_made, counts, hangs, done = std::move(done)](auto&&...) {
-                   if (!is_made) return done({"its process does not answer", counts});
+                   if (!is_made) return done({"the checker process does not answer", counts});
                    done({!fails() ? "" : hangs ? "no answer in time" : "Connection refused"});
                });
 }

@@ -70,7 +70,7 @@ def the_journal_explains_its_lines(cluster):
         cluster.wait_active(node)
         text = node.run('journalctl', '-x', '-t', 'hb-membership', '--no-pager')
         for words in ('Subject: local-status of ha-suite', "Local status now set to: 'active'",
-                      'It means: our media are open; every node was heard or waited for'):
+                      'Meaning: The heartbeat links are open (up)'):
             check(words in text, f'{name}: journalctl -x does not say "{words}":\n{text}')
         text = node.run('journalctl', '-x', '-t', 'hb-master', '--no-pager')
         check('Subject: suite-ready of ha-suite' in text, text)
@@ -377,7 +377,7 @@ def the_group_leaves_a_node_where_a_unit_is_not_active(cluster):
     cluster.journal(owner, 'health-fails', began)
     cluster.journal(heir, 'group-runs', began)
     code, said = cluster.nodes[owner].call('hactl', 'health', 'test')
-    check(code == 7 and 'fails: it is inactive (dead)' in said, f'{code}: {said}')
+    check(code == 7 and 'fails: the unit is inactive (dead)' in said, f'{code}: {said}')
     for node in cluster.nodes.values():
         node.write('/etc/ha.d/ha.cf', f'{c.HA_CF}health all unit no-such-unit\n')
     code, said = cluster.nodes[owner].call('hactl', 'health', 'test')
@@ -456,7 +456,7 @@ def two_fresh_hosts_become_a_cluster(cluster):
               'hactl', 'init', '--address', f'{c.ADDRESS}/24', c.DAEMON)
     line = invitation(first)
     code, said = second.call('hactl', 'join', line[2], '0' * 32)
-    check(code == 3 and 'another secret' in said, f'{code}: {said}')
+    check(code == 3 and 'a different secret' in said, f'{code}: {said}')
     said = second.run(*line)
     print(f'    from the first command to the last answer: {time.monotonic() - began:.1f} s')
     check('All well: 2 nodes, 1 group.' in said and 'test-daemon runs on node1' in said, said)
@@ -510,7 +510,7 @@ def a_witness_is_set_up_as_the_readme_says(cluster):
         moves = [e for e in cluster.watch.so_far()
                  if e.kind == 'address' and c.ADDRESS in e.what and e.at >= began]
         check(not moves, f'the address moved: {moves}')
-        cluster.poll(lambda: 'vote is free' in third.run('hb-witness', 'list') or None, c.PATIENCE,
+        cluster.poll(lambda: 'votes for neither node' in third.run('hb-witness', 'list') or None, c.PATIENCE,
                      'the witness has begun a round')
         owner.power_off()
         cluster.journal(other.name, 'witness-vote', began)

@@ -77,7 +77,7 @@ void LeaveChecker::expect_successor(NodeId node, std::size_t group, WorldTime re
         if (!report->groups.contains(name)) return;  // nobody starts it then
         const GroupReport& g = report->groups.at(name);
         // It asked too early, heard the old owner, and waits (G8).
-        if (g.gate_reason.find("asks for") != std::string::npos ||
+        if (g.gate_reason.find("is probing for") != std::string::npos ||
             g.gate_reason.find("is held") != std::string::npos)
             return;
         somebody = somebody || (!g.start_failed && !g.move_away && g.no_data.empty());

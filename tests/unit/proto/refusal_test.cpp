@@ -392,15 +392,15 @@ TEST(Refusal, Control) {
     const auto status = [](ipc::MembershipToTool& m) -> ClusterStatus& {
         return std::get<ipc::Status>(m).status;
     };
-    const std::string stranger = "group: of a node that is not among the nodes";
+    const std::string stranger = "group: names an unknown node";
     check(ipc::MembershipToTool(good),
           {
-              C{[&](auto& m) { status(m).self = node_id(2); }, "self: not among the nodes"},
+              C{[&](auto& m) { status(m).self = node_id(2); }, "self: names an unknown node"},
               C{[&](auto& m) { status(m).groups[0].owner = node_id(2); }, stranger},
               C{[&](auto& m) { status(m).quorum = QuorumSummary{3, 2, false}; },
-                "quorum: of more nodes than there are"},
+                "quorum: counts more nodes than the cluster has"},
               C{[&](auto& m) { status(m).quorum = QuorumSummary{1, 3, false}; },
-                "quorum: of more nodes than there are"},
+                "quorum: counts more nodes than the cluster has"},
               C{[&](auto& m) { status(m).quorum = QuorumSummary{1, 0, false}; }, "needed: missing"},
               C{[&](auto& m) { status(m).groups[0].preferred = node_id(2); }, stranger},
               C{[&](auto& m) { status(m).groups[0].by_node[node_id(2)]; }, stranger},
@@ -427,7 +427,7 @@ TEST(Refusal, Master) {
     check(random.make<ipc::Setup>(),
           {
               C{[](auto& s) { s.self = node_id(s.settings.nodes.size()); },
-                "self: not among the nodes"},
+                "self: names an unknown node"},
               C{[](auto& s) { s.keys = wire::FrameKeys{.sign_with = 3, .keys = {{1, {}}}}; },
                 "sign_with: has no key"},
           });

@@ -68,7 +68,7 @@ void expect(Scene& scene, const Expected& expected) {
 TEST(GroupStory, RunsWhereTheTableSays) {
     Scene s;
     s.state(kA, GroupState::kRunning).row(kA, "preferred node");
-    expect(s, {kA, GroupState::kRunning, "table of node1: preferred node"});
+    expect(s, {kA, GroupState::kRunning, "preferred node (decided by node1)"});
     EXPECT_EQ(s.look().by_node, (std::map<NodeId, GroupState>{{kA, GroupState::kRunning},
                                                               {kB, GroupState::kStopped}}));
 }
@@ -78,61 +78,72 @@ TEST(GroupStory, RunsOnWeakEvidence) {
     s.alone(kB).state(kB, GroupState::kRunning).row(kB, "node1 is gone");
     s.group(kB).weak_evidence = true;
     expect(s, {kB, GroupState::kRunning,
-               "table of node2: node1 is gone; started on weak evidence: its network was silent "
-               "altogether"});
+               "node1 is gone (decided by node2); the address could not be verified as free at the "
+               "start, because the network was completely silent"});
 }
 
 TEST(GroupStory, RunsBeforeAnyTable) {
     Scene s;
     s.state(kA, GroupState::kRunning, "preferred node");
-    expect(s, {kA, GroupState::kRunning, "preferred node; no table for the present view yet"});
+    expect(s, {kA, GroupState::kRunning,
+               "preferred node; the coordinator has not assigned the groups since the membership "
+               "changed"});
     s.state(kA, GroupState::kRunning);
-    expect(s, {kA, GroupState::kRunning, "it runs there; no table for the present view yet"});
+    expect(s, {kA, GroupState::kRunning,
+               "the group already runs there; the coordinator has not assigned the groups since "
+               "the membership changed"});
 }
 
 TEST(GroupStory, ATableOfAnEarlierViewSaysNothing) {
     Scene s;
     s.state(kA, GroupState::kRunning, "preferred node").row(kB, "old");
     s.view.accepted->id.number++;
-    expect(s, {kA, GroupState::kRunning, "preferred node; no table for the present view yet"});
+    expect(s, {kA, GroupState::kRunning,
+               "preferred node; the coordinator has not assigned the groups since the membership "
+               "changed"});
 }
 
 TEST(GroupStory, IsGivenAway) {
     Scene s;
     s.state(kB, GroupState::kRunning, "x").row(kA, "failback to its preferred node");
     expect(s, {kB, GroupState::kRunning,
-               "node2 lets go for node1: table of node1: failback to its preferred node"});
+               "node2 is releasing the group to node1: failback to its preferred node (decided by "
+               "node1)"});
     s.state(kB, GroupState::kStopping, "x");
     expect(s, {kB, GroupState::kStopping,
-               "node2 lets go for node1: table of node1: failback to its preferred node"});
+               "node2 is releasing the group to node1: failback to its preferred node (decided by "
+               "node1)"});
 }
 
 // One-way loss: node1 does not hear node2, has it, and is in a view of its own.
 TEST(GroupStory, RunsOnANodeThatIsHeardButOutsideTheView) {
     Scene s;
-    s.alone(kB).state(kA, GroupState::kRunning).row(kB, "its preferred node cannot have it");
+    s.alone(kB).state(kA, GroupState::kRunning).row(kB, "the preferred node cannot run the group");
     s.node(kA).status = NodeStatus::kActive;
     expect(s, {kA, GroupState::kRunning,
-               "node1 is heard, but is not in the view of node2; node2 is to start it: table of "
-               "node2: its preferred node cannot have it"});
+               "node1 is reachable, but node2 does not count it as a cluster member; node2 will "
+               "start the group: the preferred node cannot run the group (decided by node2)"});
     s.group(kB).gate_reason = "node1 is heard, but does not hear us";
     expect(s, {kA, GroupState::kRunning,
-               "node1 is heard, but is not in the view of node2; node2 may not start it: node1 is "
-               "heard, but does not hear us"});
+               "node1 is reachable, but node2 does not count it as a cluster member; node2 may not "
+               "start the group: node1 is heard, but does not hear us"});
 }
 
 TEST(GroupStory, IsStopping) {
     Scene s;
-    s.state(kA, GroupState::kStopping, "standby was asked for; node2 takes it").row(kA, "x");
-    expect(s, {kA, GroupState::kStopping, "standby was asked for; node2 takes it"});
+    s.state(kA, GroupState::kStopping, "standby; node2 takes over").row(kA, "x");
+    expect(s, {kA, GroupState::kStopping, "standby; node2 takes over"});
     s.state(kA, GroupState::kStopping);
-    expect(s, {kA, GroupState::kStopping, "it is being stopped"});
+    expect(s, {kA, GroupState::kStopping, "the group is being stopped"});
 }
 
 TEST(GroupStory, TwoHoldersAreBothNamed) {
     Scene s;
-    s.state(kA, GroupState::kRunning).state(kB, GroupState::kRunning).row(kB, "it runs there");
-    expect(s, {kB, GroupState::kRunning, "table of node1: it runs there; also running on node1"});
+    s.state(kA, GroupState::kRunning)
+        .state(kB, GroupState::kRunning)
+        .row(kB, "the group already runs there");
+    expect(s, {kB, GroupState::kRunning,
+               "the group already runs there (decided by node1); also running on node1"});
 }
 
 TEST(GroupStory, AFailedStopRulesAll) {
@@ -141,30 +152,31 @@ TEST(GroupStory, AFailedStopRulesAll) {
         .state(kB, GroupState::kStarting)
         .row(kB, "x");
     expect(s, {kA, GroupState::kFailed,
-               "stop failed: Filesystem; no node starts it before 'hactl cleanup 10.0.0.5'; also "
-               "starting on node2"});
+               "stop failed: Filesystem; no node starts the group until you run 'hactl cleanup "
+               "10.0.0.5'; also starting on node2"});
 }
 
 TEST(GroupStory, TheGateIsClosed) {
     Scene s;
     s.alone(kB).row(kB, "node1 is gone");
     s.group(kB).gate_reason = "address held by 52:54:00:00:00:01";
-    expect(s,
-           {kB, GroupState::kStopped, "node2 may not start it: address held by 52:54:00:00:00:01"});
+    expect(s, {kB, GroupState::kStopped,
+               "node2 may not start the group: address held by 52:54:00:00:00:01"});
     s.state(kA, GroupState::kRunning);
     expect(s, {kB, GroupState::kStopped,
-               "node2 may not start it: address held by 52:54:00:00:00:01; node1 is silent; it was "
-               "running there when last heard"});
+               "node2 may not start the group: address held by 52:54:00:00:00:01; node1 is "
+               "unreachable; its last report said that the group was running"});
 }
 
 TEST(GroupStory, IsAboutToStart) {
     Scene s;
     s.row(kA, "preferred node");
-    expect(s, {kA, GroupState::kStopped, "node1 is to start it: table of node1: preferred node"});
+    expect(s, {kA, GroupState::kStopped,
+               "node1 will start the group: preferred node (decided by node1)"});
     s.state(kA, GroupState::kStopped, "no interface for 10.0.0.5");
     expect(s, {kA, GroupState::kStopped,
-               "node1 has not started it: no interface for 10.0.0.5; table of node1: preferred "
-               "node"});
+               "node1 has not started the group: no interface for 10.0.0.5; preferred node "
+               "(decided by node1)"});
 }
 
 TEST(GroupStory, TheStartFailedEverywhere) {
@@ -179,22 +191,25 @@ TEST(GroupStory, TheOwnerIsSilent) {
     Scene s;
     s.state(kA, GroupState::kRunning).row(kA, "preferred node");
     s.node(kA).status = NodeStatus::kDead;
-    const std::string gone = "node1 is silent; it was running there when last heard";
+    const std::string gone =
+        "node1 is unreachable; its last report said that the group was running";
     expect(s, {std::nullopt, GroupState::kUnknown, gone});
     s.alone(kB);
     expect(s, {std::nullopt, GroupState::kUnknown, gone});
     s.state(kA, GroupState::kStopped).row(kA, "x");
     s.view.accepted = View{{3, kA, kLife}, {{kA, kLife}, {kB, kLife}}};
     s.row(kA, "x");
-    expect(s, {std::nullopt, GroupState::kUnknown, "node1 was to start it and is silent"});
+    expect(s,
+           {std::nullopt, GroupState::kUnknown, "node1 should start the group but is unreachable"});
 }
 
 TEST(GroupStory, SomebodyIsAsking) {
     Scene s;
     s.state(kA, GroupState::kUnknown).row(kA, "preferred node");
-    expect(s, {kA, GroupState::kUnknown, "node1 is asking what runs there"});
+    expect(s, {kA, GroupState::kUnknown, "node1 is checking which of its resources are running"});
     s.row(kB, "x");
-    expect(s, {std::nullopt, GroupState::kUnknown, "node1 is asking what runs there"});
+    expect(s, {std::nullopt, GroupState::kUnknown,
+               "node1 is checking which of its resources are running"});
 }
 
 TEST(GroupStory, NoViewYet) {
@@ -203,25 +218,29 @@ TEST(GroupStory, NoViewYet) {
     s.node(kA).report.reset();
     s.node(kA).status = NodeStatus::kInit;
     s.node(kA).last_heard.reset();
-    expect(s, {std::nullopt, GroupState::kStopped, "no view yet: waiting for node1"});
+    expect(s, {std::nullopt, GroupState::kStopped,
+               "the cluster has not formed yet: waiting for node1"});
     s.node(kB).report.reset();
-    expect(s, {std::nullopt, GroupState::kUnknown, "no view yet: waiting for node1"});
+    expect(s, {std::nullopt, GroupState::kUnknown,
+               "the cluster has not formed yet: waiting for node1"});
 }
 
 TEST(GroupStory, NoTableYet) {
     Scene s;
     s.node(kA).report->view->number--;
     expect(s, {std::nullopt, GroupState::kStopped,
-               "no table for the present view yet: waiting for the report of node1"});
+               "the coordinator has not assigned the groups since the membership changed: waiting "
+               "for a report from node1"});
     s.view.installed = false;
-    expect(s,
-           {std::nullopt, GroupState::kStopped, "not all members have accepted the new view yet"});
+    expect(s, {std::nullopt, GroupState::kStopped,
+               "not all nodes have accepted the new membership yet"});
     s = Scene();
     s.node(kA).table = Table{s.view.accepted->id, {}};
-    expect(s, {std::nullopt, GroupState::kStopped, "the table of node1 has no row for it"});
+    expect(s, {std::nullopt, GroupState::kStopped,
+               "the coordinator node1 has not assigned the group to a node"});
     s.node(kA).report.reset();
     s.node(kB).report.reset();
-    expect(s, {std::nullopt, GroupState::kUnknown, "no hb-resource has reported it yet"});
+    expect(s, {std::nullopt, GroupState::kUnknown, "no node has reported the group's state yet"});
 }
 
 TEST(ClusterStatus, Nodes) {
@@ -314,11 +333,11 @@ const Maintenance kOn{.counter = 3, .by = kA, .on = true};
 
 TEST(GroupStory, InMaintenanceWhereverItRuns) {
     Scene s;
-    s.state(kA, GroupState::kRunning).row(kA, "it runs there, in maintenance");
+    s.state(kA, GroupState::kRunning).row(kA, "the group runs there and is in maintenance");
     s.group(kA).maintenance = kOn;
     expect(s, {kA, GroupState::kRunning,
-               "table of node1: it runs there, in maintenance; in maintenance: left alone until "
-               "'hactl maintenance off'"});
+               "the group runs there and is in maintenance (decided by node1); in maintenance: "
+               "left alone until 'hactl maintenance off'"});
     EXPECT_TRUE(s.look().maintenance);
     EXPECT_FALSE(s.look().maintenance_known) << "node2 does not know yet";
     s.group(kB).maintenance = kOn;
@@ -331,8 +350,8 @@ TEST(GroupStory, NobodyHasItInMaintenance) {
     Scene s;
     s.group(kA).maintenance = s.group(kB).maintenance = kOn;
     expect(s, {std::nullopt, GroupState::kStopped,
-               "no node starts it in maintenance; in maintenance: left alone until 'hactl "
-               "maintenance off'"});
+               "no node starts a group that is in maintenance; in maintenance: left alone until "
+               "'hactl maintenance off'"});
 }
 
 TEST(GroupStory, WhoLeftItRunningInMaintenance) {
@@ -341,8 +360,8 @@ TEST(GroupStory, WhoLeftItRunningInMaintenance) {
     s.group(kB).maintenance = kOn;
     s.group(kB).keepers[kA] = {.generation = 10, .step = 1, .released = false};
     expect(s, {std::nullopt, GroupState::kUnknown,
-               "node1 kept it in maintenance and has not come back; in maintenance: left alone "
-               "until 'hactl maintenance off'"});
+               "node1 left while running the group in maintenance and has not come back; in "
+               "maintenance: left alone until 'hactl maintenance off'"});
     s.group(kB).keepers[kA].released = true;
     EXPECT_EQ(s.look().reason.find("node1"), std::string::npos);
 }

@@ -51,9 +51,8 @@ TEST(Compare, ATimeIsAWarningWhatIsEachNodesOwnANote) {
 
 TEST(Compare, TheOrderOfNodesCounts) {
     EXPECT_THAT(differences({}, {.ha_cf = "node b a\nkeepalive 1s\ndeadtime 10s\nbcast eth0\n"}),
-                testing::ElementsAre("ha.cf: error: the nodes, in their order, are 'a', 'b' on a, "
-                                     "and 'b', 'a' on b: nodes with different lists do not talk "
-                                     "to each other"));
+                testing::ElementsAre("ha.cf: error: the node list is 'a', 'b' on a, and 'b', 'a' "
+                                     "on b: nodes with different lists do not talk to each other"));
 }
 
 TEST(Compare, GroupsByTheirNames) {
@@ -61,10 +60,11 @@ TEST(Compare, GroupsByTheirNames) {
         differences({}, {.haresources = "a 10.0.0.5/24/eth0 db\nb 10.0.0.7/24/eth0\n"}),
         testing::ElementsAre(
             "haresources: error: group 10.0.0.5/24/eth0 is 'a 10.0.0.5/24/eth0 web' on a, and 'a "
-            "10.0.0.5/24/eth0 db' on b: after a takeover it is another one",
-            "haresources: error: group 10.0.0.6/24/eth0 is on a and not on b: no node may start it",
-            "haresources: error: group 10.0.0.7/24/eth0 is on b and not on a: no node may start "
-            "it"));
+            "10.0.0.5/24/eth0 db' on b: the nodes must define the group in the same way",
+            "haresources: error: group 10.0.0.6/24/eth0 is configured on a but not on b: no node "
+            "may start it",
+            "haresources: error: group 10.0.0.7/24/eth0 is configured on b but not on a: no node "
+            "may start it"));
 }
 
 TEST(Compare, FencePasswordsAndKeysAreNotShown) {
@@ -79,12 +79,12 @@ TEST(Compare, FencePasswordsAndKeysAreNotShown) {
 TEST(Compare, WhoSignsWithAKeyThatTheOtherDoesNotHave) {
     EXPECT_THAT(differences({}, {.authkeys = "auth 2\n1 hmac-sha256 secret-one\n2 sha1 two\n"}),
                 testing::ElementsAre("authkeys: error: b signs with key 2, which a does not have: "
-                                     "a takes nothing that b sends"));
+                                     "a rejects everything that b sends"));
     EXPECT_THAT(differences({}, {.authkeys = "auth 1\n1 hmac-sha256 other\n"}),
                 testing::ElementsAre("authkeys: error: a signs with key 1, which is another one on "
-                                     "b: b takes nothing that a sends",
+                                     "b: b rejects everything that a sends",
                                      "authkeys: error: b signs with key 1, which is another one on "
-                                     "a: a takes nothing that b sends"));
+                                     "a: a rejects everything that b sends"));
     EXPECT_THAT(differences({.authkeys = "auth 1\n1 hmac-sha256 secret-one\n2 sha1 two\n"},
                             {.authkeys = "auth 2\n1 hmac-sha256 secret-one\n2 sha1 two\n"}),
                 testing::ElementsAre(

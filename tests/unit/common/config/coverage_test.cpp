@@ -18,7 +18,7 @@ TEST(Coverage, AWitnessCoversACutAndAWatchdogAFreeze) {
     EXPECT_EQ(of("witness w\n", "batch"), Uncovered::kFreeze);
     EXPECT_EQ(of("witness w\nwatchdog /dev/watchdog\n", "batch"), Uncovered::kNothing);
     EXPECT_EQ(of("", "IPaddr2"), Uncovered::kNothing) << "the network is asked";
-    EXPECT_EQ(of("node c\n", "batch"), Uncovered::kNothing) << "three have a majority";
+    EXPECT_EQ(of("node c\n", "batch"), Uncovered::kNothing) << "three nodes can form a majority";
 }
 
 }  // namespace

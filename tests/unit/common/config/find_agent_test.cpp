@@ -144,7 +144,7 @@ TEST_F(FindAgent, WhatIsOursComesFirstAndRunsInItsOwnProcess) {
 TEST_F(FindAgent, AScriptKeepsItsNameWhenAnAgentIsBuiltInLater) {
     write("hb-agent");
     EXPECT_THAT(find("VirtualRoute::default,dev,eth0"), HasSubstr("hb-agent VirtualRoute"));
-    EXPECT_THAT(find("VirtualRoute::uplink"), HasSubstr("it has no destination"));
+    EXPECT_THAT(find("VirtualRoute::uplink"), HasSubstr("the route has no destination"));
     write("resource.d/VirtualRoute");
     EXPECT_EQ(find("VirtualRoute::uplink::7"), "resource.d/VirtualRoute uplink 7");
 }
@@ -159,7 +159,7 @@ TEST_F(FindAgent, NamesTheParametersOfOcfAgents) {
     EXPECT_EQ(find("ocf::nginx"), "ocf/resource.d/heartbeat/nginx heartbeat:nginx");
     EXPECT_EQ(find("ocf::mine:thing::address=2001:db8::1::n=2"),
               "ocf/resource.d/mine/thing mine:thing address=2001:db8::1 n=2");
-    EXPECT_THAT(find("ocf::mine:thing::oops"), HasSubstr("'oops' is no parameter"));
+    EXPECT_THAT(find("ocf::mine:thing::oops"), HasSubstr("'oops' is not a parameter"));
     EXPECT_THAT(find("ocf::mine:nothing"), HasSubstr("resource.d/mine/nothing"));
     EXPECT_THAT(find("ocf::a:b:c"), HasSubstr("names no OCF agent"));
     EXPECT_THAT(find("ocf::../../x:thing"), HasSubstr("names no OCF agent")) << "no paths";
@@ -167,7 +167,7 @@ TEST_F(FindAgent, NamesTheParametersOfOcfAgents) {
 
 TEST_F(FindAgent, ReadsParametersOfAnOcfInstanceFromItsFile) {
     write("ocf/resource.d/heartbeat/pgsql");
-    EXPECT_THAT(find("OCF::pgsql::db1"), HasSubstr("no parameters for it in "));
+    EXPECT_THAT(find("OCF::pgsql::db1"), HasSubstr("no parameters for this resource in "));
     write("conf/OCF/pgsql/db1", 0644,
           "# a database\nOCF_RESKEY_pgdata=\"/var/lib/pg\"\nexport pgport=5433\n");
     EXPECT_EQ(find("OCF::pgsql::db1"),
@@ -199,13 +199,13 @@ TEST_F(FindAgent, KnowsWhatIsBuiltInByItsOtherName) {
               "error: Filesystem wants a directory: mount point");
     EXPECT_EQ(find("ocf::ha-suite:Filesystem::device=/dev/sdb1::directory=/srv::fs=ext4"),
               "error: Filesystem has no parameter 'fs'");
-    EXPECT_EQ(find("ocf::ha-suite:IPaddr2::ip=10.0.0.300"), "error: '10.0.0.300' is no IP address");
+    EXPECT_EQ(find("ocf::ha-suite:IPaddr2::ip=10.0.0.300"),
+              "error: '10.0.0.300' is not an IP address");
     write("ocf/resource.d/heartbeat/IPaddr2");
-    EXPECT_EQ(
-        find("ocf::heartbeat:IPaddr2::ip=10.0.0.5"),
-        "ocf/resource.d/heartbeat/IPaddr2 heartbeat:IPaddr2 ip=10.0.0.5, warning: "
-        "ocf::heartbeat:IPaddr2::ip=10.0.0.5: the network is not asked whether its address is "
-        "free before it is started, as is done for IPaddr2::...");
+    EXPECT_EQ(find("ocf::heartbeat:IPaddr2::ip=10.0.0.5"),
+              "ocf/resource.d/heartbeat/IPaddr2 heartbeat:IPaddr2 ip=10.0.0.5, warning: "
+              "ocf::heartbeat:IPaddr2::ip=10.0.0.5: this agent is started without checking that "
+              "its address is free; IPaddr2::... makes that check");
     write("hb-agent");
     EXPECT_EQ(find("SendArp::10.0.0.5/eth1"),
               "hb-agent SendArp ha-suite:SendArp ip=10.0.0.5 "

@@ -30,8 +30,8 @@ const Row kRows[] = {
     {"echo no first line\n", "", true},
     {"", "", true},
     {"#!\n", "", true},
-    {"#!/usr/bin/python-of-old\n", "there is no /usr/bin/python-of-old to run it"},
-    {"#!/usr/bin/env python-of-old\n", "there is no python-of-old to run it"},
+    {"#!/usr/bin/python-of-old\n", "its interpreter /usr/bin/python-of-old is missing"},
+    {"#!/usr/bin/env python-of-old\n", "its interpreter python-of-old is missing"},
     {"#!/bin/sh\r\nexit 0\r\n", "its lines end with CR and LF"},
 };
 

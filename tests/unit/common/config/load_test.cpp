@@ -72,9 +72,9 @@ TEST_F(Directory, AllErrorsOfAllFilesInOneRun) {
     write("haresources", "node7 apache\n");
     write("authkeys", "auth 2\n1 blake2b secret\n", 0600);
     EXPECT_EQ(load(),
-              "ha.cf:3:15: error: auto_failback: 'maybe' is none of on, off, legacy\n"
-              "haresources:1:1: error: Bad nodename in haresources [node7]: a line begins with a "
-              "node of ha.cf; did you mean 'node1'?\n"
+              "ha.cf:3:15: error: auto_failback: 'maybe' is not one of on, off, legacy\n"
+              "haresources:1:1: error: Bad nodename in haresources [node7]: a line must begin with "
+              "a node of ha.cf; did you mean 'node1'?\n"
               "authkeys:1:6: error: Auth Key [2] not found in keyfile\n");
 }
 
@@ -187,7 +187,7 @@ TEST_F(DrbdWords, MustNotNameAResourceTwice) {
     built_in("node1 drbddisk::r0\nnode2 Replicated::drbd::r0\n");
     EXPECT_TRUE(said_.contains("haresources:2:7: error: drbd::r0 is replicated already")) << said_;
     built_in("node1 drbddisk\nnode2 drbddisk::r1\n");
-    EXPECT_TRUE(said_.contains("haresources:2:7: error: DRBD without the name")) << said_;
+    EXPECT_TRUE(said_.contains("haresources:2:7: error: a DRBD entry without")) << said_;
 }
 
 TEST_F(DrbdWords, NeedNoSecretKey) {
@@ -237,7 +237,7 @@ TEST_F(Directory, WrongProgramsOfLinesAreNamedWithoutTheirArguments) {
     Diagnostics found;
     check_system(load_directory(dir_, "node1").settings, agent_directories(dir_), found);
     const std::string said = listing(found.sorted());
-    EXPECT_TRUE(said.contains("[/bin/echo ...] is not executable: quotes make one word")) << said;
+    EXPECT_TRUE(said.contains("[/bin/echo ...] is not executable: remove the quotes")) << said;
     EXPECT_TRUE(said.contains("hb-message sends nothing")) << said;
     EXPECT_FALSE(said.contains("MARKER")) << said;
 }
@@ -246,14 +246,14 @@ TEST_F(Directory, LinesOfMessagesThatCannotArriveAreNamed) {
     write("hb-message", "#!/bin/sh\n", 0755);
     write("plain", "");
     for (const auto& [words, expected] : std::vector<std::pair<std::string, std::string>>{
-             {"webook https://h/MARKER", "does not know 'webook'; did you mean 'webhook'?"},
+             {"webook https://h/MARKER", "the method 'webook' is unknown; did you mean 'webhook'?"},
              {"webhook htps://h/MARKER", "its URL is not of the form"},
              {"ntfy https:/h/MARKER", "its URL is not of the form"},
              {"mail https://h/MARKER", "its address is not of the form"},
              {"webhook https://h/MARKER || true", "hides the result of hb-message"},
-             {"nagios h 'a;b' /nowhere/cmd", "takes no ';'"},
+             {"nagios h 'a;b' /nowhere/cmd", "allows no ';'"},
              {"nagios h s /nowhere/cmd", "there is no [/nowhere/cmd]"},
-             {"nagios h s " + dir_ + "/plain", "is no pipe"}}) {
+             {"nagios h s " + dir_ + "/plain", "is not a pipe"}}) {
         write("ha.cf", "notify " + dir_ + "/hb-message " + words + "\n");
         Diagnostics found;
         check_system(load_directory(dir_, "node1").settings, agent_directories(dir_), found);

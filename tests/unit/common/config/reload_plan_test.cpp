@@ -86,7 +86,7 @@ TEST(ReloadPlan, TheFirstHealthLineStartsHbHealth) {
     ASSERT_EQ(begins.size(), 1U);
     EXPECT_EQ(begins[0].note, "hb-health is started");
     EXPECT_EQ(begins[0].refused, "");
-    EXPECT_EQ(plan_reload(load(with), load({})).at(0).note, "hb-health ends");
+    EXPECT_EQ(plan_reload(load(with), load({})).at(0).note, "hb-health is stopped");
 }
 
 // Their order is their number, over lines of several directives.
@@ -146,7 +146,7 @@ TEST(ReloadPlan, NoKeyAndNoPasswordIsQuoted) {
         }
     }
     EXPECT_THAT(changes({}, {.authkeys = "auth 2\n1 hmac-sha256 secret\n2 sha1 secret-two\n"}),
-                ElementsAre("authkeys: key 1: 'there' -> 'another one'",
+                ElementsAre("authkeys: key 1: 'there' -> 'a different one'",
                             "authkeys: key 2: '' -> 'there'", "authkeys: auth: '1' -> '2'"));
 }
 

@@ -86,7 +86,7 @@ TEST_F(ScriptOnHost, AMaskedUnitKeepsItsInitScriptIdle) {
     const FoundAgent script = write("init.d/web", text);
     EXPECT_EQ(why_idle(script, directories_), "");
     fs::create_symlink("/dev/null", dir_ / "units/web.service");
-    EXPECT_THAT(why_idle(script, directories_), HasSubstr("unit web.service is masked, and "));
+    EXPECT_THAT(why_idle(script, directories_), HasSubstr("unit web.service is masked, so "));
     EXPECT_THAT(script_warnings(script, directories_), ElementsAre(HasSubstr("is masked")));
     EXPECT_EQ(why_idle(write("resource.d/web", text), directories_), "");
     EXPECT_EQ(why_idle(write("init.d/web", "#!/bin/sh\nx $1\n"), directories_), "")
@@ -101,8 +101,8 @@ TEST_F(ScriptOnHost, WarningsSayWhatItsUserShouldKnow) {
                 IsEmpty());
     EXPECT_THAT(script_warnings(write("resource.d/gw", "#!/bin/sh\n. /no/hto-mapfuncs\nexit 0\n"),
                                 directories_),
-                ElementsAre(HasSubstr("gw does not know 'status'"),
-                            HasSubstr("gw reads /no/hto-mapfuncs, which is not there")));
+                ElementsAre(HasSubstr("gw has no 'status'"),
+                            HasSubstr("gw reads /no/hto-mapfuncs, which is missing")));
     write("units/web.service", "x");
     write("units/multi-user.target.wants/web.service", "x");
     EXPECT_THAT(script_warnings(write("init.d/web", "#!/bin/sh\nx status\n"), directories_),

@@ -94,9 +94,8 @@ TEST(ChildProcess, OutputIsBounded) {
     Program run;
     run.shell("i=0; while [ $i -lt 50 ]; do echo 1234567890; i=$((i+1)); done",
               {.most_lines = 3, .line_bytes = 5});
-    EXPECT_EQ(run.lines,
-              (std::vector<std::string>{"12345", "12345", "12345",
-                                        "(more output than is kept: the rest is dropped)"}));
+    EXPECT_EQ(run.lines, (std::vector<std::string>{"12345", "12345", "12345",
+                                                   "(too much output: the rest is dropped)"}));
     EXPECT_TRUE(run.status->ok());
 }
 
@@ -113,7 +112,7 @@ TEST(ChildProcess, StubbornIsKilledAfterTheGrace) {
     Program run;
     run.shell("trap '' TERM; while :; do sleep 1000; done", {.timeout = 100ms, .grace = 50ms});
     ASSERT_TRUE(run.status);
-    EXPECT_EQ(run.status->to_string(), "killed by signal 9 (Killed) after its time was over");
+    EXPECT_EQ(run.status->to_string(), "killed by signal 9 (Killed) after it timed out");
 }
 
 TEST(ChildProcess, WhatItLeavesRunningSurvivesAndMayWrite) {
@@ -172,7 +171,7 @@ TEST(ChildProcess, RefusedBeforeExecRunsNothing) {
     const auto started =
         run.start({.argv = {"/bin/sh", "-c", "echo ran"}}, [](pid_t) noexcept { return false; });
     ASSERT_FALSE(started);
-    EXPECT_EQ(started.error().text, "refused before it ran");
+    EXPECT_EQ(started.error().text, "the process was cancelled before it ran");
 }
 
 TEST(ChildProcess, IsNotReapedBeforeOnExitIsThrough) {

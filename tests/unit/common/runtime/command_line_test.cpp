@@ -58,18 +58,18 @@ TEST_F(DaemonCommandLine, NamesEverythingThatIsWrongAtOnce) {
     CaptureStderr();
     EXPECT_EQ(parse({"--log", "paper", "--uid", "x1", "--speed", "-q", "word"}), kWrongUsage);
     EXPECT_EQ(GetCapturedStderr(),
-              "hb-thing: --log is one of stderr, file, not 'paper' (see --help)\n"
-              "hb-thing: --uid is a whole number, not 'x1' (see --help)\n"
+              "hb-thing: --log must be one of stderr, file, not 'paper' (see --help)\n"
+              "hb-thing: --uid must be a whole number, not 'x1' (see --help)\n"
               "hb-thing: unknown option '--speed' (see --help)\n"
               "hb-thing: unknown option '-q' (see --help)\n"
-              "hb-thing: 'word' is no option (see --help)\n"
+              "hb-thing: 'word' is not an option (see --help)\n"
               "hb-thing: --host is missing (see --help)\n");
 }
 
 TEST_F(DaemonCommandLine, NamesAnOptionWithoutItsValue) {
     CaptureStderr();
     EXPECT_EQ(parse({"--host"}), kWrongUsage);
-    EXPECT_NE(GetCapturedStderr().find("no value behind '--host'"), std::string::npos);
+    EXPECT_NE(GetCapturedStderr().find("no value after '--host'"), std::string::npos);
 }
 
 TEST_F(DaemonCommandLine, LeavesAProgramItsOwnOptions) {

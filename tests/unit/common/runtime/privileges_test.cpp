@@ -145,7 +145,8 @@ TEST(SyscallFilter, DebugNamesTheCall) {
     ASSERT_GT(::read(ends[0], text, sizeof text - 1), 0);
     ::close(ends[0]);
     EXPECT_EQ(WEXITSTATUS(status), 159);
-    EXPECT_NE(std::string(text).find("(clone) is not in this daemon's list"), std::string::npos)
+    EXPECT_NE(std::string(text).find("(clone) is not in this daemon's seccomp allow list"),
+              std::string::npos)
         << text;
 }
 

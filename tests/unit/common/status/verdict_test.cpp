@@ -80,13 +80,13 @@ TEST_F(VerdictOverTime, AStopThatTakesLongIsAProblemWithTheLastLineOfItsScript) 
 TEST_F(VerdictOverTime, FilesMayDifferForAMoment) {
     status_.nodes[1].config_differs.ha_cf = true;
     EXPECT_THAT(at(1s), HasSubstr("In progress"));
-    EXPECT_EQ(at(1s + kStepTime), "ha.cf of node2 is not the same as here");
+    EXPECT_EQ(at(1s + kStepTime), "node2 and this node differ in ha.cf");
 }
 
 TEST_F(VerdictOverTime, AGroupThatIsDownAfterAFaultHasNoGrace) {
     first_group_is(GroupState::kStopped);
     status_.nodes[1].in_view = false;
-    EXPECT_THAT(at(1s), HasSubstr("runs on no node"));
+    EXPECT_THAT(at(1s), HasSubstr("runs on no reachable node"));
 }
 
 TEST(Verdict, TheDaemonsOfTheLastReleaseCannotTellASlowStart) {
@@ -123,15 +123,15 @@ TEST(Verdict, NamesEachProblem) {
          },
          "node1 is starting, and waits for node2"},
         {"no-quorum", [](auto& s) { s.quorum = {.present = 1, .needed = 2}; },
-         "1 of 2 nodes are together, 2 are needed: no group runs here"},
+         "1 of 2 nodes are connected, and quorum needs 2: no group runs here"},
         {"quorum-ignored", [](auto& s) { s.quorum = {.present = 1, .needed = 2, .ignored = true}; },
-         "groups run here all the same"},
+         "groups run here anyway"},
         {"group-down", [](auto& s) { s.groups[0].state = GroupState::kStopped; },
-         "10.0.0.5 runs on no node that is heard: table of node1"},
+         "10.0.0.5 runs on no reachable node: table of node1"},
         {"group-failed", [](auto& s) { s.groups[0].state = GroupState::kFailed; },
          "10.0.0.5 has failed on node1"},
         {"group-unreachable", [](auto& s) { s.groups[0].unreachable = true; },
-         "10.0.0.5 runs on node1, and no client reaches it"},
+         "10.0.0.5 runs on node1, but clients cannot reach it"},
         {"group-twice", [](auto& s) { s.groups[0].by_node[kB] = GroupState::kRunning; },
          "10.0.0.5 runs on node1 and node2"},
         {"no-takeover", [](auto& s) { s.groups[0].cannot_run[kB] = "start failed: nginx"; },
@@ -145,7 +145,7 @@ TEST(Verdict, NamesEachProblem) {
              s.groups[0].ill[kA] = "refused";
              s.groups[0].course = {.destination = kA, .hold = 32s};
          },
-         "waits 32s from then before it goes to node2"},
+         "waits 32s after that move before it goes to node2"},
         {"health-fails",
          [](auto& s) {
              s.groups[0].ill[kA] = "refused";
@@ -158,13 +158,13 @@ TEST(Verdict, NamesEachProblem) {
              s.groups[0].state = GroupState::kStarting;
              s.groups[0].failed_before[kA] = "start failed: out of date";
          },
-         "is starting on node1, after a try that failed: start failed: out of date"},
+         "is starting on node1, after a failed attempt: start failed: out of date"},
         {"no-takeover", [](auto& s) { s.groups[0].failed_before[kB] = "start failed"; },
          "may fail to take it over"},
         {"no-carrier", [](auto& s) { s.groups[0].cut_off[kB] = "no carrier"; },
-         "node2 would not take 10.0.0.5 over: it has no carrier"},
+         "node2 would not take 10.0.0.5 over: node2 has no carrier"},
         {"not-ready", [](auto& s) { s.groups[0].by_node.erase(kB); },
-         "has not said that it is ready"},
+         "has not reported that it is ready"},
         {"not-monitored",
          [](auto& s) { s.groups[0].troubles = {{kA, TroubleKind::kNotMonitored, "no status"}}; },
          "10.0.0.5 on node1: no status"},
@@ -179,25 +179,25 @@ TEST(Verdict, NamesEachProblem) {
          "it announces"},
         {"health-stale",
          [](auto& s) { s.nodes[1].checks = {{.check = "web", .stale = "it hangs"}}; },
-         "has no fresh result on node2: it hangs"},
+         "has no recent result on node2: it hangs"},
         {"leftover", [](auto& s) { s.nodes[1].leftover = "old: stop failed"; },
-         "node2 may still run what was removed"},
+         "node2 may still run resources that were removed"},
         {"node-apart", [](auto& s) { s.nodes[1].in_view = false; }, "node2 does not take part"},
         {"node-no-ping", [](auto& s) { s.nodes[1].no_ping_answers = true; },
-         "no ping node answers node2"},
+         "node2 reaches no ping node"},
         {"node-standby", [](auto& s) { s.nodes[1].leaving = true; }, "node2 is being stopped"},
-        {"no-spare", [](auto& s) { s.quorum = {.present = 2, .needed = 2}; }, "has no quorum"},
+        {"no-spare", [](auto& s) { s.quorum = {.present = 2, .needed = 2}; }, "loses quorum"},
         {"witness-aside",
          [](auto& s) {
              s.witness = WitnessSummary{.host = "third", .heard = true, .word = kFirstWitnessWord};
          },
-         "does not count yet"},
+         "cannot vote yet"},
         {"witness-aside",
          [](auto& s) {
              s.witness =
                  WitnessSummary{.host = "third", .heard = true, .word = {4}, .behind = true};
          },
-         "does not count yet"},
+         "cannot vote yet"},
         {"witness-disk",
          [](auto& s) {
              s.witness =
@@ -209,13 +209,14 @@ TEST(Verdict, NamesEachProblem) {
          "nginx.service is in several groups"},
         {"maintenance", [](auto& s) { s.groups[0].maintenance = true; },
          "1 group in maintenance: nothing starts, stops or moves it"},
-        {"node-dead", [](auto& s) { s.nodes[1].status = NodeStatus::kDead; }, "node2 is not heard"},
+        {"node-dead", [](auto& s) { s.nodes[1].status = NodeStatus::kDead; },
+         "node2 is unreachable"},
         {"node-dead",
          [](auto& s) {
              s.nodes[1].status = NodeStatus::kDead;
-             s.nodes[1].links[0].refused = "frames of 10.0.0.2 are refused: wrong key 1";
+             s.nodes[1].links[0].refused = "frames from 10.0.0.2 are refused: wrong key 1";
          },
-         "node2 is not heard: frames of 10.0.0.2 are refused: wrong key 1"},
+         "node2 is unreachable: frames from 10.0.0.2 are refused: wrong key 1"},
         {"node-stopped",
          [](auto& s) {
              s.nodes[1].status = NodeStatus::kDead;
@@ -226,20 +227,20 @@ TEST(Verdict, NamesEachProblem) {
         {"node-isolated", [](auto& s) { s.nodes[1].isolated = true; }, "reaches no other node"},
         {"fence-trouble", [](auto& s) { s.nodes[0].fence_trouble = "no answer"; }, "no answer"},
         {"files-differ", [](auto& s) { s.nodes[1].config_differs.ha_cf = true; },
-         "ha.cf of node2 is not the same as here"},
+         "node2 and this node differ in ha.cf"},
         {"link-dead",
          [](auto& s) {
              s.nodes[1].links[0].state = {.up = false, .detail = "eth0 has no carrier"};
          },
          "link eth0 to node2 is dead: eth0 has no carrier"},
         {"link-flaps", [](auto& s) { s.nodes[1].links[0].state.flaps = 3; },
-         "link eth0 to node2 came and went 3 times"},
+         "link eth0 to node2 went down and up 3 times"},
         {"link-loses", [](auto& s) { s.nodes[1].links[0].quality.lost = 12; },
-         "link eth0 to node2 loses 12 % of the frames"},
+         "link eth0 to node2 loses 12 % of the packets"},
         {"ping-dead", [](auto& s) { s.pings[0].status = PingState::kDead; },
          "ping node 10.0.0.254 does not answer"},
         {"witness-lost", [](auto& s) { s.witness = WitnessSummary{.host = "third"}; },
-         "the witness third is not heard"},
+         "the witness third is unreachable"},
     };
     for (const Row& row : rows) {
         SCOPED_TRACE(row.id);
@@ -260,7 +261,7 @@ TEST(Verdict, OutagesComeFirstAndGroupsHaveTheirLabels) {
     status.groups[1].state = GroupState::kUnknown;
     const std::vector<Problem> found = find_problems(status);
     EXPECT_THAT(ids(status), ElementsAre("group-down", "may-run-twice", "node-dead"));
-    EXPECT_THAT(found[0].text, HasSubstr("web runs on no node"));
+    EXPECT_THAT(found[0].text, HasSubstr("web runs on no reachable node"));
     EXPECT_EQ(found[0].about, "10.0.0.6");
     EXPECT_EQ(verdict(status, found), "3 problems:");
 }

@@ -146,10 +146,9 @@ TEST_F(Links, OneWayIsAFaultWithItsLikelyCause) {
         if (t == 0s) {
             EXPECT_EQ(s.size(), 2U);
         } else if (t == 1s) {
-            EXPECT_EQ(
-                s, (Said{"eth1 one-way [Link node2:eth1 dead.] [node2 does not hear this node on "
-                         "eth1: is udp/1694 open in node2's firewall?] [node2 is reached "
-                         "over eth0 only: eth1 does not work]"}));
+            EXPECT_EQ(s, (Said{"eth1 one-way [Link node2:eth1 dead.] [node2 does not receive this "
+                               "node's heartbeats on eth1: is udp/1694 open in node2's firewall?] "
+                               "[node2 is reached over eth0 only: eth1 does not work]"}));
         } else {
             EXPECT_EQ(s, Said{});
         }
@@ -165,10 +164,9 @@ TEST_F(Links, OneWayThenSilent) {
         said(t0 + t, false);
     }
     watch.heard(kB, kEth0, t0 + 1s);
-    EXPECT_EQ(
-        said(t0 + 1s, false).front(),
-        "eth0 one-way [Link node2:eth0 dead.] [node2 does not hear this node on eth0: is udp/694 "
-        "open in node2's firewall?]");
+    EXPECT_EQ(said(t0 + 1s, false).front(),
+              "eth0 one-way [Link node2:eth0 dead.] [node2 does not receive this node's heartbeats "
+              "on eth0: is udp/694 open in node2's firewall?]");
     EXPECT_EQ(watch.next_deadline(), t0 + 1s);  // eth1, never heard
     EXPECT_EQ(said(t0 + 1s), (Said{"eth1 silent"}));
     EXPECT_EQ(watch.next_deadline(), t0 + 2s);

@@ -187,7 +187,7 @@ TEST_F(Pings, HostsWithoutAnAddressAreNotAsked) {
     run(200ms);
     for (const auto& [when, ping] : sent_)
         EXPECT_EQ(ping.host, 1U);
-    EXPECT_EQ(status_[0].quality.detail, "its name is not resolved");
+    EXPECT_EQ(status_[0].quality.detail, "its name cannot be resolved");
     EXPECT_EQ(status_[1].quality.detail, "1 of 2 names are not resolved");
 }
 

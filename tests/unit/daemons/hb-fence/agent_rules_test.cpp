@@ -54,7 +54,7 @@ TEST(AgentRules, the_complaint_is_the_last_error) {
     EXPECT_EQ(complaint({.code = 127}, {"cannot execute fence_x: No such file or directory"}),
               "cannot execute fence_x: No such file or directory");
     EXPECT_EQ(complaint({.signalled = true, .code = 15, .timed_out = true}, {"x"}),
-              "no answer within its time (fence_timeout)");
+              "no answer within fence_timeout");
 }
 
 // As fence_apc and fence_wti print them.
@@ -63,9 +63,10 @@ TEST(AgentRules, an_outlet_is_found_by_its_name_whatever_the_case) {
                                             "4,",       "oops",       "5,node3",     "6,node3"};
     EXPECT_EQ(outlet_of("node1", lines), "2");
     EXPECT_EQ(outlet_of("node2", lines), "3");
-    EXPECT_EQ(outlet_of("node4", lines).error().text, "none of its outlets is called node4");
+    EXPECT_EQ(outlet_of("node4", lines).error().text, "the device has no outlet named node4");
     EXPECT_EQ(outlet_of("node3", lines).error().text,
-              "2 of its outlets are called node3: one of them alone may not switch it off");
+              "2 outlets of the device are named node3: switching only one of them may leave the "
+              "node on");
 }
 
 TEST(AgentRules, no_password_is_ever_shown) {

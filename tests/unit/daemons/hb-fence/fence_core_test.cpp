@@ -158,7 +158,7 @@ TEST(FenceCore, still_on_after_off_is_a_failure) {
     s.answers(Outcome::kDone);
     EXPECT_EQ(s.state()->phase, FencePhase::kWaiting);
     EXPECT_EQ(s.state()->failed, 1U);
-    EXPECT_EQ(s.state()->text, "ipmi: it is still on after it was switched off");
+    EXPECT_EQ(s.state()->text, "ipmi: the node is still on after it was switched off");
 }
 
 TEST(FenceCore, tries_go_on_without_end_with_growing_pauses) {
@@ -263,14 +263,14 @@ TEST(FenceCore, a_device_has_one_call_at_a_time) {
 TEST(FenceCore, a_human_is_asked_once_and_confirms) {
     Scene s(settings({device("meatware", {kB})}));
     s.wish({kB});
-    EXPECT_THAT(s.state()->text, HasSubstr("waiting for a human: hactl fence confirm b"));
+    EXPECT_THAT(s.state()->text, HasSubstr("waiting for an admin: hactl fence confirm b"));
     EXPECT_THAT(s.events(), testing::Contains(HasSubstr("OPERATOR INTERVENTION REQUIRED")));
     s.run(10min);
     EXPECT_THAT(s.events(), IsEmpty());
     s.ask(ipc::FenceRequestKind::kConfirm, kB);
     EXPECT_TRUE(s.answer()->ok);
     EXPECT_EQ(s.state()->phase, FencePhase::kConfirmed);
-    EXPECT_EQ(s.state()->text, "a human, root (pid 1)");
+    EXPECT_EQ(s.state()->text, "an admin, root (pid 1)");
 }
 
 TEST(FenceCore, a_human_behind_a_device_that_fails) {

@@ -118,7 +118,7 @@ TEST_F(HealthCoreTest, ACheckThatCannotBeMadeSaysNothingOfGroups) {
                   [](const auto& a) { return std::holds_alternative<ipc::RememberChecks>(a); });
     ASSERT_EQ(out.size(), 1U) << "said once";
     EXPECT_EQ(std::get<Event>(out[0]).text,
-              "tcp 127.0.0.1:80 cannot be made: systemd does not answer");
+              "tcp 127.0.0.1:80 cannot be run: systemd does not answer");
 }
 
 TEST(HealthDelay, AFailureSaysNothingUntilItIsOverOrTheCheckHasPassed) {
@@ -133,8 +133,8 @@ TEST(HealthDelay, AFailureSaysNothingUntilItIsOverOrTheCheckHasPassed) {
     };
     HealthCore waits(settings, kBegin);
     EXPECT_EQ(says(waits, "inactive", 1s),
-              "unit a.service does not pass yet, which counts 10s after the start of the suite: "
-              "inactive");
+              "unit a.service does not pass yet, which is tolerated for 10s after the start of the "
+              "suite: inactive");
     EXPECT_EQ(says(waits, "inactive", 5900ms), "");
     EXPECT_EQ(says(waits, "inactive", 6s), "unit a.service fails: inactive");
     HealthCore passed(settings, kBegin);

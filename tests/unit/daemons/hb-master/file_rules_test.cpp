@@ -100,7 +100,7 @@ TEST_F(FileRules, ALowerNumberIsRefusedWhateverItSays) {
     offered.is_forced = true;
     for (const FilesNumber in_force : {FilesNumber{5, node_id(1)}, FilesNumber{6, node_id(0)}}) {
         stored_.in_force = in_force;
-        EXPECT_THAT(fate(offered, false), HasSubstr("older than those in force"));
+        EXPECT_THAT(fate(offered, false), HasSubstr("older than those in effect"));
     }
 }
 

@@ -199,7 +199,7 @@ TEST_F(FileStore, ReadsEachFileWithItsTimeAndItsReaders) {
     EXPECT_EQ(read_config_files(disk_, "/etc").value().files, expected);
     disk_.entries["/etc/authkeys"] = {.kind = Disk::Kind::kOther};
     EXPECT_EQ(read_config_files(disk_, "/etc").error().text,
-              "/etc/authkeys: it has to be a plain file");
+              "/etc/authkeys: must be a regular file");
 }
 
 TEST_F(FileStore, NoStoredSetIsAnEmptyOneAndADamagedOneIsAnError) {

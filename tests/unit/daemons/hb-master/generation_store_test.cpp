@@ -104,7 +104,7 @@ TEST_F(Store, ADamagedFileIsALostDisk) {
     GenerationStore store(directory_);
     ASSERT_TRUE(store.begin(1000));
     EXPECT_EQ(store.generations().own, 1000u);
-    EXPECT_NE(store.note().find("its last line is cut off"), std::string::npos);
+    EXPECT_NE(store.note().find("the last line is truncated"), std::string::npos);
 }
 
 TEST_F(Store, WhatCannotBeWrittenIsAnError) {

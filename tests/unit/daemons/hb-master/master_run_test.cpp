@@ -245,7 +245,8 @@ TEST_F(MasterRun, WhoBreaksTheRulesIsRespawnedNotWhoFoundIt) {
     ASSERT_TRUE(sees("hb-membership\\[.*invalid message from hb-ipfail \\(reachable: one twice"));
     ASSERT_TRUE(sees("started hb-ipfail \\(pid \\d+, start 2\\)"));
     ::kill(pid_of("hb-comm"), SIGUSR1);
-    ASSERT_TRUE(sees("hb-master found: it sent what another daemon sends"));
+    ASSERT_TRUE(
+        sees("hb-master found: the daemon sent a message that only another daemon may send"));
     ASSERT_TRUE(sees("started hb-comm \\(pid \\d+, start 2\\)"));
     EXPECT_EQ(pid_of("hb-membership"), membership);
 }
@@ -257,7 +258,7 @@ TEST_F(MasterRun, KeysAreRereadAndRefusedWhenWrong) {
     ASSERT_TRUE(sees("hb-comm\\[.*adopt .* keys 2"));
     write("authkeys", "auth 3\n1 sha1 secret\n");
     master_->signal_group(SIGHUP);
-    ASSERT_TRUE(sees("the configuration is not taken: 1 error in the configuration"));
+    ASSERT_TRUE(sees("the configuration was rejected: 1 error in the configuration"));
     // The newcomer is given those.
     ::kill(pid_of("hb-comm"), SIGKILL);
     ASSERT_TRUE(sees("hb-comm\\[.*setup node node1 .* keys 2"));

@@ -58,10 +58,13 @@ TEST_F(Reload, WhoeverOnlyAsksChangesNothing) {
         EXPECT_THAT(did(), ElementsAre("ask hb-comm", "ask hb-resource"));
         core.prepared(Program::kComm, "", now, out);
         core.prepared(Program::kResource, problem, now, out);
-        EXPECT_THAT(did(), ElementsAre("abandon hb-comm", "abandon hb-resource",
-                                       *problem == 0 ? "done"
-                                                     : "refused: hb-resource cannot have it: g is "
-                                                       "in maintenance"));
+        EXPECT_THAT(
+            did(),
+            ElementsAre(
+                "abandon hb-comm", "abandon hb-resource",
+                *problem == 0
+                    ? "done"
+                    : "refused: hb-resource rejects the new configuration: g is in maintenance"));
         EXPECT_FALSE(core.busy());
     }
     begin();  // and the next one is a real one
@@ -95,7 +98,7 @@ TEST_F(Reload, OneThatCannotHaveItEndsItForAll) {
     core.prepared(Program::kResource, "no room", now, out);
     EXPECT_THAT(did(),
                 ElementsAre("abandon hb-comm", "abandon hb-membership", "abandon hb-resource",
-                            "refused: hb-resource cannot have it: no room"));
+                            "refused: hb-resource rejects the new configuration: no room"));
     core.prepared(Program::kMembership, "", now, out);  // too late
     EXPECT_THAT(did(), IsEmpty());
     begin();
@@ -131,7 +134,7 @@ TEST_F(Reload, ALateAnswerBelongsToItsOwnAttempt) {
     core.prepared(Program::kResource, "", now, out);
     EXPECT_THAT(did(), IsEmpty());
     core.prepared(Program::kMembership, "no room", now, out);
-    EXPECT_EQ(did().back(), "refused: hb-membership cannot have it: no room");
+    EXPECT_EQ(did().back(), "refused: hb-membership rejects the new configuration: no room");
 }
 
 TEST_F(Reload, HbResourceThatDiesOverItHasItInItsNextLife) {

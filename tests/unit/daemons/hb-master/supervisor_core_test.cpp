@@ -110,7 +110,7 @@ TEST_F(Supervisor, ADaemonThatNeverWantsToStartAgainEndsTheSuite) {
     said_.clear();
     EXPECT_EQ(feed(ProgramExited{Program::kComm, {false, 100, "exited with return code 100"}}),
               (Lines{"stop hb-resource"}));
-    EXPECT_EQ(said_.front(), "hb-comm exited with return code 100: the suite ends");
+    EXPECT_EQ(said_.front(), "hb-comm exited with return code 100: the suite stops");
     EXPECT_TRUE(wait(10s).empty());
     feed(Left{});
     feed(ProgramExited{Program::kResource, kEnded});
@@ -191,7 +191,8 @@ TEST_F(Supervisor, AnUnlistedSystemCallIsNamedAsTheCause) {
     all_ready();
     feed(ProgramExited{Program::kComm,
                        {.signalled = true, .code = 31, .text = "killed by signal 31"}});
-    EXPECT_NE(said_.back().find("a system call that is not in its list"), std::string::npos);
+    EXPECT_NE(said_.back().find("a system call that is not in its seccomp allow list"),
+              std::string::npos);
 }
 
 // docs/protocol.md, section 8: agents of the dead are gone first.
@@ -237,7 +238,8 @@ TEST_F(Supervisor, TheFaultyIsKilledNotWhoFoundIt) {
     all_ready();
     EXPECT_EQ(feed(FaultFound{Program::kComm, Program::kMembership, "malformed"}),
               (Lines{"kill hb-comm"}));
-    EXPECT_EQ(said_.back(), "hb-comm is killed and respawned: hb-membership found: malformed");
+    EXPECT_EQ(said_.back(),
+              "hb-comm is killed and respawned, because hb-membership reported: malformed");
     // Whoever accuses a stranger is at fault.
     EXPECT_EQ(feed(FaultFound{Program::kResource, Program::kIpfail, "?"}),
               (Lines{"kill hb-ipfail"}));
@@ -323,7 +325,7 @@ TEST_F(Supervisor, AResourceThatCannotLeaveIsGivenUpLoudly) {
               (Lines{"something may be left", "stop hb-ipfail"}));
     EXPECT_NE(std::ranges::find_if(said_,
                                    [](const std::string& s) {
-                                       return s.find("dies again and again") != std::string::npos;
+                                       return s.find("keeps crashing") != std::string::npos;
                                    }),
               said_.end());
 }
@@ -451,7 +453,7 @@ TEST_F(Supervisor, ADaemonThatIsReplacedHasNotFailed) {
     core_.expect_replacement(Program::kComm);
     EXPECT_EQ(feed(ProgramExited{Program::kComm, kKilled}).front(), "start hb-comm 2");
     ASSERT_FALSE(said_.empty());
-    EXPECT_EQ(said_.front(), "hb-comm is started anew, with the new settings");
+    EXPECT_EQ(said_.front(), "hb-comm is restarted with the new settings");
     // The next death is one.
     feed(ProgramReady{Program::kComm});
     feed(ProgramExited{Program::kComm, kKilled});

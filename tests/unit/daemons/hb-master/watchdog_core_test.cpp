@@ -80,7 +80,8 @@ TEST_F(WatchdogTest, who_is_not_well_is_believed_at_once) {
     all_report();
     core_.report(Program::kResource, false, now_);
     EXPECT_FALSE(fed());
-    EXPECT_NE(said().find("hb-resource could not let go of what it had to"), std::string::npos);
+    EXPECT_NE(said().find("hb-resource could not release its resources in time"),
+              std::string::npos);
     core_.report(Program::kResource, true, now_);
     EXPECT_TRUE(fed());
 }
@@ -100,13 +101,13 @@ TEST(WatchdogDevices, that_are_not_as_they_should_be) {
     for (const auto& [device, problem] : {
              DeviceRow{{.identity = "good", .timeout = 31s}, nullptr},
              DeviceRow{{.identity = "shorter", .timeout = 10s}, nullptr},
-             DeviceRow{{.identity = "longer", .timeout = 60s}, "should be 31s, and is 60s"},
+             DeviceRow{{.identity = "longer", .timeout = 60s}, "should be 31s, but is 60s"},
              DeviceRow{{.identity = "fixed", .timeout = 60s, .refusal = "it cannot be set"},
                        ": it cannot be set"},
-             DeviceRow{{.identity = "silent"}, "the device does not say what it is"},
+             DeviceRow{{.identity = "silent"}, "the device does not report its timeout"},
              DeviceRow{{.identity = "hasty", .timeout = 1s}, "too short"},
              DeviceRow{{.identity = "dies along", .timeout = 31s, .stays_armed = false},
-                       "a crash of hb-master resets nothing"},
+                       "a crash of hb-master will not reset the host"},
          }) {
         SCOPED_TRACE(device.identity);
         const std::vector<std::string> found = problems_of(device, 30s);

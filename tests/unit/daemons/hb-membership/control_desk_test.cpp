@@ -126,7 +126,7 @@ TEST_F(Desk, TheLogLevelIsAnsweredWhenEverybodyHasIt) {
     ASSERT_THAT(told<ipc::AdminAnswer>(), SizeIs(1));
     EXPECT_EQ(told<ipc::AdminAnswer>()[0].first, 2u);
     EXPECT_EQ(told<ipc::AdminAnswer>()[0].second,
-              (ipc::AdminAnswer{4, true, "debug level 1: lines for debugging are logged", {}}));
+              (ipc::AdminAnswer{4, true, "debug level 1: debug messages are logged", {}}));
     out.clear();
     desk.log_level_is(0, out);
     EXPECT_THAT(out, IsEmpty()) << "a signal: nobody asked";
@@ -290,7 +290,7 @@ TEST_F(Desk, TheDeathOfHbResourceIsAnAnswer) {
     desk.resource_gone(out);
     ASSERT_THAT(told<ipc::AdminAnswer>(), SizeIs(1));
     EXPECT_EQ(told<ipc::AdminAnswer>()[0].second,
-              (ipc::AdminAnswer{4, false, "hb-resource died; ask again"}));
+              (ipc::AdminAnswer{4, false, "hb-resource died; try again"}));
     out.clear();
     desk.answered({asked[0].id, true, "late"}, out);
     EXPECT_THAT(out, IsEmpty());

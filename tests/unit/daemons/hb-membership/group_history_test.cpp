@@ -84,7 +84,7 @@ TEST_F(History, AWaitIsSeenWithItsReasonAndTheProgressOfAFencingIsNone) {
 }
 
 TEST_F(History, AWaitThatIsOverAtOnceLeavesNoTrace) {
-    says(kB, GroupState::kStopped, "", "waiting for the promise of a");
+    says(kB, GroupState::kStopped, "", "waiting for a to confirm that it will not start the group");
     now -= kSecond;
     says(kB, GroupState::kStarting);
     EXPECT_THAT(told(), ElementsAre("is b starting"));

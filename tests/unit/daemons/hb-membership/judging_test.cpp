@@ -286,12 +286,12 @@ TEST(Judging, LinksInHeartbeatsWords) {
     t.handle(ipc::LinkChanged{kB, link_id(0), true, ipc::LinkFault::kNone, ""});
     t.handle(ipc::LinkChanged{kB, link_id(0), true, ipc::LinkFault::kNone, ""});
     t.handle(ipc::LinkChanged{kB, link_id(0), true, ipc::LinkFault::kOneWayOut,
-                              "node2 does not hear this node on eth0"});
+                              "node2 does not receive this node's heartbeats on eth0"});
     const MonoTime heard = t.now - 3s;  // of copies that came first on the other link
     t.handle(ipc::LinkChanged{kB, link_id(0), false, ipc::LinkFault::kSilent, "", 0, heard});
-    EXPECT_THAT(t.lines(),
-                ElementsAre("Link node2:eth0 up.", "node2 does not hear this node on eth0",
-                            "Link node2:eth0 dead."));
+    EXPECT_THAT(t.lines(), ElementsAre("Link node2:eth0 up.",
+                                       "node2 does not receive this node's heartbeats on eth0",
+                                       "Link node2:eth0 dead."));
     const StatusView status = t.core.status();
     const std::vector<PeerLink>& links = status.nodes[1].links;
     ASSERT_EQ(links.size(), 2u);

@@ -39,14 +39,14 @@ TEST_F(OutagesTest, AMove) {
     EXPECT_EQ(says(kB, GroupState::kStopping, 1s), "");
     EXPECT_EQ(says(kB, GroupState::kStopped, 1002ms), "");
     EXPECT_EQ(says(kSelf, GroupState::kRunning, 1004ms),
-              "web runs on node1, 4 ms after node2 let it go");
+              "web runs on node1, 4 ms after node2 released it");
 }
 
 TEST_F(OutagesTest, AMoveAsTheOldOwnerSeesIt) {
     EXPECT_EQ(says(kSelf, GroupState::kRunning, 0s), "");
     EXPECT_EQ(says(kSelf, GroupState::kStopped, 1s), "");
     EXPECT_EQ(says(kB, GroupState::kRunning, 1004ms),
-              "web runs on node2, 4 ms after node1 let it go");
+              "web runs on node2, 4 ms after node1 released it");
     EXPECT_EQ(says(kB, GroupState::kStopped, 2s), "");
     EXPECT_EQ(says(kB, GroupState::kRunning, 3s),
               "web runs on node2, 1.00 s after it stopped there");

@@ -37,7 +37,7 @@ TEST(MessageCore, ATakeoverIsOneMessage) {
     EXPECT_EQ(message->subject, "web runs on node2, 1.03 s after node1 was lost");
     EXPECT_THAT(message->body, StartsWith("2026-12-24 10:54:37 UTC  node1 is dead\n"));
     EXPECT_THAT(message->body, HasSubstr("\n\nNow all groups run.\n"));
-    EXPECT_THAT(message->body, HasSubstr("More on node2: hactl status"));
+    EXPECT_THAT(message->body, HasSubstr("For details, run on node2: hactl status"));
     EXPECT_EQ(message->health, Health::kAtRisk);
     EXPECT_EQ(core.next_deadline(), kForever);
     core.take(kBack, kBegin + 60s);
@@ -186,7 +186,7 @@ TEST(MessageCore, AGroupThatIsRemovedIsNoOutage) {
 TEST(MessageCore, AnOutageIsToldOnceWhateverIsTried) {
     MessageCore core;
     core.take(kBlocked, kBegin);
-    EXPECT_THAT(core.due(kBegin + 10s)->body, HasSubstr("Now clients are without web."));
+    EXPECT_THAT(core.due(kBegin + 10s)->body, HasSubstr("Now clients cannot reach web."));
     core.take(told(R"("event":"group-reason","group":"g","state":"starting","reason":"again")"),
               kBegin + 20s);
     core.take(kBlocked, kBegin + 21s);

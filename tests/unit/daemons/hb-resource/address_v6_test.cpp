@@ -106,8 +106,8 @@ TEST_F(AddressV6Test, ComesBackWithItsLink) {
         link(false);
         EXPECT_THAT(kernel_.names(), ElementsAre("10.0.0.5"));
         EXPECT_THAT(texts(),
-                    ElementsAre("eth0 was set down, and IPv6 addresses with it, "
-                                "2001:db8::5 among them: they are put back when it is up"));
+                    ElementsAre("eth0 was set down, which removed its IPv6 addresses, including "
+                                "2001:db8::5; they are restored when the interface is up"));
         link(true);
         EXPECT_EQ(wait(), 0s);
         EXPECT_THAT(kernel_.names(), ElementsAre("10.0.0.5", "2001:db8::5", "2001:db8::6"));
@@ -172,7 +172,8 @@ TEST_F(AddressV6Test, SaysThatIpv6IsOff) {
     agent_.answered(std::exchange(requests_, {}).front().request, EACCES, now_, out_);
     collect();
     EXPECT_EQ(done_.at(start).detail,
-              "2001:db8::5 on eth0: IPv6 is off there (net.ipv6.conf.eth0.disable_ipv6)");
+              "2001:db8::5 on eth0: IPv6 is disabled on that interface "
+              "(net.ipv6.conf.eth0.disable_ipv6)");
 }
 
 }  // namespace

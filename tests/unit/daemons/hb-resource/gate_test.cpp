@@ -146,7 +146,8 @@ TEST(Gate, Table) {
              b(in).status.accepted = View{.id = {}, .members = {{kB, {}}, {kC, {}}}};
          },
          "G4"},
-        {"B kept it in maintenance", [](GateInput& in) { b(in).keeps = true; }, "G10"},
+        {"B left while running the group in maintenance", [](GateInput& in) { b(in).keeps = true; },
+         "G10"},
         {"B kept it, and is heard",
          [](GateInput& in) {
              b(in).keeps = true;
@@ -356,7 +357,7 @@ TEST(Gate, TheFirstOwnerAsksForStrangers) {
     EXPECT_EQ(ask_gate(in, {}).rule, "G8");
     in.probes[0].answered.reset();
     in.asked_since = in.now - 1ms;
-    EXPECT_EQ(ask_gate(in, {}).reason, "asking the network for 10.77.0.100");
+    EXPECT_EQ(ask_gate(in, {}).reason, "checking whether another host uses 10.77.0.100");
     in.probes[0].carrier = false;
     EXPECT_TRUE(ask_gate(in, {}).open()) << "it starts without a cable, as ever";
     in.probes[0].carrier = true;
@@ -383,7 +384,8 @@ TEST(Gate, AsksForManyAddressesInTheSameWords) {
     for (const std::size_t missing : {0U, 1U, 2U}) {
         GateInput asking = in;
         asking.probes[missing].window_complete.reset();
-        EXPECT_EQ(ask_gate(asking, {}).reason, "asking the network for 10.77.0.100 and 2 more");
+        EXPECT_EQ(ask_gate(asking, {}).reason,
+                  "checking whether another host uses 10.77.0.100 and 2 more");
     }
 }
 

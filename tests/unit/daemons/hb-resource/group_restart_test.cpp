@@ -65,7 +65,7 @@ const Row kRows[] = {
      2,
      {{"start", "start a"},
       {"a ok", "= running after start, next in 0s"},
-      {"wait", "! a is not monitored: it does not know 'status'"}}},
+      {"wait", "! a is not monitored: its script has no 'status' action"}}},
     {"nothing is asked with monitor off",
      {kUnwatched},
      2,
@@ -186,11 +186,11 @@ const Row kRows[] = {
       {"a ok", "start b"},
       {"b ok", "= running after start, next in 10s"},
       {"wait", "status a"},
-      {"a restarted", "! a has ended, and systemd has restarted it, next in 10s"},
+      {"a restarted", "! a has exited, and systemd has restarted it, next in 10s"},
       {"wait", "status a"},
       {"a running", "next in 10s"},
       {"wait", "status a"},
-      {"a restarted", "! a has ended, and systemd has restarted it, next in 10s"},
+      {"a restarted", "! a has exited, and systemd has restarted it, next in 10s"},
       {"wait", "status a"},
       {"a restarted", "stop b"},
       {"b ok", "stop a"},
@@ -205,7 +205,7 @@ const Row kRows[] = {
       {"wait", "status a"},
       {"a unknown", "next in 2s"},
       {"wait", "status a"},
-      {"a timeout", "! a is not monitored: its status did not answer in time, next in 2s"},
+      {"a timeout", "! a is not monitored: its status check timed out, next in 2s"},
       {"wait", "status a"},
       {"a running", "! , next in 10s"}}},
     {"a unit that was stopped in order gets a moment to be started again",
@@ -366,11 +366,11 @@ const Row kRows[] = {
      {{"start", "start a"},
       {"a ok", "= running after start, next in 10s"},
       {"wait", "status a"},
-      {"a timeout", "! a is not monitored: its status did not answer in time, next in 2s"},
+      {"a timeout", "! a is not monitored: its status check timed out, next in 2s"},
       {"wait", "status a"},
       {"a running", "! , next in 10s"},
       {"wait", "status a"},
-      {"a timeout", "! a is not monitored: its status did not answer in time, next in 2s"},
+      {"a timeout", "! a is not monitored: its status check timed out, next in 2s"},
       {"wait", "status a"},
       {"a timeout", "! a failed (timed out), restarted 1 of 2 times, stop a"}}},
     {"a script that never says that it runs is left alone, until it does",
@@ -383,7 +383,8 @@ const Row kRows[] = {
       {"wait", "status a"},
       {"a not-running", "next in 2s"},
       {"wait", "status a"},
-      {"a not-running", "! a is not monitored: its status does not say that it runs, next in 3s"},
+      {"a not-running",
+       "! a is not monitored: its status action does not report it as running, next in 3s"},
       {"wait", "status a"},
       {"a not-running", "next in 3s"},
       {"wait", "status a"},
@@ -518,7 +519,7 @@ TEST(GroupRestart, SaysWhatFailedAndHowOften) {
         lines.push_back(event.text);
     EXPECT_THAT(lines, Contains("a has failed (not running): restarting it in place (1 of 1)"));
     EXPECT_THAT(lines,
-                Contains("a has failed (failed) and was restarted once: giving up its group"));
+                Contains("a has failed (failed) and was restarted once: releasing its group"));
     EXPECT_EQ(story.say("a ok"), "= stopped after start, worn out");
     EXPECT_THAT(story.detail, HasSubstr("a: failed, after 1 restart"));
 }

@@ -328,7 +328,7 @@ TEST(GroupRunnerDeathTest, AStartBeforeTheStopWasAnsweredIsOurOwnMistake) {
     GroupRunner runner({.group = "g", .resources = {{.word = "g"}}});
     std::vector<RunnerAction> out;
     runner.stop({}, out);
-    EXPECT_DEATH(runner.start({}, out), "last answer is still out");
+    EXPECT_DEATH(runner.start({}, out), "was started before its previous operation had finished");
 }
 
 }  // namespace

@@ -84,7 +84,7 @@ TEST(GroupTransitions, TheCauseGivesTheReason) {
     g.enter(kStopping, StateCause::kGiveAway, "b takes it");
     EXPECT_EQ(g.status().reason, "b takes it");
     g.enter(kStopped, StateCause::kAnswer);
-    EXPECT_EQ(g.status().reason, "given away: standby was asked for");
+    EXPECT_EQ(g.status().reason, "released because an admin requested standby");
     g.enter(kFailed, StateCause::kStopFailed, "busy");
     EXPECT_EQ(g.status().reason, "stop failed: busy");
 }

@@ -68,7 +68,7 @@ TEST_F(KnownGroupsTest, WhatCannotBeUnderstoodIsToldAndNotLookedFor) {
                              "\"resources\":[]}]}"}) {
         std::ofstream(dir_ + "/groups") << text;
         const KnownGroups known(host_, groups(kFirst));
-        EXPECT_THAT(known.problem(), HasSubstr("cannot be understood")) << text;
+        EXPECT_THAT(known.problem(), HasSubstr("cannot parse")) << text;
         EXPECT_THAT(known.retired(), IsEmpty());
     }
 }
@@ -160,7 +160,8 @@ TEST_F(KnownGroupsTest, WhatANodeMayRunInAnotherGroupIsAConflict) {
     EXPECT_EQ(conflict(third), "");
     EXPECT_EQ(conflict(second), "");
     EXPECT_THAT(conflict(first), HasSubstr("may still run one in group 10.0.0.5"));
-    EXPECT_THAT(conflict(groups("a 10.0.0.9\n")), HasSubstr("is unknown here"));
+    EXPECT_THAT(conflict(groups("a 10.0.0.9\n")),
+                HasSubstr("does not know that node's haresources"));
     // This node has never had these files, but the peer says what is in them.
     EXPECT_EQ(conflict(groups("a 10.0.0.9\n"), true), "");
     EXPECT_THAT(conflict(groups("a 10.0.0.9 one\n"), true),

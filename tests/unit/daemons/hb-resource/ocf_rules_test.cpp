@@ -26,7 +26,7 @@ TEST(OcfRules, ExitCodesMeanWhatTheStandardSays) {
         {Operation::kStatus, 0, Outcome::kRunning, ""},
         {Operation::kStatus, 7, Outcome::kNotRunning, ""},
         {Operation::kStatus, 190, Outcome::kRunning, ""},
-        {Operation::kStatus, 8, Outcome::kFailed, "running, promoted: that was not asked for (8)"},
+        {Operation::kStatus, 8, Outcome::kFailed, "running, but unexpectedly promoted (8)"},
         {Operation::kStatus, 1, Outcome::kFailed, "generic error (1)"},
         {Operation::kStatus, 77, Outcome::kFailed, "unknown return code (77)"},
     };

@@ -88,7 +88,7 @@ TEST(OwnershipFailures, WhatIsWornOutIsTriedSlowlyFromTheBeginning) {
                      .detail = "nginx: not running",
                      .worn_out = true});
     EXPECT_EQ(a.mine().state, GroupState::kStopped);
-    EXPECT_EQ(a.mine().reason, "failed while it ran: nginx: not running");
+    EXPECT_EQ(a.mine().reason, "failed while running: nginx: not running");
     EXPECT_TRUE(a.mine().given_up);
     EXPECT_TRUE(a.mine().trouble.empty());
     EXPECT_EQ(owner(a), kB);
@@ -165,7 +165,8 @@ TEST(OwnershipMoves, AMoveToANodeThatCannotHaveItIsRefused) {
     a.peer_reports(GroupState::kStopped, 1, peer_failed);
     a.tell(move_to(kB));
     EXPECT_FALSE(a.newest<ipc::AdminAnswer>().ok);
-    EXPECT_EQ(a.newest<ipc::AdminAnswer>().text, "b cannot have it: the start failed there");
+    EXPECT_EQ(a.newest<ipc::AdminAnswer>().text,
+              "b cannot run the group: the start failed on that node");
     EXPECT_EQ(owner(a), kA);
 }
 
@@ -193,7 +194,7 @@ TEST(OwnershipMoves, BackEndsThePin) {
 TEST(OwnershipMoves, BackAtHomeItSaysSo) {
     Scene a = starting();
     a.ask(ipc::RequestKind::kMoveBack);
-    EXPECT_EQ(a.newest<ipc::AdminAnswer>().text, "nothing is away from its preferred node");
+    EXPECT_EQ(a.newest<ipc::AdminAnswer>().text, "no group is away from its preferred node");
 }
 
 // The coordinator does not fail back by itself while its failback_window is closed.

@@ -141,7 +141,7 @@ TEST(OwnershipFencing, AFailedStopIsFencedWhileTheNodeIsHeard) {
     a.peer_reports(GroupState::kFailed, 1);
     a.acknowledged();
     ASSERT_EQ(wishes(a).size(), 1U);
-    EXPECT_EQ(wishes(a)[0].why, "g could not be stopped there");
+    EXPECT_EQ(wishes(a)[0].why, "g could not be stopped on that node");
     a.peer_reports(GroupState::kRunning, 1);  // an admin cleaned up
     EXPECT_TRUE(wishes(a).empty());
 }
@@ -188,15 +188,16 @@ TEST(OwnershipFencing, AdminsAreRefusedWithAReason) {
     };
     a.both_up();
     EXPECT_EQ(said(request(ipc::RequestKind::kFence, kB)),
-              "hb-fence is being restarted; ask again");
+              "hb-fence is being restarted; try again");
     a.tell(FenceHere{});
     EXPECT_EQ(said(request(ipc::RequestKind::kFence, kA)),
-              "a node does not fence itself: ask another");
-    EXPECT_EQ(said(request(ipc::RequestKind::kFenceConfirm, kB)), "b is heard: it is not off");
-    EXPECT_NE(said(request(ipc::RequestKind::kFence, kB)).find("b is heard"), std::string::npos);
+              "a node does not fence itself: run the command on another node");
+    EXPECT_EQ(said(request(ipc::RequestKind::kFenceConfirm, kB)),
+              "b is still sending heartbeats, so it is not off");
+    EXPECT_NE(said(request(ipc::RequestKind::kFence, kB)).find("b is still"), std::string::npos);
     EXPECT_EQ(said(request(ipc::RequestKind::kFence, kB, true)), "switching b off");
     ASSERT_EQ(wishes(a).size(), 1U);
-    EXPECT_EQ(wishes(a)[0].why, "asked by root (pid 1)");
+    EXPECT_EQ(wishes(a)[0].why, "requested by root (pid 1)");
     a.tell(ipc::FenceState{kB, 7, FencePhase::kWaiting, 3, "x"});
     EXPECT_TRUE(wishes(a).empty()) << "not for ever";
 }
@@ -211,7 +212,7 @@ TEST(OwnershipFencing, AnswersFindWhoAsked) {
     EXPECT_EQ(a.newest<ipc::AdminAnswer>().text, "ipmi: no answer");
     a.tell(request(ipc::RequestKind::kFenceTest, kB));
     a.tell(FenceGone{});
-    EXPECT_EQ(a.newest<ipc::AdminAnswer>().text, "hb-fence died; ask again");
+    EXPECT_EQ(a.newest<ipc::AdminAnswer>().text, "hb-fence died; try again");
 }
 
 TEST(OwnershipFencing, TroubleOfDevicesIsPublished) {

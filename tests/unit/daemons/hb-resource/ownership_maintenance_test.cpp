@@ -266,7 +266,8 @@ bool starts(Scene& b) {
 TEST(Maintenance, WhatAKeeperLeftRunningStartsNowhere) {
     Scene b = alone_after_a_left();
     EXPECT_FALSE(starts(b));
-    EXPECT_EQ(b.mine().gate_reason, "a kept it in maintenance and has not come back");
+    EXPECT_EQ(b.mine().gate_reason,
+              "a left while running the group in maintenance and has not come back");
 }
 
 TEST(Maintenance, AGroupFoundRunningAfterAPauseStaysOnlyInMaintenance) {
@@ -285,11 +286,12 @@ TEST(Maintenance, AGroupFoundRunningAfterAPauseStaysOnlyInMaintenance) {
 
 TEST(Maintenance, ARefusedReloadSaysThatTheKeeperCameBackWithoutTheGroup) {
     Scene b = alone_after_a_left();
-    EXPECT_EQ(b.core().may_change("g"), "a kept g in maintenance and has not come back");
+    EXPECT_EQ(b.core().may_change("g"),
+              "a left while running g in maintenance and has not come back");
     b.peer_is(ipc::Hearing::kHeard, true);
     b.enter(b.view_of(3, kB, {kA, kB}));
     b.peer_reports(GroupState::kStopped, 0, [](Report& r) { r.groups.clear(); });
-    EXPECT_TRUE(b.core().may_change("g").contains("came back without it"));
+    EXPECT_TRUE(b.core().may_change("g").contains("came back without that group"));
 }
 
 TEST(Maintenance, AKeeperThatIsKnownToBeOffKeepsNothing) {
@@ -389,7 +391,7 @@ TEST(Maintenance, OfTwoThatHaveItTheRowsOwnerKeepsIt) {
     b.enter(b.view_of(2, kA, {kA, kB}));
     b.tell(on());
     b.peer_reports(GroupState::kStopped);
-    b.peer_rows({.version = 1, .owner = kA, .pred = 0, .reason = "it runs there"});
+    b.peer_rows({.version = 1, .owner = kA, .pred = 0, .reason = "the group already runs there"});
     EXPECT_FALSE(b.did<StopGroup>()) << "the owner does not have it: the only one stays";
     b.peer_reports(GroupState::kRunning);
     EXPECT_TRUE(b.did<StopGroup>());

@@ -48,7 +48,7 @@ TEST(OwnershipReach, WhoReachesMoreGetsItAtOnce) {
     Scene a = running();
     says(a, kA, kOne);
     EXPECT_EQ(owner(a), kB);
-    EXPECT_EQ(a.core().table()->rows.at("g").reason, "it reaches more ping nodes");
+    EXPECT_EQ(a.core().table()->rows.at("g").reason, "the new owner reaches more ping nodes");
     EXPECT_TRUE(a.did<StopGroup>());
 }
 
@@ -98,7 +98,7 @@ TEST(OwnershipReach, LossOfCarrierMovesWhatLivesThereAfterAMoment) {
     EXPECT_EQ(owner(a), kA);
     a.run(1ms);
     EXPECT_EQ(owner(a), kB);
-    EXPECT_EQ(a.core().table()->rows.at("g").reason, "a has no carrier for it");
+    EXPECT_EQ(a.core().table()->rows.at("g").reason, "a has no carrier on the group's network");
 }
 
 // Its `fall` was the wait.
@@ -106,7 +106,7 @@ TEST(OwnershipReach, AFailedCheckMovesWithoutAWait) {
     Scene a = running();
     a.tell(ipc::GroupsHealth{{{"g", "tcp 127.0.0.1:80: refused"}}, {}});
     EXPECT_EQ(owner(a), kB);
-    EXPECT_EQ(a.core().table()->rows.at("g").reason, "its health check fails on a");
+    EXPECT_EQ(a.core().table()->rows.at("g").reason, "the group's health check fails on a");
 }
 
 // A link that is set down takes its routes along, and so the places.
@@ -513,7 +513,7 @@ TEST(OwnershipReach, WhoHasNoOpinionYetIsWaitedForAndNotForEver) {
     b.enter(b.view_of(1, kB, {kA, kB}));
     b.peer_reports(GroupState::kStopped, 1);
     b.acknowledged();
-    ASSERT_EQ(owner(b), kB) << "it runs there";
+    ASSERT_EQ(owner(b), kB) << "the group already runs there";
     pass(b, 2750ms);
     EXPECT_EQ(owner(b), kB) << "its hb-ipfail may still be judging";
     pass(b, 500ms);

@@ -84,7 +84,8 @@ TEST_F(OwnershipRegroup, WhatIsTakenOutIsInNoReportAndClaimedUntilItIsGone) {
 
 TEST_F(OwnershipRegroup, ASecondChangeWaitsUntilTheAddedResourceIsStarted) {
     reload(before().groups, {{"g", {.gains = true}}});  // its addresses are not known yet
-    EXPECT_EQ(scene.core().may_change("g"), "what was added to g before is not started yet");
+    EXPECT_EQ(scene.core().may_change("g"),
+              "the resources added to g earlier have not started yet");
 }
 
 TEST_F(OwnershipRegroup, WhatComesBackIsStartedUnderALaterRowOnly) {
@@ -159,7 +160,8 @@ TEST_F(OwnershipRegroup, APartThatDoesNotStopBlocksTheGroupWhereItIs) {
     scene.tell(StopRequested{});
     EXPECT_EQ(scene.mine().state, GroupState::kFailed);
     EXPECT_FALSE(scene.did<StopGroup>());
-    EXPECT_EQ(scene.core().may_change("g"), "what was taken out of g before is not gone yet");
+    EXPECT_EQ(scene.core().may_change("g"),
+              "the resources removed from g earlier have not stopped yet");
 }
 
 TEST_F(OwnershipRegroup, AGroupThatGivesItselfUpIsNotStoppedBeforeItsPartIs) {
@@ -233,7 +235,7 @@ TEST_F(OwnershipRegroup, NothingIsAddedThatANodeMayRunInAnotherGroup) {
     peer_has(kOther);
     EXPECT_THAT(may_add(), HasSubstr("b: it may still run"));
     peer_has(0);
-    EXPECT_THAT(may_add(), HasSubstr("b still has what was taken out"));
+    EXPECT_THAT(may_add(), HasSubstr("b still runs resources that were removed from"));
 }
 
 TEST_F(OwnershipRegroup, ResourcesAreReportedOnlyWhileAPeerHasOtherGroups) {
@@ -279,7 +281,7 @@ TEST_F(OwnershipRegroup, AHumansWordIsEnoughForADeadNode) {
 TEST_F(OwnershipRegroup, NothingIsAddedBesideWhatIsNotGoneHere) {
     change(false, true);
     peer_has(kNew);
-    EXPECT_THAT(may_add(), HasSubstr("is not gone here yet"));
+    EXPECT_THAT(may_add(), HasSubstr("earlier and has not stopped on this node yet"));
     done(kPart, GroupAnswer::kStopped);
     EXPECT_EQ(may_add(), "");
 }

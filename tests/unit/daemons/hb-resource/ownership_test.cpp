@@ -60,7 +60,7 @@ TEST(Ownership, WaitsForThePromiseThatCoversThePredecessor) {
     b.peer_rows({.version = 2, .owner = kB, .pred = 1});
     b.peer_reports(GroupState::kStopped, 0);
     EXPECT_FALSE(b.did<StartGroup>());
-    EXPECT_EQ(b.mine().gate_reason, "waiting for the promise of a");
+    EXPECT_EQ(b.mine().gate_reason, "waiting for a to confirm that it will not start the group");
     b.peer_reports(GroupState::kStopped, 1);
     EXPECT_TRUE(b.did<StartGroup>());
 }
@@ -369,7 +369,7 @@ TEST(Ownership, StandbyMeansAlsoWhatASuccessorHasNotFoundYet) {
     b.peer_reports(GroupState::kStopped, 1);
     b.acknowledged();
     ASSERT_EQ(b.mine().state, GroupState::kUnknown);
-    EXPECT_EQ(b.ask(ipc::RequestKind::kStandby).text, "giving away 1 group");
+    EXPECT_EQ(b.ask(ipc::RequestKind::kStandby).text, "releasing 1 group");
     EXPECT_FALSE(b.did<StopGroup>());
     b.kernel_says(GroupAnswer::kRunning);
     EXPECT_TRUE(b.did<StopGroup>());

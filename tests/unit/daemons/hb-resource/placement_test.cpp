@@ -221,7 +221,7 @@ TEST(Placement, InMaintenance) {
         int owner;
     } const cases[] = {
         {"nobody has it", {node(kA), node(kB)}, {}, kStays},
-        {"it runs there", {node(kA), node(kB, run)}, {}, 1},
+        {"the group already runs there", {node(kA), node(kB, run)}, {}, 1},
         {"it runs there, eligible or not",
          {node(kA), with(node(kB, run), &Candidate::standby)},
          {},

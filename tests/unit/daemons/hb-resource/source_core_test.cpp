@@ -109,9 +109,10 @@ TEST(SourceStart, TakesEveryDefaultRouteOverTheInterfaceOfTheAddress) {
 
 // The kernel would replace the first.
 TEST(SourceStart, TakesOnlyTheFirstOfThoseThatTheKernelTakesForOne) {
-    EXPECT_THAT(started(question(), routes({over(kDefault, kEth1), kDefault})),
-                ElementsAre("there is no default route over eth0, where 10.0.0.5 is (but "
-                            "0.0.0.0/0 0)"));
+    EXPECT_THAT(
+        started(question(), routes({over(kDefault, kEth1), kDefault})),
+        ElementsAre(
+            "there is no default route over eth0, the interface of 10.0.0.5 (but 0.0.0.0/0 0)"));
 }
 
 TEST(SourceStart, SaysWhatIsMissing) {
@@ -120,7 +121,7 @@ TEST(SourceStart, SaysWhatIsMissing) {
     EXPECT_THAT(started(nowhere, routes({kDefault})),
                 ElementsAre("10.0.0.5 is not an address of this host"));
     EXPECT_THAT(started(question(), routes({kNetwork})),
-                ElementsAre("there is no default route over eth0, where 10.0.0.5 is"));
+                ElementsAre("there is no default route over eth0, the interface of 10.0.0.5"));
 }
 
 TEST(SourceStart, RemembersWhatWasThere) {
@@ -146,7 +147,7 @@ TEST(SourceStart, RemembersWhatWasThere) {
 TEST(SourceStart, LeavesWhatIsAnothersOrTheKernels) {
     EXPECT_THAT(
         started(question(), routes({with_source(kDefault, "10.0.0.6")}), {}, routes({kDefault})),
-        ElementsAre("0.0.0.0/0 0: another IPsrcaddr has given it source 10.0.0.6"));
+        ElementsAre("0.0.0.0/0 0: another IPsrcaddr has given this route source 10.0.0.6"));
     EXPECT_THAT(started(question(), routes({kDefault, with_source(kNetwork, "10.0.0.6")}), {},
                         routes({kNetwork})),
                 ElementsAre("0.0.0.0/0 0: 10.0.0.5"));
@@ -159,7 +160,7 @@ TEST(SourceStart, LeavesWhatIsAnothersOrTheKernels) {
     Written advertised = kDefault;
     advertised.is_advertised = true;
     EXPECT_THAT(started(question(), routes({advertised})),
-                ElementsAre(testing::HasSubstr("it comes of router advertisements")));
+                ElementsAre(testing::HasSubstr("this route comes from router advertisements")));
 }
 
 TEST(SourceStart, ADestinationOfItsOwnIsAllItTouches) {
@@ -180,9 +181,8 @@ TEST(SourceStart, ADestinationOfItsOwnIsAllItTouches) {
     q.protocol = 3;
     EXPECT_THAT(started(q, present), ElementsAre("192.0.2.0/24 6: 10.0.0.5"));
     q.metric = 7;
-    EXPECT_THAT(started(q, present),
-                ElementsAre("there is no route to 192.0.2.0/24 over eth0, where 10.0.0.5 is (but "
-                            "192.0.2.0/24 5)"));
+    EXPECT_THAT(started(q, present), ElementsAre("there is no route to 192.0.2.0/24 over eth0, the "
+                                                 "interface of 10.0.0.5 (but 192.0.2.0/24 5)"));
 }
 
 TEST(SourceStop, PutsBackWhatWasThere) {
@@ -235,7 +235,7 @@ TEST(SourceStop, WhatCouldNotBePutBackIsLeftForTheNextTime) {
     SourceQuestion elsewhere = question();
     elsewhere.links = {kEth1};
     EXPECT_THAT(started(elsewhere, routes({kNetwork}), then),
-                ElementsAre("there is no default route over eth0, where 10.0.0.5 is"));
+                ElementsAre("there is no default route over eth0, the interface of 10.0.0.5"));
 }
 
 TEST(SourceStop, HasFailedWhileAnyRouteHasOurSource) {
@@ -271,7 +271,7 @@ TEST(SourceState, IsWhatTheKernelSays) {
     EXPECT_EQ(state(question(), routes({with_source(kDefault, "10.0.0.9")}), was),
               "0.0.0.0/0 0 has source 10.0.0.9, not 10.0.0.5");
     EXPECT_EQ(state(question(), routes({kNetwork}), was),
-              "there is no default route over eth0, where 10.0.0.5 is");
+              "there is no default route over eth0, the interface of 10.0.0.5");
     EXPECT_EQ(state(question(),
                     routes({with_source(kDefault, "10.0.0.5"),
                             {.destination = "0.0.0.0/0", .metric = 9}}),

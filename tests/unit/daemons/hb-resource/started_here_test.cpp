@@ -45,7 +45,8 @@ TEST_F(StartedHereTest, WhatWasNotStartedHereDoesNotRunWhateverTheError) {
     for (const Outcome error : {Outcome::kFailed, Outcome::kTimeout, Outcome::kUnknown})
         EXPECT_EQ(hear(Operation::kStop, error), Outcome::kNotRunning);
     EXPECT_EQ(said_.front(),
-              "db::a says to a status: why. It was not started here: it counts as stopped");
+              "db::a: the status action returned: why. The resource counts as stopped, because it "
+              "was not started on this node");
 }
 
 TEST_F(StartedHereTest, AStatusWithoutAnAnswerSaysNothing) {

@@ -90,8 +90,9 @@ TEST(RoleScripts, SayWhatIsWrong) {
     EXPECT_THAT(why({}), HasSubstr("no program"));
     EXPECT_THAT(why({"/n.sh"}), HasSubstr("'/n.sh' is not of the form"));
     EXPECT_THAT(why({"@web:master", "/n.sh"}), HasSubstr("STATE is MASTER"));
-    EXPECT_THAT(why({"@web:MASTER", "@web:STOP", "/n.sh"}), HasSubstr("behind @web:MASTER stands"));
-    EXPECT_THAT(why({"@web:MASTER", "n.sh"}), HasSubstr("its whole path"));
+    EXPECT_THAT(why({"@web:MASTER", "@web:STOP", "/n.sh"}),
+                HasSubstr("@web:MASTER must be followed"));
+    EXPECT_THAT(why({"@web:MASTER", "n.sh"}), HasSubstr("the absolute path"));
 }
 
 TEST(RoleScripts, ASuccessorTellsOnlyThoseThatDoNotKnow) {

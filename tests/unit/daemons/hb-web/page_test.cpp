@@ -30,7 +30,7 @@ TEST(Page, SaysWhatIsWrongAndWhatHappened) {
     incidents.see(kTakeover, kNow);
     const std::string text = page(status, kNow, incidents, kNow + 1000);
     EXPECT_THAT(text, HasSubstr(": clients are without 10.0.0.6</h1>"));
-    EXPECT_THAT(text, HasSubstr("10.0.0.6 runs on no node that is heard"));
+    EXPECT_THAT(text, HasSubstr("10.0.0.6 runs on no reachable node"));
     EXPECT_THAT(text, HasSubstr("web runs on node1, 1.03 s after node2 was lost"));
     EXPECT_THAT(text, HasSubstr("Clients were without service for 1.03 s."));
     EXPECT_THAT(text, HasSubstr("&lt;script&gt;alert(1)&lt;/script&gt;"));
@@ -46,7 +46,7 @@ TEST(Page, SaysWhatTheNextFailureWouldDo) {
         HasSubstr("Not covered: if node1 fails, no node takes it over: node2 is on standby"));
     status.nodes[1].status = NodeStatus::kDead;
     EXPECT_THAT(page(status, kNow, {}, kNow),
-                HasSubstr("no node takes it over: node2 is not there"));
+                HasSubstr("no node takes it over: node2 is not available"));
 }
 
 TEST(Page, HasTheDateOfWhatIsNotFromToday) {
@@ -170,7 +170,8 @@ TEST(Metrics, SayWhyAGroupMovedOrIsNotStarted) {
                        {{"HB_REASON", "another key"}, {"HB_COUNT", "5"}}},
                       0);
     const std::string text = metrics(moved, incidents);
-    EXPECT_THAT(text, HasSubstr("cause=\"its health check fails on a node\",kind=\"health\"} 1\n"));
+    EXPECT_THAT(
+        text, HasSubstr("cause=\"the group's health check fails on a node\",kind=\"health\"} 1\n"));
     for (const char* line : {
              "\nha_suite_group_blocked{group=\"10.0.0.6\",rule=\"G8\"} 1\n",
              "\nha_suite_health_check_passes{node=\"node2\",check=\"tcp 127.0.0.1:80\"} 1\n",

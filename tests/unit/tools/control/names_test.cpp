@@ -22,11 +22,12 @@ TEST(Names, OfGroups) {
     EXPECT_EQ(found(status, "10.0.0.5/24/eth0"), "10.0.0.5/24/eth0");
     EXPECT_EQ(found(status, "10.0.0.5"), "10.0.0.5/24/eth0") << "not the one that begins so";
     EXPECT_EQ(found(status, "10.0.0.50"), "IPaddr2::10.0.0.50/24");
-    EXPECT_EQ(found(status, "10.0."), "? 10.0. may be web or IPaddr2::10.0.0.50/24");
-    EXPECT_EQ(found(status, "wbe"),
-              "? no group is named wbe; there are: web, IPaddr2::10.0.0.50/24; did you mean "
-              "'web'?");
-    EXPECT_EQ(found(status, ""), "? name a group; there are: web, IPaddr2::10.0.0.50/24");
+    EXPECT_EQ(found(status, "10.0."),
+              "? 10.0. is ambiguous: it could mean web or IPaddr2::10.0.0.50/24");
+    EXPECT_EQ(
+        found(status, "wbe"),
+        "? no group is named wbe; choose from: web, IPaddr2::10.0.0.50/24; did you mean 'web'?");
+    EXPECT_EQ(found(status, ""), "? name a group; choose from: web, IPaddr2::10.0.0.50/24");
     status.groups.clear();
     EXPECT_EQ(found(status, ""), "? there is no group");
     EXPECT_EQ(found(status, "web"), "? no group is named web; there is none");
@@ -36,7 +37,7 @@ TEST(Names, OfNodes) {
     const ClusterStatus status = two_nodes();
     EXPECT_EQ(find_node(status, "Node2"), kB);
     EXPECT_EQ(find_node(status, "node3").error(),
-              "no node is named node3; there are: node1, node2; did you mean 'node1'?");
+              "no node is named node3; choose from: node1, node2; did you mean 'node1'?");
 }
 
 }  // namespace

@@ -30,20 +30,20 @@ inline ClusterStatus two_nodes() {
     status.nodes = {node1, node2};
     status.pings = {{"10.0.0.254", PingState::kPing, false, 40ms, 360us, 100, 2, ""},
                     {"far-router", PingState::kDead, true, 70s, std::nullopt, 100, 100,
-                     "its name is not resolved"}};
+                     "its name cannot be resolved"}};
     status.groups = {
         {"10.0.0.5",
          kA,
          kA,
          GroupState::kRunning,
-         "table of node1: preferred node",
+         "preferred node (decided by node1)",
          3min,
          {{kA, GroupState::kRunning}, {kB, GroupState::kStopped}}},
         {"10.0.0.6",
          kB,
          kB,
          GroupState::kStopped,
-         "node2 may not start it: address held by 52:54:00:00:00:01",
+         "node2 may not start the group: address held by 52:54:00:00:00:01",
          std::nullopt,
          {{kA, GroupState::kStopped}, {kB, GroupState::kStopped}}},
     };

@@ -43,9 +43,9 @@ ClusterStatus all_here() {
 TEST(Wish, StandbyIsAboutWhatRanHere) {
     ClusterStatus now = two_nodes();
     const Wish wish = wish_of(RequestKind::kStandby, Scope::kAll, {}, now);
-    EXPECT_EQ(
-        wish.missing(now),
-        (std::vector<std::string>{"10.0.0.5: running on node1: table of node1: preferred node"}));
+    EXPECT_EQ(wish.missing(now),
+              (std::vector<std::string>{
+                  "10.0.0.5: running on node1: preferred node (decided by node1)"}));
     place(now, 0, kA, GroupState::kStopping, kOff);
     EXPECT_EQ(wish.missing(now).size(), 1U);
     place(now, 0, kB, kOff, GroupState::kStarting);
@@ -236,7 +236,7 @@ TEST(Wish, ATakeoverAndAStandbyAreCancelledToo) {
     now.groups[1].course = {.destination = kB};
     now.nodes[1].in_view = false;
     EXPECT_THAT(takeover.failed(now), HasSubstr("cancelled, and 10.0.0.6 runs nowhere"));
-    EXPECT_THAT(standby.failed(now), HasSubstr("runs on node1: node2 is not there"));
+    EXPECT_THAT(standby.failed(now), HasSubstr("runs on node1: node2 is not available"));
     EXPECT_THAT(lasting.failed(now), HasSubstr("'hactl active' has ended the standby"));
     now.nodes[0].standby = true;
     EXPECT_EQ(lasting.failed(now), "");
@@ -248,7 +248,7 @@ TEST(Wish, AFailbackWaitsUnlessSomethingKeepsTheGroupAway) {
     now.groups[1].course = {.destination = kA};
     EXPECT_EQ(wish.failed(now), "");
     now.groups[1].ill[kB] = "no answer";
-    EXPECT_THAT(wish.failed(now), HasSubstr("its health check fails on node2: no answer"));
+    EXPECT_THAT(wish.failed(now), HasSubstr("the health check fails on node2: no answer"));
 }
 
 TEST(Wish, MaintenanceEndsTheWaitButNotWhatIsUnderWay) {

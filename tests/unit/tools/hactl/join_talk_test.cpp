@@ -36,7 +36,7 @@ TEST(JoinTalk, RefusesMessagesOfAnotherForm) {
 
 TEST(JoinTalk, NamesAFileThatIsNotInUtf8) {
     EXPECT_THAT(files_message({{"ha.cf", {"# M\xfcller\n"}}}).error().text,
-                testing::StartsWith("ha.cf has to be in UTF-8"));
+                testing::StartsWith("ha.cf must be in UTF-8"));
 }
 
 TEST(JoinTalk, HasNoTrialWithAnOlderHost) {

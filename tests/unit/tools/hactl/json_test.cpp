@@ -120,7 +120,7 @@ TEST(StatusJson, IsAContract) {
       "round_trip_us": null,
       "asked": 100,
       "lost": 100,
-      "detail": "its name is not resolved"
+      "detail": "its name cannot be resolved"
     }
   ],
   "groups": [
@@ -129,7 +129,7 @@ TEST(StatusJson, IsAContract) {
       "preferred": "node1",
       "owner": "node1",
       "state": "running",
-      "reason": "table of node1: preferred node",
+      "reason": "preferred node (decided by node1)",
       "cause": "unknown",
       "served": true,
       "age_ms": 180000,
@@ -151,7 +151,7 @@ TEST(StatusJson, IsAContract) {
       "preferred": "node2",
       "owner": "node2",
       "state": "stopped",
-      "reason": "node2 may not start it: address held by 52:54:00:00:00:01",
+      "reason": "node2 may not start the group: address held by 52:54:00:00:00:01",
       "cause": "unknown",
       "served": false,
       "age_ms": null,
@@ -175,8 +175,8 @@ TEST(StatusJson, IsAContract) {
       "id": "group-down",
       "about": "10.0.0.6",
       "outage": true,
-      "text": "10.0.0.6 runs on no node that is heard: )"
-                                           R"(node2 may not start it: address held by )"
+      "text": "10.0.0.6 runs on no reachable node: )"
+                                           R"(node2 may not start the group: address held by )"
                                            R"(52:54:00:00:00:01",
       "remedy": "hactl why 10.0.0.6"
     },
@@ -193,8 +193,8 @@ TEST(StatusJson, IsAContract) {
       "id": "ping-dead",
       "about": "far-router",
       "outage": false,
-      "text": "ping node far-router does not answer: its name is not resolved",
-      "remedy": "is it on, and is the cable of its network in?"
+      "text": "ping node far-router does not answer: its name cannot be resolved",
+      "remedy": "check that the ping node is on, and check the network cable"
     }
   ],
   "in_progress": []

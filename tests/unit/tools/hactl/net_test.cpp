@@ -107,10 +107,14 @@ NetFacts well() {
     second.state = GroupState::kRunning;
     second.by_node[control::kB] = GroupState::kRunning;
     facts.status->nodes[1].links.resize(1);
-    facts.addresses = {
-        {"10.0.0.5", "10.0.0.5", {"eth0:0"}, "eth0", "", {}},
-        {"10.0.0.6", "10.0.0.6", {}, "eth0", "", {kMac}},
-        {"192.0.2.1", "10.0.0.6", {}, "", "it is in the network of no interface here", {}}};
+    facts.addresses = {{"10.0.0.5", "10.0.0.5", {"eth0:0"}, "eth0", "", {}},
+                       {"10.0.0.6", "10.0.0.6", {}, "eth0", "", {kMac}},
+                       {"192.0.2.1",
+                        "10.0.0.6",
+                        {},
+                        "",
+                        "no interface of this host is in the address's network",
+                        {}}};
     facts.nodes_at = {{kMac, "node2"}};
     facts.media = {{.name = "eth0",
                     .interface = "eth0",
@@ -129,22 +133,22 @@ TEST(NetReport, AllIsWell) {
               "Addresses\n"
               "  10.0.0.5: group 10.0.0.5, running on node1\n"
               "    here, on eth0:0\n"
-              "    on eth0 no other host answers for it\n"
+              "    on eth0 no other host answers for the address\n"
               "  10.0.0.6: group 10.0.0.6, running on node2\n"
               "    not here\n"
-              "    on eth0 52:54:00:00:00:02 (node2) answers for it\n"
+              "    on eth0, 52:54:00:00:00:02 (node2) answers for the address\n"
               "  192.0.2.1: group 10.0.0.6, running on node2\n"
               "    not here\n"
-              "    not asked for: it is in the network of no interface here\n"
+              "    not probed: no interface of this host is in the address's network\n"
               "\n"
-              "Frames, as they come from the wire in 2.0 s\n"
+              "Heartbeat packets captured in 2.0 s\n"
               "  eth0, udp/694\n"
               "    2 sent from here\n"
               "    2 from 10.0.0.2 (node2), key 1\n"
               "\n"
               "Packet filter of this host\n"
-              "    no rule of nftables names the port, or drops everything\n"
-              "    chains that are jumped to, sets and maps are not followed\n");
+              "    no nftables rule names the port or drops all packets\n"
+              "    jumps to other chains, sets and maps are not examined\n");
 }
 
 TEST(NetReport, NamesEachTrouble) {
@@ -157,7 +161,7 @@ TEST(NetReport, NamesEachTrouble) {
              Case{"the address was taken away", [](NetFacts& f) { f.addresses[0].here.clear(); },
                   "not here, though the group runs here"},
              Case{"the peer has ours, too", [](NetFacts& f) { f.addresses[0].answered = {kMac}; },
-                  "on eth0 another host answers for it: 52:54:00:00:00:02 (node2)"},
+                  "on eth0 another host answers for the address: 52:54:00:00:00:02 (node2)"},
              Case{"we have the peer's",
                   [](NetFacts& f) {
                       f.addresses[1].here = {"eth0"};
@@ -166,33 +170,33 @@ TEST(NetReport, NamesEachTrouble) {
                   "here, on eth0, though the group runs elsewhere"},
              Case{"two others have it",
                   [](NetFacts& f) { f.addresses[1].answered = {kMac, kStranger}; },
-                  "on eth0 more than one answers for it: 52:54:00:00:00:02 (node2), "
+                  "on eth0 more than one host answers for the address: 52:54:00:00:00:02 (node2), "
                   "52:54:00:00:00:99"},
              Case{"nobody has it", [](NetFacts& f) { f.addresses[1].answered.clear(); },
-                  "on eth0 no host answers for it, though the group runs"},
+                  "on eth0 no host answers for the address, though the group runs"},
              Case{"filtered here",
                   [](NetFacts& f) { f.status->nodes[1].links[0].state.up = false; },
-                  "they reach eth0, but hb-comm hears nothing of node2 on it: something on this "
-                  "host drops udp/694 that comes in"},
+                  "packets reach eth0, but hb-comm receives none from node2: something on this "
+                  "host drops incoming udp/694"},
              Case{"filtered elsewhere",
                   [](NetFacts& f) {
                       f.status->nodes[1].links[0].state.up = false;
                       f.media[0].senders.clear();
                   },
-                  "nothing genuine from node2: it does not send, or something before this host "
-                  "drops it"},
+                  "no valid heartbeat from node2: that node does not send, or the network drops "
+                  "its packets"},
              Case{"it does not hear us",
                   [](NetFacts& f) {
                       f.status->nodes[1].links[0].state.up = false;
                       f.status->nodes[1].links[0].state.fault = ipc::LinkFault::kOneWayOut;
                       f.status->nodes[1].links[0].state.detail = "is its firewall open?";
                   },
-                  "node2 does not hear this node on eth0: is its firewall open?"},
+                  "node2 does not receive this node's heartbeats on eth0: is its firewall open?"},
              Case{"another key",
                   [](NetFacts& f) { f.media[0].senders[0].refused["wrong key 1 (sha1)"] = 4; },
                   "4 from 10.0.0.2: wrong key 1 (sha1)"},
              Case{"no cable", [](NetFacts& f) { f.media[0].trouble = "no carrier"; }, "no carrier"},
-             Case{"mute", [](NetFacts& f) { f.media[0].sent = 0; }, "nothing leaves here"},
+             Case{"mute", [](NetFacts& f) { f.media[0].sent = 0; }, "this node sends nothing"},
              Case{"not running",
                   [](NetFacts& f) {
                       f.status.reset();
@@ -216,16 +220,16 @@ TEST(NetReport, SaysWhatItCannotKnow) {
     facts.media.push_back({.name = "/dev/ttyS0",
                            .interface = "/dev/ttyS0",
                            .port = 0,
-                           .note = "a serial line: not listened on",
+                           .note = "serial lines are not examined",
                            .sent = 0});
     facts.missed = 7;
     facts.no_filters = "nft list ruleset: not permitted";
     const NetReport found = report(facts);
     EXPECT_EQ(found.troubles, 0U) << found.text;
     for (const char* line :
-         {"nothing genuine from node2 while listening, though the link is up: listen for longer "
+         {"no valid heartbeat from node2 while listening, though the link is up: listen for longer "
           "(--seconds)",
-          "a serial line: not listened on", "7 packets were missed, there were too many",
+          "serial lines are not examined", "7 packets were missed because there were too many",
           "not known: nft list ruleset: not permitted"})
         EXPECT_NE(found.text.find(line), std::string::npos) << line << "\n" << found.text;
 }

@@ -17,33 +17,31 @@ TEST(Show, AHealthyPairWithAFault) {
     EXPECT_EQ(
         show(two_nodes()),
         "3 problems:\n"
-        "  10.0.0.6 runs on no node that is heard: node2 may not start it: address held by "
+        "  10.0.0.6 runs on no reachable node: node2 may not start the group: address held by "
         "52:54:00:00:00:01\n"
         "    hactl why 10.0.0.6\n"
         "  link eth1 to node2 is dead: node2 does not hear this node on eth1: is udp/694 open in "
         "its firewall?\n"
         "    hactl net\n"
-        "  ping node far-router does not answer: its name is not resolved\n"
-        "    is it on, and is the cable of its network in?\n"
+        "  ping node far-router does not answer: its name cannot be resolved\n"
+        "    check that the ping node is on, and check the network cable\n"
         "\n"
-        "This is node1: active. View 3 of node1, node2, coordinator node1.\n"
+        "This is node1: active. Members: node1, node2 (view 3), coordinator node1.\n"
         "\n"
         "Nodes\n"
         "  node1       active, this node\n"
         "  node2       active\n"
         "              link eth0 up, 0.4 ms, 3 of 100 lost, 7 % the other way\n"
-        "              link eth1 dead, one way, flaps: 4 times dead: node2 does not hear this node "
-        "on "
-        "eth1: is udp/694 open "
-        "in its firewall?\n"
+        "              link eth1 dead, one way, flapping: down 4 times: node2 does not hear this "
+        "node on eth1: is udp/694 open in its firewall?\n"
         "  10.0.0.254  ping, answers in 0.4 ms, 2 of 100 lost\n"
-        "  far-router  dead, last answered 70 s ago, 100 of 100 lost: its name is not resolved\n"
+        "  far-router  dead, last answered 70 s ago, 100 of 100 lost: its name cannot be resolved\n"
         "\n"
         "Groups\n"
         "  10.0.0.5    running on node1, for 3 min\n"
-        "              table of node1: preferred node\n"
+        "              preferred node (decided by node1)\n"
         "  10.0.0.6    stopped, to run on node2\n"
-        "              node2 may not start it: address held by 52:54:00:00:00:01\n");
+        "              node2 may not start the group: address held by 52:54:00:00:00:01\n");
 }
 
 TEST(Show, VersionsAndWhereARestartIsDue) {
@@ -57,8 +55,9 @@ TEST(Show, VersionsAndWhereARestartIsDue) {
                       "  node2       active, version 0.2.0\n"))
         << text;
     EXPECT_TRUE(
-        text.contains("\nA restart is due on node2: the installed programs are not those "
-                      "that run. There: systemctl restart ha-suite\n"))
+        text.contains("\n"
+                      "A restart is due on node2: the installed programs differ from the running "
+                      "ones. There: systemctl restart ha-suite\n"))
         << text;
     EXPECT_EQ(find_problems(status).size(), problems);
 }
@@ -78,11 +77,12 @@ TEST(Show, DaemonsThatTellNoVersionAreOlderThanTheTool) {
 TEST(Show, ANodeWithOtherFiles) {
     ClusterStatus status = two_nodes();
     status.nodes[1].config_differs = {.ha_cf = true, .haresources = true};
-    EXPECT_NE(show(status).find("  node2       active\n"
-                                "              not the same as here: its ha.cf and haresources "
-                                "(hactl diff node2)\n"
-                                "              link eth0 up"),
-              std::string::npos)
+    EXPECT_NE(
+        show(status).find(
+            "  node2       active\n"
+            "              differs from this node in ha.cf and haresources (hactl diff node2)\n"
+            "              link eth0 up"),
+        std::string::npos)
         << show(status);
 }
 
@@ -109,13 +109,13 @@ TEST(Show, WhatHealthChecksSayOnEachNode) {
               "  node2  fails for 1 s, takes 1.0 ms: Connection refused\n"
               "nagios /bin/check_load\n"
               "  node1  no answer yet\n"
-              "  node2  this node does not say\n");
+              "  node2  the node does not report this check\n");
     status.nodes[0].checks = {{.check = "unit a", .answered = true, .stale = "systemd is away"}};
     status.nodes[1].checks = {{.check = "unit a", .idle = true}};
     EXPECT_EQ(show_health(status, 1000),
               "unit a\n"
-              "  node1  no fresh result (it passed last): systemd is away\n"
-              "  node2  not made: the group does not run there, or is in maintenance\n");
+              "  node1  no recent result (the last run passed): systemd is away\n"
+              "  node2  not run: the group does not run on this node, or is in maintenance\n");
 }
 
 TEST(Show, ALonelyNode) {
@@ -131,16 +131,16 @@ TEST(Show, ALonelyNode) {
     EXPECT_EQ(show(status),
               "2 problems:\n"
               "  node1 is starting, and waits for node2\n"
-              "    it begins alone after initdead\n"
+              "    this node continues alone when initdead has passed\n"
               "  node1 is on standby and takes no group\n"
               "    on node1: hactl active\n"
               "\n"
-              "This is node1: up, in no view yet.\n"
+              "This is node1: up, not a cluster member yet.\n"
               "\n"
               "Nodes\n"
               "  node1  up, this node, on standby\n"
-              "  node2  init, never heard\n"
-              "         link eth0 dead, nothing heard yet\n"
+              "  node2  init, never seen\n"
+              "         link eth0 dead, nothing received yet\n"
               "\n"
               "Groups\n"
               "  none: haresources is empty\n");
@@ -158,9 +158,9 @@ TEST(Show, AGroupElsewhereAndADeadNode) {
     const std::string text = show(status);
     EXPECT_NE(text.find("View 3 of node1, coordinator node1, not yet accepted by all.\n"),
               std::string::npos);
-    EXPECT_NE(text.find("node2       dead, last heard 3 h ago\n"), std::string::npos);
+    EXPECT_NE(text.find("node2       dead, last seen 3 h ago\n"), std::string::npos);
     status.nodes[1].standby = status.nodes[1].leaving = true;
-    EXPECT_NE(show(status).find("node2       dead, last heard 3 h ago, left in order\n"),
+    EXPECT_NE(show(status).find("node2       dead, last seen 3 h ago, shut down cleanly\n"),
               std::string::npos);
     EXPECT_NE(text.find("running on node1 (preferred: node2), for 3 min\n"), std::string::npos);
 }
@@ -178,17 +178,18 @@ TEST(Show, WhetherThereIsAMajority) {
     EXPECT_EQ(second_line(),
               "Quorum: 1 of 2 nodes, 2 needed: no majority, nothing is started here.");
     status.quorum->ignored = true;
-    EXPECT_EQ(second_line(),
-              "Quorum: 1 of 2 nodes, 2 needed: no majority, ignored in this view, as an admin "
-              "asked.");
+    EXPECT_EQ(
+        second_line(),
+        "Quorum: 1 of 2 nodes, 2 needed: no majority, but an admin ran 'hactl quorum ignore'.");
 }
 
 TEST(Show, FitsTheTerminal) {
     const std::string text = show(two_nodes(), {.columns = 80, .colour = true});
     EXPECT_NE(
-        text.find("\033[1;31m3 problems:\033[0m\n"
-                  "  10.0.0.6 runs on no node that is heard: node2 may not start it: address held\n"
-                  "  by 52:54:00:00:00:01\n"),
+        text.find(
+            "\033[1;31m3 problems:\033[0m\n"
+            "  10.0.0.6 runs on no reachable node: node2 may not start the group: address held\n"
+            "  by 52:54:00:00:00:01\n"),
         std::string::npos)
         << text;
     std::istringstream lines(text);
@@ -221,19 +222,20 @@ TEST(WaitingGroups, TellWhatIsNews) {
     EXPECT_TRUE(waiting_groups(before, before).empty());
     ClusterStatus after = before;
     after.groups[0].owner = kB;
-    after.groups[0].reason = "table of node2: node1 is gone";
+    after.groups[0].reason = "node1 is gone (decided by node2)";
     after.groups[1].age = 0s;
     EXPECT_TRUE(waiting_groups(before, after).empty()) << "what runs is told by others";
     after.groups[0].owner.reset();
     after.groups[0].state = GroupState::kUnknown;
-    after.groups[0].reason = "node1 is silent";
-    after.groups[1].reason = "node2 may not start it: waiting for node3";
+    after.groups[0].reason = "node1 is unreachable";
+    after.groups[1].reason = "node2 may not start the group: waiting for node3";
     const std::vector<Event> events = waiting_groups(before, after);
     ASSERT_EQ(events.size(), 2U);
     EXPECT_EQ(events[0].id, "group-waits");
     EXPECT_EQ(events[0].level, Level::kWarn);
-    EXPECT_EQ(events[0].text, "group 10.0.0.5: unknown: node1 is silent");
-    EXPECT_EQ(events[1].text, "group 10.0.0.6: stopped: node2 may not start it: waiting for node3");
+    EXPECT_EQ(events[0].text, "group 10.0.0.5: unknown: node1 is unreachable");
+    EXPECT_EQ(events[1].text,
+              "group 10.0.0.6: stopped: node2 may not start the group: waiting for node3");
 }
 
 TEST(Show, AFenceDeviceThatDoesNotAnswerIsShownWithItsNode) {

@@ -32,15 +32,15 @@ std::string said_of(const std::string& line) {
 
 TEST(Usage, an_option_in_front_of_its_command) {
     for (const auto& [line, said] : std::map<std::string, std::string>{
-             {"--timeout 1 go", "'--timeout' belongs behind its command: tool go --timeout"},
-             {"--timeout=1 go", "'--timeout' belongs behind its command: tool go --timeout"},
-             {"--no-wait go", "'--no-wait' belongs behind its command: tool go --no-wait"},
-             {"-n 5 go", "'-n' belongs behind its command: tool go -n"},
+             {"--timeout 1 go", "'--timeout' must come after its command: tool go --timeout"},
+             {"--timeout=1 go", "'--timeout' must come after its command: tool go --timeout"},
+             {"--no-wait go", "'--no-wait' must come after its command: tool go --no-wait"},
+             {"-n 5 go", "'-n' must come after its command: tool go -n"},
              {"--dir / --whither x go",
-              "'--whither' belongs behind its command: tool go --whither"},
-             {"--timeout 1", "'--timeout' belongs behind its command: tool go --timeout"},
-             {"--json more on", "'--json' belongs behind its command: tool more on --json"},
-             {"more --json on", "'--json' belongs behind its command: tool more on --json"},
+              "'--whither' must come after its command: tool go --whither"},
+             {"--timeout 1", "'--timeout' must come after its command: tool go --timeout"},
+             {"--json more on", "'--json' must come after its command: tool more on --json"},
+             {"more --json on", "'--json' must come after its command: tool more on --json"},
          })
         EXPECT_EQ(said_of(line), "tool: " + said) << line;
 }

@@ -42,8 +42,8 @@ TEST(WantedAddress, IsRefusedWithTheReason) {
           std::pair("10.9.0.5/24", "is in no network of one (eth0 has 10.0.0.1/24, eth0 has fd00"),
           std::pair("10.0.0.5/24/eth7", "one has no interface eth7"),
           std::pair("192.0.2.1/24/eth1", "eth1 of one is down"),
-          std::pair("10.0.0.0", "the network's own or its broadcast address"),
-          std::pair("10.0.0.255", "the network's own or its broadcast address"),
+          std::pair("10.0.0.0", "the network address or the broadcast address"),
+          std::pair("10.0.0.255", "the network address or the broadcast address"),
           std::pair("10.0.0.5/8", "write 10.0.0.5/24")})
         EXPECT_THAT(problems_of(address), ElementsAre(HasSubstr(reason))) << address;
 }

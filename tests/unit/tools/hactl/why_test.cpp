@@ -38,7 +38,7 @@ struct Why : testing::Test {
 TEST_F(Why, AGroupThatMoved) {
     GroupSummary& group = status.groups[0];
     group.owner = kB;
-    group.reason = "table of node1: node1 is on standby";
+    group.reason = "node1 is on standby (decided by node1)";
     group.transition = kMove;
     story.words = {
         {kA, true, GroupState::kStopped, kMove, "standby was asked for", "", ""},
@@ -48,27 +48,26 @@ TEST_F(Why, AGroupThatMoved) {
     at(61, MomentKind::kState, kA, GroupState::kStopped, kMove, "standby was asked for");
     at(61, MomentKind::kState, kB, GroupState::kStarting, kMove, "node1 is on standby");
     at(62, MomentKind::kState, kB, GroupState::kRunning, kMove, "node1 is on standby");
-    EXPECT_EQ(shown(0, 72),
-              "10.0.0.5 runs on node2, since 2025-11-24 16:01:02.000, for 10 s.\n"
-              "Why: table of node1: node1 is on standby.\n"
-              "Transition 3.2-def012, the same on every node.\n"
-              "\n"
-              "What the nodes say of it\n"
-              "  node1  stopped: standby was asked for [3.2-def012]\n"
-              "  node2  running: node1 is on standby; eth0 flaps [3.2-def012]\n"
-              "\n"
-              "What happened, as node1 saw it\n"
-              "  2025-11-24 16:00:00.000  node1  was seen for the first time: running "
-              "[3.1-000abc]\n"
-              "  2025-11-24 16:01:00.000  node1  gives it up: standby was asked for "
-              "[3.2-def012]\n"
-              "  2025-11-24 16:01:01.000  node1  it is stopped there [3.2-def012]\n"
-              "  2025-11-24 16:01:01.000  node2  starts it: node1 is on standby [3.2-def012]\n"
-              "  2025-11-24 16:01:02.000  node2  runs it [3.2-def012]\n"
-              "\n"
-              "node1 has been looking since 2025-11-24 16:00:00.000. Everything: journalctl "
-              "HB_GROUP=10.0.0.5\n"
-              "This transition, on every node: journalctl HB_TRANSITION=3.2-def012\n");
+    EXPECT_EQ(
+        shown(0, 72),
+        "10.0.0.5 runs on node2, since 2025-11-24 16:01:02.000, for 10 s.\n"
+        "Why: node1 is on standby (decided by node1).\n"
+        "Transition 3.2-def012 (this ID is the same on every node).\n"
+        "\n"
+        "What each node reports\n"
+        "  node1  stopped: standby was asked for [3.2-def012]\n"
+        "  node2  running: node1 is on standby; eth0 flaps [3.2-def012]\n"
+        "\n"
+        "What happened, as node1 saw it\n"
+        "  2025-11-24 16:00:00.000  node1  first reported the group as running [3.1-000abc]\n"
+        "  2025-11-24 16:01:00.000  node1  releases the group: standby was asked for [3.2-def012]\n"
+        "  2025-11-24 16:01:01.000  node1  does not run the group [3.2-def012]\n"
+        "  2025-11-24 16:01:01.000  node2  starts the group: node1 is on standby [3.2-def012]\n"
+        "  2025-11-24 16:01:02.000  node2  runs the group [3.2-def012]\n"
+        "\n"
+        "node1 has kept this history since 2025-11-24 16:00:00.000. Full log: journalctl "
+        "HB_GROUP=10.0.0.5\n"
+        "Log of this transition, on any node: journalctl HB_TRANSITION=3.2-def012\n");
 }
 
 TEST_F(Why, AGroupThatIsNowhereAndWaits) {
@@ -80,14 +79,14 @@ TEST_F(Why, AGroupThatIsNowhereAndWaits) {
     at(5, MomentKind::kState, kA, GroupState::kStopped, kFirst);
     at(7, MomentKind::kWaits, kB, GroupState::kStopped, kMove, "address held by 52:54:00:00:00:01");
     const std::string text = shown(1, 67);
-    EXPECT_TRUE(text.starts_with(
-        "10.0.0.6 runs on no node that is heard, and node2 is to start it, since 2025-11-24 "
-        "16:00:05.000, for 62 s.\n"
-        "Why: node2 may not start it: address held by 52:54:00:00:00:01.\n"
-        "It waits for that since 2025-11-24 16:00:07.000, for 60 s.\n"))
+    EXPECT_TRUE(
+        text.starts_with("10.0.0.6 runs on no reachable node, and is assigned to node2, since "
+                         "2025-11-24 16:00:05.000, for 62 s.\n"
+                         "Why: node2 may not start the group: address held by 52:54:00:00:00:01.\n"
+                         "The group has been waiting since 2025-11-24 16:00:07.000, for 60 s.\n"))
         << text;
-    EXPECT_NE(text.find("  node2  stopped; may not start it: address held by 52:54:00:00:00:01 "
-                        "[3.2-def012]\n"),
+    EXPECT_NE(text.find("  node2  stopped; may not start the group: address held by "
+                        "52:54:00:00:00:01 [3.2-def012]\n"),
               std::string::npos)
         << text;
 }
@@ -96,7 +95,7 @@ TEST_F(Why, ANodeThatIsSilentAndOneThatNeverSpoke) {
     GroupSummary& group = status.groups[0];
     group.owner.reset();
     group.state = GroupState::kUnknown;
-    group.reason = "node2 is silent; it was running there when last heard";
+    group.reason = "node2 is unreachable; its last report said that the group was running";
     status.nodes[1].status = NodeStatus::kDead;
     status.nodes[1].heard_ago = 12s;
     story.words = {{kB, false, GroupState::kRunning, {}, "its preferred node", "", ""}};
@@ -104,15 +103,18 @@ TEST_F(Why, ANodeThatIsSilentAndOneThatNeverSpoke) {
     at(35, MomentKind::kBack, kB, GroupState::kRunning, kFirst);
     const std::string text = shown(0, 40);
     EXPECT_TRUE(text.starts_with(
-        "Where 10.0.0.5 runs cannot be known, since 2025-11-24 16:00:30.000, for 10 s.\n"))
+        "It is not known where 10.0.0.5 runs, since 2025-11-24 16:00:30.000, for 10 s.\n"))
         << text;
-    EXPECT_NE(text.find("  node1  nothing: it does not know this group, or has not spoken yet\n"
-                        "  node2  silent for 12 s; its last word: running: its preferred node\n"),
+    EXPECT_NE(
+        text.find("  node1  no report: the node does not know this group, or has not reported yet\n"
+                  "  node2  unreachable for 12 s; its last report: running: this is the group's "
+                  "preferred node\n"),
+        std::string::npos)
+        << text;
+    EXPECT_NE(text.find("node2  became unreachable while the group was running [3.1-000abc]"),
               std::string::npos)
         << text;
-    EXPECT_NE(text.find("node2  fell silent; it was running there [3.1-000abc]"), std::string::npos)
-        << text;
-    EXPECT_NE(text.find("node2  is heard again; it was running there [3.1-000abc]"),
+    EXPECT_NE(text.find("node2  is reachable again and reports the group as running [3.1-000abc]"),
               std::string::npos)
         << text;
 }
@@ -121,8 +123,8 @@ TEST_F(Why, WhoFellSilentHadItLast) {
     at(5, MomentKind::kState, kA, GroupState::kRunning, kFirst);
     at(20, MomentKind::kSilent, kA, GroupState::kRunning, kFirst);
     EXPECT_TRUE(
-        shown(1, 30).starts_with("10.0.0.6 runs on no node that is heard, and node2 is to "
-                                 "start it, since 2025-11-24 16:00:20.000, for 10 s.\n"))
+        shown(1, 30).starts_with("10.0.0.6 runs on no reachable node, and is assigned to node2, "
+                                 "since 2025-11-24 16:00:20.000, for 10 s.\n"))
         << shown(1, 30);
 }
 
@@ -146,7 +148,7 @@ TEST_F(Why, Json) {
   "group": "10.0.0.5",
   "owner": "node1",
   "state": "running",
-  "reason": "table of node1: preferred node",
+  "reason": "preferred node (decided by node1)",
   "transition": "3.1-000abc",
   "since_ms": 1764000001000,
   "nodes": [
@@ -154,7 +156,7 @@ TEST_F(Why, Json) {
       "node": "node1",
       "heard": true,
       "state": "running",
-      "reason": "its preferred node",
+      "reason": "this is the group's preferred node",
       "waits_for": "",
       "trouble": "",
       "transition": "3.1-000abc"
@@ -167,7 +169,7 @@ TEST_F(Why, Json) {
       "kind": "state",
       "node": "node1",
       "state": "running",
-      "reason": "its preferred node",
+      "reason": "this is the group's preferred node",
       "transition": "3.1-000abc"
     }
   ]

@@ -35,18 +35,30 @@ TEST(Catalog, RowsOfThePage) {
 TEST(Catalog, OneEntryForEachEvent) {
     const std::string text = catalog(log_rows(kPage));
     EXPECT_TRUE(text.starts_with("-- " + log::message_id("row") +
-                                 "\nSubject: row of ha-suite\nDefined-By: ha-suite\n"
-                                 "Documentation: man:ha-suite(7)\nDocumentation: man:hactl(8)\n\n"
-                                 "It says: G goes to N: R\n"
-                                 "It means: the table changed (protocol.md)\n\n"
-                                 "The whole story: hactl why @HB_GROUP@\n\n"))
+                                 "\n"
+                                 "Subject: row of ha-suite\n"
+                                 "Defined-By: ha-suite\n"
+                                 "Documentation: man:ha-suite(7)\n"
+                                 "Documentation: man:hactl(8)\n"
+                                 "\n"
+                                 "Message: G goes to N: R\n"
+                                 "Meaning: the table changed (protocol.md)\n"
+                                 "\n"
+                                 "For details: hactl why @HB_GROUP@\n"
+                                 "\n"))
         << text;
-    EXPECT_THAT(text, HasSubstr("Subject: down of ha-suite\nDefined-By: ha-suite\n"
-                                "Documentation: man:ha-suite(7)\nDocumentation: man:hactl(8)\n\n"
-                                "up, down (info, warn):\nIt says: L up, L down\n"
-                                "It says: P down\nIt means: a ping node; a long sentence that goes "
-                                "on and on until it has to be\nput on a second line of the "
-                                "entry\n"));
+    EXPECT_THAT(
+        text,
+        HasSubstr("Subject: down of ha-suite\n"
+                  "Defined-By: ha-suite\n"
+                  "Documentation: man:ha-suite(7)\n"
+                  "Documentation: man:hactl(8)\n"
+                  "\n"
+                  "up, down (info, warn):\n"
+                  "Message: L up, L down\n"
+                  "Message: P down\n"
+                  "Meaning: a ping node; a long sentence that goes on and on until it has to be\n"
+                  "put on a second line of the entry\n"));
 }
 
 // What is installed: every event of the page, each once, and nothing that the journal's own parser

@@ -101,7 +101,7 @@ TEST(ClStatus, AnswersToTheLetter) {
                   ""},
              Case{"hbparameter -p logfile", 1, "",
                   "cl_status: ERROR: Cannot get parameter logfile's value\n"
-                  "cl_status: ERROR: REASON: it is not given, and has no default\n"},
+                  "cl_status: ERROR: REASON: the parameter is not set, and has no default\n"},
              Case{"hbparameter", 11, "", "ERROR: parameter name required\n"},
          })
         EXPECT_EQ(ask(line), (Reply{static_cast<ClCode>(code), out, err})) << line;

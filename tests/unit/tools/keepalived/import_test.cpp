@@ -245,7 +245,8 @@ TEST(Import, NotifyScriptsAreCalledWithTheSameArguments) {
                 HasSubstr(":15:1: warning: 'notify_fault \"/odd.sh #1\"' is left out: a '#'"));
     const Imported alone = import_text(fmt::format(kNotified, 150, "A"));
     EXPECT_THAT(alone.ha_cf, HasSubstr(" @G:any /all.sh -v INSTANCE a STATE 150 "));
-    EXPECT_THAT(said(alone.remarks), HasSubstr("it is told this node's priority on a peer, too"));
+    EXPECT_THAT(said(alone.remarks),
+                HasSubstr("the script gets this node's priority even when it runs on a peer"));
 }
 
 TEST(Import, ASyncGroupIsOneGroup) {
@@ -311,7 +312,8 @@ TEST(Import, APreemptDelayIsExplained) {
         return said(
             import_pair("preempt_delay 300\npriority 101\n" + more, "priority 100\n").remarks);
     };
-    EXPECT_THAT(remarks(""), HasSubstr("returns once its node is back, and 6s after a check"));
+    EXPECT_THAT(remarks(""),
+                HasSubstr("returns as soon as its node is back, or after 6s if a check"));
     EXPECT_THAT(remarks("nopreempt\n"), HasSubstr("this delay is not needed"));
 }
 
@@ -321,8 +323,8 @@ TEST(Import, BothAddressesOfAPairStandInItsMedia) {
     EXPECT_THAT(import_pair("unicast_src_ip 10.0.0.1/24\n" + to_2, {}).ha_cf, HasSubstr(both));
     EXPECT_THAT(import_pair(to_2, "unicast_peer {\n 10.0.0.1\n}\n").ha_cf, HasSubstr(both));
     EXPECT_THAT(said(import_pair(to_2, {}).remarks),
-                HasSubstr("its own address is not named: add 'ucast eth0 ADDRESS', with that of "
-                          "node1"));
+                HasSubstr("the instance does not name this host's address: add 'ucast eth0 "
+                          "ADDRESS' with the address of node1"));
 }
 
 TEST(Import, WhatIsMissingIsSaid) {
@@ -337,14 +339,14 @@ TEST(Import, WhatIsMissingIsSaid) {
 
 TEST(Import, AWordThatIsNotCarriedOverIsReported) {
     const std::pair<const char*, const char*> kCases[] = {
-        {"priority 120 130\n", "'130' behind priority is left out"},
-        {"priority 120\npriority 130\n", "'priority 120' is left out: line 8 counts"},
-        {"priority high\n", "priority: 'high' is no number from 1 to 255"},
+        {"priority 120 130\n", "'130' after priority is left out"},
+        {"priority 120\npriority 130\n", "'priority 120' is left out: line 8 overrides it"},
+        {"priority high\n", "priority: 'high' is not a number from 1 to 255"},
         {"advert_int 2s\n", "advert_int: '2s' is read as 2"},
-        {"nopreempt { x }\n", "'x' is not known here"},
-        {"{ x }\n", "'{' (with 1 more word up to line 7) is not known here"},
+        {"nopreempt { x }\n", "'x' is unknown"},
+        {"{ x }\n", "'{' (with 1 more word up to line 7) is unknown"},
         {"garp_master_refresh 60\n", "'garp_master_refresh 60' has no counterpart"},
-        {"virtual_ipaddress { 10.0.0.6 10.0.0.7 }\n", "'10.0.0.7' behind 10.0.0.6 is left out"},
+        {"virtual_ipaddress { 10.0.0.6 10.0.0.7 }\n", "'10.0.0.7' after 10.0.0.6 is left out"},
         {"virtual_ipaddress { 10.0.0.6 label web }\n", "'label web' is left out"},
         {"virtual_ipaddress { 10.0.0.6 scope host }\n", "'scope host' is left out"},
         {"virtual_ipaddress { 10.0.0.5/24 dev eth1 }\n", "10.0.0.5/24/eth1 is left out"},
@@ -408,9 +410,10 @@ TEST(Import, TheFileOfAPeerCountsToo) {
                                          "virtual_ipaddress { 10.0.0.7/24 }\n}\n");
     EXPECT_THAT(got.haresources, HasSubstr(" a = 10.0.0.5/24/eth0 10.0.0.6/24/eth0\n"
                                            "node2 b = 10.0.0.7/24/eth0\n"));
-    for (const char* remark : {"node2.conf:7:1: warning: not every file has 10.0.0.6",
-                               "node2.conf:8:1: warning: 'odd' is not known",
-                               "node2.conf:10:1: warning: the file of node1 has no such"})
+    for (const char* remark :
+         {"node2.conf:7:1: warning: not every file has 10.0.0.6",
+          "node2.conf:8:1: warning: 'odd' is not known",
+          "node2.conf:10:1: warning: the file of node1 has no instance with the"})
         EXPECT_THAT(said(got.remarks), HasSubstr(remark));
     std::string renamed = instance_with("");
     renamed.replace(renamed.find("eth0"), 4, "ens18");
@@ -424,7 +427,7 @@ TEST(Import, AHostThatIsLeftOverIsAWarning) {
     const std::string of_two = said(
         import_text(conf, instance_with("unicast_src_ip 10.0.0.2\nunicast_peer { 10.0.0.1 }\n"))
             .remarks);
-    EXPECT_THAT(of_two, HasSubstr(":10:1: warning: 10.0.0.3 may be a host that is left over"));
+    EXPECT_THAT(of_two, HasSubstr(":10:1: warning: 10.0.0.3 may be missing from the cluster"));
     EXPECT_THAT(of_two, Not(HasSubstr("10.0.0.2 may be")));
     const std::string unnamed = said(import_pair("unicast_peer {\n10.0.0.2\n10.0.0.3\n}\n",
                                                  "unicast_peer {\n10.0.0.1\n10.0.0.3\n}\n")
@@ -486,8 +489,8 @@ TEST(ConfTree, StopsAtTheFirstLimit) {
     };
     const std::pair<std::string, const char*> kCases[] = {
         {"$A=$A$A$A$A$A$A$A$A\n$A\n", "contains itself"},
-        {"$A=" + times(1000, "a") + "\n" + times(2000, "$A\n"), "definitions grow"},
-        {times(1000, "{"), "too many blocks"},
+        {"$A=" + times(1000, "a") + "\n" + times(2000, "$A\n"), "definitions expand"},
+        {times(1000, "{"), "blocks are nested"},
         {times(5000, "a"), "this line has more than"},
         {times(100'001, "\n"), "100000 lines"},
         {times(600, times(1000, "a ") + "\n"), "500000 words"},
@@ -508,7 +511,7 @@ TEST(ConfTree, StopsAtTheFirstLimit) {
 TEST(ConfTree, SaysWhatIsWrong) {
     EXPECT_THAT(said(read("a {\n").diagnostics), HasSubstr(":1:1: error: this block has no end"));
     EXPECT_THAT(said(read("}\n").diagnostics), HasSubstr(":1:1: error: this '}' ends no block"));
-    EXPECT_THAT(said(read("~SEQ(A, 1, 3) a\n").diagnostics), HasSubstr("are not read"));
+    EXPECT_THAT(said(read("~SEQ(A, 1, 3) a\n").diagnostics), HasSubstr("are not supported"));
     EXPECT_THAT(said(read("$A=b $A\n$A\n").diagnostics), HasSubstr("contains itself"));
     const FindFiles itself = [](const std::string&, const std::string& from) {
         return std::vector<ConfFile>{{from, "include it\n"}};

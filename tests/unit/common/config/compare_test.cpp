@@ -81,9 +81,9 @@ TEST(Compare, WhoSignsWithAKeyThatTheOtherDoesNotHave) {
                 testing::ElementsAre("authkeys: error: b signs with key 2, which a does not have: "
                                      "a rejects everything that b sends"));
     EXPECT_THAT(differences({}, {.authkeys = "auth 1\n1 hmac-sha256 other\n"}),
-                testing::ElementsAre("authkeys: error: a signs with key 1, which is another one on "
+                testing::ElementsAre("authkeys: error: a signs with key 1, which is different on "
                                      "b: b rejects everything that a sends",
-                                     "authkeys: error: b signs with key 1, which is another one on "
+                                     "authkeys: error: b signs with key 1, which is different on "
                                      "a: a rejects everything that b sends"));
     EXPECT_THAT(differences({.authkeys = "auth 1\n1 hmac-sha256 secret-one\n2 sha1 two\n"},
                             {.authkeys = "auth 2\n1 hmac-sha256 secret-one\n2 sha1 two\n"}),

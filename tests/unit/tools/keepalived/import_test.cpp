@@ -143,7 +143,7 @@ TEST(Import, APairOfProxies) {
         EXPECT_THAT(got.ha_cf, HasSubstr(line));
     EXPECT_THAT(got.ha_cf, Not(HasSubstr("net/eth0/carrier"))) << "followed without a line";
     const std::string remarks = said(got.remarks);
-    EXPECT_THAT(remarks, HasSubstr(":10:1: warning: load gets a shell"));
+    EXPECT_THAT(remarks, HasSubstr(":10:1: warning: load runs in a shell"));
     EXPECT_THAT(remarks, HasSubstr("note: as with keepalived, a group runs without a route"));
     EXPECT_THAT(got.ha_cf, HasSubstr("\nnotify root /usr/lib/ha-suite/hb-role @VI_1:MASTER "
                                      "/usr/local/bin/tell master\n"));
@@ -350,7 +350,7 @@ TEST(Import, AWordThatIsNotCarriedOverIsReported) {
         {"virtual_ipaddress { 10.0.0.6 label web }\n", "'label web' is left out"},
         {"virtual_ipaddress { 10.0.0.6 scope host }\n", "'scope host' is left out"},
         {"virtual_ipaddress { 10.0.0.5/24 dev eth1 }\n", "10.0.0.5/24/eth1 is left out"},
-        {"notify /a.sh ; /b.sh\n", "'notify /a.sh ; /b.sh' is left out: the word behind"},
+        {"notify /a.sh ; /b.sh\n", "'notify /a.sh ; /b.sh' is left out: the word after"},
         {"notify \"/a.sh STATE\"\n", "'notify \"/a.sh STATE\"' is left out: hb-role"},
         {"notify /a.sh nobody adm\n", "the group 'adm' is left out"},
         {"notify \"/a.sh\n", "a quote is not closed"},

@@ -212,14 +212,19 @@ def check_security_page(sources, complain):
     page = 'docs/security.md'
     text = (ROOT / page).read_text()
     tests = '\n'.join(source for name, source in sources.items() if name.startswith('tests/'))
-    rows = re.findall(r'^\| (.*?) \|.*\| (.*) \|$', text.partition('## Programs')[0], re.M)[2:]
-    for who, cell in rows:
-        named = re.findall(r'`(\w+)\.(\w+)`', cell)
+    index = 'tests/promises.md'
+    shown_by = dict(re.findall(r'^\| (.*?) \| (.*) \|$', (ROOT / index).read_text(), re.M))
+    table = text.partition('## Who can do what')[2].partition('\n## ')[0]
+    rows = re.findall(r'^\| (.*?) \|', table, re.M)[2:]
+    if not rows:
+        complain(page, 'does not say who can do what')
+    for who in rows:
+        named = re.findall(r'`(\w+)\.(\w+)`', shown_by.get(who, ''))
         if not named:
-            complain(page, f'names no test for {who}')
+            complain(index, f'names no test for {who}')
         for suite, case in named:
             if not re.search(rf'TEST(_[FP])?\({suite},\s+{case}\)', tests):
-                complain(page, f'names the test {suite}.{case}, which is not there')
+                complain(index, f'names the test {suite}.{case}, which is not there')
     for program in re.findall(r'\{Role::k\w+, +"([^"]+)"', sources['daemons/skeleton/program_table.hpp']):
         if f'\n| {program} |' not in text:
             complain(page, f'has no row for {program}')

@@ -81,6 +81,8 @@ void GroupRunner::configure(RunnerSettings settings, MonoTime now, std::vector<R
 void GroupRunner::start(MonoTime now, std::vector<RunnerAction>& out) {
     switch (phase_) {
         case Phase::kIdle:
+            // If the repair of a running group fails, the rest of it has to be stopped too.
+            in_part_ = in_part_ || monitor_.active() || change_.waits;
             monitor_.forget_restarts();
             begin_start(now, out);
             return;

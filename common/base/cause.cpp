@@ -52,7 +52,7 @@ std::string describe(CauseKind kind, std::string_view node) {
          {kPreferredUnable, "the preferred node cannot run the group"},
          {kRunsThere, "the group already runs there"},
          {kNoOtherNode, "the group already runs there, and no node is eligible to take it over"},
-         {kKept, "the group runs there and is in maintenance"},
+         {kKept, "the group stayed there during maintenance"},
          {kMovedThere, "the group was moved there"},
          {kGivenAway, "another node was asked to release the group"},
          {kTakeover, "an admin requested a takeover"},

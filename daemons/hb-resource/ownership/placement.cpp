@@ -221,8 +221,9 @@ std::optional<Placement> left_alone(const PlacementInput& in, const TestOnlyRule
     if (c == nullptr) c = pick(in, [](const Candidate& m) { return m.holds(); });
     if (c == nullptr) return std::nullopt;
     Placement p = place(*c, CauseKind::kKept);
-    p.pinned = !drop.t4_pin && pin_holds(c->pinned, c->pinned_generation, in);
-    if (p.pinned) p.pinned_generation = c->pinned_generation;
+    // A restart of the preferred node in maintenance, as in a change of all nodes, ends no pin.
+    p.pinned = !drop.t4_pin && c->pinned;
+    if (p.pinned) p.pinned_generation = std::max(c->pinned_generation, in.preferred_generation);
     return p;
 }
 

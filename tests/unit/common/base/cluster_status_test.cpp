@@ -333,10 +333,10 @@ const Maintenance kOn{.counter = 3, .by = kA, .on = true};
 
 TEST(GroupStory, InMaintenanceWhereverItRuns) {
     Scene s;
-    s.state(kA, GroupState::kRunning).row(kA, "the group runs there and is in maintenance");
+    s.state(kA, GroupState::kRunning).row(kA, "the group stayed there during maintenance");
     s.group(kA).maintenance = kOn;
     expect(s, {kA, GroupState::kRunning,
-               "the group runs there and is in maintenance (decided by node1); in maintenance: "
+               "the group stayed there during maintenance (decided by node1); in maintenance: "
                "left alone until 'hactl maintenance off'"});
     EXPECT_TRUE(s.look().maintenance);
     EXPECT_FALSE(s.look().maintenance_known) << "node2 does not know yet";

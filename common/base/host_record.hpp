@@ -47,7 +47,10 @@ struct HostRecord {
     std::uint64_t change = 0;  // the number of the newest change; 0: there has been none
     ChangePhase change_phase{};
     std::uint64_t rehearsed = 0;  // when a rehearsal last passed here, in Unix time; 0: never
-    HB_FIELDS(HostRecord, HB_F(change), HB_F(change_phase, OrUnknown{}), HB_F(rehearsed))
+    bool is_rehearsing = false;
+    bool is_removed = false;  // by that change
+    HB_FIELDS(HostRecord, HB_F(change), HB_F(change_phase, OrUnknown{}), HB_F(rehearsed),
+              HB_F(is_rehearsing), HB_F(is_removed))
 };
 
 }  // namespace hb

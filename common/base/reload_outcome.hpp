@@ -8,6 +8,7 @@
 
 #include "common/base/event.hpp"
 #include "common/base/fields.hpp"
+#include "common/base/ip_address.hpp"
 
 namespace hb {
 
@@ -20,12 +21,15 @@ struct ReloadChange {
     std::string refused;  // why that needs a restart; empty: it takes effect
     std::string note;     // what that does, or what it does not touch; may be empty
     bool is_new_address = false;  // a named group has another first resource
+    // A group that may be running gets these addresses, for which no gate asks the network.
+    std::vector<IpAddress> gained = {};
     HB_FIELDS(ReloadChange, HB_F(at, Sentence{limits::kReloadTextBytes}),
               HB_F(what, Sentence{limits::kReloadTextBytes}),
               HB_F(before, Sentence{limits::kReloadTextBytes}),
               HB_F(after, Sentence{limits::kReloadTextBytes}),
               HB_F(refused, Sentence{limits::kReloadTextBytes}),
-              HB_F(note, Sentence{limits::kReloadTextBytes}), HB_F(is_new_address))
+              HB_F(note, Sentence{limits::kReloadTextBytes}), HB_F(is_new_address),
+              HB_F(gained, Most{limits::kResourcesPerGroup}))
 };
 
 // What the reading of the files found.

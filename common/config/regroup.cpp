@@ -160,6 +160,26 @@ std::optional<MovedResource> moved_into(const Group& group, const Layout& before
     return std::nullopt;
 }
 
+std::string why_not_by_restart(Settings before, const Settings& after) {
+    follow_labels(before, after);
+    for (const Group& group : before.groups)
+        if (find(after, group.name) == nullptr)
+            return fmt::format(
+                "the group {} would be removed but go on running. To remove it, first run 'hactl "
+                "apply haresources' without other changes. To change its first resource, first "
+                "give it a name and apply that",
+                group.shown());
+    const Layout layout_before = layout_of(before);
+    const Layout layout_after = layout_of(after);
+    for (const Group& group : after.groups)
+        if (const auto moved = moved_into(group, layout_before, layout_after))
+            return fmt::format(
+                "{} would move from one group to another, and could run on two nodes at once. "
+                "First remove it and run 'hactl apply'; then add it to {}",
+                moved->word, group.shown());
+    return {};
+}
+
 std::uint64_t groups_fingerprint(const Settings& settings) {
     std::set<std::string> lines;
     for (const Group& group : settings.groups) {

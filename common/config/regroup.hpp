@@ -50,6 +50,10 @@ struct MovedResource {
 [[nodiscard]] std::optional<MovedResource> moved_into(const Group& group, const Layout& before,
                                                       const Layout& after);
 
+// In a change of all nodes the groups go on running in maintenance, so nothing stops a group that
+// is removed, or a resource before another group starts it. Returns the reason if that is needed.
+[[nodiscard]] std::string why_not_by_restart(Settings before, const Settings& after);
+
 // Of all groups and their resources, in any order of lines; never 0.
 [[nodiscard]] std::uint64_t groups_fingerprint(const Settings& settings);
 

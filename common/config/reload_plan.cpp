@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/config/address_spec.hpp"
 #include "common/config/canonical_text.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/regroup.hpp"
@@ -58,7 +59,8 @@ class Planner {
         });
         for (auto& [at, change] : changes)
             found_.push_back(std::move(change));
-        order(running_.settings.media, fresh_.settings.media, ipc::Program::kComm, "bcast");
+        if (running_.settings.udpport == fresh_.settings.udpport)  // else every medium differs
+            order(running_.settings.media, fresh_.settings.media, ipc::Program::kComm, "bcast");
         order(running_.settings.pings, fresh_.settings.pings, ipc::Program::kIpfail, "ping");
     }
 
@@ -176,6 +178,16 @@ class Planner {
         return std::ranges::find_first_of(had, resource_fingerprints(*fresh)) != had.end();
     }
 
+    static std::vector<IpAddress> new_addresses(const Group& group, const Layout& before) {
+        const std::vector<std::uint64_t> fingerprints = resource_fingerprints(group);
+        std::vector<IpAddress> all;
+        for (std::size_t i = 0; i < fingerprints.size(); ++i)
+            if (const auto spec = address_of(group.resources[i]);
+                spec && !before.contains(fingerprints[i]))
+                all.push_back(spec->address);
+        return all;
+    }
+
     void groups() {
         const Settings& before = running_.settings;
         const Settings& after = fresh_.settings;
@@ -207,6 +219,7 @@ class Planner {
                 found_.back().refused =
                     "all nodes have to rename the group together: 'hactl apply' does that";
                 found_.back().is_new_address = true;
+                found_.back().gained = new_addresses(group, layout_before);
                 continue;
             }
             const auto old = std::ranges::find(before.groups, group.name, &Group::name);
@@ -228,6 +241,8 @@ class Planner {
                 add_group(group.name, group.position, was, is,
                           "the owner stops the removed resources, starts the new ones, and leaves "
                           "the others alone");
+            if (old != before.groups.end() || under_other_name(group, after, before) != nullptr)
+                found_.back().gained = new_addresses(group, layout_before);
             if (const auto moved = moved_into(group, layout_before, layout_after))
                 found_.back().refused = fmt::format(
                     "{} was in group {}, and may still run on another node: remove it, reload on "

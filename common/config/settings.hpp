@@ -104,6 +104,7 @@ struct Group {
     std::vector<Resource> resources;
     Position position;
     std::string label = {};  // for people, `web = 10.0.0.5/24 ...`; empty: none
+    [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     HB_FIELDS(Group, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(preferred),
               HB_F(resources, Most{limits::kResourcesPerGroup}), HB_F(position),
               HB_F(label, Bytes{limits::kGroupNameBytes}))

@@ -20,7 +20,7 @@ namespace {
 constexpr unsigned kType = offsetof(nlmsghdr, nlmsg_type);
 constexpr unsigned kFlags = offsetof(nlmsghdr, nlmsg_flags);
 constexpr unsigned kRouteDestination = NLMSG_HDRLEN + offsetof(rtmsg, rtm_dst_len);
-constexpr unsigned kRouteTable = NLMSG_HDRLEN + offsetof(rtmsg, rtm_table);
+constexpr unsigned kTableOfRoute = NLMSG_HDRLEN + offsetof(rtmsg, rtm_table);
 constexpr unsigned kRouteType = NLMSG_HDRLEN + offsetof(rtmsg, rtm_type);
 constexpr unsigned kAddressFamily = NLMSG_HDRLEN + offsetof(ifaddrmsg, ifa_family);
 constexpr unsigned kAddressFlags = NLMSG_HDRLEN + offsetof(ifaddrmsg, ifa_flags);
@@ -56,7 +56,7 @@ Result<void> filter_netlink(int socket, NetlinkWish wish) {
         {kHalf, 0, 0, kType},                     //
         {kEqual, 1, 0, host_half(RTM_NEWROUTE)},  //
         {kEqual, 0, 8, host_half(RTM_DELROUTE)},  // no route: to the addresses
-        {kByte, 0, 0, kRouteTable},               //
+        {kByte, 0, 0, kTableOfRoute},             //
         {kEqual, 0, 5, RT_TABLE_MAIN},            //
         {kByte, 0, 0, kRouteType},                //
         {kEqual, 0, 3, RTN_UNICAST},              //

@@ -22,6 +22,13 @@ class Search {
     explicit Search(const ClusterStatus& status) : status_(status) {}
 
     [[nodiscard]] Problems run() {
+        // The other nodes have left this one behind, so it knows nothing about them.
+        if (const NodeSummary& self = status_.nodes.at(rank(status_.self)); self.record.is_removed)
+            return {{"node-removed", self.name,
+                     fmt::format(
+                         "{} is being removed from the cluster, and its suite will stop by itself",
+                         self.name),
+                     "ask one of the remaining nodes for the status"}};
         look_at_view();
         for (const GroupSummary& group : status_.groups)
             add_group_problems(status_, group, found_);
@@ -90,7 +97,11 @@ class Search {
 
     void look_at_maintenance() {
         const auto maintained = std::ranges::count_if(status_.groups, &GroupSummary::maintenance);
-        if (maintained > 0)
+        // A change of all nodes ends its own maintenance, and is a finding of its own.
+        const bool is_changing = std::ranges::any_of(status_.nodes, [](const NodeSummary& node) {
+            return is_open(node.record.change_phase);
+        });
+        if (maintained > 0 && !is_changing)
             warn("maintenance", "",
                  fmt::format("{} in maintenance: nothing starts, stops or moves {}",
                              counted(static_cast<std::size_t>(maintained), "group"),

@@ -41,7 +41,8 @@ class ChangeRules {
         for (const NodeSummary& node : status_.nodes)
             if (goes_back(phase_of(node)) && node.name != notice_.joining)
                 return {kReverted,
-                        fmt::format("{} has gone back, and this node follows", node.name)};
+                        fmt::format("{} has returned to the old files, so this node does too",
+                                    node.name)};
         if (notice_.leaving == facts_.self) return when_leaving();
         if (phase == kPrepared) return when_prepared();
         if (phase == kSwitched) return when_switched();
@@ -91,9 +92,10 @@ class ChangeRules {
             return group.state != GroupState::kStarting && group.state != GroupState::kStopping;
         });
         if (all_groups_have(true) && is_leaver_ready() && is_at_rest)
-            return {kSwitched, "the suite restarts with the new configuration; the groups go on"};
+            return {kSwitched,
+                    "the suite restarts with the new configuration; the groups keep running"};
         if (has_waited(2))
-            return {kReverted, "the change is given up, because not all nodes were ready for it"};
+            return {kReverted, "the change is cancelled, because not all nodes were ready for it"};
         const bool are_ready = lacking(has_change).empty() && is_leaver_ready() && is_at_rest;
         return notice_.author == facts_.self && are_ready ? ChangeStep{.maintenance = true}
                                                           : ChangeStep{};
@@ -106,7 +108,7 @@ class ChangeRules {
             return {kArrived, "this node has met all nodes with the new configuration"};
         if (!has_waited(2)) return {};
         return {kReverted,
-                fmt::format("the change is taken back, because {} did not come with the new "
+                fmt::format("the change is taken back, because {} did not start with the new "
                             "configuration",
                             missing.empty() ? "all nodes together"
                                             : fmt::format("{}", fmt::join(missing, " and ")))};

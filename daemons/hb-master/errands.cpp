@@ -74,10 +74,16 @@ void Errands::look() noexcept {
     if (suite_.core.is_stopping() || !follow_change()) return;
     const Options& options = suite_.prepared.options;
     const config::ClusterChange& change = suite_.prepared.change;
-    const HostRecord record{change.notice.id, change.phase, last_rehearsal(options.state_dir)};
+    const HostRecord record{
+        .change = change.notice.id,
+        .change_phase = change.phase,
+        .rehearsed = last_rehearsal(options.state_dir),
+        .is_rehearsing = ::access(config::rehearsal_path(options.run_dir).c_str(), F_OK) == 0,
+        .is_removed = change.phase == ChangePhase::kPrepared &&
+                      change.notice.leaving == suite_.prepared.loaded.own_node};
     if (std::exchange(suite_.record, record) != record) publish_();
     run(change_, is_open(change.phase));
-    run(rehearsal_, ::access(config::rehearsal_path(options.run_dir).c_str(), F_OK) == 0);
+    run(rehearsal_, record.is_rehearsing);
 }
 
 void Errands::run(Errand& errand, bool is_due) {

@@ -12,6 +12,7 @@
 #include "common/base/text.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/public_keys.hpp"
+#include "common/config/regroup.hpp"
 #include "common/config/secrets.hpp"
 #include "common/wire/sealed_text.hpp"
 
@@ -207,6 +208,26 @@ FileSet with_history(FileSet set, const FileHistory& history) {
         file.history.insert(file.history.begin(), digest_of(file));
     }
     return set;
+}
+
+std::string why_no_restart(const FileSet& to_run, const FileSet& on_disk,
+                           const config::Settings& running, const FileSet& texts) {
+    for (const SharedFile& file : texts.files) {
+        const SharedFile* const saved = on_disk.find(file.name);
+        if (to_run.find(file.name) == nullptr && (saved == nullptr || saved->text != file.text))
+            return fmt::format(
+                "{} has been edited on this node, and the restart would put that edit into effect: "
+                "apply it or undo it first",
+                file.name);
+    }
+    const SharedFile* const haresources = to_run.find("haresources");
+    if (haresources == nullptr) return {};
+    const SharedFile* const ha_cf = to_run.find("ha.cf");
+    config::Settings fresh = ha_cf != nullptr ? config::parse_ha_cf(ha_cf->text).settings : running;
+    fresh.groups.clear();
+    config::Diagnostics errors;  // the trial of the files names them
+    config::parse_haresources(haresources->text, fresh, errors);
+    return errors.has_errors() ? "" : config::why_not_by_restart(running, fresh);
 }
 
 bool removes_a_medium(const FileSet& offered, const std::vector<config::Medium>& before) {

@@ -109,6 +109,7 @@ TEST_F(NodeChange, two_become_three_and_two_again) {
     EXPECT_THAT(hactl(2, {"node", "remove", "node2", "--yes"}, 3), HasSubstr("a node that stays"));
     EXPECT_THAT(hactl(3, {"node", "remove", "node2", "--yes"}),
                 HasSubstr("are now: node1, node3."));
+    EXPECT_THAT(hactl(2, {"status"}), HasSubstr("node2 is being removed"));
     wait_well(1);
     cluster().wait("node2 stops", [&] { return cluster().master(2).has_ended(); }, kChangeEnds);
     EXPECT_FALSE(node(2).has_file(kChangedHaCf));
@@ -216,6 +217,63 @@ TEST_F(NodeChange, a_named_group_changes_its_mask_and_its_address) {
     cluster().wait_owner(2, "10.77.1.100");
 }
 
+TEST_F(NodeChange, a_wrong_new_address_is_refused) {
+    run_members(2);
+    node(2).network().ip("link add v0 up type veth peer name v1\n");
+    for (const auto& [addresses, why] : {std::pair{"10.77.0.1/24/eth0", "is in use"},
+                                         {"10.77.0.2/24/eth0", "node2 itself"},
+                                         {"10.77.0.100/24/eth0 10.77.0.254/24", "is in use"},
+                                         {"10.77.0.100/24/v0", "no interface v0"}}) {
+        node(2).write_file("/etc/ha.d/haresources",
+                           fmt::format("node1 web = {} counted\n", addresses));
+        EXPECT_THAT(hactl(2, {"apply"}, 6), HasSubstr(why));
+    }
+    nothing_moved();
+    service_was_left_alone();
+}
+
+TEST_F(NodeChange, an_owner_that_cannot_add_the_new_address_stops_the_whole_group) {
+    run_members(2);
+    node(1).network().ip("link add v0 type veth peer name v1\n");
+    node(2).network().ip("link add v0 up type veth peer name v1\nlink set v1 up\n");
+    edit(2, "/etc/ha.d/haresources", "eth0", "v0");
+    hactl(2, {"apply"});
+    cluster().wait("node2 runs the service", [&] { return node(2).has_file("/run/counted"); });
+    EXPECT_EQ(said_by(1, "/run/calls"), "start\nstop\n");
+}
+
+TEST_F(NodeChange, a_restart_takes_no_draft_along_and_regroups_nothing) {
+    run_members(2);
+    const std::string path = "/etc/ha.d/haresources";
+    edit(1, kChangedHaCf, "auto_failback on\n", "auto_failback on\nrtprio 5\n");
+    edit(2, path, "counted", "counted\nnod oops");
+    EXPECT_THAT(cluster().hactl(1, {"apply", "--restart", "ha.cf"}).err,
+                HasSubstr("haresources has been edited"));
+    cluster().write_config(2);
+    edit(1, path, " counted", "\nnode2 counted");
+    EXPECT_THAT(hactl(1, {"apply", "--restart"}, 3), HasSubstr("could run on two nodes"));
+    node(1).write_file(path, "node1 10.77.0.101/24/eth0\n");
+    EXPECT_THAT(hactl(1, {"apply", "--restart"}, 3), HasSubstr("web would be removed"));
+    nothing_moved();
+    service_was_left_alone();
+}
+
+TEST_F(NodeChange, a_join_keeps_a_pin_and_what_was_applied_meanwhile) {
+    run_members(2);
+    hactl(1, {"move", "web", "node2"});
+    const Argv words = invite_node3();
+    begin();
+    edit(2, kChangedHaCf, "deadtime 1s", "deadtime 2s");
+    hactl(2, {"apply"});
+    hactl(3, words);
+    cluster().start(3);
+    EXPECT_THAT(answer(), HasSubstr("exit 0"));
+    wait_well(3);
+    EXPECT_THAT(node(2).read_file(kChangedHaCf), HasSubstr("deadtime 2s"));
+    EXPECT_TRUE(stays([&] { return node(2).holds(kVip); }));
+    nothing_moved();
+}
+
 TEST_F(NodeChange, a_damaged_record_is_named_and_prevents_a_start) {
     run_members(2);
     node(2).write_file(kChangeFile, "ha-suite change 1\nswitch");
@@ -243,6 +301,9 @@ TEST_F(NodeChange, commands_for_scripts_print_json) {
     EXPECT_EQ(json_of({"health"}).at("nodes").size(), 2U);
     EXPECT_EQ(json_of({"move", "web", "node2"}).at("changed"), true);
     EXPECT_EQ(json_of({"move", "web", "node2"}).at("changed"), false);
+    node(1).write_file("/run/new", cluster().config().ha_cf() + "health mail tcp 127.0.0.1:25\n");
+    EXPECT_EQ(json_of({"check", "--as", "ha.cf", "/run/new"}).at("ok"), false);
+    EXPECT_EQ(json_of({"check", "--alone", "--as", "ha.cf", "/run/new"}).at("ok"), true);
     edit(1, kChangedHaCf, "deadtime", "deadtimer");
     EXPECT_EQ(json_of({"check"}).at("ok"), false);
     EXPECT_EQ(json_of({"diff"}).at("differences").at(0).at("file"), "ha.cf");

@@ -66,7 +66,7 @@ TEST_F(Rehearsal, passes_on_a_sound_pair) {
          {"silence the link eth1", "kill hb-resource on node1", "passed (tcp/80)", "has passed"})
         EXPECT_THAT(said, HasSubstr(text));
     cluster().wait("node2 knows",
-                   [&] { return hactl(2, {"status"}).contains("last rehearsal passed"); });
+                   [&] { return hactl(2, {"status"}).contains("last rehearsal that passed"); });
     const nlohmann::json report = nlohmann::json::parse(rehearse(2, 0, {"--json"}));
     EXPECT_EQ(report.at("passed"), true);
     EXPECT_EQ(report.at("steps").back().at("asked"), "tcp/80");
@@ -146,6 +146,16 @@ TEST_F(Rehearsal, measures_the_steps_by_hand_from_the_other_node) {
     cluster().boot(2);
     told("The rehearsal has passed");
     cluster().wait_owner(1);
+}
+
+TEST_F(Rehearsal, is_refused_while_another_node_rehearses) {
+    run_pair();
+    const auto first = node(1).spawn(command(), "hactl");
+    says(1, "Now: ");
+    node(1).signal(*first, SIGSTOP);
+    cluster().wait("node2 is refused", [&] {
+        return node(2).run(command()).err.contains("another rehearsal is running on node1");
+    });
 }
 
 TEST_F(Rehearsal, a_clean_up_that_fails_is_a_problem) {

@@ -3,10 +3,13 @@
 #include <fmt/format.h>
 
 #include <optional>
+#include <set>
 #include <tuple>
 
+#include "common/config/load.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "tools/hactl/net_listen.hpp"
+#include "tools/hactl/set_up.hpp"
 #include "tools/hactl/wanted_checks.hpp"
 
 namespace hb::hactl {
@@ -49,6 +52,24 @@ std::vector<std::string> addresses_in_use(const std::vector<config::AddressSpec>
                     "{} is in use: {} answers for it on {}. Choose a free address, or first take "
                     "it off that host",
                     spec.address.to_string(), mac.to_string(), interface->name));
+    return problems;
+}
+
+std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& changes,
+                                            const std::string& config_dir) {
+    std::set<IpAddress> gained;
+    for (const ReloadChange& change : changes)
+        gained.insert(change.gained.begin(), change.gained.end());
+    const auto here = facts_of_this_host(config_dir);
+    if (gained.empty() || !here) return {};
+    auto specs = config::group_addresses(config::load_directory(config_dir).settings);
+    std::erase_if(specs, [&](const config::AddressSpec& spec) {
+        return !gained.contains(spec.address) || spec.interface == "lo";
+    });
+    std::vector<std::string> problems = addresses_in_use(specs, *here);
+    for (const config::AddressSpec& spec : specs)
+        for (std::string& problem : address_problems(spec, *here))
+            problems.push_back(std::move(problem));
     return problems;
 }
 

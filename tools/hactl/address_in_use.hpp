@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "common/base/reload_outcome.hpp"
 #include "common/config/address_spec.hpp"
 #include "tools/hactl/first_files.hpp"
 
@@ -14,5 +15,9 @@ namespace hb::hactl {
 // the suite asks again before it takes it.
 [[nodiscard]] std::vector<std::string> addresses_in_use(
     const std::vector<config::AddressSpec>& addresses, const HostFacts& here);
+
+// Checks the addresses that a reload would give to existing groups, as `hactl init` checks its own.
+[[nodiscard]] std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& changes,
+                                                          const std::string& config_dir);
 
 }  // namespace hb::hactl

@@ -20,7 +20,7 @@ std::string kind_of_file(std::string_view text) {
 }
 
 Result<config::Loaded> load_with_candidate(const std::string& config_dir, const std::string& path,
-                                           std::string as, const std::string& node) {
+                                           std::string as, const std::string& node, bool is_alone) {
     namespace fs = std::filesystem;
     const auto read = runtime::read_state_file(path);
     if (!read) return std::unexpected(read.error());
@@ -31,14 +31,15 @@ Result<config::Loaded> load_with_candidate(const std::string& config_dir, const 
     if (stage.path().empty()) return failure("no temporary directory can be made");
     std::error_code ignored;
     for (const auto& entry : fs::directory_iterator(fs::absolute(config_dir), ignored))
-        if (entry.path().filename() != as)
+        if (entry.path().filename() != as &&
+            !(is_alone && entry.path().filename() == "haresources"))
             fs::create_symlink(entry.path(), stage.path() / entry.path().filename(), ignored);
     if (const auto copied = runtime::replace_durably(stage.path() + "/" + as, *text); !copied)
         return std::unexpected(copied.error());
     config::Loaded loaded = config::load_directory(stage.path(), node, config_dir);
     std::erase_if(loaded.diagnostics, [&](const config::Diagnostic& diagnostic) {
         return diagnostic.at.file != as &&
-               !fs::exists(config_dir + "/" + diagnostic.at.file, ignored);
+               !fs::exists(stage.path() + "/" + diagnostic.at.file, ignored);
     });
     return loaded;
 }

@@ -14,9 +14,9 @@ namespace hb::hactl {
 [[nodiscard]] std::string kind_of_file(std::string_view text);
 
 // `as` may be empty. A file that is not installed yet is no error, so that they can come one by
-// one.
+// one. With `is_alone`, haresources counts as not installed.
 [[nodiscard]] Result<config::Loaded> load_with_candidate(const std::string& config_dir,
                                                          const std::string& path, std::string as,
-                                                         const std::string& node);
+                                                         const std::string& node, bool is_alone);
 
 }  // namespace hb::hactl

@@ -67,7 +67,7 @@ std::string why_no_change(const ClusterStatus& status, const config::ChangeNotic
     }
     for (const GroupSummary& group : status.groups)
         if (group.maintenance)
-            return fmt::format("{} is in maintenance: 'hactl maintenance off' comes first",
+            return fmt::format("{} is in maintenance: run 'hactl maintenance off' first",
                                group.shown());
     return {};
 }
@@ -103,7 +103,7 @@ control::Outcome<ClusterStatus> ChangeRun::wait() const {
         return status;
     return std::unexpected(Trouble{
         ExitCode::kRefused,
-        "the change was taken back, because a node did not come with the new files. The old ones "
+        "the change was taken back, because a node did not start with the new files. The old ones "
         "are in effect, and the new ones are kept as NAME.not-applied. The log names the node"});
 }
 

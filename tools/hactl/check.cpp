@@ -140,9 +140,9 @@ ExitCode run_check(const CheckOptions& given) {
                                                       : ".";
     }
     const Result<config::Loaded> read =
-        has_candidate
-            ? load_with_candidate(options.config_dir, options.path, options.as, options.node)
-            : config::load_directory(options.config_dir, options.node);
+        has_candidate ? load_with_candidate(options.config_dir, options.path, options.as,
+                                            options.node, options.alone)
+                      : config::load_directory(options.config_dir, options.node);
     if (!read) {
         fmt::print(stderr, "hactl check: {}\n", read.error().text);
         return ExitCode::kBadConfig;

@@ -8,6 +8,7 @@
 #include "common/base/ipc/membership_resource.hpp"
 #include "common/base/reload_outcome.hpp"
 #include "common/base/time.hpp"
+#include "common/base/version.hpp"
 #include "daemons/control/exit_code.hpp"
 
 namespace hb::hactl {
@@ -66,6 +67,7 @@ struct ApplyOptions {
     bool json = false;
     bool restart = false;  // settings that need it come into effect by a restart of all nodes
     bool cancel = false;
+    std::string config_dir = kConfigDir;
     bool is_sure = false;
 };
 // The files of this node, on all nodes or on none.

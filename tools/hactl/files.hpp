@@ -18,6 +18,7 @@ struct CheckOptions {
     std::string print;    // this file in canonical form, on standard output; the rest on error
     std::string peer;     // "NODE=DIRECTORY": compare with the files of that node
     std::string as = {};  // the installed file that `path` is to replace; empty: by its content
+    bool alone = false;   // a candidate for ha.cf is not compared with the installed haresources
     bool json = false;
 };
 [[nodiscard]] ExitCode run_check(const CheckOptions& options);

@@ -73,6 +73,14 @@ class FirstHost {
 
     // The peer is taken to have interfaces of the same names.
     ExitCode write_without_peer() {
+        if (options_.peer.find_first_of(" \t\n,#") != std::string::npos ||
+            IpAddress::parse(options_.peer)) {
+            fmt::print(
+                stderr,
+                "hactl init: --peer '{}' must be the name of one host, as 'uname -n' prints it\n",
+                options_.peer);
+            return ExitCode::kUsage;
+        }
         const bool was_new = is_new();
         const auto files = files_for({config::to_lower(options_.peer), here_.interfaces});
         if (!files) return cannot_init(files.error().text, ExitCode::kBadConfig);
@@ -141,7 +149,9 @@ class FirstHost {
             add_problems(
                 all, data_problems_here(settings_, options_.config_dir, /*is_first_host=*/true));
         add_problems(all, addresses_in_use(config::group_addresses(settings_), here_));
-        add_problems(all, write_problems(files->first, options_.config_dir, options_.run_dir));
+        const bool is_for_elsewhere = !options_.peer.empty() && options_.config_dir != kConfigDir;
+        add_problems(all, write_problems(files->first, options_.config_dir,
+                                         is_for_elsewhere ? "" : options_.run_dir));
         return all;
     }
 

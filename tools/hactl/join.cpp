@@ -14,6 +14,7 @@
 #include "common/config/cluster_change.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "daemons/control/client.hpp"
 #include "tools/control/private_line.hpp"
 #include "tools/hactl/link_trial.hpp"
 #include "tools/hactl/set_up.hpp"
@@ -142,6 +143,11 @@ ExitCode run_join(const JoinOptions& options) {
          {write_problems(offer->files, options.config_dir, options.run_dir),
           LinkTrial(checked.settings).problems()})
         checked.problems.insert(checked.problems.end(), more.begin(), more.end());
+    if (const auto status = control::present_status(options.run_dir);
+        status && is_open(status->nodes.at(rank(status->self)).record.change_phase))
+        checked.problems.emplace_back(
+            "ha-suite on this host is still finishing its removal or an earlier join: wait about a "
+            "minute until it has stopped");
     if (checked.problems.empty() && !options.keeps_data)
         checked.problems =
             data_problems_here(checked.settings, options.config_dir, /*is_first_host=*/false);

@@ -446,6 +446,10 @@ int run(int argc, char** argv) {
                      "the installed file to be replaced (default: detected from the content)")
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}))
         ->needs("path");
+    check
+        ->add_flag("--alone", arguments.check.alone,
+                   "ignore the installed haresources, because it is about to be replaced too")
+        ->needs("--as");
     check->add_option("--node", arguments.check.node,
                       "check as the node of this name (default: this host's name)");
     check->add_flag("--agents", arguments.check.agents,

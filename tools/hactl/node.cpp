@@ -63,6 +63,16 @@ class NodeCommand {
             return node_refusal(opened.error().text);
         std::optional<ChangeRun> run;
         const auto files_for = [this](const Joiner& other) -> Result<std::pair<Files, Files>> {
+            // Another admin may have applied a change while this command waited.
+            if (const Files now = read_files(options_.config_dir);
+                proposal_of(now, {}) != proposal_of(files_, {})) {
+                if (!drafts().empty())
+                    return failure(fmt::format(
+                        "the files on {} have been edited: run 'hactl apply' there first",
+                        here_.name));
+                files_ = now;
+                settings_ = check_files(files_, options_.config_dir).settings;
+            }
             if (other.facts.name != name_)
                 return failure(fmt::format("this line is for {}, and that host is named {}", name_,
                                            other.facts.name));
@@ -80,7 +90,8 @@ class NodeCommand {
         };
         if (!invitation.wait(files_for, begin) || !run)
             return std::unexpected(
-                Trouble{ExitCode::kNotYet, "no host came; run it again for a new line"});
+                Trouble{ExitCode::kNotYet,
+                        "no host has joined; run the command again to get a new join line"});
         return finish(*run);
     }
 
@@ -122,6 +133,16 @@ class NodeCommand {
     [[nodiscard]] Outcome<void> nothing_to_do(const char* what) const {
         fmt::print("Nothing has changed: {} is {}.\n", name_, what);
         return {};
+    }
+
+    // The edits in this node's files that are not in effect yet, other than those of its node
+    // lines.
+    [[nodiscard]] std::vector<ReloadChange> drafts() const {
+        auto client = control::Client::connect(options_.run_dir);
+        if (!client) return {};
+        std::vector<ReloadChange> all = client->reload(true).value_or(ReloadOutcome{}).changes;
+        std::erase_if(all, [](const ReloadChange& change) { return change.what == "node"; });
+        return all;
     }
 
     // The admin may have added the name already, together with lines that need it.
@@ -168,10 +189,13 @@ class NodeCommand {
         for (const std::string& sentence : effects.sentences)
             fmt::print("{}\n", sentence);
         if (!risk.empty()) fmt::print("{}\n", risk);
+        const std::vector<ReloadChange> edits = drafts();
+        for (const ReloadChange& edit : edits)
+            fmt::print("This edit will also take effect: {}\n", in_words(edit));
         if (options_.dry_run)
             fmt::print("Nothing has changed; all nodes could make this change.\n");
         return ask_admin(options_.is_sure || options_.dry_run ||
-                         (!effects.is_less_safe && risk.empty()));
+                         (!effects.is_less_safe && risk.empty() && edits.empty()));
     }
 
     [[nodiscard]] Outcome<void> move_groups_off(NodeId leaver) const {

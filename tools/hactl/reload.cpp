@@ -4,6 +4,7 @@
 #include <cstdio>
 
 #include "daemons/control/client.hpp"
+#include "tools/hactl/address_in_use.hpp"
 #include "tools/hactl/change_run.hpp"
 #include "tools/hactl/commands.hpp"
 #include "tools/hactl/json.hpp"
@@ -55,10 +56,25 @@ control::Outcome<ReloadOutcome> apply_by_restart(const ApplyOptions& options) {
     return outcome;
 }
 
+// Returns the refusal, if a group would get an address that is wrong or that a host has already.
+std::optional<ReloadOutcome> refuse_addresses(control::Client& client,
+                                              const ApplyOptions& options) {
+    const bool is_sent =
+        options.names.empty() || std::ranges::count(options.names, "haresources") > 0;
+    if (options.force || !is_sent) return std::nullopt;
+    ReloadOutcome refusal{
+        .text = "a group would get an address that does not fit; --force applies it anyway"};
+    for (std::string& problem : problems_of_gained(
+             client.reload(true).value_or(ReloadOutcome{}).changes, options.config_dir))
+        refusal.findings.push_back({Severity::kError, "haresources", std::move(problem)});
+    return refusal.findings.empty() ? std::nullopt : std::optional(refusal);
+}
+
 control::Outcome<ReloadOutcome> ask_to_apply(control::Client& client, const ClusterStatus& status,
                                              const ApplyOptions& options) {
     if (auto upgraded = expect_upgraded_daemons(status); options.force && !upgraded)
         return std::unexpected(upgraded.error());
+    if (const auto refusal = refuse_addresses(client, options)) return *refusal;
     auto outcome = options.force ? apply_proposal(client, options.run_dir, {.is_forced = true},
                                                   options.dry_run, options.names)
                                  : client.apply(options.dry_run, options.names);
@@ -121,6 +137,8 @@ ExitCode run_apply(const ApplyOptions& options) {
     const auto outcome =
         status ? ask_to_apply(*client, *status, options) : std::unexpected(status.error());
     if (!outcome) {
+        if (options.json)
+            fmt::print("{}\n", reload_json({.text = outcome.error().text}, options.dry_run));
         fmt::print(stderr, "hactl: {}\n", outcome.error().text);
         return outcome.error().code;
     }

@@ -132,7 +132,8 @@ std::vector<std::string> write_problems(const Files& files, const std::string& c
         const auto found = there.find(file.first);
         return found != there.end() && found->second.text == file.second.text;
     };
-    if (!std::ranges::all_of(files, is_there) && control::Client::connect(run_dir))
+    if (!std::ranges::all_of(files, is_there) && !run_dir.empty() &&
+        control::Client::connect(run_dir))
         problems.emplace_back(
             "ha-suite runs on this host with a different configuration: run 'systemctl stop "
             "ha-suite' first");

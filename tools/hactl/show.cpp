@@ -71,8 +71,9 @@ std::string rehearsal_line(const ClusterStatus& status) {
     const auto seconds = static_cast<std::time_t>(newest->record.rehearsed);
     std::tm local{};
     if (::localtime_r(&seconds, &local) == nullptr) return {};
-    return fmt::format("The last rehearsal passed on {:%Y-%m-%d at %H:%M}, and was run on {}.\n",
-                       local, newest->name);
+    return fmt::format(
+        "The last rehearsal that passed was on {:%Y-%m-%d at %H:%M}, and was run on {}.\n", local,
+        newest->name);
 }
 
 // No problem of the verdict: the cluster is as safe as before, and an upgrade wakes nobody up.

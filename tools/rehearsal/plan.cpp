@@ -71,6 +71,8 @@ class Planner {
             "connections of its clients. A group that fails on a node is down until it has started "
             "on another one.",
             counted(plan_.steps.size() - before, "outage")));
+        plan_.remarks.push_back(fmt::format(
+            "Only a rehearsal on another node can test the firewall of {}.", name(status_.self)));
     }
 
     void add_hands(bool has_hands) {

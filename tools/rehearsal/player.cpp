@@ -24,7 +24,7 @@ constexpr Duration kListensWithin = 10s;  // a unit may count as started before 
 constexpr Duration kPortsRest = 500ms;
 constexpr Duration kForHands = 15min;
 constexpr std::size_t kMostProbed = 4;
-constexpr std::array<std::uint16_t, 2> kWebPorts = {80, 443};
+constexpr std::array<std::uint16_t, 3> kWebPorts = {80, 443, 8080};
 
 Finding finding_of(const control::Trouble& trouble) {
     return {trouble.text, "journalctl -u ha-suite"};
@@ -316,6 +316,7 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
         ports.push_back(fmt::format("tcp/{}", port));
     }
     asked = ports.empty() ? "by its status only" : fmt::format("{}", fmt::join(ports, ", "));
+    if (node == status_.self && !ports.empty()) asked += ", asked locally";
     return std::nullopt;
 }
 

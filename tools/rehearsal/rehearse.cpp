@@ -32,11 +32,25 @@ std::unexpected<Trouble> cannot_rehearse(const std::string& why,
     return std::unexpected(Trouble{code, "refused: " + why});
 }
 
+// Two rehearsals that begin together see each other, and both end.
+Outcome<void> expect_no_rival(const std::string& run_dir) {
+    constexpr Duration kNewsTravels = 500ms;
+    const MonoTime until = runtime::now() + kNewsTravels;
+    for (; runtime::now() < until; std::this_thread::sleep_for(kLookForEnd)) {
+        const ClusterStatus status = control::present_status(run_dir).value_or(ClusterStatus{});
+        for (std::size_t r = 0; r < status.nodes.size(); ++r)
+            if (r != rank(status.self) && status.nodes[r].record.is_rehearsing)
+                return cannot_rehearse("another rehearsal is running on " + status.nodes[r].name);
+    }
+    return {};
+}
+
 // The note and the lock by which hb-finish knows of the rehearsal, and of its end.
 class Undertaking {
   public:
     explicit Undertaking(const std::string& run_dir)
-        : path_(config::rehearsal_path(run_dir)),
+        : run_dir_(run_dir),
+          path_(config::rehearsal_path(run_dir)),
           lock_(::open(config::rehearsal_lock_path(run_dir).c_str(), O_RDWR | O_CREAT | O_CLOEXEC,
                        0600)) {}
 
@@ -46,7 +60,8 @@ class Undertaking {
         // A note with places that hb-master does not know of would move groups at its next start.
         if (!runtime::replace_state_file(path_, to_text(note_)) || master <= 0 ||
             ::kill(master, SIGURG) != 0)
-            return cannot_rehearse("hb-master cannot be told of it from here");
+            return cannot_rehearse("this command cannot signal hb-master");
+        if (auto alone = expect_no_rival(run_dir_); !alone) return alone;
         for (const GroupSummary& group : status.groups)
             if (group.owner)
                 note_.places.push_back({group.name, status.nodes.at(rank(*group.owner)).name,
@@ -86,6 +101,7 @@ class Undertaking {
     }
 
   private:
+    std::string run_dir_;
     std::string path_;
     runtime::UniqueFd lock_;
     config::RehearsalNote note_;

@@ -55,7 +55,7 @@ Result<unsigned> parse_mask(std::string_view text, const IpAddress& address) {
     const std::uint32_t bits = mask->v4_host_order();
     const int prefix = std::countl_one(bits);
     if (prefix == 0 || std::popcount(bits) != prefix)
-        return failure(fmt::format("netmask {} is not contiguous", text));
+        return failure(fmt::format("netmask {} must consist of 1 bits followed by 0 bits", text));
     return static_cast<unsigned>(prefix);
 }
 

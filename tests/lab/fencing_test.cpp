@@ -86,7 +86,7 @@ TEST_F(Fencing, a_wrong_password_blocks_the_takeover_until_a_human_confirms) {
     cluster().wait(
         "node2 says why it waits",
         [&] {
-            return reason(2).find("fencing node1 (try 1: fence_ipmilan: ") != std::string::npos;
+            return reason(2).find("fencing node1 (attempt 1: fence_ipmilan: ") != std::string::npos;
         },
         kAgentPatience);
     EXPECT_TRUE(stays([&] { return !node(2).holds(kVip); }));

@@ -149,7 +149,7 @@ TEST_P(OcfRules, RefusesWhatItCannotDoAndSaysWhy) {
         const ShellResult got = call(action);
         EXPECT_EQ(got.code, kNotConfigured) << action;
         EXPECT_THAT(got.output,
-                    MatchesRegex(fmt::format("(.|\n)*ocf-exit-reason:{} wants an? {}:(.|\n)*",
+                    MatchesRegex(fmt::format("(.|\n)*ocf-exit-reason:{} needs an? {}:(.|\n)*",
                                              GetParam().type, GetParam().required)))
             << action;
     }

@@ -257,7 +257,7 @@ def the_timeline_tells_what_both_nodes_saw(cluster):
     node.run('systemctl', 'stop', c.UNIT)
     cluster.journal(heir.name, 'group-runs', began)
     told = heir.run('hactl', 'timeline', '--since', '1h')
-    check(f'runs on {heir.name}, ' in told and f'after {owner} let it go' in told, told)
+    check(f'runs on {heir.name}, ' in told and f'after {owner} released it' in told, told)
     heir.write('/root/there.json', node.run('hactl', 'timeline', '--json'))
     both = heir.run('hactl', 'timeline', '--with', '/root/there.json')
     check(all(f'  {name}  ' in both for name in cluster.nodes), both)

@@ -427,7 +427,7 @@ TEST(Refusal, Master) {
     check(random.make<ipc::Setup>(),
           {
               C{[](auto& s) { s.self = node_id(s.settings.nodes.size()); },
-                "self: names an unknown node"},
+                "self: not among the nodes"},
               C{[](auto& s) { s.keys = wire::FrameKeys{.sign_with = 3, .keys = {{1, {}}}}; },
                 "sign_with: has no key"},
           });

@@ -196,7 +196,7 @@ TEST_F(FindAgent, KnowsWhatIsBuiltInByItsOtherName) {
               "ocf/resource.d/ha-suite/Filesystem ha-suite:Filesystem device=/dev/sdb1 "
               "directory=/srv");
     EXPECT_EQ(find("ocf::ha-suite:Filesystem::device=/dev/sdb1"),
-              "error: Filesystem wants a directory: mount point");
+              "error: Filesystem needs a directory: mount point");
     EXPECT_EQ(find("ocf::ha-suite:Filesystem::device=/dev/sdb1::directory=/srv::fs=ext4"),
               "error: Filesystem has no parameter 'fs'");
     EXPECT_EQ(find("ocf::ha-suite:IPaddr2::ip=10.0.0.300"),

@@ -127,7 +127,7 @@ TEST(Verdict, NamesEachProblem) {
         {"quorum-ignored", [](auto& s) { s.quorum = {.present = 1, .needed = 2, .ignored = true}; },
          "groups run here anyway"},
         {"group-down", [](auto& s) { s.groups[0].state = GroupState::kStopped; },
-         "10.0.0.5 runs on no reachable node: table of node1"},
+         "10.0.0.5 runs on no reachable node: preferred node (decided by node1)"},
         {"group-failed", [](auto& s) { s.groups[0].state = GroupState::kFailed; },
          "10.0.0.5 has failed on node1"},
         {"group-unreachable", [](auto& s) { s.groups[0].unreachable = true; },

@@ -322,7 +322,8 @@ TEST_F(AddressAgentTest, PutsTheHostsOwnAddressFirstWhenItComesLate) {
         somebody_adds("10.0.0.1");
         EXPECT_THAT(kernel_.in_order(), ElementsAre("10.0.0.1/24", "10.0.0.6/24", "10.0.0.5/24"));
         EXPECT_EQ(texts().back(),
-                  "10.0.0.1 was added to eth0 later than 10.0.0.5; this host keeps 10.0.0.1");
+                  "10.0.0.1 was added to eth0 later than 10.0.0.5; this host keeps 10.0.0.1 as its "
+                  "source address");
         EXPECT_EQ(batches_.size(), 1U) << "and nothing had to be put back";
         somebody_adds("10.0.0.2");  // behind the host's, as it wants it
         EXPECT_EQ(batches_.size(), 1U);

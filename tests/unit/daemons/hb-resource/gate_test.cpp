@@ -86,7 +86,7 @@ TEST(Gate, WhoStillHearsALostNodeIsNamedOnlyAfterAMoment) {
     EXPECT_TRUE(at_first.a_moment);
     in.now += 1ms;
     const GateVerdict later = ask_gate(in, {});
-    EXPECT_EQ(later.reason, "nodec hears nodeb");
+    EXPECT_EQ(later.reason, "nodec can still reach nodeb");
     EXPECT_FALSE(later.a_moment);
 }
 

@@ -54,9 +54,9 @@ TEST(OwnershipFencing, NothingStartsBeforeTheConfirmation) {
     EXPECT_EQ(wishes(a)[0].delay, Duration::zero())
         << "the first of the node lines waits for nobody";
     a.tell(ipc::FenceState{kB, 7, FencePhase::kTrying, 0, ""});
-    EXPECT_EQ(a.mine().gate_reason, "fencing b (try 1)");
+    EXPECT_EQ(a.mine().gate_reason, "fencing b (attempt 1)");
     a.tell(ipc::FenceState{kB, 7, FencePhase::kWaiting, 3, "fence_ipmilan: Connection timed out"});
-    EXPECT_EQ(a.mine().gate_reason, "fencing b (try 3: fence_ipmilan: Connection timed out)");
+    EXPECT_EQ(a.mine().gate_reason, "fencing b (attempt 3: fence_ipmilan: Connection timed out)");
     a.run(60s);
     a.address_quiet();
     EXPECT_FALSE(a.did<StartGroup>());

@@ -19,7 +19,7 @@ TEST(StatusJson, HasTheReleaseOfANode) {
 }
 
 TEST(StatusJson, IsAContract) {
-    EXPECT_EQ(status_json(two_nodes(), 2), R"({
+    EXPECT_EQ(status_json(two_nodes(), 2), R"json({
   "version": 1,
   "node": "node1",
   "status": "active",
@@ -175,7 +175,7 @@ TEST(StatusJson, IsAContract) {
       "id": "group-down",
       "about": "10.0.0.6",
       "outage": true,
-      "text": "10.0.0.6 runs on no reachable node: )"
+      "text": "10.0.0.6 runs on no reachable node: )json"
                                            R"(node2 may not start the group: address held by )"
                                            R"(52:54:00:00:00:01",
       "remedy": "hactl why 10.0.0.6"

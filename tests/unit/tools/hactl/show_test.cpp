@@ -156,7 +156,7 @@ TEST(Show, AGroupElsewhereAndADeadNode) {
     status.groups.pop_back();
     status.groups[0].preferred = kB;
     const std::string text = show(status);
-    EXPECT_NE(text.find("View 3 of node1, coordinator node1, not yet accepted by all.\n"),
+    EXPECT_NE(text.find("Members: node1 (view 3), coordinator node1, not yet accepted by all.\n"),
               std::string::npos);
     EXPECT_NE(text.find("node2       dead, last seen 3 h ago\n"), std::string::npos);
     status.nodes[1].standby = status.nodes[1].leaving = true;
@@ -186,10 +186,9 @@ TEST(Show, WhetherThereIsAMajority) {
 TEST(Show, FitsTheTerminal) {
     const std::string text = show(two_nodes(), {.columns = 80, .colour = true});
     EXPECT_NE(
-        text.find(
-            "\033[1;31m3 problems:\033[0m\n"
-            "  10.0.0.6 runs on no reachable node: node2 may not start the group: address held\n"
-            "  by 52:54:00:00:00:01\n"),
+        text.find("\033[1;31m3 problems:\033[0m\n"
+                  "  10.0.0.6 runs on no reachable node: node2 may not start the group: address\n"
+                  "  held by 52:54:00:00:00:01\n"),
         std::string::npos)
         << text;
     std::istringstream lines(text);

@@ -107,8 +107,7 @@ TEST_F(Why, ANodeThatIsSilentAndOneThatNeverSpoke) {
         << text;
     EXPECT_NE(
         text.find("  node1  no report: the node does not know this group, or has not reported yet\n"
-                  "  node2  unreachable for 12 s; its last report: running: this is the group's "
-                  "preferred node\n"),
+                  "  node2  unreachable for 12 s; its last report: running: its preferred node\n"),
         std::string::npos)
         << text;
     EXPECT_NE(text.find("node2  became unreachable while the group was running [3.1-000abc]"),
@@ -141,7 +140,7 @@ TEST_F(Why, Json) {
     story.words = {{kA, true, GroupState::kRunning, kFirst, "its preferred node", "", ""}};
     at(1, MomentKind::kState, kA, GroupState::kRunning, kFirst, "its preferred node");
     EXPECT_EQ(why_json(status, status.groups[0], story, kBegan + 2 * kSecond),
-              R"({
+              R"json({
   "version": 1,
   "node": "node1",
   "time_ms": 1764000002000,
@@ -156,7 +155,7 @@ TEST_F(Why, Json) {
       "node": "node1",
       "heard": true,
       "state": "running",
-      "reason": "this is the group's preferred node",
+      "reason": "its preferred node",
       "waits_for": "",
       "trouble": "",
       "transition": "3.1-000abc"
@@ -169,11 +168,11 @@ TEST_F(Why, Json) {
       "kind": "state",
       "node": "node1",
       "state": "running",
-      "reason": "this is the group's preferred node",
+      "reason": "its preferred node",
       "transition": "3.1-000abc"
     }
   ]
-})");
+})json");
 }
 
 }  // namespace

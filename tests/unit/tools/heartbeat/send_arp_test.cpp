@@ -77,9 +77,9 @@ TEST(SendArp, SaysWhatIsWrong) {
         const char* what;
     };
     for (const auto& [line, what] : {
-             Case{"", "0 words"},
-             Case{"eth0 10.0.0.5 auto", "3 words"},
-             Case{"eth0 10.0.0.5 auto a b c", "6 words"},
+             Case{"", "0 arguments"},
+             Case{"eth0 10.0.0.5 auto", "3 arguments"},
+             Case{"eth0 10.0.0.5 auto a b c", "6 arguments"},
              Case{"eth0 10.0.0 auto a b", "10.0.0: not an IP address"},
              Case{"eth0 fe80::1 auto a b", "fe80::1: ARP supports IPv4 only"},
              Case{"eth0 10.0.0.5 00:11 a b", "00:11: neither a MAC address nor"},

@@ -71,7 +71,7 @@ TEST(CheckCommand, SomeCannotBeWritten) {
     EXPECT_EQ(target({""}), "none: it has no script");
     EXPECT_TRUE(target({"/bin/a -p b#c"}).starts_with("none: a '#'"));
     EXPECT_TRUE(target({R"(/bin/a b\nc)"}).starts_with("none: ha.cf takes only printable"));
-    EXPECT_TRUE(target({std::string(100'000, 'a')}).starts_with("none: it is too long"));
+    EXPECT_TRUE(target({std::string(100'000, 'a')}).starts_with("none: the command is too long"));
 }
 
 }  // namespace

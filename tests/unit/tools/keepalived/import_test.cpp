@@ -412,7 +412,7 @@ TEST(Import, TheFileOfAPeerCountsToo) {
                                            "node2 b = 10.0.0.7/24/eth0\n"));
     for (const char* remark :
          {"node2.conf:7:1: warning: not every file has 10.0.0.6",
-          "node2.conf:8:1: warning: 'odd' is not known",
+          "node2.conf:8:1: warning: 'odd' is unknown",
           "node2.conf:10:1: warning: the file of node1 has no instance with the"})
         EXPECT_THAT(said(got.remarks), HasSubstr(remark));
     std::string renamed = instance_with("");

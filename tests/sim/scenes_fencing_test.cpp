@@ -51,7 +51,7 @@ TEST_F(Scene, DevicesThatDoNotAnswerBlockTheTakeoverUntilAHumanConfirms) {
     node('a').power_off();
     run_for(30s);
     EXPECT_EQ(owner(), "");
-    EXPECT_NE(gate_reason('b').find("fencing a (try "), std::string::npos) << gate_reason('b');
+    EXPECT_NE(gate_reason('b').find("fencing a (attempt "), std::string::npos) << gate_reason('b');
     cluster_->wish(id('b'), ipc::RequestKind::kFenceConfirm, ipc::Scope::kAll, {}, false, id('a'));
     run_for(2s);
     EXPECT_EQ(owner(), "b");

@@ -119,8 +119,8 @@ void Contact::tell_of_mute_pings(MonoTime now) {
         !pings_.tell_mute())
         return;
     outbox_.say(Level::kWarn, "pings-mute",
-                "no ping node has ever answered this host, so pings cannot show whether it is "
-                "isolated. Check the address, and whether ICMP is filtered");
+                "no ping node has ever answered this host, so pings cannot show whether it is cut "
+                "off. Check the address, and whether ICMP is filtered");
 }
 
 void Contact::judge(bool holds_anything, MonoTime now) {

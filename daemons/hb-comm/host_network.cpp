@@ -131,9 +131,8 @@ std::string HostNetwork::prepare_settings(const ipc::Setup& fresh) {
         peer_ways_.cut_off(plans_, plan_links(by_kernel_names(fresh.settings.media)));
     if (lost.empty()) return {};
     return fmt::format(
-        "with these links this node would lose contact with {}, and groups would run on two nodes. "
-        "Add the new link on all nodes first, and remove the old one when 'hactl status' shows "
-        "that the new link is up",
+        "with these links this node would lose {} (split brain). Add the new link on all nodes "
+        "first, and remove the old one when 'hactl status' shows that the new one is up",
         node_names_.at(rank(lost.front())));
 }
 

@@ -207,8 +207,7 @@ TEST_F(ForgedFrames, a_recording_has_no_effect_on_who_heard_the_true_ones) {
     for (const unsigned n : {1U, 2U}) {
         const std::string name = node(n).name();
         EXPECT_EQ(
-            lab().log().count(name, "dropped duplicate frames of node1 (from 10.77.1.66)", log_),
-            1U);
+            lab().log().count(name, "(from 10.77.1.66): either they are being replayed", log_), 1U);
     }
 }
 

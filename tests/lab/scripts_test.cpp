@@ -154,7 +154,8 @@ TEST_F(Scripts, come_to_the_end_that_the_manual_says) {
 
     // Its status does not answer, twice in a row; nor does it before the new start.
     node(1).write_file("/run/stall", "");
-    cluster().wait_log(1, "thing::stalls has failed (killed by signal 15 (Terminated) after its");
+    cluster().wait_log(
+        1, "thing::stalls has failed (killed by signal 15 (Terminated) after it timed out");
     wait_group("stalls", 2, "running");
 
     // It dies again and again: it moves, and where that happens everywhere it has failed.

@@ -27,11 +27,11 @@ std::string Regrouping::may_change(const GroupName& name) const {
         const auto peer = known_.peers.find(node);
         const bool lacks_group = known_.in_view(node) && peer != known_.peers.end() &&
                                  peer->second.report && !peer->second.report->groups.contains(name);
-        return fmt::format(
-            "{} left while running {} in maintenance and {}", known_.name_of(node), name,
-            lacks_group ? "came back without that group, which may still be running: restart that "
-                          "node with the group in its haresources"
-                        : "has not come back");
+        return fmt::format("{} left while running {} in maintenance and {}", known_.name_of(node),
+                           name,
+                           lacks_group ? "came back without that group, which may still run: "
+                                         "restart it with the group in haresources"
+                                       : "has not come back");
     }
     if (known_.removed_part_of(g) != nullptr)
         return fmt::format("the resources removed from {} earlier have not stopped yet", name);

@@ -246,7 +246,7 @@ TEST_F(MasterRun, WhoBreaksTheRulesIsRespawnedNotWhoFoundIt) {
     ASSERT_TRUE(sees("started hb-ipfail \\(pid \\d+, start 2\\)"));
     ::kill(pid_of("hb-comm"), SIGUSR1);
     ASSERT_TRUE(
-        sees("hb-master found: the daemon sent a message that only another daemon may send"));
+        sees("hb-master reported: the daemon sent a message that only another daemon may send"));
     ASSERT_TRUE(sees("started hb-comm \\(pid \\d+, start 2\\)"));
     EXPECT_EQ(pid_of("hb-membership"), membership);
 }

@@ -80,6 +80,7 @@ lab_stories = {
   'kill daemon': {'file': 'kill_daemon_test.cpp', 'cases': 'KillDaemon.*', 'timeout': 900, 'long': true},
   'like keepalived': {'file': 'like_keepalived_test.cpp', 'cases': 'Each/LikeKeepalived.*:KeepalivedScripts.*', 'timeout': 600, 'parts': 4, 'long': true},
   'links': {'file': 'links_test.cpp', 'cases': 'Links.*', 'timeout': 300},
+  'load balancer': {'file': 'load_balancer_test.cpp', 'cases': 'LoadBalancer.*', 'timeout': 300},
   'log level': {'file': 'loglevel_test.cpp', 'cases': 'LogLevel.*'},
   'maintenance': {'file': 'maintenance_test.cpp', 'cases': 'Maintenance.*'},
   'many scripts': {'file': 'many_scripts_test.cpp', 'cases': 'ManyScripts.*'},

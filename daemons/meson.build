@@ -120,7 +120,7 @@ daemon_sources += files(
   'hb-notify/rc_hooks.cpp',
   'hb-message/delivery.cpp', 'hb-message/main.cpp', 'hb-message/message_core.cpp',
   'hb-role/main.cpp', 'hb-role/role_scripts.cpp',
-  'hb-web/content_policy.cpp',
+  'hb-web/content_policy.cpp', 'hb-web/page_cards.cpp', 'hb-web/page_history.cpp',
   'hb-web/http_reply.cpp', 'hb-web/incident_file.cpp', 'hb-web/incidents.cpp', 'hb-web/main.cpp',
   'hb-web/incident_writer.cpp', 'hb-web/metrics.cpp', 'hb-web/page.cpp', 'hb-web/web_server.cpp',
   'hb-master/call_record.cpp', 'hb-master/clients.cpp', 'hb-master/needed_capabilities.cpp',

@@ -19,26 +19,35 @@ using Json = nlohmann::ordered_json;
 constexpr std::int64_t kQuietMs = 60'000;                // then another episode begins
 constexpr std::int64_t kLatestMs = 253'402'300'799'999;  // the end of the year 9999
 
-// A group of this node, or of another one, is back.
-bool tells_outage(const Event& event) {
-    return (event.id == "group-runs" || event.id == "group-runs-there") &&
-           !field_of(event, "HB_INTERVAL_MS").empty();
-}
-
 // An outage weighs as much as its cause, and more than other events of that level, because it says
 // what clients missed. Of two outages the longer one is worse.
 std::pair<Level, std::int64_t> weight_of(const Event& event) {
-    if (!tells_outage(event)) return {event.level, -1};
-    const auto away_ms = whole_number<std::int64_t>(field_of(event, "HB_INTERVAL_MS")).value_or(0);
-    return {field_of(event, "HB_AFTER") == "move" ? Level::kNotice : Level::kError, away_ms};
-}
-
-// Of the status page about itself.
-bool is_remark(const Event& event) {
-    return event.id == "unwatched";
+    // These two are warnings, but every first start has the one, and every slow move the other.
+    if (event.id == "generation-new") return {Level::kInfo, -2};
+    if (event.id == "group-reason") return {Level::kNotice, -1};
+    if (!tells_downtime(event)) return {event.level, -2};
+    const bool is_move =
+        field_of(event, "HB_AFTER") == "move" && field_of(event, kPlannedField) != "no";
+    return {is_move ? Level::kNotice : Level::kError, interval_ms_of(event).value_or(0)};
 }
 
 }  // namespace
+
+std::optional<std::int64_t> interval_ms_of(const Event& event) {
+    const auto ms = whole_number<std::int64_t>(field_of(event, "HB_INTERVAL_MS"));
+    if (!ms) return std::nullopt;
+    return std::clamp<std::int64_t>(*ms, 0, kLatestMs);
+}
+
+bool tells_downtime(const Event& event) {
+    return (event.id == "group-runs" || event.id == "group-runs-there" ||
+            event.id == "group-unserved") &&
+           interval_ms_of(event).has_value();
+}
+
+bool is_remark(const Event& event) {
+    return event.id == "unwatched";
+}
 
 std::string people_time(Duration d) {
     using namespace std::chrono;
@@ -63,11 +72,10 @@ std::vector<Event> news_of(const ClusterStatus& before, const ClusterStatus& aft
     std::vector<Event> news;
     for (const GroupSummary& group : before.groups)
         if (std::ranges::find(after.groups, group.name, &GroupSummary::name) == after.groups.end())
-            news.push_back(
-                {"group-removed",
-                 Level::kInfo,
-                 fmt::format("group {}: it is not in haresources any more", group.shown()),
-                 {{"HB_GROUP", group.name}}});
+            news.push_back({"group-removed",
+                            Level::kInfo,
+                            fmt::format("group {} was removed from haresources", group.shown()),
+                            {{"HB_GROUP", group.name}}});
     for (const GroupSummary& group : after.groups) {
         const auto old = std::ranges::find(before.groups, group.name, &GroupSummary::name);
         if (group.reason.empty() || (old != before.groups.end() && old->reason == group.reason))
@@ -132,20 +140,20 @@ std::vector<Episode> episodes_of(std::vector<Incident> incidents) {
     return episodes;
 }
 
-std::string headline_of(const Episode& episode) {
-    const auto worst = std::ranges::max_element(
-        episode, {}, [](const Incident& incident) { return weight_of(incident.event); });
-    const auto more = std::ranges::count_if(episode, [&](const Incident& incident) {
-        return &incident != &*worst && tells_outage(incident.event);
-    });
-    return more > 0 ? fmt::format("{}; and {} more", worst->event.text, more) : worst->event.text;
+const Event& worst_of(const Episode& episode) {
+    const auto weight = [](const Incident& incident) { return weight_of(incident.event); };
+    return std::ranges::max_element(episode, {}, weight)->event;
 }
 
-Level gravest(const Episode& episode) {
-    Level level = Level::kInfo;
-    for (const Incident& incident : episode)
-        level = std::max(level, incident.event.level);
-    return level;
+std::string headline_of(const Episode& episode) {
+    const Event& worst = worst_of(episode);
+    const auto more = std::ranges::count_if(episode, [&](const Incident& incident) {
+        return &incident.event != &worst && tells_downtime(incident.event);
+    });
+    if (more == 0) return worst.text;
+    return fmt::format("{} (and {} of service)", worst.text,
+                       counted(static_cast<std::size_t>(more),
+                               tells_downtime(worst) ? "more interruption" : "interruption"));
 }
 
 std::string episodes_json(const std::vector<Episode>& episodes) {
@@ -175,7 +183,7 @@ Result<std::vector<Incident>> parse_episodes(std::string_view text) try {
     for (const Json& episode : json.at("episodes"))
         for (const Json& from : episode.at("events")) {
             Incident& to = incidents.emplace_back();
-            if (!from.at("time_ms").is_number_integer()) return failure("a time is no number");
+            if (!from.at("time_ms").is_number_integer()) return failure("a time is not a number");
             to.at_ms = from.at("time_ms");
             if (to.at_ms < 0 || to.at_ms > kLatestMs)
                 return failure("a time has to be between the years 1970 and 9999");
@@ -191,7 +199,7 @@ Result<std::vector<Incident>> parse_episodes(std::string_view text) try {
         }
     return incidents;
 } catch (const Json::exception&) {
-    return failure("it is not what 'hactl timeline --json' prints");
+    return failure("the text is not in the format of 'hactl timeline --json'");
 }
 
 }  // namespace hb

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -32,14 +33,23 @@ struct Incident {
 // The value of a field of an event; empty: it has none.
 [[nodiscard]] std::string field_of(const Event& event, std::string_view name);
 
+// HB_INTERVAL_MS, bounded so that the numbers of a damaged file cannot overflow.
+[[nodiscard]] std::optional<std::int64_t> interval_ms_of(const Event& event);
+// Does the event say for how long a group had been without service?
+[[nodiscard]] bool tells_downtime(const Event& event);
+// Is it a note of the status page about its own record? Its interval is the length of a gap.
+[[nodiscard]] bool is_remark(const Event& event);
+// The status page adds this field, "yes" or "no", to a move whose cause it has seen.
+inline constexpr const char* kPlannedField = "HB_PLANNED";
+
 // The oldest first. Never empty.
 using Episode = std::vector<Incident>;
 
 // Without what is no news to an admin. The oldest first.
 [[nodiscard]] std::vector<Episode> episodes_of(std::vector<Incident> incidents);
+[[nodiscard]] const Event& worst_of(const Episode& episode);
 // The line of the worst event.
 [[nodiscard]] std::string headline_of(const Episode& episode);
-[[nodiscard]] Level gravest(const Episode& episode);
 
 // `hactl timeline --json`, and what hb-web keeps on disk.
 [[nodiscard]] std::string episodes_json(const std::vector<Episode>& episodes);

@@ -2,4 +2,4 @@ common_sources += files(
   'data_problems.cpp', 'data_summary.cpp', 'group_problems.cpp', 'host_problems.cpp', 'node_problems.cpp', 'obstacle.cpp',
   'passing.cpp', 'route_problems.cpp', 'verdict.cpp',
 )
-daemon_sources += files('incident.cpp')
+daemon_sources += files('downtime.cpp', 'incident.cpp', 'incident_html.cpp')

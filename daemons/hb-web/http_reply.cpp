@@ -75,7 +75,7 @@ std::string reply(std::string_view request, const OnRequest& on_request) {
     const std::size_t first = line.find(' ');
     const std::size_t last = line.rfind(' ');
     const std::string_view method = line.substr(0, first);
-    Answer answer{.code = 400, .text = "this is no request of HTTP\n"};
+    Answer answer{.code = 400, .text = "this is not an HTTP request\n"};
     if (is_too_long(request)) {
         answer = {.code = 431,
                   .text = fmt::format("the head of a request may have {} bytes\n", kMostHeadBytes)};

@@ -15,7 +15,7 @@ namespace {
 
 constexpr Duration kGather = 200ms;  // a takeover is several incidents
 constexpr Duration kSign = 60s;      // of life
-constexpr Duration kShort = 5s;      // a restart of this process alone, or of the suite
+constexpr const char* kRecordBegins = "this node began to record incidents";
 constexpr Duration kLast = 2s;
 
 std::string path_in(const std::string& directory) {
@@ -32,7 +32,10 @@ std::int64_t wall_ms() {
 IncidentFile::IncidentFile(runtime::EventLoop& loop, log::Logger& log, const std::string& directory,
                            Incidents& incidents)
     : log_(log), incidents_(incidents), due_(loop, [this]() noexcept { write(); }) {
-    if (directory.empty() || ::access(directory.c_str(), F_OK) != 0) return;
+    if (directory.empty() || ::access(directory.c_str(), F_OK) != 0) {
+        incidents_.recall({remark(wall_ms(), kRecordBegins)});
+        return;
+    }
     recall(path_in(directory), wall_ms());
     Result<runtime::UniqueFd> channel = start_incident_writer(path_in(directory));
     if (!channel) {
@@ -48,8 +51,7 @@ IncidentFile::IncidentFile(runtime::EventLoop& loop, log::Logger& log, const std
 
 void IncidentFile::recall(const std::string& path, std::int64_t now_ms) {
     const auto text = runtime::read_state_file(path);
-    if (text && !*text)
-        return incidents_.recall({remark(now_ms, "this page begins to remember what happens")});
+    if (text && !*text) return incidents_.recall({remark(now_ms, kRecordBegins)});
     auto kept = text ? parse_episodes(**text) : std::unexpected(text.error());
     if (!kept) {
         log_.log(Level::kWarn, "incidents-lost",
@@ -57,12 +59,16 @@ void IncidentFile::recall(const std::string& path, std::int64_t now_ms) {
                              "{}",
                              path, kept.error().text));
         return incidents_.recall(
-            {remark(now_ms, "what this page remembered from before could not be read")});
+            {remark(now_ms, "the earlier incidents could not be read from disk")});
     }
     struct stat there{};
     const bool is_known = ::stat(path.c_str(), &there) == 0;
     const std::int64_t until_ms = std::int64_t{there.st_mtim.tv_sec} * 1000;
-    if (is_known && now_ms - until_ms > to_ms(kShort)) kept->push_back(unwatched(until_ms, now_ms));
+    if (is_known && now_ms - until_ms > Incidents::kGapMs)
+        kept->push_back(unwatched(until_ms, now_ms));
+    // A gap that an earlier release has stored lasts until the next entry, so there has to be one.
+    if (kept->empty() || (is_remark(kept->back().event) && !interval_ms_of(kept->back().event)))
+        kept->push_back(remark(now_ms, "the status page was started"));
     incidents_.recall(std::move(*kept));
 }
 
@@ -74,7 +80,7 @@ void IncidentFile::write() noexcept {
     if (done_) return std::exchange(done_, nullptr)();
     is_due_ = false;
     due_.arm(runtime::now() + kSign);
-    if (writer_) writer_->keep(incidents_.text());
+    if (writer_) writer_->keep(incidents_.text(wall_ms()));
 }
 
 void IncidentFile::ended(const std::string& trouble) noexcept {
@@ -87,7 +93,7 @@ void IncidentFile::ended(const std::string& trouble) noexcept {
 
 void IncidentFile::finish(std::move_only_function<void() noexcept> done) {
     if (!writer_) return done();
-    writer_->keep(incidents_.text());
+    writer_->keep(incidents_.text(wall_ms()));
     done_ = std::move(done);
     due_.arm(runtime::now() + kLast);
 }

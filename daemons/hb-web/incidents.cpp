@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <array>
+
 #include "common/base/limits.hpp"
 #include "common/base/text.hpp"
 
@@ -14,6 +17,26 @@ constexpr std::size_t kMostBytes = std::size_t{1024} * 1024;  // of what is kept
 
 std::uint64_t number_of(const std::string& text) {
     return whole_number<std::uint64_t>(text).value_or(0);
+}
+
+bool blocks_writes(const ClusterStatus& status, const GroupSummary& group) {
+    return std::ranges::any_of(status.data, [&](const DataSummary& data) {
+        const CopySummary* const primary = data.primary();
+        return data.group == group.name && primary != nullptr && primary->report->is_blocked;
+    });
+}
+
+// Returns nothing for a cause that does not tell.
+std::optional<bool> is_planned(CauseKind cause) {
+    using enum CauseKind;
+    constexpr std::array kPlans{kMovedThere,    kGivenAway,     kTakeover, kMove,
+                                kSentBack,      kUnpinned,      kFailback, kOwnerLeaves,
+                                kOwnerStandsBy, kOwnerGivesAway};
+    constexpr std::array kFailures{kPingNodes,     kNoCarrier,   kHealth,
+                                   kOwnerIsolated, kOwnerFailed, kOwnerLacksData};
+    if (std::ranges::count(kPlans, cause) > 0) return true;
+    if (std::ranges::count(kFailures, cause) > 0) return false;
+    return std::nullopt;
 }
 
 }  // namespace
@@ -46,18 +69,84 @@ void Incidents::count_moves(const ClusterStatus& status) {
     }
 }
 
+// The event of a move is the same after a request and after a failed check. The status that follows
+// the event has the cause.
+bool Incidents::note_causes(const ClusterStatus& status, std::int64_t now_ms) {
+    bool is_news = false;
+    for (auto i = all_.rbegin(); i != all_.rend() && now_ms - i->at_ms < kPassingMs; ++i) {
+        Event& event = i->event;
+        if (field_of(event, "HB_AFTER") != "move" || !field_of(event, kPlannedField).empty())
+            continue;
+        const auto group =
+            std::ranges::find(status.groups, field_of(event, "HB_GROUP"), &GroupSummary::name);
+        if (group == status.groups.end()) continue;
+        const std::optional<NodeId> owner = group->owner;
+        const std::optional<bool> planned = is_planned(group->cause.kind);
+        if (!planned || !owner || status.nodes.at(rank(*owner)).name != field_of(event, "HB_NODE"))
+            continue;
+        event.fields.emplace_back(kPlannedField, *planned ? "yes" : "no");
+        is_news = true;
+    }
+    return is_news;
+}
+
+std::optional<Incident> Incidents::unserved(const GroupName& group, const Away& away,
+                                            std::int64_t now_ms) const {
+    const std::int64_t from_ms = away.down_ms.value_or(now_ms);
+    const auto tells_it = [&](const Incident& i) {
+        return i.at_ms > now_ms - kPassingMs && tells_downtime(i.event) &&
+               field_of(i.event, "HB_GROUP") == group &&
+               i.at_ms - interval_ms_of(i.event).value_or(0) < from_ms + kPassingMs;
+    };
+    const std::int64_t ms = now_ms - from_ms;
+    if (ms < kPassingMs || std::ranges::any_of(all_, tells_it)) return std::nullopt;
+    return Incident{now_ms,
+                    {"group-unserved",
+                     Level::kWarn,
+                     fmt::format("no service from {} for {}", away.shown,
+                                 people_time(std::chrono::milliseconds(ms))),
+                     {{"HB_GROUP", group}, {"HB_INTERVAL_MS", std::to_string(ms)}}}};
+}
+
+bool Incidents::watch(std::int64_t now_ms) {
+    const std::int64_t last_ms = std::exchange(watched_ms_, now_ms).value_or(now_ms);
+    if (now_ms - last_ms <= kGapMs) return false;
+    add(unwatched(last_ms, now_ms));
+    return true;
+}
+
+std::vector<Incident> Incidents::until(std::int64_t now_ms) const {
+    std::vector<Incident> all(all_.begin(), all_.end());
+    for (const auto& [name, away] : away_)
+        if (auto outage = unserved(name, away, now_ms)) all.push_back(std::move(*outage));
+    if (watched_ms_ && now_ms - *watched_ms_ > kGapMs)
+        all.push_back(unwatched(*watched_ms_, now_ms));
+    return all;
+}
+
 bool Incidents::look(const ClusterStatus& before, const ClusterStatus& after, std::int64_t now_ms) {
     count_moves(after);
     std::map<GroupName, Away> away;
     for (const GroupSummary& group : after.groups) {
-        if (is_served(group) || group.maintenance) continue;
+        if ((is_served(group) && !blocks_writes(after, group)) || group.maintenance) continue;
         const auto known = away_.find(group.name);
-        away[group.name] = known == away_.end() ? Away{now_ms, {}} : std::move(known->second);
+        Away& is = away[group.name];
+        is = known == away_.end() ? Away{now_ms, {}, group.shown(), {}} : known->second;
+        if (!sees_cluster(after) || group.cause.kind == CauseKind::kAsking)
+            is.down_ms.reset();
+        else if (!is.down_ms)
+            is.down_ms = now_ms;
     }
-    bool is_news = false;
-    for (const auto& [name, was] : away_)
+    bool is_news = note_causes(after, now_ms);
+    for (const auto& [name, was] : away_) {
         if (!away.contains(name) && now_ms - was.since_ms < kPassingMs)
             is_news = forget_reasons(name, was.since_ms) || is_news;
+        if (away.contains(name) && away.at(name).down_ms) continue;
+        if (auto outage = unserved(name, was, now_ms)) {
+            add(std::move(*outage));
+            is_news = true;
+        }
+    }
     away_ = std::move(away);
     for (Event& event : news_of(before, after)) {
         const auto group = away_.find(field_of(event, "HB_GROUP"));
@@ -86,8 +175,8 @@ void Incidents::recall(std::vector<Incident> incidents) {
         if (incident.event.text.size() <= limits::kEventTextBytes) add(std::move(incident));
 }
 
-std::string Incidents::text() const {
-    std::vector<Incident> newest(all_.begin(), all_.end());
+std::string Incidents::text(std::int64_t now_ms) const {
+    std::vector<Incident> newest = until(now_ms);
     std::string text = episodes_json(episodes_of(newest));
     while (text.size() > kMostBytes) {
         newest.erase(newest.begin(),
@@ -102,16 +191,24 @@ void Incidents::add(Incident incident) {
     if (all_.size() > kRemembered) all_.pop_front();
 }
 
-Incident remark(std::int64_t at_ms, std::string text) {
-    return {.at_ms = at_ms, .event = {"unwatched", Level::kNotice, std::move(text), {}}};
+bool sees_cluster(const ClusterStatus& status) {
+    return status.view && (!status.quorum || status.quorum->held() || status.quorum->ignored);
+}
+
+Incident remark(std::int64_t at_ms, std::string text, std::int64_t gap_ms) {
+    return {.at_ms = at_ms,
+            .event = {"unwatched",
+                      Level::kNotice,
+                      std::move(text),
+                      {{"HB_INTERVAL_MS", std::to_string(gap_ms)}}}};
 }
 
 Incident unwatched(std::int64_t from_ms, std::int64_t now_ms) {
-    return remark(
-        from_ms,
-        fmt::format("nothing was seen here for at most {}: this node or its suite was off; "
-                    "another node knows what happened",
-                    people_time(std::chrono::milliseconds(now_ms - from_ms))));
+    return remark(from_ms,
+                  fmt::format("this node was stopped, starting or cut off for up to {}; "
+                              "another node may have a record of that time",
+                              people_time(std::chrono::milliseconds(now_ms - from_ms))),
+                  now_ms - from_ms);
 }
 
 }  // namespace hb::web

@@ -20,18 +20,24 @@ namespace hb::web {
 class Incidents {
   public:
     static constexpr std::size_t kRemembered = 500;
+    // A shorter gap is a restart of this process, or of the suite.
+    static constexpr std::int64_t kGapMs = 5000;
 
     // True: it is one to remember.
     bool see(const Event& event, std::int64_t now_ms);
     // Notes which groups clients are without. True: there is something to remember.
     bool look(const ClusterStatus& before, const ClusterStatus& after, std::int64_t now_ms);
+    // To be called every second while this node sees the cluster. Returns true if that ends a gap.
+    bool watch(std::int64_t now_ms);
     // The control socket ended, and is there again.
     void membership_is_back() { ++started_again_["hb-membership"]; }
     // From a time before this process, the oldest first; before see().
     void recall(std::vector<Incident> incidents);
 
     // For recall(), as `hactl timeline --json` prints it, and reads it.
-    [[nodiscard]] std::string text() const;
+    [[nodiscard]] std::string text(std::int64_t now_ms) const;
+    // Returns all(), and the outages and the gap that have not ended yet.
+    [[nodiscard]] std::vector<Incident> until(std::int64_t now_ms) const;
 
     [[nodiscard]] const std::deque<Incident>& all() const { return all_; }  // the oldest first
     // Since when clients have been without the group, as far as this process knows.
@@ -54,13 +60,22 @@ class Incidents {
   private:
     void add(Incident incident);
     void count_moves(const ClusterStatus& status);
+    bool note_causes(const ClusterStatus& status, std::int64_t now_ms);
     // Why the group did not run for a moment. False: there was nothing.
     bool forget_reasons(const GroupName& group, std::int64_t since_ms);
 
     struct Away {
         std::int64_t since_ms = 0;
         std::string why;  // the newest reason; each attempt to start it may end with the same
+        std::string shown;
+        // Since when it is known to be down. A node that has just started cannot tell.
+        std::optional<std::int64_t> down_ms;
     };
+    // Returns nothing if the outage is short, or if the start of the group has told its length.
+    [[nodiscard]] std::optional<Incident> unserved(const GroupName& group, const Away& away,
+                                                   std::int64_t now_ms) const;
+
+    std::optional<std::int64_t> watched_ms_;
     std::map<GroupName, Away> away_;
     std::deque<Incident> all_;
     std::map<std::string, Starts> starts_;
@@ -69,9 +84,12 @@ class Incidents {
     std::map<std::pair<GroupName, CauseKind>, std::uint64_t> moves_;
 };
 
-// Of the page about itself.
-[[nodiscard]] Incident remark(std::int64_t at_ms, std::string text);
-// From then until now hb-web did not run.
+// A node that is starting, or has no quorum, does not know what the other nodes run.
+[[nodiscard]] bool sees_cluster(const ClusterStatus& status);
+
+// A note of the page about its own record.
+[[nodiscard]] Incident remark(std::int64_t at_ms, std::string text, std::int64_t gap_ms = 0);
+// A gap in the record.
 [[nodiscard]] Incident unwatched(std::int64_t from_ms, std::int64_t now_ms);
 
 }  // namespace hb::web

@@ -78,6 +78,7 @@ class Site {
                           status_ = status;
                           healthz_.see(status, loop_.now());
                           said_ms_ = now();
+                          note_watching();
                           metrics_.clear();
                       },
                   .on_event =
@@ -86,7 +87,11 @@ class Site {
                           metrics_.clear();
                       },
                   .on_trouble = [](const std::string&) noexcept {},
-                  .on_answer = [this]() noexcept { healthz_.heard(loop_.now()); }}),
+                  .on_answer =
+                      [this]() noexcept {
+                          healthz_.heard(loop_.now());
+                          note_watching();
+                      }}),
           question_(loop_, [this]() noexcept { ask_membership(); }) {
         for (const std::string& failure : server_.listen(options.endpoints)) {
             log.log(Level::kError, "status-page", "no status page at " + failure);
@@ -96,6 +101,7 @@ class Site {
         ask_membership();
         leave_root(options.accounts);
         file_ = std::make_unique<IncidentFile>(loop_, log, options.state_dir, incidents_);
+        incidents_.watch(now());
         must(runtime::load_syscall_filter(skeleton::row_of(skeleton::Role::kWeb).filter, false));
     }
     void run() { loop_.run(); }
@@ -104,6 +110,9 @@ class Site {
     [[nodiscard]] static std::int64_t now() {
         const runtime::WallTime wall = runtime::wall_time();
         return wall.seconds * 1000 + wall.nanoseconds / 1'000'000;
+    }
+    void note_watching() {
+        if (status_ && sees_cluster(*status_) && incidents_.watch(now())) file_->changed();
     }
     // A hb-membership that hangs says as little as one that has no news.
     void ask_membership() {
@@ -163,11 +172,11 @@ int hb::web_main(int argc, char** argv) {
     web::Options options;
     runtime::CommandLine line = {
         .program = "hb-web",
-        .about = "Shows how the cluster is, over HTTP. The words are addresses: 127.0.0.1:9694.",
+        .about = "Serves the status page at the given addresses, such as 127.0.0.1:9694.",
         .options =
             {
-                {"run-dir", "of the suite", &options.run_dir},
-                {"state-dir", "where it keeps what happened; else nowhere", &options.state_dir},
+                {"run-dir", "the directory of the control socket", &options.run_dir},
+                {"state-dir", "the directory in which incidents are stored", &options.state_dir},
                 {"host", "this node's name", &options.host},
                 {"log", "journal or stderr", &options.log, false, {"journal", "stderr"}},
             },

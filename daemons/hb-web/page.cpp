@@ -4,169 +4,148 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <chrono>
-#include <ctime>
-#include <span>
 #include <vector>
 
 #include "common/base/group_name.hpp"
 #include "common/base/markup.hpp"
 #include "common/base/text.hpp"
-#include "common/status/data_problems.hpp"
-#include "common/status/obstacle.hpp"
+#include "common/status/incident_html.hpp"
 #include "common/status/verdict.hpp"
+#include "daemons/hb-web/page_cards.hpp"
+#include "daemons/hb-web/page_history.hpp"
 
 namespace hb::web {
 
 namespace {
 
-constexpr std::size_t kMostEpisodes = 50;
-constexpr std::size_t kMostLines = 40;  // of one episode
-
-constexpr std::string_view kHead = R"(<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>{title}</title>
-<style>
-:root { color-scheme: light dark; --paper: #fff; --ink: #1b1b1b; --soft: #555; --line: #ccc;
-        --good: #1a6b2c; --bad: #b3151b; --odd: #7a4d00 }
-@media (prefers-color-scheme: dark) { :root { --paper: #16181a; --ink: #e8e8e8; --soft: #b4b4b4;
-        --line: #444; --good: #7bd88f; --bad: #ff8f8f; --odd: #ffc766 } }
-body { font: 1rem/1.5 system-ui, sans-serif; max-width: 60rem; margin: 0 auto; padding: 1rem;
-       background: var(--paper); color: var(--ink); overflow-wrap: anywhere }
-h1 { font-size: 1.5rem; line-height: 1.25; margin: 0 0 .5rem }
-h2 { font-size: 1.1rem; margin: 1.5rem 0 .3rem }
-p, ul { margin: .3rem 0 } ul { padding-left: 1.2rem }
-table { border-collapse: collapse; width: 100% }
-th, td { text-align: left; vertical-align: top; padding: .3rem .6rem .3rem 0;
-         border-top: 1px solid var(--line) }
-th { font-weight: 600 } th[scope=row] { width: 30% }
-@media (max-width: 30rem) { th[scope=row] { width: 40% } }
-thead th { color: var(--soft); font-weight: 400; border: 0 }
-details, .alone { border-top: 1px solid var(--line) }
-summary, .alone { margin: 0; padding: .4rem 0 } summary { cursor: pointer }
-details > * { margin-left: 1.1rem } details > summary { margin: 0 }
-details table { margin-bottom: .5rem; width: calc(100% - 1.1rem) }
-details th[scope=row] { font-weight: 400; width: 5rem }
-:focus-visible { outline: 3px solid var(--ink); outline-offset: 2px }
-button, footer a { display: inline-block; font: inherit; color: var(--ink); padding: .25rem .75rem;
-                   border: 1px solid var(--soft); border-radius: .25rem; background: var(--paper);
-                   text-decoration: none }
-footer { margin-top: 2rem } small, footer { color: var(--soft) } small { font-size: .9rem }
-.good { color: var(--good) } .bad { color: var(--bad) } .odd { color: var(--odd) }
-</style>
-</head>
-<body>
-<p id="silence" role="alert" class="bad"></p>
-<main>
+constexpr std::string_view kPageStyle = R"(
+header, footer, .top, .legend { display: flex; flex-wrap: wrap; align-items: center;
+  gap: .1rem 1rem }
+header { margin-bottom: .6rem } header > b { font-size: 1.25rem; margin-right: auto }
+footer { margin-top: 1rem; gap: .6rem } footer a { color: var(--move); padding: .3rem 0 }
+footer small { margin-right: auto }
+button { font: inherit; color: inherit; background: var(--card); padding: .25rem .75rem;
+  border: 1px solid var(--soft); border-radius: .4rem; cursor: pointer }
+.banner, #stale:not(:empty) { padding: clamp(.7rem, 2vw, 1.4rem); margin-bottom: .8rem;
+  border: 1px solid transparent; border-radius: .6rem; font-size: clamp(.95rem, 2vw, 1.2rem) }
+h1 { font-size: clamp(1.4rem, 4vw, 3rem); line-height: 1.2 }
+#stale:not(:empty) { font-size: clamp(1.1rem, 3vw, 2rem); font-weight: 700 }
+#spoken { position: absolute; width: 1px; height: 1px; overflow: hidden; clip-path: inset(50%) }
+.cards { display: flex; flex-wrap: wrap; gap: .8rem }
+article { flex: 3 1 21rem; overflow: hidden } article:has(.witness) { flex: 1 1 17rem }
+.top { justify-content: space-between; padding: .5rem 1rem; font-size: 1.1rem }
+.top h2 { font-size: 1.6rem; margin: 0 }
+.group, .empty { padding: .5rem .8rem; margin-bottom: .6rem; border-radius: .3rem }
+.group { background: var(--ground); border-left: .35rem solid var(--tone) }
+.group p::first-letter { text-transform: uppercase }
+.empty { border: 1px dashed var(--soft); color: var(--soft) }
+h3 { display: flex; flex-wrap: wrap; justify-content: space-between; align-items: baseline;
+  gap: 0 1rem; font-size: 1.4rem }
+h3 code, .witness { font-size: 1.15rem; font-weight: 400 }
+p.sign { position: relative; padding-left: 1.3em } p.sign.good { color: inherit }
+p.sign::before { position: absolute; left: 0; color: var(--tone) }
+.facts { display: grid; grid-template-columns: max-content 1fr; gap: .25rem 1rem }
+.problems li + li { border-top: 1px solid var(--line) }
+.problems .sign { font-weight: 700 } .problems p + p { padding-left: 1.3em }
+.problems code { background: var(--ground); padding: .1em .3em; border-radius: .2rem }
+.overview { display: none; grid-template-columns: 1fr 1fr; gap: .5rem; margin-bottom: .8rem }
+.overview.always { display: grid }
+@media (max-width: 46rem) { .overview { display: grid } .overview li { padding: .5rem .6rem } }
+svg { display: block; width: 100%; height: 32px; margin: 20px 0 36px; overflow: visible }
+.gap {
+  background: repeating-linear-gradient(135deg, #7f8995 0 8%, transparent 0 50%) 0 0 / 8px 8px;
+  outline: 1px solid var(--line); forced-color-adjust: none }
+rect, text { fill: var(--tone) } rect { stroke: var(--tone); stroke-width: 3 }
+rect { stroke-linejoin: round } rect.good { stroke: none } rect.bad { y: -2px; height: 36px }
+line { stroke: var(--card); stroke-width: 3 }
+text { text-anchor: middle; font-size: 12px } text:not(.idle) { font-size: 16px; font-weight: 700 }
+.legend { font-size: .85rem } .legend .good { background: var(--tone) }
+.legend i { display: inline-block; width: 1.6em; height: .9em; margin-right: .4em }
 )";
 
-// Renews what has changed, and leaves alone what is being read: open episodes and the focus.
-constexpr std::string_view kTail = R"(<button type="button" hidden>Pause</button>
-</footer>
-<script>
-const part = (page, name) => page.querySelector(name);
-const silence = part(document, "#silence"), button = part(document, "button");
-let last = "", paused = false;
-button.hidden = false;
-button.onclick = () => { paused = !paused; button.textContent = paused ? "Go on" : "Pause"; };
-function renew(page) {
-  part(document, "#now").textContent = part(page, "#now").textContent;
-  const text = part(page, "main").innerHTML;
-  if (text === last) return;
-  last = text;
-  const was = new Map([...document.querySelectorAll("details")].map(e => [e.id, e.open]));
-  const focused = document.activeElement.parentElement?.id;
+// Replaces only the sections that have changed, and keeps open incidents and the focus. A host
+// without power does not refuse a connection, so each request has a time limit.
+constexpr std::string_view kPageScript = R"(
+const part = (name, page = document) => page.querySelector(name);
+const sections = page => [...page.querySelectorAll("header, main > section")];
+const say = (name, text) => { if (part(name).textContent !== text) part(name).textContent = text; };
+const button = part("button");
+let last = sections(document).map(e => e.innerHTML), paused = false;
+function stale(why) {
+  document.body.className = "stale";
+  document.title = `Out of date - ${part("header b").textContent}`;
+  say("#stale", `${why} This page shows the state at ${part("#now").textContent}.`);
+}
+function show(page) {
+  const verdict = part("h1", page).textContent, fresh = sections(page).map(e => e.innerHTML);
+  const open = [...document.querySelectorAll("details[open]")].map(e => e.id);
+  const focused = document.activeElement.closest("details")?.id;
+  if (verdict !== part("h1").textContent) say("#spoken", verdict);
+  sections(document).forEach((e, i) => { if (fresh[i] !== last[i]) e.innerHTML = fresh[i]; });
+  last = fresh;
+  for (const id of open) part(`#${id}`)?.setAttribute("open", "");
+  if (focused) part(`#${focused} summary`)?.focus({ preventScroll: true });
   document.title = page.title;
-  part(document, "main").innerHTML = text;
-  for (const e of document.querySelectorAll("details")) e.open = was.get(e.id) ?? e.open;
-  if (was.has(focused)) document.getElementById(focused)?.firstElementChild.focus();
+  document.body.className = "";
+  say("#stale", "");
 }
-setInterval(async () => {
-  if (paused) return;
+async function refresh() {
   try {
-    const answer = await fetch(location, { cache: "no-store" });
+    const answer = await fetch(location, { cache: "no-store", signal: AbortSignal.timeout(4000) });
     if (!answer.ok) throw answer;
-    renew(new DOMParser().parseFromString(await answer.text(), "text/html"));
-    silence.textContent = "";
+    const page = new DOMParser().parseFromString(await answer.text(), "text/html");
+    const code = of => part("style", of).textContent + part("script", of).textContent;
+    if (paused) return;
+    if (code(page) === code(document)) show(page); else location.reload();  // after an upgrade
   } catch {
-    const since = part(document, "#now").textContent;
-    if (!silence.textContent) silence.textContent = `No answer: all below is of ${since}.`;
-    document.title = "No answer";
+    if (!paused) stale(`${part("#self").textContent} does not answer.`);
   }
-}, 2000);
-</script>
-</body>
-</html>
+}
+async function tick() {
+  if (!paused) await refresh();
+  setTimeout(tick, 2000);
+}
+button.hidden = false;
+button.onclick = () => {
+  paused = !paused;
+  button.textContent = paused ? "Resume updates" : "Pause updates";
+  if (paused) stale("Updates are paused."); else refresh();
+};
+setTimeout(tick, 2000);
 )";
 
-std::string_view between(std::string_view text, std::string_view begin, std::string_view end) {
-    text.remove_prefix(text.find(begin) + begin.size());
-    return text.substr(0, text.find(end));
+// Sets 'quoted words' as code. An apostrophe within a word opens no quotation.
+std::string with_code(std::string_view sentence) {
+    std::string text = as_markup(sentence);
+    for (auto open = text.find('\''); open != std::string::npos; open = text.find('\'', open + 1)) {
+        const std::size_t close = text.find('\'', open + 1);
+        if (close == std::string::npos || (open > 0 && text[open - 1] != ' ')) continue;
+        text.replace(close, 1, "</code>").replace(open, 1, "<code>");
+    }
+    return text;
 }
 
-std::tm local_time(std::int64_t ms) {
-    const std::time_t seconds = ms / 1000;
-    std::tm tm{};
-    localtime_r(&seconds, &tm);
-    return tm;
-}
-
-std::string time_of_day(const std::tm& tm) {
-    return fmt::format("{:02}:{:02}:{:02}", tm.tm_hour, tm.tm_min, tm.tm_sec);
-}
-
-// With its date if that is not today's.
-std::string clock_of(std::int64_t ms, std::int64_t now_ms = 0) {
-    const std::tm tm = local_time(ms);
-    const std::tm now = local_time(now_ms);
-    if (tm.tm_year == now.tm_year && tm.tm_yday == now.tm_yday) return time_of_day(tm);
-    return fmt::format("{:04}-{:02}-{:02} {}", tm.tm_year + 1900, tm.tm_mon + 1, tm.tm_mday,
-                       time_of_day(tm));
-}
-
-const char* colour_of(Level level) {
-    return level >= Level::kError ? "bad" : level >= Level::kWarn ? "odd" : "";
-}
-
-// " class="bad""; empty: as all text.
-std::string in_colour(std::string_view colour) {
-    return colour.empty() ? "" : fmt::format(" class=\"{}\"", colour);
-}
-
-std::string small(std::string_view text, std::string_view colour = {}) {
-    if (text.empty()) return {};
-    return fmt::format("<br><small{}>{}</small>", in_colour(colour), as_markup(text));
-}
-
-std::string row(std::string_view head, const char* colour, std::string_view text,
-                const std::string& more) {
-    return fmt::format("<tr><th scope=\"row\">{}</th><td><span{}>{}</span>{}</td></tr>\n",
-                       as_markup(head), in_colour(colour), as_markup(text), more);
-}
-
-void begin_section(std::string& page, const char* title, const char* id) {
-    page += fmt::format("<section aria-labelledby=\"{0}\">\n<h2 id=\"{0}\">{1}</h2>\n", id, title);
-}
-void begin_table(std::string& page, const char* first, const char* second) {
-    page += fmt::format(
-        "<table>\n<thead><tr><th scope=\"col\">{}</th><th scope=\"col\">{}</th></tr></thead>\n"
-        "<tbody>\n",
-        first, second);
-}
-
-// ---- now
-
-struct Headline {
+struct Banner {
+    const char* tone;
+    std::string title;
     std::string text;
-    const char* colour;
 };
 
-Headline headline(const ClusterStatus& status, const std::vector<Problem>& problems,
-                  const Incidents& incidents, std::int64_t now_ms) {
-    if (problems.empty()) return {verdict(status, problems), "good"};
+Banner banner_of(const ClusterStatus& status, const Problems& problems, const Incidents& incidents,
+                 std::int64_t now_ms) {
+    if (problems.empty()) {
+        if (!in_progress(status).empty()) return {"move", verdict(status, problems), ""};
+        return {"good", "All well",
+                status.groups.empty()
+                    ? "No groups are configured."
+                    : "Every group is running, and can fail over to another node."};
+    }
+    const std::string first = fmt::format(
+        "{}: {}.",
+        problems.size() == 1 ? "Problem" : fmt::format("Problem 1 of {}", problems.size()),
+        problems.front().text);
+    // The groups may well run on the nodes that this one cannot reach.
+    if (!sees_cluster(status)) return {"bad", status.view ? "No quorum" : "Starting", first};
     std::vector<std::string_view> away;
     std::int64_t since_ms = now_ms;
     for (const GroupSummary& group : status.groups) {
@@ -174,225 +153,73 @@ Headline headline(const ClusterStatus& status, const std::vector<Problem>& probl
         away.push_back(group.shown());
         since_ms = std::min(since_ms, incidents.away_since(group.name).value_or(now_ms));
     }
-    const std::size_t more = away.size() > 3 ? away.size() - 3 : 0;
-    away.resize(away.size() - more);
     if (!away.empty())
-        return {
-            fmt::format("Outage since {}: clients are without {}{}", clock_of(since_ms, now_ms),
-                        fmt::join(away, ", "), more > 0 ? fmt::format(" and {} more", more) : ""),
-            "bad"};
-    if (problems.front().is_outage) return {"Outage: " + problems.front().text, "bad"};
-    return {"Clients are served. " + verdict(status, problems), "odd"};
+        return {"bad",
+                away.size() > 3 ? "Outage of " + counted(away.size(), "group")
+                                : fmt::format("Outage of {}", fmt::join(away, ", ")),
+                fmt::format("First seen at {}. {}", html::short_time(since_ms, now_ms), first)};
+    if (problems.front().is_outage) return {"bad", "Outage", first};
+    const bool all_run = !status.groups.empty() && std::ranges::all_of(status.groups, is_served);
+    return {"odd", all_run ? "Running, but at risk" : "Needs attention", first};
 }
 
-void write_now(std::string& page, const std::vector<Problem>& problems, const Headline& headline) {
-    page += fmt::format("<h1 class=\"{}\">{}</h1>\n", headline.colour, as_markup(headline.text));
-    if (problems.empty()) return;
-    page += "<ul>\n";
+// The section is there even when it is empty, because the script pairs sections by position.
+std::string problems_section(const Problems& problems) {
+    if (problems.empty()) return "<section></section>\n";
+    std::string text = fmt::format("<section>\n<h2>{}</h2>\n<ul class=\"card problems\">\n",
+                                   counted(problems.size(), "problem"));
     for (const Problem& problem : problems)
-        page += fmt::format("<li>{}<br><small>What to do: {}</small></li>\n",
-                            as_markup(problem.text), as_markup(problem.remedy));
-    page += "</ul>\n";
+        text += fmt::format(
+            "<li class=\"pad\"><p class=\"sign {}\">{}</p><p>What to do: {}</p></li>\n",
+            problem.is_outage ? "bad" : "odd", with_code(problem.text), with_code(problem.remedy));
+    return text + "</ul>\n</section>\n";
 }
 
-std::string cover_of(const ClusterStatus& status, const GroupSummary& group) {
-    if (!group.owner || !is_served(group) || group.maintenance) return {};
-    for (const DataSummary& data : status.data)
-        if (data.group == group.name && data.failover != DataFailover::kRisky &&
-            (data.failover == DataFailover::kByAdmin || !data.record.yielded.empty()))
-            return small("Not covered: only an admin would replace a dead primary", "odd");
-    std::vector<std::string> able, unable;
-    for (std::size_t r = 0; r < status.nodes.size(); ++r) {
-        const NodeSummary& node = status.nodes[r];
-        if (node_id(r) == *group.owner) continue;
-        const Obstacle why = obstacle(status, group, node_id(r));
-        if (why == Obstacle::kNone)
-            able.push_back(node.name);
-        else
-            unable.push_back(fmt::format("{} {}", node.name, to_string(why)));
-    }
-    const std::string& owner = status.nodes.at(rank(*group.owner)).name;
-    if (!able.empty())
-        return small(
-            fmt::format("If {} fails, {} can take it over", owner, fmt::join(able, " or ")));
-    return small(fmt::format("Not covered: if {} fails, no node takes it over{}{}", owner,
-                             unable.empty() ? "" : ": ", fmt::join(unable, ", ")),
-                 "odd");
-}
-
-std::string reason_of(const GroupSummary& group, const ClusterStatus& status) {
-    if (!group.decided_by || group.cause.kind == CauseKind::kUnknown) return group.reason;
-    const auto name = [&](NodeId node) { return status.nodes.at(rank(node)).name; };
-    return fmt::format("{} decided: {}{}{}", name(*group.decided_by),
-                       describe(group.cause.kind, group.cause.node ? name(*group.cause.node) : ""),
-                       group.remarks.empty() ? "" : "; ", group.remarks);
-}
-
-void write_groups(std::string& page, const ClusterStatus& status, std::int64_t said_ms,
-                  std::int64_t now_ms) {
-    begin_section(page, "Groups", "groups");
-    begin_table(page, "Group", "State, and why");
-    for (const GroupSummary& group : status.groups) {
-        std::string text = to_string(group.state);
-        const bool is_there =
-            group.state != GroupState::kStopped && group.state != GroupState::kUnknown;
-        if (group.owner && is_there) text += " on " + status.nodes.at(rank(*group.owner)).name;
-        if (group.age) {
-            const auto ago = std::chrono::duration_cast<std::chrono::milliseconds>(*group.age);
-            text += " since " + clock_of(said_ms - ago.count(), now_ms);
-        }
-        if (group.unreachable) text += ", and no client reaches it";
-        if (group.maintenance) text += ", in maintenance";
-        page += row(group.shown(), is_served(group) ? "good" : "bad", text,
-                    small(reason_of(group, status)) + cover_of(status, group));
-    }
-    page += "</tbody>\n</table>\n</section>\n";
-}
-
-void write_data(std::string& page, const ClusterStatus& status) {
-    if (status.data.empty()) return;
-    begin_section(page, "Replicated data", "data");
-    begin_table(page, "Group", "Copies");
-    for (const DataSummary& data : status.data) {
-        const CopySummary* const primary = data.primary();
-        const bool takes_writes = primary != nullptr && !primary->report->is_blocked;
-        const bool has_two = data.record.set.size() == 2;
-        std::string copies;
-        for (const CopySummary& copy : data.copies)
-            copies += small(fmt::format("{}: {}", status.nodes.at(rank(copy.node)).name,
-                                        copy_text(data, copy)));
-        page += row(shown_name(status, data),
-                    !takes_writes ? "bad"
-                    : has_two     ? "good"
-                                  : "odd",
-                    !takes_writes ? "writes wait"
-                    : has_two     ? "two copies in sync"
-                                  : "only one copy",
-                    copies);
-    }
-    page += "</tbody>\n</table>\n</section>\n";
-}
-
-std::string checks_of(const NodeSummary& node) {
-    std::string text;
-    std::vector<std::string_view> pass;
-    for (const CheckState& check : node.checks) {
-        if (check.idle)
-            text += small(check.check + " is made only where the group runs");
-        else if (!check.stale.empty())
-            text +=
-                small(fmt::format("{} has no fresh result: {}", check.check, check.stale), "odd");
-        else if (check.fails)
-            text += small(fmt::format("{} fails: {}", check.check, check.said), "odd");
-        else if (check.answered)
-            pass.emplace_back(check.check);
-        else
-            text += small(check.check + " has not answered yet");
-    }
-    return pass.empty() ? text : text + small(fmt::format("pass: {}", fmt::join(pass, "; ")));
-}
-
-void write_nodes(std::string& page, const ClusterStatus& status) {
-    begin_section(page, "Nodes", "nodes");
-    begin_table(page, "Node", "State");
-    for (std::size_t r = 0; r < status.nodes.size(); ++r) {
-        const NodeSummary& node = status.nodes[r];
-        const bool is_well = node.status == NodeStatus::kActive && !node.standby && !node.isolated;
-        std::string text = to_string(node.status);
-        if (node.standby) text += ", on standby";
-        if (r == rank(status.self)) text += ", this node";
-        if (node.release.restart_due.value_or(false)) text += ", a restart is due";
-        std::vector<std::string> links;
-        for (const LinkStatus& link : node.links)
-            links.push_back(fmt::format("link {} {}", link.name, link.state.up ? "up" : "dead"));
-        page += row(node.name, is_well ? "good" : "bad", text,
-                    small(fmt::format("{}", fmt::join(links, "; "))) + checks_of(node));
-    }
-    page += "</tbody>\n</table>\n</section>\n";
-}
-
-// ---- what happened
-
-std::string reason_of(const Event& event) {
-    const std::string reason = field_of(event, "HB_REASON");
-    return event.text.contains(reason) ? "" : small(reason);
-}
-
-// "1.03 s": the longest time that clients were without one of the groups.
-std::string outage_of(const Episode& episode) {
-    std::int64_t longest = 0;
-    for (const Incident& incident : episode) {
-        const auto away = whole_number<std::int64_t>(field_of(incident.event, "HB_INTERVAL_MS"));
-        if (away && incident.event.id.starts_with("group-runs")) longest = std::max(longest, *away);
-    }
-    if (longest == 0) return {};
-    longest = std::min(longest, Duration::max() / 1ms);  // it may come from a damaged file
-    return longest < 120'000 ? fmt::format("{:.2f} s", static_cast<double>(longest) / 1000)
-                             : people_time(std::chrono::milliseconds(longest));
-}
-
-void write_episode(std::string& page, const Episode& episode, bool is_open, std::int64_t now_ms) {
-    const std::int64_t at = episode.front().at_ms;
-    if (episode.size() == 1) {
-        page += fmt::format("<p class=\"alone\">{}: <strong{}>{}</strong>{}</p>\n",
-                            clock_of(at, now_ms), in_colour(colour_of(gravest(episode))),
-                            as_markup(headline_of(episode)), reason_of(episode.front().event));
-        return;
-    }
-    page += fmt::format("<details id=\"e{}\"{}><summary>{}: <strong{}>{}</strong></summary>\n", at,
-                        is_open ? " open" : "", clock_of(at, now_ms),
-                        in_colour(colour_of(gravest(episode))), as_markup(headline_of(episode)));
-    if (const std::string away = outage_of(episode); !away.empty())
-        page += fmt::format("<p>Clients were without service for {}.</p>\n", away);
-    begin_table(page, "Time", "What was seen and decided");
-    for (const Incident& incident : std::span(episode).first(std::min(episode.size(), kMostLines)))
-        page += row(time_of_day(local_time(incident.at_ms)), colour_of(incident.event.level),
-                    incident.event.text, reason_of(incident.event));
-    page += "</tbody>\n</table>\n";
-    if (episode.size() > kMostLines)
-        page += fmt::format("<p>And {} more: hactl timeline</p>\n", episode.size() - kMostLines);
-    page += "</details>\n";
-}
-
-void write_story(std::string& page, const Incidents& incidents, std::int64_t now_ms) {
-    begin_section(page, "What happened", "happened");
-    const std::vector<Episode> episodes =
-        episodes_of({incidents.all().begin(), incidents.all().end()});
-    std::size_t count = 0;
-    for (auto episode = episodes.rbegin(); episode != episodes.rend() && count < kMostEpisodes;
-         ++episode)
-        write_episode(page, *episode, count++ == 0, now_ms);
-    page += episodes.empty() ? "<p>Nothing yet.</p>\n"
-                             : "<p><small>Before that: hactl timeline, on each node</small></p>\n";
-    page += "</section>\n";
+// A cluster has no name of its own in ha.cf.
+std::string cluster_title(const ClusterStatus& status) {
+    std::string title;
+    for (const NodeSummary& node : status.nodes)
+        title += (title.empty() ? "Cluster " : " + ") + node.name;
+    return title;
 }
 
 }  // namespace
 
 std::string_view page_style() {
-    return between(kHead, "<style>", "</style>");
+    static const std::string style = std::string(html::shared_style()).append(kPageStyle);
+    return style;
 }
 
 std::string_view page_script() {
-    return between(kTail, "<script>", "</script>");
+    return kPageScript;
 }
 
 std::string page(const ClusterStatus& status, std::int64_t said_ms, const Incidents& incidents,
                  std::int64_t now_ms) {
-    const std::vector<Problem> problems = find_problems(status);
-    const Headline said = headline(status, problems, incidents, now_ms);
-    std::string text(kHead);
-    text.replace(text.find("{title}"), 7, as_markup(said.text));
-    write_now(text, problems, said);
-    write_groups(text, status, said_ms, now_ms);
-    write_data(text, status);
-    write_story(text, incidents, now_ms);
-    write_nodes(text, status);
+    const Problems problems = find_problems(status);
+    const Banner banner = banner_of(status, problems, incidents, now_ms);
+    const std::string cluster = cluster_title(status);
+    std::string text = html::head(banner.title + " - " + cluster, page_style());
     text += fmt::format(
-        "</main>\n<footer>\n<p>As {} sees it, <span id=\"now\">{}</span></p>\n"
-        "<a href=\"/\">Look again</a>\n",
-        as_markup(status.nodes.at(rank(status.self)).name), clock_of(now_ms));
-    return text.append(kTail);
+        "<header><b>{}</b> <span>Reported by <b id=\"self\">{}</b></span> "
+        "<span id=\"now\">{}</span></header>\n"
+        "<p id=\"stale\" role=\"alert\" class=\"odd fill\"></p>\n"
+        "<p id=\"spoken\" role=\"status\"></p>\n<main>\n"
+        "<noscript><p>Without JavaScript, this page does not update itself.</p></noscript>\n"
+        "<section><div class=\"banner fill {}\"><h1 class=\"sign\">{}</h1><p>{}</p></div>"
+        "</section>\n",
+        as_markup(cluster), as_markup(status.nodes.at(rank(status.self)).name),
+        html::time_with_zone(now_ms), banner.tone, as_markup(banner.title), with_code(banner.text));
+    text += cards_section(status, problems, said_ms, now_ms);
+    text += problems_section(problems);
+    text += history_sections(incidents, now_ms);
+    return text +
+           fmt::format(
+               "</main>\n<footer><small>For older incidents, run <code>hactl timeline</code> "
+               "on each node.</small>\n<a href=\"\">Reload</a> "
+               "<button type=\"button\" hidden>Pause updates</button></footer>\n"
+               "<script>{}</script>\n</body>\n</html>\n",
+               kPageScript);
 }
 
 HealthAnswer health(const ClusterStatus& status, std::string_view group) {

@@ -22,12 +22,12 @@ int fuzz_incidents(const std::uint8_t* data, std::size_t size) {
     hb::web::Incidents incidents;
     incidents.recall(*read);
     HB_ASSERT(incidents.all().size() <= hb::web::Incidents::kRemembered);
-    HB_ASSERT(hb::parse_episodes(incidents.text()).has_value());
+    HB_ASSERT(hb::parse_episodes(incidents.text(kNow)).has_value());
     const std::string page = hb::web::page(hb::control::two_nodes(), kNow, incidents, kNow);
     HB_ASSERT(page.find("<script") == page.rfind("<script"));
 
     const std::vector<hb::Episode> episodes = hb::hactl::timeline_of(*read);
-    const std::string html = hb::hactl::timeline_html(episodes);
+    const std::string html = hb::hactl::timeline_html(episodes, {0, kNow});
     HB_ASSERT(!html.contains("<script"));
     for (const std::string& output :
          {hb::hactl::show_timeline(episodes), html, hb::episodes_json(episodes)})

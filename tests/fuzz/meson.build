@@ -21,11 +21,11 @@ endforeach
 # it sees these branches too.
 readers = []
 foreach folder, names : {
-  'common': ['log/format', 'status/incident', 'runtime/interface_names'],
+  'common': ['log/format', 'status/downtime', 'status/incident', 'status/incident_html', 'runtime/interface_names'],
   'daemons/hb-drbd': ['events', 'options'],
   'daemons/hb-health': ['answers', 'dns_verdict'],
   'daemons/hb-postgresql': ['config_text', 'history', 'server_files'],
-  'daemons/hb-web': ['content_policy', 'http_reply', 'incidents', 'page'],
+  'daemons/hb-web': ['content_policy', 'http_reply', 'incidents', 'page', 'page_cards', 'page_history'],
   'daemons/hb-witness': ['witness_core'],
   'tools/control': ['line_cipher', 'local_interfaces'],
   'tools/hactl': ['first_files', 'join_talk', 'log_file', 'net_packets', 'timeline'],

@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """Reads a page in Chromium, as people do, and says what would stand in their way.
 
-    browser.py URL [--says TEXT]... [--pictures DIRECTORY]
+    browser.py URL [--says TEXT]... [--first TEXT]... [--pictures DIRECTORY] [--report]
 
 On a phone and a wide screen, light and dark, with and without JavaScript: the texts are shown, nothing is
 reached by scrolling sideways only, each text stands out from its ground (WCAG 2.2 AA), everything that can be
 pressed is large enough and is reached by the keyboard, with a focus that is seen. Its Content-Security-Policy
-lets its own style and script work, and no other script. One line for each fault;
+lets its own style and script work, and no other script. It says so when it is out of date. Texts of --first
+are seen without scrolling. A --report has neither script nor policy. One line for each fault;
 the exit code is 1 if there is any.
 """
 
@@ -23,10 +24,22 @@ import tempfile
 import urllib.request
 
 ARGUMENTS = ['--headless', '--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking',
-             '--disable-component-update', '--disable-sync']
+             '--disable-component-update', '--disable-sync', '--hide-scrollbars', '--disable-lcd-text']
 
-# JavaScript, colours, width: each pair of two things occurs.
-READERS = [(True, 'light', 360), (True, 'dark', 1400), (False, 'light', 1400), (False, 'dark', 360)]
+# JavaScript, colours, width.
+READERS = [(True, 'light', 360), (True, 'dark', 1400), (True, 'light', 1400), (True, 'dark', 360),
+           (False, 'light', 320)]
+HEIGHT = 640
+
+FIRST_SCREEN = r'''
+const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), range = new Range(), found = [];
+while (texts.nextNode()) {
+  range.selectNode(texts.currentNode);
+  const box = range.getBoundingClientRect();
+  if (box.height && box.bottom <= innerHeight) found.push(texts.currentNode.data);
+}
+return found.join(' ');
+'''
 
 # What a reader meets in the page as it is now: a list of faults.
 FAULTS = r'''
@@ -75,10 +88,12 @@ while (texts.nextNode()) {
   const least = size >= 24 || (size >= 18.66 && style.fontWeight >= 700) ? 3 : 4.5;
   let opacity = 1;
   for (let up = e; up; up = up.parentElement) opacity *= getComputedStyle(up).opacity;
-  const [r, g, b, a] = channels(style.color), under = ground(e);
+  const [r, g, b, a] = channels(e instanceof SVGElement ? style.fill : style.color), under = ground(e);
   const ratio = contrast(over([r, g, b, a * opacity], under), under);
   if (ratio < least) faults.push(`contrast ${ratio.toFixed(2)}, not ${least}: ${name(e)}`);
 }
+for (const e of document.querySelectorAll('svg rect'))
+  if (contrast(channels(getComputedStyle(e).fill), ground(e)) < 3) faults.push(`contrast below 3: ${name(e)}`);
 if (count < 5) faults.push('it has hardly any text');
 for (const e of document.querySelectorAll('a[href], button, summary, input')) {
   const box = e.getBoundingClientRect();
@@ -168,33 +183,60 @@ def keyboard_faults(browser):
         yield f'the keyboard reaches {len(reached - {-1})} of {count} elements'
 
 
-def faults(browser, url, texts, pictures):
+def stale_faults(browser):
+    """Requests hang, as they do when the host has no power. Later they are answered again."""
+    def wait_until(condition):
+        browser.run(f'return new Promise(done => setInterval(() => ({condition}) && done(), 100))')
+
+    warning = 'document.querySelector("[role=alert]").innerText'
+    browser.run('document.querySelector("summary").focus()')
+    browser.tell('Fetch.enable')
+    wait_until(f'{warning}.includes("does not answer") && document.title.startsWith("Out of date")')
+    yield from browser.run(FAULTS)
+    browser.tell('Fetch.disable')
+    wait_until(f'!{warning}')
+    if not browser.run('return document.activeElement.matches("details[open] > summary")'):
+        yield 'an update closes an incident, or takes the focus away'
+    if 'paused' not in browser.run(f'document.querySelector("button").click(); return {warning}'):
+        yield 'it does not say that updates are paused'
+
+
+def faults(browser, options):
     for script, scheme, width in READERS:
         where = f'{width}-{scheme}{"" if script else "-noscript"}'
         browser.tell('Emulation.setScriptExecutionDisabled', value=not script)
-        browser.tell('Emulation.setDeviceMetricsOverride', width=width, height=800, deviceScaleFactor=1, mobile=False)
+        browser.tell('Emulation.setDeviceMetricsOverride', width=width, height=HEIGHT, deviceScaleFactor=1,
+                     mobile=False)
         browser.tell('Emulation.setEmulatedMedia', features=[{'name': 'prefers-color-scheme', 'value': scheme}])
-        browser.ask('/url', {'url': url})
-        if pictures:
-            browser.picture(f'{pictures}/{where}.png')
+        browser.ask('/url', {'url': options.url})
+        if options.pictures:
+            browser.picture(f'{options.pictures}/{where}.png')
+        first = browser.run(FIRST_SCREEN)
+        yield from (f'{where}: "{text}" is not on the first screen' for text in options.first if text not in first)
+        if browser.run('return document.querySelector("details[open]")'):
+            yield f'{where}: an incident is open at first'
+        browser.run('for (const e of document.querySelectorAll("details")) e.open = true')
         shown = browser.run('return document.body.innerText')
-        yield from (f'{where}: it does not say "{text}"' for text in texts if text not in shown)
+        yield from (f'{where}: it does not say "{text}"' for text in options.says if text not in shown)
         yield from (f'{where}: {fault}' for fault in browser.run(FAULTS))
-        if script and width == 360:
+        if (script, scheme, width) == READERS[0] and not options.report:
             yield from (f'{where}: {fault}' for fault in keyboard_faults(browser))
             yield from (f'{where}: {fault}' for fault in browser.run(POLICY))
+            yield from (f'{where}, out of date: {fault}' for fault in stale_faults(browser))
 
 
 def main():
     parser = argparse.ArgumentParser()
     parser.add_argument('url')
     parser.add_argument('--says', action='append', default=[])
+    parser.add_argument('--first', action='append', default=[])
+    parser.add_argument('--report', action='store_true')
     parser.add_argument('--pictures')
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as home:
         browser = Browser(home)
         try:
-            found = list(faults(browser, options.url, options.says, options.pictures))
+            found = list(faults(browser, options))
         finally:
             browser.end()
     print('\n'.join(found))

@@ -34,11 +34,14 @@ class StatusPage : public ClusterTest {
     bool shows(unsigned n, const std::string& text) {
         return lab().wakeup().wait(Cluster::kGenerous, [&] { return get(n, "/").contains(text); });
     }
-    void read_in_browser(unsigned n, const std::vector<std::string>& texts) {
+    void read_in_browser(unsigned n, const std::vector<std::string>& texts,
+                         const std::vector<std::string>& on_first_screen = {}) {
         Argv argv = {"/usr/bin/python3", LAB_SOURCE_ROOT "/tests/lab/browser.py",
                      std::string("http://") + kPage + "/"};
         for (const std::string& text : texts)
             argv.insert(argv.end(), {"--says", text});
+        for (const std::string& text : on_first_screen)
+            argv.insert(argv.end(), {"--first", text});
         const CommandResult read = node(n).run(argv, 120s);
         EXPECT_EQ(read.exit_code, 0) << read.out << read.err;
     }
@@ -114,16 +117,41 @@ TEST_F(StatusPage, is_read_in_a_browser_before_during_and_after_a_power_off) {
     cluster().write_script("/etc/ha.d/resource.d/slow", kSlow);
     node(1).write_file("/run/go", "");
     start_cluster();
-    read_in_browser(2, {"All well", "running on node1", "If node1 fails, node2 can take it over"});
+    read_in_browser(2, {"All well", "Running on node1", "If node1 fails, node2 can take over"});
     node(1).power_off();
     EXPECT_TRUE(shows(2, "starting on node2"));
-    read_in_browser(2, {": clients are without 10.77.0.100", "starting on node2",
-                        "node1 is unreachable", "check that the node is on"});
+    read_in_browser(2, {"Outage of 10.77.0.100", "Starting on node2", "What to do: "});
     node(2).write_file("/run/go", "");
     EXPECT_TRUE(shows(2, kAfterwards));
-    read_in_browser(2, {"Clients are served", "running on node2", kAfterwards,
-                        "Clients were without service for", "node1: is dead",
-                        "Not covered: if node2 fails, no node takes it over"});
+    read_in_browser(2,
+                    {"Running, but at risk", "Running on node2", kAfterwards,
+                     "Clients were without service for", "node1: is dead",
+                     "If node2 fails, no node can take over"},
+                    {"node1 Unreachable", "node2 Online", "10.77.0.100"});
+}
+
+TEST_F(StatusPage, tells_a_planned_move_from_one_after_a_failed_check) {
+    ClusterConfig config;
+    config.auto_failback = "off";
+    config.more = {std::string("status_page ") + kPage, "health all file /run/well"};
+    prepare_cluster(config);
+    for (const unsigned n : {1U, 2U})
+        node(n).write_file("/run/well", "");
+    start_cluster();
+    for (const unsigned n : {1U, 2U})
+        EXPECT_TRUE(shows(n, "All well"));
+    hactl(1, {"move", "10.77.0.100", "node2"});
+    const auto wait_recorded = [&](const std::string& field) {
+        for (const unsigned n : {1U, 2U})
+            cluster().wait(field, [&] {
+                return node(n).has_file(kMemory) && node(n).read_file(kMemory).contains(field);
+            });
+    };
+    wait_recorded(R"("HB_PLANNED": "yes")");
+    node(2).run({"rm", "/run/well"});
+    wait_recorded(R"("HB_PLANNED": "no")");
+    EXPECT_THAT(get(1, "/"), HasSubstr("<dt>Moves</dt><dd>1<"));
+    EXPECT_THAT(get(1, "/"), HasSubstr(">Outage</b>"));
 }
 
 TEST_F(StatusPage, remembers_what_happened_after_the_death_of_its_daemon_and_of_its_host) {

@@ -104,7 +104,7 @@ TEST_F(Timeline, says_when_the_journal_begins_too_late) {
 TEST_F(Timeline, writes_its_page_through_links_and_into_devices) {
     put_journal("system", entry(1, 5, now_ - kHour, "a takeover"));
     shell("cd /run; ln -s /proc/self/fd/1 out; ln -s page link; mkfifo pipe");
-    EXPECT_THAT(hactl(1, {"timeline", "--html", "/run/out"}), testing::EndsWith("</table>\n"));
+    EXPECT_THAT(hactl(1, {"timeline", "--html", "/run/out"}), testing::EndsWith("</html>\n"));
     hactl(1, {"timeline", "--html", "/run/link"});
     EXPECT_THAT(node(1).read_file("/run/page"), HasSubstr("a takeover"));
     EXPECT_THAT(shell("/media/bin/hactl timeline --html /run/pipe >/dev/null & cat /run/pipe"),

@@ -1,34 +1,22 @@
 #include "tools/hactl/timeline.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <array>
 #include <charconv>
 #include <ctime>
+#include <map>
+#include <set>
 
 #include "common/base/markup.hpp"
 #include "common/base/text.hpp"
+#include "common/status/incident_html.hpp"
 
 namespace hb::hactl {
 
 namespace {
-
-std::tm local_time_of(std::int64_t ms) {
-    const std::time_t seconds = ms / 1000;
-    std::tm tm{};
-    localtime_r(&seconds, &tm);
-    return tm;
-}
-std::string day_and_time(std::int64_t ms) {
-    const std::tm t = local_time_of(ms);
-    return fmt::format("{:04}-{:02}-{:02} {:02}:{:02}:{:02}", t.tm_year + 1900, t.tm_mon + 1,
-                       t.tm_mday, t.tm_hour, t.tm_min, t.tm_sec);
-}
-std::string time_with_ms(std::int64_t ms) {
-    const std::tm t = local_time_of(ms);
-    return fmt::format("{:02}:{:02}:{:02}.{:03}", t.tm_hour, t.tm_min, t.tm_sec, ms % 1000);
-}
 
 std::string line_of(const Incident& incident) {
     const std::string transition = field_of(incident.event, "HB_TRANSITION");
@@ -60,31 +48,54 @@ void make_printable(std::string& text) {
     }
 }
 
-constexpr std::string_view kHtmlHead = R"(<!doctype html>
-<html lang="en">
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>What happened</title>
-<style>
-:root { color-scheme: light dark; --bad: #b3151b; --odd: #7a4d00 }
-@media (prefers-color-scheme: dark) { :root { --bad: #ff8a8a; --odd: #ffc766 } }
-body { font: 1rem/1.5 system-ui, sans-serif; max-width: 70rem; margin: 0 auto; padding: 1rem }
-h1 { font-size: 1.4rem } h2 { font-size: 1.1rem; margin: 1.5rem 0 .3rem }
-table { border-collapse: collapse; width: 100% }
-td { vertical-align: top; padding: .2rem .8rem .2rem 0; border-top: 1px solid #8888;
-     overflow-wrap: anywhere }
-td:nth-child(-n+2) { white-space: nowrap }
-.bad { color: var(--bad) } .odd { color: var(--odd) }
-</style>
-<h1>What happened</h1>
-)";
+std::string report_by_group(const std::vector<Downtime>& downtimes, Period period) {
+    std::map<std::string, std::vector<Downtime>> groups;
+    for (const Downtime& downtime : downtimes)
+        groups[downtime.group].push_back(downtime);
+    if (groups.size() < 2) return {};
+    std::string text;
+    for (const auto& [name, own] : groups)
+        text += fmt::format("<h2>Group {}</h2>\n<dl class=\"card pad figures\">\n{}</dl>\n",
+                            as_markup(name), html::figures(summarize_downtimes(own, period)));
+    return text;
+}
+
+std::string report_summary(const std::vector<Episode>& episodes, Period period) {
+    std::set<std::string> nodes;
+    bool has_plain_lines = false;
+    for (const Episode& episode : episodes)
+        for (const Incident& incident : episode) {
+            if (!incident.seen_by.empty()) nodes.insert(as_markup(incident.seen_by));
+            has_plain_lines = has_plain_lines || incident.event.id == "log-line";
+        }
+    std::string text;
+    if (!nodes.empty())
+        text = fmt::format("<p>The events were logged by {}.</p>\n", fmt::join(nodes, ", "));
+    text += "<h2>Summary</h2>\n";
+    if (has_plain_lines)
+        return text +
+               "<p class=\"card pad\">Outages cannot be counted from a log file. "
+               "Only the journal has the fields for that.</p>\n";
+    const std::vector<Downtime> downtimes = downtimes_of(episodes);
+    return text +
+           fmt::format(
+               "<div class=\"card pad\">\n<dl class=\"figures\">\n{}</dl>\n"
+               "<small>The time without service is the total time in which at least one group was "
+               "stopped, moves included. A move is a handover for which these logs show no "
+               "failure. "
+               "An outage is logged when it ends, by the node that starts the group. For complete "
+               "figures, add the other nodes with <code>--with</code>.</small>\n</div>\n{}",
+               html::figures(summarize_downtimes(downtimes, period)),
+               report_by_group(downtimes, period));
+}
 
 }  // namespace
 
 std::string unknown_before(std::int64_t begins_ms) {
     return fmt::format(
-        "The journal of this host is read back to {} only: what happened before that is not known.",
-        day_and_time(begins_ms));
+        "The journal of this host was read only as far back as {}. What happened before that is "
+        "not known.",
+        html::date_and_time(begins_ms));
 }
 
 std::vector<Episode> timeline_of(std::vector<Incident> incidents) {
@@ -110,32 +121,32 @@ std::string show_timeline(const std::vector<Episode>& episodes,
             width = std::max(width, incident.seen_by.size());
     for (const Episode& episode : episodes) {
         text += fmt::format("{}{}  {}\n", text.empty() ? "" : "\n",
-                            day_and_time(episode.front().at_ms), headline_of(episode));
+                            html::date_and_time(episode.front().at_ms), headline_of(episode));
         for (const Incident& incident : episode)
-            text += fmt::format("  {}  {:<{}}  {}\n", time_with_ms(incident.at_ms),
+            text += fmt::format("  {}  {:<{}}  {}\n", html::time_with_ms(incident.at_ms),
                                 incident.seen_by, width, line_of(incident));
     }
     return text;
 }
 
-std::string timeline_html(const std::vector<Episode>& episodes,
+std::string timeline_html(const std::vector<Episode>& episodes, Period period,
                           std::optional<std::int64_t> begins_ms) {
-    std::string text(kHtmlHead);
-    if (begins_ms) text += fmt::format("<p>{}\n", unknown_before(*begins_ms));
-    if (episodes.empty()) text += "<p>Nothing.\n";
-    const auto colour = [](Level level) {
-        return level >= Level::kError ? "bad" : level >= Level::kWarn ? "odd" : "";
-    };
-    for (const Episode& episode : episodes) {
-        text += fmt::format("<h2 class=\"{}\">{}: {}</h2>\n<table>\n", colour(gravest(episode)),
-                            day_and_time(episode.front().at_ms), as_markup(headline_of(episode)));
-        for (const Incident& incident : episode)
-            text += fmt::format("<tr><td>{}<td>{}<td class=\"{}\">{}\n",
-                                time_with_ms(incident.at_ms), as_markup(incident.seen_by),
-                                colour(incident.event.level), as_markup(line_of(incident)));
-        text += "</table>\n";
+    period.from_ms = std::max(period.from_ms, begins_ms.value_or(0));
+    if (!episodes.empty()) {  // the files of other nodes may cover more
+        period.from_ms = std::min(period.from_ms, episodes.front().front().at_ms);
+        period.to_ms = std::max(period.to_ms, episodes.back().back().at_ms);
     }
-    return text;
+    std::string text = html::head("Incident report", html::shared_style());
+    text += fmt::format("<main>\n<h1>Incident report</h1>\n<p>Period: <b>{}</b> to <b>{}</b></p>\n",
+                        html::time_with_zone(period.from_ms), html::time_with_zone(period.to_ms));
+    if (begins_ms)
+        text += fmt::format("<p class=\"sign odd\">{}</p>\n", unknown_before(*begins_ms));
+    text += report_summary(episodes, period);
+    text += "<h2>Incidents, newest first</h2>\n<div class=\"card\">\n";
+    for (std::size_t n = episodes.size(); n > 0; --n)
+        text += html::episode(episodes[n - 1], episodes[n - 1].size());
+    if (episodes.empty()) text += "<p class=\"pad\">No incidents were logged.</p>\n";
+    return text + "</div>\n</main>\n</body>\n</html>\n";
 }
 
 std::optional<std::int64_t> parse_since(std::string_view text, std::int64_t now_ms) {

@@ -9,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/status/downtime.hpp"
 #include "common/status/incident.hpp"
 #include "daemons/control/exit_code.hpp"
 
@@ -24,7 +25,8 @@ using control::ExitCode;
 [[nodiscard]] std::string unknown_before(std::int64_t begins_ms);
 [[nodiscard]] std::string show_timeline(const std::vector<Episode>& episodes,
                                         std::optional<std::int64_t> begins_ms = {});
-[[nodiscard]] std::string timeline_html(const std::vector<Episode>& episodes,
+// A report on the period that was asked for: a summary, then the incidents, the newest first.
+[[nodiscard]] std::string timeline_html(const std::vector<Episode>& episodes, Period period,
                                         std::optional<std::int64_t> begins_ms = {});
 
 // "90min", "12h", "7d", "2026-12-24", "2026-12-24 03:00": since 1970. None: none of these.

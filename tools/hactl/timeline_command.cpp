@@ -84,8 +84,11 @@ ExitCode run_timeline(const TimelineOptions& options) {
     const runtime::WallTime now = runtime::wall_time();
     const auto since = parse_since(options.since, now.seconds * 1000);
     if (!since)
-        return fail(fmt::format("--since {}: say 12h, 7d, or \"2026-12-24 03:00\"", options.since),
-                    ExitCode::kUsage);
+        return fail(
+            fmt::format(
+                "--since {}: expected a time such as 90min, 12h, 7d or \"2026-12-24 03:00\"",
+                options.since),
+            ExitCode::kUsage);
     auto found = read_own_log(options, *since, now.seconds * 1000);
     if (!found) return fail(found.error().text, ExitCode::kRefused);
     for (const std::string& path : options.with) {
@@ -105,12 +108,13 @@ ExitCode run_timeline(const TimelineOptions& options) {
     }
     const std::vector<Episode> episodes = timeline_of(std::move(found->incidents));
     const std::optional<std::int64_t> begins_ms = found->begins_ms;
+    const Period period{*since, now.seconds * 1000 + now.nanoseconds / 1'000'000};
     // Scripts may read both outputs as one.
     if (options.json && begins_ms && ::isatty(STDERR_FILENO) != 0)
         fmt::print(stderr, "hactl timeline: {}\n", unknown_before(*begins_ms));
     const std::string text = options.json           ? episodes_json(episodes) + "\n"
                              : options.html.empty() ? show_timeline(episodes, begins_ms)
-                                                    : timeline_html(episodes, begins_ms);
+                                                    : timeline_html(episodes, period, begins_ms);
     if (!options.html.empty() && !is_standard_output(options.html)) {
         if (auto done = write_report(options.html, text); !done)
             return fail(done.error().text, ExitCode::kRefused);

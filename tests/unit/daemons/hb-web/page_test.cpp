@@ -3,6 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/base/markup.hpp"
+#include "common/status/obstacle.hpp"
+#include "common/status/verdict.hpp"
 #include "daemons/hb-web/metrics.hpp"
 #include "tests/unit/tools/control/scene.hpp"
 
@@ -19,7 +22,20 @@ const Event kLoss{"node-dead", Level::kWarn, "node node2: is dead", {}};
 const Event kTakeover{"group-runs",
                       Level::kNotice,
                       "web runs on node1, 1.03 s after node2 was lost",
-                      {{"HB_GROUP", "10.0.0.5"}, {"HB_INTERVAL_MS", "1030"}}};
+                      {{"HB_GROUP", "10.0.0.5"}, {"HB_AFTER", "loss"}, {"HB_INTERVAL_MS", "1030"}}};
+constexpr std::int64_t kPageDay = 86'400'000;
+
+std::string card_in(const ClusterStatus& status, const std::string& name) {
+    const std::string text = page(status, kNow, {}, kNow);
+    const std::size_t begin = text.find("<h2>" + name + "</h2>");
+    return text.substr(begin, text.find("</article>", begin) - begin);
+}
+
+std::string figure_in(const Incidents& incidents, std::int64_t now_ms, const std::string& name) {
+    const std::string text = page(control::two_nodes(), now_ms, incidents, now_ms);
+    const std::size_t begin = text.find("<dd>", text.find("<dt>" + name)) + 4;
+    return text.substr(begin, text.find('<', begin) - begin);
+}
 
 TEST(Page, SaysWhatIsWrongAndWhatHappened) {
     ClusterStatus status = control::two_nodes();
@@ -29,8 +45,8 @@ TEST(Page, SaysWhatIsWrongAndWhatHappened) {
     incidents.see(kLoss, kNow);
     incidents.see(kTakeover, kNow);
     const std::string text = page(status, kNow, incidents, kNow + 1000);
-    EXPECT_THAT(text, HasSubstr(": clients are without 10.0.0.6</h1>"));
-    EXPECT_THAT(text, HasSubstr("10.0.0.6 runs on no reachable node"));
+    EXPECT_THAT(text, HasSubstr(">Outage of 10.0.0.6</h1>"));
+    EXPECT_THAT(text, HasSubstr(as_markup(find_problems(status).front().text)));
     EXPECT_THAT(text, HasSubstr("web runs on node1, 1.03 s after node2 was lost"));
     EXPECT_THAT(text, HasSubstr("Clients were without service for 1.03 s."));
     EXPECT_THAT(text, HasSubstr("&lt;script&gt;alert(1)&lt;/script&gt;"));
@@ -39,25 +55,133 @@ TEST(Page, SaysWhatIsWrongAndWhatHappened) {
 
 TEST(Page, SaysWhatTheNextFailureWouldDo) {
     ClusterStatus status = control::two_nodes();
-    EXPECT_THAT(page(status, kNow, {}, kNow), HasSubstr("If node1 fails, node2 can take it over"));
+    EXPECT_THAT(page(status, kNow, {}, kNow), HasSubstr("If node1 fails, node2 can take over"));
     status.nodes[1].standby = true;
+    EXPECT_THAT(page(status, kNow, {}, kNow),
+                HasSubstr(std::string("If node1 fails, no node can take over: node2 ") +
+                          to_string(Obstacle::kStandby)));
+    status.nodes[1].status = NodeStatus::kDead;
     EXPECT_THAT(
         page(status, kNow, {}, kNow),
-        HasSubstr("Not covered: if node1 fails, no node takes it over: node2 is on standby"));
-    status.nodes[1].status = NodeStatus::kDead;
-    EXPECT_THAT(page(status, kNow, {}, kNow),
-                HasSubstr("no node takes it over: node2 is not available"));
+        HasSubstr(std::string("no node can take over: node2 ") + to_string(Obstacle::kAway)));
+    status = control::two_nodes();
+    status.witness.emplace();
+    EXPECT_THAT(card_in(status, "node1"), HasSubstr("a failover to node2 is not certain"));
+    EXPECT_THAT(card_in(status, "Witness"), HasSubstr("Unreachable"));
+    status.quorum = {.present = 2, .needed = 2};
+    EXPECT_THAT(card_in(status, "node1"), HasSubstr("would have no quorum"));
 }
 
 TEST(Page, HasTheDateOfWhatIsNotFromToday) {
-    const std::int64_t two_days = std::int64_t{2} * 24 * 3600 * 1000;
+    EXPECT_THAT(page(control::two_nodes(), kNow, {}, kNow), Not(HasSubstr("since 2026-")));
+    EXPECT_THAT(page(control::two_nodes(), kNow, {}, kNow + 2 * kPageDay),
+                HasSubstr("since 2026-"));
+}
+
+TEST(Page, ShowsAGroupOnEachNodeThatRunsIt) {
+    ClusterStatus status = control::two_nodes();
+    status.groups[0].label = "web";
+    EXPECT_THAT(card_in(status, "node1"), HasSubstr("web <code>10.0.0.5</code>"));
+    EXPECT_THAT(card_in(status, "node2"), HasSubstr("No group runs on node2"));
+    EXPECT_THAT(card_in(status, "node2"), HasSubstr("eth1 from node1 is down"));
+    EXPECT_THAT(card_in(status, "Groups"), HasSubstr("10.0.0.6"));
+    status.groups[0].by_node[kB] = GroupState::kRunning;
+    for (const char* node : {"node1", "node2"})
+        EXPECT_THAT(card_in(status, node), HasSubstr("group bad\"><h3>web"));
+}
+
+TEST(Page, ShowsAMissingCopyAndCountsBlockedWritesAsAnOutage) {
+    ClusterStatus status = control::two_nodes();
+    status.groups.pop_back();
+    DataReport primary;
+    primary.role = DataRole::kPrimary;
+    primary.state = CopyState::kGood;
+    DataSummary& data = status.data.emplace_back();
+    data.group = "10.0.0.5";
+    data.copies = {{kA, primary}, {kB, std::nullopt}};
+    EXPECT_THAT(card_in(status, "node1"), HasSubstr("Only one copy"));
+    EXPECT_THAT(card_in(status, "node2"), HasSubstr("Data not in sync"));
+    primary.is_blocked = true;
+    data.copies[0].report = primary;
+    EXPECT_THAT(card_in(status, "node1"), HasSubstr("Writes are blocked"));
     Incidents incidents;
-    incidents.see(kLoss, kNow);
-    incidents.see(kTakeover, kNow);
-    EXPECT_THAT(page(control::two_nodes(), kNow, incidents, kNow),
-                Not(HasSubstr("<summary>2026-")));
-    EXPECT_THAT(page(control::two_nodes(), kNow, incidents, kNow + two_days),
-                HasSubstr("<summary>2026-"));
+    incidents.look(status, status, kNow);
+    EXPECT_EQ(figure_in(incidents, kNow + 5000, "Longest outage"), "5.00 s");
+}
+
+TEST(Page, HasNoRecordOfTimesThatTheNodeDidNotSee) {
+    Incidents incidents;
+    EXPECT_EQ(figure_in(incidents, kNow, "No record"), "7 d 0 h");
+    incidents.recall({remark(kNow, "begun"), unwatched(kNow + kPageDay, kNow + 2 * kPageDay)});
+    EXPECT_EQ(figure_in(incidents, kNow + 3 * kPageDay, "No record"), "5 d 0 h");
+    const std::int64_t later = kNow + 10 * kPageDay;
+    EXPECT_EQ(figure_in(incidents, later, "No record"), "no gaps");
+    EXPECT_FALSE(incidents.watch(later));
+    EXPECT_EQ(figure_in(incidents, later + 9000, "No record"), "9.00 s");
+    EXPECT_TRUE(incidents.watch(later + 9000));
+    EXPECT_EQ(figure_in(incidents, later + 10'000, "No record"), "9.00 s");
+    for (std::size_t i = 0; i < Incidents::kRemembered; ++i)
+        incidents.see(kLoss, later + 10'000);
+    EXPECT_EQ(figure_in(incidents, later + 10'000, "No record"), "7 d 0 h")
+        << "the rest is dropped";
+}
+
+TEST(Page, ReadsAFileWithoutCausesAndWithoutTheLengthsOfGaps) {
+    const auto kept = parse_episodes(R"({"version": 1, "episodes": [{"events": [
+        {"time_ms": 1790000000000, "seen_by": "", "event": "unwatched", "level": "notice",
+         "text": "an old gap", "fields": {}}]}, {"events": [
+        {"time_ms": 1790086400000, "seen_by": "", "event": "node-dead", "level": "warning",
+         "text": "an old death", "fields": {}},
+        {"time_ms": 1790086400010, "seen_by": "", "event": "group-runs", "level": "notice",
+         "text": "an old failover", "fields": {"HB_INTERVAL_MS": "1030"}}]}]})");
+    ASSERT_TRUE(kept);
+    Incidents incidents;
+    incidents.recall(*kept);
+    const std::int64_t later = kNow + 3 * kPageDay;
+    for (const Incident& incident : *kept)
+        EXPECT_THAT(page(control::two_nodes(), later, incidents, later),
+                    HasSubstr(incident.event.text));
+    EXPECT_EQ(figure_in(incidents, later, "No record"), "5 d 0 h");
+    EXPECT_EQ(figure_in(incidents, later, "Outages"), "1");
+}
+
+TEST(Page, CountsAnOutageThatNoStartHasEnded) {
+    ClusterStatus well = control::two_nodes();
+    well.groups.pop_back();
+    ClusterStatus cut = well;
+    cut.groups[0].unreachable = true;
+    Incidents incidents, successor;
+    incidents.look(well, cut, kNow);
+    EXPECT_EQ(figure_in(incidents, kNow + 5000, "Without service"), "5.00 s");
+    successor.recall(parse_episodes(incidents.text(kNow + 5000)).value());
+    EXPECT_EQ(figure_in(successor, kNow + kPageDay, "Without service"), "5.00 s");
+    incidents.look(cut, well, kNow + 8000);
+    cut.view.reset();
+    incidents.look(well, cut, kNow + 9000);
+    EXPECT_EQ(figure_in(incidents, kNow + kPageDay, "Without service"), "8.00 s");
+}
+
+TEST(Page, CallsAMovePlannedOnlyIfItsCauseSaysSo) {
+    for (const auto& [cause, badge] : {std::pair{CauseKind::kMove, ">Planned move</b>"},
+                                       std::pair{CauseKind::kHealth, ">Outage</b>"},
+                                       std::pair{CauseKind::kUnknown, ">Move</b>"}}) {
+        ClusterStatus moved = control::two_nodes();
+        moved.groups.pop_back();
+        moved.groups[0].cause.kind = cause;
+        ClusterStatus moving = moved;
+        moving.groups[0].state = GroupState::kStopping;
+        moving.groups[0].reason = "a slow stop";
+        Event runs = kTakeover;
+        runs.fields = {{"HB_GROUP", "10.0.0.5"},
+                       {"HB_NODE", "node1"},
+                       {"HB_AFTER", "move"},
+                       {"HB_INTERVAL_MS", "9000"}};
+        Incidents incidents;
+        incidents.look(moved, moving, kNow - 9000);
+        incidents.see(runs, kNow);
+        incidents.look(moving, moved, kNow);
+        EXPECT_THAT(page(moved, kNow, incidents, kNow), HasSubstr(badge));
+    }
 }
 
 TEST(Incidents, KnowSinceWhenClientsAreWithoutAGroupAndWhy) {
@@ -74,11 +198,12 @@ TEST(Incidents, KnowSinceWhenClientsAreWithoutAGroupAndWhy) {
     EXPECT_FALSE(incidents.look(starts, fails, kNow + 3)) << "each attempt has the same end";
     EXPECT_EQ(incidents.away_since("10.0.0.5"), kNow + 1);
     EXPECT_THAT(incidents.all().back().event.text, HasSubstr("stopped: node1: start failed"));
-    EXPECT_FALSE(incidents.look(fails, runs, kNow + 5000));
+    EXPECT_TRUE(incidents.look(fails, runs, kNow + 5000));
+    EXPECT_EQ(interval_ms_of(incidents.all().back().event), 4999);
     EXPECT_FALSE(incidents.away_since("10.0.0.5"));
     EXPECT_TRUE(incidents.look(runs, fails, kNow + 6000));
     EXPECT_TRUE(incidents.look(fails, runs, kNow + 6100));
-    EXPECT_EQ(incidents.all().size(), 1U) << "a step on the way is no news";
+    EXPECT_EQ(incidents.all().size(), 2U) << "a step on the way is no news";
 }
 
 TEST(Incidents, AreRememberedWithinLimits) {
@@ -96,22 +221,20 @@ TEST(Incidents, AreRememberedWithinLimits) {
 TEST(Incidents, OutliveTheirProcess) {
     Incidents before, after;
     before.see(kTakeover, kNow);
-    auto kept = parse_episodes(before.text());
+    auto kept = parse_episodes(before.text(kNow));
     ASSERT_TRUE(kept);
     kept->push_back(unwatched(kNow, kNow + 3'600'000));
     after.recall(*kept);
     const std::string text = page(control::two_nodes(), kNow, after, kNow + 3'600'000);
     EXPECT_THAT(text, HasSubstr("web runs on node1, 1.03 s after node2 was lost"));
-    EXPECT_THAT(
-        text,
-        HasSubstr("nothing was seen here for at most 60 min: this node or its suite was off"));
+    EXPECT_THAT(text, HasSubstr("this node was stopped, starting or cut off for up to 60 min"));
     EXPECT_TRUE(after.starts().empty());
 
     Incidents large;
     const Event endless{"link-up", Level::kInfo, "up", {{"HB_REASON", std::string(900, '\xff')}}};
     for (std::size_t i = 0; i < Incidents::kRemembered; ++i)
         large.see(endless, kNow);
-    EXPECT_LT(large.text().size(), 1024U * 1024);
+    EXPECT_LT(large.text(kNow).size(), 1024U * 1024);
 }
 
 TEST(Health, IsForLoadBalancers) {

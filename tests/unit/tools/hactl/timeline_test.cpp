@@ -10,6 +10,7 @@ using testing::HasSubstr;
 using testing::Not;
 
 constexpr std::int64_t kNight = 1'798'000'000'000;
+constexpr Period kThatNight{kNight, kNight + 3'600'000};
 
 Incident seen(std::int64_t ms, const char* by, const char* id, Level level, std::string text) {
     return {.at_ms = kNight + ms, .event = {id, level, std::move(text), {}}, .seen_by = by};
@@ -44,10 +45,12 @@ TEST(Timeline, TheWorstEventIsTheHeadline) {
     std::vector<Incident> all = a_takeover();
     all.push_back(seen(10, "node1", "group-runs", Level::kNotice, "a slow planned move"));
     all.back().event.fields = {{"HB_INTERVAL_MS", "5000"}, {"HB_AFTER", "move"}};
-    EXPECT_EQ(headline_of(episodes_of(all).at(0)),
-              "web runs on node2, 1.03 s after node1 was lost; and 1 more");
+    EXPECT_EQ(
+        headline_of(episodes_of(all).at(0)),
+        "web runs on node2, 1.03 s after node1 was lost (and 1 more interruption of service)");
     all.push_back(seen(2000, "node2", "stop-failed", Level::kCrit, "db does not stop"));
-    EXPECT_EQ(headline_of(episodes_of(all).at(0)), "db does not stop; and 2 more");
+    EXPECT_EQ(headline_of(episodes_of(all).at(0)),
+              "db does not stop (and 2 interruptions of service)");
 }
 
 TEST(Timeline, IsMadeOfSeveralNodesByTheirJson) {
@@ -68,7 +71,8 @@ TEST(Timeline, IsMadeOfSeveralNodesByTheirJson) {
 
 TEST(Timeline, KeepsTextsOfUsersAsText) {
     const std::string page = timeline_html(
-        episodes_of({seen(0, "<b>", "group-failed", Level::kError, "<script>alert(1)</script>")}));
+        episodes_of({seen(0, "<b>", "group-failed", Level::kError, "<script>alert(1)</script>")}),
+        kThatNight);
     EXPECT_THAT(page, Not(HasSubstr("<script>")));
     EXPECT_THAT(page, HasSubstr("&lt;script&gt;"));
 }
@@ -84,14 +88,39 @@ TEST(Timeline, PrintsNoControlCharacters) {
     expected.event.fields = {{"HB_TRANSITION", "-" + plain}, {plain, ""}};
     const std::vector<Episode> episodes = timeline_of({incident});
     EXPECT_EQ(show_timeline(episodes), show_timeline({{expected}}));
-    EXPECT_EQ(timeline_html(episodes), timeline_html({{expected}}));
+    EXPECT_EQ(timeline_html(episodes, kThatNight), timeline_html({{expected}}, kThatNight));
     EXPECT_EQ(episodes_json(episodes), episodes_json({{expected}}));
 }
 
 TEST(Timeline, DoesNotSayThatNothingHappenedBeforeTheJournalBegins) {
     EXPECT_EQ(show_timeline({}, kNight),
               unknown_before(kNight) + "\nNothing happened since then.\n");
-    EXPECT_THAT(timeline_html({}, kNight), HasSubstr(unknown_before(kNight)));
+    EXPECT_THAT(timeline_html({}, kThatNight, kNight), HasSubstr(unknown_before(kNight)));
+}
+
+TEST(Timeline, ReportsOverlappingOutagesOnceAndTheNewestFirst) {
+    const auto back = [](std::int64_t ms, const char* group, const char* after, const char* away) {
+        Incident incident =
+            seen(ms, "node2", "group-runs", Level::kNotice, std::string("after a ") + after);
+        incident.event.fields = {
+            {"HB_GROUP", group}, {"HB_AFTER", after}, {"HB_INTERVAL_MS", away}};
+        return incident;
+    };
+    std::vector<Incident> all = {back(2000, "web", "loss", "1000"),
+                                 back(4000, "db", "loss", "3000"),
+                                 back(900'000, "web", "move", "500")};
+    const auto summary = [&] {
+        const std::string text = timeline_html(episodes_of(all), kThatNight);
+        EXPECT_LT(text.find("after a move"), text.find("after a loss"));
+        return text.substr(0, text.find("</dl>"));
+    };
+    for (const char* figure : {"Outages</dt><dd>1<", "Longest outage</dt><dd>3.00 s<",
+                               "Moves</dt><dd>1<", "Without service</dt><dd>3.50 s<"})
+        EXPECT_THAT(summary(), HasSubstr(figure));
+    all.push_back(seen(899'400, "node1", "health-fails", Level::kWarn, "http fails"));
+    EXPECT_THAT(summary(), HasSubstr("Outages</dt><dd>2<"));
+    all.push_back(seen(5, "node1", "log-line", Level::kWarn, "a line without fields"));
+    EXPECT_THAT(summary(), Not(HasSubstr("Outages</dt>")));
 }
 
 TEST(Timeline, KnowsTimes) {

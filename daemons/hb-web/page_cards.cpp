@@ -1,0 +1,323 @@
+#include "daemons/hb-web/page_cards.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <optional>
+#include <vector>
+
+#include "common/base/group_name.hpp"
+#include "common/base/ip_address.hpp"
+#include "common/base/markup.hpp"
+#include "common/status/data_problems.hpp"
+#include "common/status/incident_html.hpp"
+#include "common/status/obstacle.hpp"
+
+namespace hb::web {
+
+namespace {
+
+struct Reading {
+    const char* tone;
+    std::string text;
+};
+
+std::string signed_line(const Reading& reading) {
+    return fmt::format("<p class=\"sign {}\">{}</p>", reading.tone, as_markup(reading.text));
+}
+
+std::string small_line(std::string_view text) {
+    return text.empty() ? "" : fmt::format("<small>{}</small>", as_markup(text));
+}
+
+std::string card_fact(const char* name, const std::string& lines) {
+    return lines.empty() ? "" : fmt::format("<dt>{}</dt><dd>{}</dd>\n", name, lines);
+}
+
+std::string card(std::string_view name, const Reading& state, const std::string& body) {
+    return fmt::format(
+        "<article class=\"card\">\n<div class=\"top fill {}\"><h2>{}</h2> "
+        "<b class=\"sign\">{}</b></div>\n<div class=\"pad\">\n{}</div>\n</article>\n",
+        state.tone, as_markup(name), as_markup(state.text), body);
+}
+
+// In a split brain a group is on several nodes, so the owner alone does not tell.
+std::optional<GroupState> state_on(const GroupSummary& group, NodeId node) {
+    const auto said = group.by_node.find(node);
+    const GroupState state = group.owner == node           ? group.state
+                             : said == group.by_node.end() ? GroupState::kUnknown
+                                                           : said->second;
+    if (state == GroupState::kStopped || state == GroupState::kUnknown) return std::nullopt;
+    return state;
+}
+
+std::string group_title(const GroupSummary& group) {
+    const std::string_view address = address_in(group.name);
+    if (!IpAddress::parse(address)) return as_markup(group.shown());
+    if (group.label.empty()) return as_markup(address);
+    return fmt::format("{} <code>{}</code>", as_markup(group.label), as_markup(address));
+}
+
+Reading check_reading(const CheckState& check) {
+    if (check.idle) return {"idle", check.check + " is checked only on the owner"};
+    if (!check.stale.empty())
+        return {"odd", fmt::format("{} has no recent result: {}", check.check, check.stale)};
+    if (check.fails) return {"bad", fmt::format("{} fails: {}", check.check, check.said)};
+    if (check.answered) return {"good", check.check + " passes"};
+    return {"idle", check.check + " has no result yet"};
+}
+
+bool is_good_copy(const DataSummary& data, const CopySummary& copy) {
+    return copy.report && copy.report->state == CopyState::kGood && data.is_in_sync(copy);
+}
+
+Reading data_reading(const DataSummary& data) {
+    const CopySummary* const primary = data.primary();
+    if (primary == nullptr) return {"bad", "No primary is reachable"};
+    if (primary->report->is_blocked) return {"bad", "Writes are blocked"};
+    const auto copies = std::ranges::count_if(
+        data.copies, [&](const CopySummary& copy) { return is_good_copy(data, copy); });
+    if (copies < 2) return {"odd", "Only one copy of the data is up to date"};
+    return {"good", "Two copies of the data are in sync"};
+}
+
+class Cards {
+  public:
+    Cards(const ClusterStatus& status, const Problems& problems, std::int64_t said_ms,
+          std::int64_t now_ms)
+        : status_(status), problems_(problems), said_ms_(said_ms), now_ms_(now_ms) {}
+
+    [[nodiscard]] std::string section() const {
+        std::string overview, cards;
+        for (std::size_t r = 0; r < status_.nodes.size(); ++r) {
+            overview += overview_of(node_id(r));
+            cards += node_card(node_id(r));
+        }
+        return fmt::format(
+            "<section aria-label=\"Nodes\">\n<ul class=\"overview{}\">\n{}</ul>\n"
+            "<div class=\"cards\">\n{}{}{}</div>\n</section>\n",
+            status_.groups.size() > 2 || status_.nodes.size() > 3 ? " always" : "", overview,
+            ownerless_card(), cards, status_.witness ? witness_card(*status_.witness) : "");
+    }
+
+  private:
+    [[nodiscard]] const std::string& name(NodeId node) const {
+        return status_.nodes.at(rank(node)).name;
+    }
+    [[nodiscard]] std::string time_before(Duration ago) const {
+        return html::short_time(said_ms_ - ago / 1ms, now_ms_);
+    }
+    [[nodiscard]] bool has_problem(const std::string& about) const {
+        return std::ranges::count(problems_, about, &Problem::about) > 0;
+    }
+
+    [[nodiscard]] Reading node_reading(const NodeSummary& node) const {
+        if (node.status == NodeStatus::kDead) return {"bad", "Unreachable"};
+        if (node.status == NodeStatus::kInit && !node.heard_ago && node.name != name(status_.self))
+            return {"idle", "Not seen yet"};
+        if (node.isolated) return {"bad", "Isolated"};
+        if (node.leaving) return {"odd", "Shutting down"};
+        if (node.status != NodeStatus::kActive) return {"odd", "Starting"};
+        if (!node.in_view) return {"odd", "Not a member"};
+        if (node.standby) return {"odd", "On standby"};
+        if (has_problem(node.name) || std::ranges::any_of(node.checks, &CheckState::fails))
+            return {"odd", "Needs attention"};
+        for (const DataSummary& data : status_.data)
+            for (const CopySummary& copy : data.copies)
+                if (name(copy.node) == node.name && !is_good_copy(data, copy))
+                    return {"odd", "Data not in sync"};
+        return {"good", "Online"};
+    }
+
+    // These lines stand above the cards where those do not fit on one screen.
+    [[nodiscard]] std::string overview_of(NodeId id) const {
+        std::vector<std::string_view> groups;
+        for (const GroupSummary& group : status_.groups)
+            if (state_on(group, id)) groups.push_back(group.shown());
+        const Reading state = node_reading(status_.nodes.at(rank(id)));
+        return fmt::format(
+            "<li class=\"card pad\"><b>{}</b>{}{}</li>\n", as_markup(name(id)), signed_line(state),
+            groups.empty() ? "" : as_markup(fmt::format("Owns {}", fmt::join(groups, ", "))));
+    }
+
+    [[nodiscard]] Reading failover_of(const GroupSummary& group, NodeId owner) const {
+        for (const DataSummary& data : status_.data)
+            if (data.group == group.name && data.failover != DataFailover::kRisky &&
+                (data.failover == DataFailover::kByAdmin || !data.record.yielded.empty()))
+                return {"odd", "No automatic failover: an admin has to replace a failed primary"};
+        std::vector<std::string> able, unable;
+        for (std::size_t r = 0; r < status_.nodes.size(); ++r) {
+            const NodeId id = node_id(r);
+            if (id == owner) continue;
+            if (const Obstacle why = obstacle(status_, group, id); why == Obstacle::kNone)
+                able.push_back(name(id));
+            else
+                unable.push_back(fmt::format("{} {}", name(id), to_string(why)));
+        }
+        const std::string none = fmt::format("If {} fails, no node can take over", name(owner));
+        if (able.empty())
+            return {"odd", fmt::format("{}{}{}", none, unable.empty() ? "" : ": ",
+                                       fmt::join(unable, ", "))};
+        if (status_.quorum && status_.quorum->present <= status_.quorum->needed)
+            return {"odd", none + ": the cluster would have no quorum"};
+        const auto cannot_fence = [](const NodeSummary& n) { return !n.fence_trouble.empty(); };
+        if (std::ranges::any_of(status_.nodes, cannot_fence) ||
+            (status_.witness && (!status_.witness->heard || !status_.witness->counts())))
+            return {"odd", fmt::format("If {} fails, a failover to {} is not certain", name(owner),
+                                       fmt::join(able, " or "))};
+        return {"good",
+                fmt::format("If {} fails, {} can take over", name(owner), fmt::join(able, " or "))};
+    }
+
+    [[nodiscard]] std::string reason_of(const GroupSummary& group) const {
+        if (!group.decided_by || group.cause.kind == CauseKind::kUnknown) return group.reason;
+        if (group.cause.kind == CauseKind::kRunsThere) return group.remarks;
+        return fmt::format(
+            "Reason: {}{}{}",
+            describe(group.cause.kind, group.cause.node ? name(*group.cause.node) : ""),
+            group.remarks.empty() ? "" : "; ", group.remarks);
+    }
+
+    [[nodiscard]] std::string group_tile(const GroupSummary& group, const Reading& state,
+                                         std::string more) const {
+        for (const DataSummary& data : status_.data)
+            if (data.group == group.name) more += signed_line(data_reading(data));
+        return fmt::format(
+            "<div class=\"group {}\"><h3>{}</h3>{}{}{}</div>\n", state.tone, group_title(group),
+            signed_line({state.tone, state.text + (group.maintenance ? ", in maintenance" : "")}),
+            more, small_line(reason_of(group)));
+    }
+
+    [[nodiscard]] std::string group_on(const GroupSummary& group, NodeId id, GroupState is) const {
+        const bool is_changing = is == GroupState::kStarting || is == GroupState::kStopping;
+        Reading state{is_changing ? "move" : "bad",
+                      fmt::format("{} on {}", to_string(is), name(id))};
+        if (group.owner != id) return group_tile(group, state, {});
+        if (group.age) state.text += " since " + time_before(*group.age);
+        if (is == GroupState::kRunning && !is_served(group))
+            state.text += group.unreachable ? ", but clients cannot reach it" : ", but not healthy";
+        if (!is_served(group)) return group_tile(group, state, {});
+        const auto runs = [](const auto& each) { return each.second == GroupState::kRunning; };
+        if (std::ranges::count_if(group.by_node, runs) > 1)
+            return group_tile(group, state, signed_line({"bad", "Another node runs it, too"}));
+        state.tone = group.maintenance ? "odd" : "good";
+        return group_tile(group, state,
+                          group.maintenance ? "" : signed_line(failover_of(group, id)));
+    }
+
+    // A status has only the links between the node that answers and its peers.
+    [[nodiscard]] std::string links_of(NodeId id) const {
+        std::string lines;
+        for (std::size_t r = 0; r < status_.nodes.size(); ++r) {
+            if (id != status_.self && id != node_id(r)) continue;
+            const std::string& to = name(id == status_.self ? node_id(r) : status_.self);
+            for (const LinkStatus& link : status_.nodes[r].links) {
+                const bool flaps = link.state.flaps >= ipc::kLinkFlaps;
+                const Reading is = !link.state.up ? Reading{"bad", "down"}
+                                   : flaps        ? Reading{"odd", "flapping"}
+                                                  : Reading{"good", "up"};
+                lines += signed_line(
+                    {is.tone, fmt::format("{} {} {} is {}", link.name,
+                                          id == status_.self ? "to" : "from", to, is.text)});
+            }
+        }
+        return lines;
+    }
+
+    [[nodiscard]] std::string pings() const {
+        std::string lines;
+        for (const PingSummary& ping : status_.pings) {
+            if (ping.status == PingState::kPing)
+                lines += signed_line({"good", ping.name + " answers"});
+            else if (ping.status == PingState::kDead)
+                lines += signed_line({"bad", ping.name + " does not answer"});
+            else
+                lines += signed_line({"idle", ping.name + " has not answered yet"});
+        }
+        return lines;
+    }
+
+    [[nodiscard]] std::string copies_on(NodeId id) const {
+        std::string lines;
+        for (const DataSummary& data : status_.data)
+            for (const CopySummary& copy : data.copies) {
+                if (copy.node != id) continue;
+                const bool is_good = data.primary() != nullptr && is_good_copy(data, copy);
+                lines += signed_line(
+                    {is_good ? "good" : "odd",
+                     fmt::format("{}: {}", shown_name(status_, data), copy_text(data, copy))});
+            }
+        return lines;
+    }
+
+    [[nodiscard]] std::string node_card(NodeId id) const {
+        const NodeSummary& node = status_.nodes.at(rank(id));
+        std::string groups, checks;
+        for (const GroupSummary& group : status_.groups)
+            if (const auto state = state_on(group, id)) groups += group_on(group, id, *state);
+        if (groups.empty()) {
+            const bool is_known = std::ranges::all_of(status_.groups, [&](const GroupSummary& g) {
+                return g.by_node.contains(id) && g.by_node.at(id) == GroupState::kStopped;
+            });
+            const std::string text = node.status == NodeStatus::kDead && node.heard_ago
+                                         ? "Last heartbeat at " + time_before(*node.heard_ago)
+                                     : is_known ? "No group runs on " + node.name
+                                                : node.name + " has not reported what it runs";
+            groups = fmt::format("<p class=\"empty\">{}</p>\n", as_markup(text));
+        }
+        for (const CheckState& check : node.checks)
+            checks += signed_line(check_reading(check));
+        std::string version = as_markup(node.release.version);
+        if (node.release.restart_due.value_or(false))
+            version += signed_line({"odd", "A restart is due after an upgrade"});
+        return card(node.name, node_reading(node),
+                    groups + "<dl class=\"facts\">\n" + card_fact("Links", links_of(id)) +
+                        card_fact("Ping", id == status_.self ? pings() : "") +
+                        card_fact("Checks", checks) + card_fact("Data", copies_on(id)) +
+                        card_fact("Version", version) + "</dl>\n");
+    }
+
+    [[nodiscard]] std::string ownerless_card() const {
+        std::string groups;
+        for (const GroupSummary& group : status_.groups) {
+            const auto has_it = [&](const auto& on) {
+                return state_on(group, on.first).has_value();
+            };
+            if (group.owner && state_on(group, *group.owner)) continue;
+            if (std::ranges::any_of(group.by_node, has_it)) continue;
+            groups +=
+                group_tile(group, {group.maintenance ? "odd" : "bad", to_string(group.state)}, {});
+        }
+        return groups.empty() ? "" : card("Groups", {"idle", "Not seen running"}, groups);
+    }
+
+    [[nodiscard]] std::string witness_card(const WitnessSummary& witness) const {
+        const bool counts = witness.heard && witness.counts() && !has_problem(witness.host);
+        const Reading state = !witness.heard ? Reading{"bad", "Unreachable"}
+                              : witness.vote ? Reading{"good", "Has voted"}
+                              : counts       ? Reading{"good", "Ready"}
+                                             : Reading{"odd", "Not ready"};
+        const std::string text =
+            witness.vote ? fmt::format("The witness has voted for {}.", name(*witness.vote))
+            : counts     ? "If the nodes lose contact, the witness decides which one continues."
+                         : "The cluster cannot rely on the witness at the moment.";
+        return card("Witness", state,
+                    fmt::format("<p class=\"witness\"><code>{}</code></p>{}\n",
+                                as_markup(witness.host), small_line(text)));
+    }
+
+    const ClusterStatus& status_;
+    const Problems& problems_;
+    std::int64_t said_ms_;
+    std::int64_t now_ms_;
+};
+
+}  // namespace
+
+std::string cards_section(const ClusterStatus& status, const Problems& problems,
+                          std::int64_t said_ms, std::int64_t now_ms) {
+    return Cards(status, problems, said_ms, now_ms).section();
+}
+
+}  // namespace hb::web

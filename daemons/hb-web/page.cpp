@@ -54,7 +54,7 @@ p.sign::before { position: absolute; left: 0; color: var(--tone) }
 svg { display: block; width: 100%; height: 32px; margin: 20px 0 36px; overflow: visible }
 .gap {
   background: repeating-linear-gradient(135deg, #7f8995 0 8%, transparent 0 50%) 0 0 / 8px 8px;
-  outline: 1px solid var(--line); forced-color-adjust: none }
+  box-shadow: 0 0 0 1px var(--line); forced-color-adjust: none }
 rect, text { fill: var(--tone) } rect { stroke: var(--tone); stroke-width: 3 }
 rect { stroke-linejoin: round } rect.good { stroke: none } rect.bad { y: -2px; height: 36px }
 line { stroke: var(--card); stroke-width: 3 }

@@ -72,6 +72,11 @@ bool is_good_copy(const DataSummary& data, const CopySummary& copy) {
     return copy.report && copy.report->state == CopyState::kGood && data.is_in_sync(copy);
 }
 
+// The in-sync set has at most two members, so a third copy outside it is no fault.
+bool is_spare_copy(const DataSummary& data, const CopySummary& copy) {
+    return data.record.set.size() == 2 && !data.record.names(copy.node);
+}
+
 Reading data_reading(const DataSummary& data) {
     const CopySummary* const primary = data.primary();
     if (primary == nullptr) return {"bad", "No primary is reachable"};
@@ -125,7 +130,8 @@ class Cards {
             return {"odd", "Needs attention"};
         for (const DataSummary& data : status_.data)
             for (const CopySummary& copy : data.copies)
-                if (name(copy.node) == node.name && !is_good_copy(data, copy))
+                if (name(copy.node) == node.name && !is_good_copy(data, copy) &&
+                    !is_spare_copy(data, copy))
                     return {"odd", "Data not in sync"};
         return {"good", "Online"};
     }
@@ -245,7 +251,9 @@ class Cards {
                 if (copy.node != id) continue;
                 const bool is_good = data.primary() != nullptr && is_good_copy(data, copy);
                 lines += signed_line(
-                    {is_good ? "good" : "odd",
+                    {is_good                     ? "good"
+                     : is_spare_copy(data, copy) ? "idle"
+                                                 : "odd",
                      fmt::format("{}: {}", shown_name(status_, data), copy_text(data, copy))});
             }
         return lines;

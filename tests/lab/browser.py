@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 """Reads a page in Chromium, as people do, and says what would stand in their way.
 
-    browser.py URL [--says TEXT]... [--first TEXT]... [--pictures DIRECTORY] [--report]
+    browser.py URL [--says TEXT]... [--first TEXT]... [--pictures DIRECTORY]
 
 On a phone and a wide screen, light and dark, with and without JavaScript: the texts are shown, nothing is
 reached by scrolling sideways only, each text stands out from its ground (WCAG 2.2 AA), everything that can be
 pressed is large enough and is reached by the keyboard, with a focus that is seen. Its Content-Security-Policy
 lets its own style and script work, and no other script. It says so when it is out of date. Texts of --first
-are seen without scrolling. A --report has neither script nor policy. One line for each fault;
+are seen without scrolling. One line for each fault;
 the exit code is 1 if there is any.
 """
 
@@ -219,7 +219,7 @@ def faults(browser, options):
         shown = browser.run('return document.body.innerText')
         yield from (f'{where}: it does not say "{text}"' for text in options.says if text not in shown)
         yield from (f'{where}: {fault}' for fault in browser.run(FAULTS))
-        if (script, scheme, width) == READERS[0] and not options.report:
+        if (script, scheme, width) == READERS[0]:
             yield from (f'{where}: {fault}' for fault in keyboard_faults(browser))
             yield from (f'{where}: {fault}' for fault in browser.run(POLICY))
             yield from (f'{where}, out of date: {fault}' for fault in stale_faults(browser))
@@ -230,7 +230,6 @@ def main():
     parser.add_argument('url')
     parser.add_argument('--says', action='append', default=[])
     parser.add_argument('--first', action='append', default=[])
-    parser.add_argument('--report', action='store_true')
     parser.add_argument('--pictures')
     options = parser.parse_args()
     with tempfile.TemporaryDirectory() as home:

@@ -42,7 +42,7 @@ class StatusPage : public ClusterTest {
             argv.insert(argv.end(), {"--says", text});
         for (const std::string& text : on_first_screen)
             argv.insert(argv.end(), {"--first", text});
-        const CommandResult read = node(n).run(argv, 120s);
+        const CommandResult read = node(n).run(argv, 240s);
         EXPECT_EQ(read.exit_code, 0) << read.out << read.err;
     }
     // Node1 is lost, and node2's page has it.

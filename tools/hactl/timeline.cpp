@@ -7,7 +7,6 @@
 #include <array>
 #include <charconv>
 #include <ctime>
-#include <map>
 #include <set>
 
 #include "common/base/markup.hpp"
@@ -48,18 +47,6 @@ void make_printable(std::string& text) {
     }
 }
 
-std::string report_by_group(const std::vector<Downtime>& downtimes, Period period) {
-    std::map<std::string, std::vector<Downtime>> groups;
-    for (const Downtime& downtime : downtimes)
-        groups[downtime.group].push_back(downtime);
-    if (groups.size() < 2) return {};
-    std::string text;
-    for (const auto& [name, own] : groups)
-        text += fmt::format("<h2>Group {}</h2>\n<dl class=\"card pad figures\">\n{}</dl>\n",
-                            as_markup(name), html::figures(summarize_downtimes(own, period)));
-    return text;
-}
-
 std::string report_summary(const std::vector<Episode>& episodes, Period period) {
     std::set<std::string> nodes;
     bool has_plain_lines = false;
@@ -84,9 +71,8 @@ std::string report_summary(const std::vector<Episode>& episodes, Period period) 
                "stopped, moves included. A move is a handover for which these logs show no "
                "failure. "
                "An outage is logged when it ends, by the node that starts the group. For complete "
-               "figures, add the other nodes with <code>--with</code>.</small>\n</div>\n{}",
-               html::figures(summarize_downtimes(downtimes, period)),
-               report_by_group(downtimes, period));
+               "figures, add the other nodes with <code>--with</code>.</small>\n</div>\n",
+               html::figures(summarize_downtimes(downtimes, period)));
 }
 
 }  // namespace

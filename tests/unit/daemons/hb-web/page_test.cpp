@@ -93,11 +93,15 @@ TEST(Page, ShowsAGroupOnEachNodeThatRunsIt) {
 TEST(Page, ShowsAMissingCopyAndCountsBlockedWritesAsAnOutage) {
     ClusterStatus status = control::two_nodes();
     status.groups.pop_back();
+    status.nodes[1].links.clear();
     DataReport primary;
+    primary.token = "t";
+    primary.entry.copy = 1;
     primary.role = DataRole::kPrimary;
     primary.state = CopyState::kGood;
     DataSummary& data = status.data.emplace_back();
     data.group = "10.0.0.5";
+    data.record.set = {{kA, 1}};
     data.copies = {{kA, primary}, {kB, std::nullopt}};
     EXPECT_THAT(card_in(status, "node1"), HasSubstr("Only one copy"));
     EXPECT_THAT(card_in(status, "node2"), HasSubstr("Data not in sync"));

@@ -79,6 +79,7 @@ class Story {
         summary.label = group_.label;
         summary.shares = group_.shares;
         summary.routed = group_.routed;
+        summary.addresses = group_.addresses;
         summary.preferred = group_.preferred;
         for (const Word& word : heard_) {
             summary.by_node[word.node->node] = word.report->state;

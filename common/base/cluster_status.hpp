@@ -129,6 +129,8 @@ struct GroupSummary {
     std::map<NodeId, std::string> no_data = {};  // nodes whose copy cannot become primary, and why
     std::vector<IpAddress> routed = {};          // its addresses that BGP announces
     std::vector<NodeId> no_session = {};  // those of `cut_off` that cannot announce one of them
+    // For people: "10.0.0.5, 10.0.0.6". A long list is cut. Older daemons leave it empty.
+    std::string addresses = {};
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     HB_FIELDS(GroupSummary, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(preferred), HB_F(owner),
               HB_F(state), HB_F(reason, Sentence{limits::kEventTextBytes}), HB_F(age),
@@ -142,7 +144,8 @@ struct GroupSummary {
               HB_F(troubles, Most{limits::kNodes}),
               HB_F(failed_before, Most{limits::kNodes}, Given{}),
               HB_F(unchecked, Most{limits::kNodes}), HB_F(no_data, Most{limits::kNodes}, Given{}),
-              HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(no_session, Most{limits::kNodes}))
+              HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(no_session, Most{limits::kNodes}),
+              HB_F(addresses))
 };
 
 // Whether clients have the service of the group now. Status, page, metrics and messages go by this.
@@ -235,7 +238,8 @@ struct ConfiguredGroup {
     GroupName name;
     NodeId preferred{};
     std::string label = {};
-    std::string shares = {};  // as in GroupSummary
+    std::string shares = {};     // as in GroupSummary
+    std::string addresses = {};  // likewise
     std::vector<IpAddress> routed = {};
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };

@@ -52,12 +52,25 @@ MembershipSettings core_settings(const ipc::Setup& setup, const TestOnlyRulesDro
             .dropped = dropped};
 }
 
+// A group may have thousands of addresses, and every status carries this text.
+std::string shown_addresses(const config::Group& group) {
+    constexpr std::size_t kMostShown = 3;
+    std::string text;
+    std::size_t count = 0;
+    for (const config::Resource& resource : group.resources) {
+        const auto spec = config::address_of(resource);
+        if (!spec) continue;
+        if (++count <= kMostShown) text += (text.empty() ? "" : ", ") + spec->address.to_string();
+    }
+    return count > kMostShown ? fmt::format("{} and {} more", text, count - kMostShown) : text;
+}
+
 std::vector<ConfiguredGroup> configured_groups(const config::Settings& settings) {
     std::vector<ConfiguredGroup> groups;
     auto shared = config::shared_resources(settings);
     for (const config::Group& g : settings.groups)
-        groups.push_back(
-            {g.name, g.preferred, g.label, std::move(shared[g.name]), config::routed_addresses(g)});
+        groups.push_back({g.name, g.preferred, g.label, std::move(shared[g.name]),
+                          shown_addresses(g), config::routed_addresses(g)});
     return groups;
 }
 

@@ -53,10 +53,14 @@ std::optional<GroupState> state_on(const GroupSummary& group, NodeId node) {
 }
 
 std::string group_title(const GroupSummary& group) {
-    const std::string_view address = address_in(group.name);
-    if (!IpAddress::parse(address)) return as_markup(group.shown());
-    if (group.label.empty()) return as_markup(address);
-    return fmt::format("{} <code>{}</code>", as_markup(group.label), as_markup(address));
+    const std::string_view first = address_in(group.name);
+    const bool is_address = IpAddress::parse(first).has_value();
+    const std::string addresses =
+        as_markup(group.addresses.empty() && is_address ? first : group.addresses);
+    if (addresses.empty()) return as_markup(group.shown());
+    return group.label.empty() && is_address
+               ? addresses
+               : fmt::format("{} <code>{}</code>", as_markup(group.shown()), addresses);
 }
 
 Reading check_reading(const CheckState& check) {

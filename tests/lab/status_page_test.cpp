@@ -130,6 +130,14 @@ TEST_F(StatusPage, is_read_in_a_browser_before_during_and_after_a_power_off) {
                     {"node1 Unreachable", "node2 Online", "10.77.0.100"});
 }
 
+TEST_F(StatusPage, shows_the_further_addresses_of_a_group) {
+    ClusterConfig config;
+    config.more = {std::string("status_page ") + kPage};
+    config.groups[0].resources += " 10.77.0.101/24/eth0";
+    run_cluster(config);
+    EXPECT_TRUE(shows(2, "<h3>10.77.0.100, 10.77.0.101</h3>")) << get(2, "/");
+}
+
 TEST_F(StatusPage, tells_a_planned_move_from_one_after_a_failed_check) {
     ClusterConfig config;
     config.auto_failback = "off";

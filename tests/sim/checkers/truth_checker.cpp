@@ -176,7 +176,8 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
     const bool failback =
         config.auto_failback && row.owner == preferred && owner.eligible && !is_pinned;
     // The first row that is seen may follow another of the same step.
-    const bool by_carrier = row.cause.kind == CauseKind::kNoCarrier;
+    const bool by_carrier =
+        row.cause.kind == CauseKind::kNoCarrier || row.cause.kind == CauseKind::kNoSession;
     const bool by_health = row.cause.kind == CauseKind::kHealth;
     const bool by_reach =
         by_carrier || by_health || (config.ping_nodes && row.cause.kind == CauseKind::kPingNodes);

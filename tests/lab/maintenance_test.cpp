@@ -40,6 +40,15 @@ TEST_F(Maintenance, the_suite_of_the_owner_restarts_without_a_gap) {
     EXPECT_EQ(probe.report().lost(), 0U);
 }
 
+TEST_F(Maintenance, a_removed_address_is_put_back_afterwards_as_before) {
+    run_cluster({.more = {"monitor off"}});
+    maintenance("on");
+    maintenance("off");
+    node(1).network().ip("addr del 10.77.0.100/24 dev eth0\n");
+    says(1, "Put 10.77.0.100 back");
+    cluster().wait_owner(1);
+}
+
 TEST_F(Maintenance, all_suites_restart_at_once_and_nothing_moves) {
     run_cluster();
     hactl(1, {"standby"});

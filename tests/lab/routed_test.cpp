@@ -105,6 +105,7 @@ TEST_P(Routed, each_owner_has_a_better_route_also_after_a_blackout) {
 }
 
 TEST_P(Routed, clients_leave_an_owner_that_is_cut_off_or_frozen) {
+    node(1).block_heartbeats(Direction::kBoth, 9694);  // the witness
     node(1).block_heartbeats(Direction::kBoth);
     expect_served_by(2);
     node(1).open_firewall();
@@ -180,7 +181,7 @@ class RoutedFiles : public ClusterTest {};
 TEST_F(RoutedFiles, a_pair_without_witness_or_daemon_is_told_so) {
     run_cluster({.groups = {{1, "web = RoutedAddress::192.0.2.10"}}});
     EXPECT_THAT(hactl(1, {"check"}), HasSubstr("warning: ARP cannot show"));
-    says(1, "no routing daemon answers");
+    cluster().wait_log(1, "no routing daemon answers");
     cluster().wait("the status names both problems", [&] {
         const std::string status = hactl(1, {"status", "--json"});
         return status.contains("may-run-twice") && status.contains("no-bgp-session");

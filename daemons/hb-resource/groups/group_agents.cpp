@@ -94,7 +94,10 @@ void GroupAgents::ask(const GroupName& group) {
 void GroupAgents::leave_alone(const GroupName& group, bool on) {
     copies_.leave_alone(group, on && !dropped_.c2_maintenance, clock_.now());
     std::vector<RunnerAction> actions;
-    groups_.at(group).runner->leave_alone(on, clock_.now(), actions);
+    GroupRunner& runner = *groups_.at(group).runner;
+    runner.leave_alone(on, clock_.now(), actions);
+    // Addresses and routes were not put back during the maintenance.
+    if (runner.checked_run() && !runner.is_undecided()) keep_running(group);
     carry_out(actions);
 }
 

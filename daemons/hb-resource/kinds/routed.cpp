@@ -28,9 +28,11 @@ class RoutedKind final : public ResourceKind, public std::enable_shared_from_thi
                 return host_.answer({id, OperationDone::Outcome::kFailed, gone.error().text});
         } else {
             const bool is_start = operation.operation == Operation::kStart;
-            host_.continue_with(id, [self = shared_from_this(), is_start](OperationDone& done) {
-                is_start ? self->finish_start(done) : self->finish_status(done);
-            });
+            const bool is_monitor = operation.interval != Duration{} && !operation.of_copy;
+            host_.continue_with(
+                id, [self = shared_from_this(), is_start, is_monitor](OperationDone& done) {
+                    is_start ? self->finish_start(done) : self->finish_status(done, is_monitor);
+                });
         }
         local_->run(id, operation, line);
     }
@@ -74,12 +76,12 @@ class RoutedKind final : public ResourceKind, public std::enable_shared_from_thi
     }
 
     // A route that is left without its address still draws clients, so it counts as running until
-    // the group is stopped or repaired.
-    void finish_status(OperationDone& done) {
+    // the group is stopped or repaired. The monitor has to see that the address is missing.
+    void finish_status(OperationDone& done, bool is_monitor) {
         using enum OperationDone::Outcome;
         if (const Result<void> restored = restore(); !restored)
             done = {done.id, kNotRunning, restored.error().text};
-        if (held_ || done.outcome != kNotRunning) return;
+        if (is_monitor || held_ || done.outcome != kNotRunning) return;
         if (const auto found = host_.routes().find(address_); !found)
             done = {done.id, kUnknown, found.error().text};
         else if (found->has_value())

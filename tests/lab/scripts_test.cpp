@@ -35,6 +35,9 @@ case $action-$mode in
     status-liar)      echo "what do I know"; exit 0 ;;
     status-silent)    exit 0 ;;
     status-stalls)    [ -e /run/stall ] && here && sleep 1000 ;;
+    status-director)
+        [ -e "$state" ] && { echo "ldirectord for x.cf is running with pid: 7" >&2; exit 0; }
+        echo "ldirectord is stopped for x.cf"; exit 3 ;;
     status-mumbles)
         echo "is it running?" >&2
         [ -e "$state" ] && { echo OK; exit 1; }
@@ -79,6 +82,7 @@ const Row kStarted[] = {
     {"silent", 1, "running",
      "thing::silent started successfully, but its status action does not report"},
     {"mumbles", 1, "running", "thing::mumbles: is it running?"},
+    {"director", 1, "running", "thing::director: ldirectord for x.cf is running"},
     {"stays", 1, "running", nullptr},
     {"not-lsb", 1, "running", nullptr},
     {"hangs-once", 1, "running", nullptr},

@@ -116,6 +116,7 @@ struct ScriptAgent::Call {
     MonoTime deadline{};
     Operation verb{};    // of the script's present run
     std::string output;  // of a status
+    bool stderr_says_running = false;
     std::string stop_problem;
     std::string reason;     // an OCF agent's own words for what is wrong
     std::string last_line;  // of its start or stop
@@ -188,6 +189,7 @@ void ScriptAgent::finish_cancelled(Call& call, bool was_starting) {
 void ScriptAgent::call(Call& call, Operation verb) {
     call.verb = verb;
     call.output.clear();
+    call.stderr_says_running = false;
     call.is_waiting = true;
     pacer_.ask(call.operation.id, urgency_of(call.operation.operation));
     start_more_.schedule();
@@ -282,6 +284,7 @@ void ScriptAgent::not_run(Call& call, std::string problem) {
 void ScriptAgent::line(Call& call, std::string_view text, bool error) {
     if (call.operation.ocf && text.starts_with(kExitReason))
         call.reason = text.substr(kExitReason.size());
+    if (error && text.contains(" is running with pid")) call.stderr_says_running = true;
     if (call.verb == Operation::kStatus && !error && call.output.size() < kOutputKept) {
         call.output += text;
         call.output += '\n';
@@ -421,7 +424,8 @@ void ScriptAgent::ocf_stop_judged(Call& call, const runtime::ExitStatus& status,
 }
 
 void ScriptAgent::status_ended(Call& call, const runtime::ExitStatus& status) {
-    const bool running = says_running(call.output);
+    // ldirectord reports on standard error that it runs.
+    const bool running = says_running(call.output) || (call.stderr_says_running && status.ok());
     switch (call.operation.operation) {
         case Operation::kStatus:
             if (status.timed_out) return finish(call, Outcome::kTimeout, status.to_string());

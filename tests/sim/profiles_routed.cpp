@@ -62,4 +62,18 @@ Profile routed_and_one_way_cuts() {
     return p;
 }
 
+Profile routed_and_lost_sessions() {
+    Profile p = routed();
+    p.nodes_low = 3;
+    p.failback = true;
+    p.loss_per_mille = 0;
+    p.faults = weights({{FaultKind::kCarrierFlaps, 6}, {FaultKind::kStopStart, 4}});
+    p.adjust = [make_routed = p.adjust](ClusterConfig& c) {
+        make_routed(c);
+        c.heartbeats_fine = true;
+        c.link.delay = {100us, 500us, 0ns, 0};
+    };
+    return p;
+}
+
 }  // namespace hb::sim::profiles

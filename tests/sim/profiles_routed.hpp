@@ -8,5 +8,6 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile routed();
 [[nodiscard]] Profile routed_and_power_failures();
 [[nodiscard]] Profile routed_and_one_way_cuts();
+[[nodiscard]] Profile routed_and_lost_sessions();
 
 }  // namespace hb::sim::profiles

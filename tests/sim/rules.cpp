@@ -317,12 +317,13 @@ const std::vector<Rule>& route_rules() {
         {"r1", "routers keep the route of the dead owner", kBestRoute,
          [](C& c) { c.drop_resource.r1_new = true; }, p::routed},
         {"r2", "an owner dies before a peer has heard its serial, and the next one takes the same",
-         kBestRoute, [](C& c) { c.drop_resource.r2_confirmed = true; }, p::routed_and_one_way_cuts},
+         kBestRoute, [](C& c) { c.drop_resource.r2_confirmed = true; }, p::routed_and_one_way_cuts,
+         447},
         {"r3", "after a blackout the counter begins again", kBestRoute,
          [](C& c) { c.drop_resource.r3_disk = true; }, p::routed_and_power_failures},
         {"r4", "a group fails back to a node that cannot announce it",
          "T4 failback only to a node no worse off", [](C& c) { c.drop_resource.r4_session = true; },
-         p::routed},
+         p::routed_and_lost_sessions},
     };
     return all;
 }

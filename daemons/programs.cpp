@@ -29,7 +29,7 @@ int main(int argc, char** argv) {
     }
     if (hb::answers_version(name, argc, argv)) return 0;
     if (name != "hb-suite") return hb::agent_main(argc, argv);
-    std::fputs("hb-suite is several programs: start it by the name of one of them:\n", stderr);
+    std::fputs("hb-suite contains several programs; start it under one of these names:\n", stderr);
     for (const Program& program : kPrograms)
         std::fprintf(stderr, "  %s\n", program.name);
     std::fputs("  hb-agent\n", stderr);

@@ -236,8 +236,8 @@ std::string misused_program_warning(const HealthCheck& check) {
     if (check.kind == CheckKind::kNagios &&
         is_one_of({"pgrep", "pidof", "killall", "grep", "test"}))
         return fmt::format(
-            "health: {} fails with exit code 1, which is a plugin's warning, so this check can "
-            "never fail: write 'script' instead of 'nagios'",
+            "health: {} fails with exit code 1, which is only a warning for a Nagios plugin, so "
+            "this check can never fail: write 'script' instead of 'nagios'",
             name);
     if (check.user.empty() &&
         is_one_of({"ping", "ping6", "fping", "arping", "check_icmp", "sudo", "su"}))

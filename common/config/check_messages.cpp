@@ -63,7 +63,8 @@ void check_nagios_words(std::span<const std::string> words, bool has_user, Reaso
         reasons.push_back(fmt::format("[{}] is not a pipe: remove it, and restart Nagios", path));
     } else if (!has_user && (pipe.st_mode & S_IWOTH) == 0) {
         reasons.push_back(fmt::format(
-            "it may not write to [{}]: run it as the file's owner: notify nagios ...", path));
+            "it is not allowed to write to [{}]: run it as the file's owner: notify nagios ...",
+            path));
     }
 }
 

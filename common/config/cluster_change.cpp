@@ -73,11 +73,12 @@ std::string to_text(const ClusterChange& change) {
 }
 
 Result<ClusterChange> parse_cluster_change(std::string_view text) {
-    if (take_until(text, '\n') != kChangeHeading) return failure("it begins with an unknown line");
+    if (take_until(text, '\n') != kChangeHeading)
+        return failure("its first line is not a recognised header");
     const ChangePhase phase = phase_named(take_until(text, ' '));
     const auto size = whole_number<std::size_t>(take_until(text, '\n'));
     if (phase == ChangePhase::kUnknown || !size || *size > text.size())
-        return failure("its second line is not a phase and a length");
+        return failure("its second line is damaged (expected a phase and a length)");
     Result<FileSet> before = parse_file_set(text.substr(0, *size));
     Result<FileSet> after = parse_file_set(text.substr(*size));
     if (!before || !after) return std::unexpected(before ? after.error() : before.error());

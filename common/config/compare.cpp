@@ -120,11 +120,12 @@ class Comparison {
             const auto known = to.keys.keys.find(key->first);
             if (known != to.keys.keys.end() && known->second == key->second) return;
             say(Severity::kError, "authkeys",
-                fmt::format("{} signs with key {}, which {}: {} rejects everything that {} sends",
-                            from.node, key->first,
-                            known == to.keys.keys.end() ? to.node + " does not have"
-                                                        : "is different on " + to.node,
-                            to.node, from.node));
+                fmt::format(
+                    "{} signs with key {}, which {}, so {} rejects everything that {} sends",
+                    from.node, key->first,
+                    known == to.keys.keys.end() ? to.node + " does not have"
+                                                : "is different on " + to.node,
+                    to.node, from.node));
         };
         signs(here_, there_);
         signs(there_, here_);
@@ -132,7 +133,8 @@ class Comparison {
                                  [](const Diagnostic& d) { return d.at.file == "authkeys"; }) &&
             here_.keys.sign_with != there_.keys.sign_with)
             say(Severity::kNote, "authkeys",
-                fmt::format("{} signs with key {}, {} with key {}; each knows the other's",
+                fmt::format("{} signs with key {} and {} with key {}; this works, because both "
+                            "nodes have both keys",
                             here_.node, here_.keys.sign_with, there_.node, there_.keys.sign_with));
     }
 

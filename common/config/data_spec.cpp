@@ -221,7 +221,7 @@ void check_data_failover(const DataSpec& spec, const Resource& resource, const S
             resource.position,
             fmt::format(
                 "failover=risky: the replica of {} takes over without proof that it has all "
-                "acknowledged writes, so writes can be lost; {} makes this option needless",
+                "acknowledged writes, so writes can be lost; {} makes this option unnecessary",
                 spec.name, better));
 }
 
@@ -237,8 +237,8 @@ void check_data_neighbours(const DataSpec& spec, const Resource& resource, const
     for (const Resource& other : group.resources) {
         if (&other < &resource && is_address_type(other.type) && !spec.is_mirror())
             diagnostics.warning(other.position,
-                                fmt::format("clients reach {} before {} takes writes: put the "
-                                            "address to the right of the data",
+                                fmt::format("clients reach {} before {} accepts writes: put the "
+                                            "address after the data resource on this line",
                                             other.word, spec.name));
         if (spec.driver == kPostgresqlDriver && other.word == kPostgresqlDriver)
             diagnostics.warning(other.position,
@@ -274,9 +274,9 @@ void check_data_specs(const Settings& settings, Diagnostics& diagnostics) {
                 diagnostics.error_once(
                     at, fmt::format("at most {} resources can be Replicated", limits::kDataSets));
             else if (!spec->nodes.contains(group.preferred))
-                diagnostics.error(at,
-                                  fmt::format("the group prefers {}, which nodes= does not name",
-                                              settings.node_name(group.preferred)));
+                diagnostics.error(
+                    at, fmt::format("the group prefers {}, but that node is not listed in nodes=",
+                                    settings.node_name(group.preferred)));
             else
                 check_data_failover(*spec, resource, settings, diagnostics);
             check_data_neighbours(*spec, resource, group, diagnostics);

@@ -194,8 +194,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .on_reload = kOneProgram,
      .per_node = true,
-     .help = "As `respawn`. Heartbeat reset the host when the program died; here it is started "
-             "again, and a warning says so."},
+     .help = "The same as `respawn`. Heartbeat reset the host when the program died; here it is "
+             "started again, and a warning says so."},
     {.name = "notify",
      .syntax = "[USER] PROGRAM [ARGUMENT...]",
      .form = lines(&HaCfParser::take_notify, print_notify),
@@ -520,8 +520,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .shortest = 1s,
      .prints_default = with_fencing,
      .on_reload = kFencesAnew,
-     .help = "How long one call of a fence agent may take; then it is killed and has failed. A "
-             "directive of this suite, not of Heartbeat."},
+     .help = "How long one call of a fence agent may take; then it is killed and counts as failed. "
+             "A directive of this suite, not of Heartbeat."},
     {.name = "fence_check",
      .syntax = "TIME|off",
      .form = value<&Settings::fencing, &Fencing::check>(),

@@ -78,7 +78,7 @@ Result<TextHistory> parse_text_history(std::string_view text) {
     while (!text.empty()) {
         const auto digest = whole_number<std::uint64_t>(take_until(text, ','), 16);
         if (!digest || history.size() == kMostEarlierTexts)
-            return failure("a history must be a short list of hexadecimal numbers");
+            return failure("the list of earlier checksums is too long or not hexadecimal");
         history.push_back(*digest);
     }
     return history;
@@ -117,7 +117,7 @@ Result<FileSet> parse_file_set(std::string_view text) {
     FileSet set;
     std::uint64_t in_place = 0;
     if (take_until(text, '\n') != kFirstLine)
-        return failure("the file begins with an unknown line");
+        return failure("the first line of the file is not a recognised header");
     while (!text.empty()) {
         std::string_view line = take_until(text, '\n');
         const std::string_view kind = take_until(line, ' ');

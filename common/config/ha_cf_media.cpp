@@ -185,9 +185,10 @@ void HaCfParser::take_ucast(const Statement& s) {
     }
     const auto address = IpAddress::parse(host);
     if (percent != std::string_view::npos && (!address || text.substr(percent + 1) != device.text))
-        return bad_value(s, word.at,
-                         fmt::format("'{}' names another scope than the interface: {} {} {}",
-                                     printable(text), kind, device.text, printable(host)));
+        return bad_value(
+            s, word.at,
+            fmt::format("'{}' has a scope that does not match the interface; write: {} {} {}",
+                        printable(text), kind, device.text, printable(host)));
     Medium medium;
     medium.kind = kind_of(*s.directive);
     medium.interface = device.text;

@@ -110,7 +110,7 @@ Result<void> drop_privileges(const PrivilegePlan& plan) {
             missing.push_back(capability_name(c));
     if (!missing.empty())
         return failure(
-            fmt::format("{} cannot be kept (does the container or the unit take it away?)",
+            fmt::format("{} cannot be kept (does the container or the unit drop that capability?)",
                         fmt::join(missing, ", ")));
 
     // The bounding set goes first: to shrink it takes a capability that goes next.

@@ -64,7 +64,7 @@ Result<RewriteTarget> target_of(const std::string& name, mode_t most) {
     std::string path = name;
     if (std::filesystem::is_symlink(name, error)) {
         path = std::filesystem::canonical(name, error).string();
-        if (error) return failure(name + ": this link has to lead to a file: " + error.message());
+        if (error) return failure(name + ": cannot follow this symbolic link: " + error.message());
     }
     const auto found = access_of(path);
     if (!found) return std::unexpected(found.error());

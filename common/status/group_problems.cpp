@@ -114,7 +114,7 @@ class GroupSearch {
             (!group_.no_data.empty() && group_.no_data.size() == group_.by_node.size()))
             return fmt::format(
                 "bring the node with the newest data back; if it is lost, 'hactl data force {}' on "
-                "the node with the best copy says what may be lost",
+                "the node with the best copy shows which writes may be lost",
                 shown_);
         return "hactl why " + shown_;
     }

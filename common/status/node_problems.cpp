@@ -62,7 +62,7 @@ class NodeSearch {
             return warn("node-dead", fmt::format("{} is unreachable{}", n, refused()),
                         "compare authkeys of both nodes: hactl net");
         if (!status_.view || (node_.in_view && node_.status == NodeStatus::kActive)) return;
-        warn("node-apart", fmt::format("{} does not take part in this cluster yet", n),
+        warn("node-apart", fmt::format("{} has not joined this cluster yet", n),
              fmt::format("on {}: hactl status; here: hactl net", n));
         allow(kStepTime, n + " is joining");
     }

@@ -211,13 +211,13 @@ Result<KeyRing> KeyRing::make(config::AuthKeys& keys) {
 Result<KeyRing> KeyRing::make(const FrameKeys& keys) {
     if (sodium_init() < 0) return failure("libsodium cannot be initialised");
     std::unique_ptr<Slots, Unmap> slots(static_cast<Slots*>(sodium_malloc(sizeof(Slots))));
-    if (!slots) return failure("no locked memory for the keys");
+    if (!slots) return failure("cannot allocate locked memory for the keys");
     std::memset(static_cast<void*>(slots.get()), 0, sizeof(Slots));
 
     for (const auto& [key_index, key] : keys.keys) {
         if (key_index >= limits::kAuthKeys)
-            return failure(
-                fmt::format("key {}: the index is not below {}", key_index, limits::kAuthKeys));
+            return failure(fmt::format("key {}: the key number must be less than {}", key_index,
+                                       limits::kAuthKeys));
         if (!slots->slot[key_index].take(key))
             return failure(fmt::format("key {}: {} needs a key", key_index, to_string(key.method)));
     }

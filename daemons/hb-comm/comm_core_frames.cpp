@@ -145,9 +145,9 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
     }
     if (judgement.verdict == PeerOrder::Verdict::kLostDisk)
         complain(node, "generation-fell",
-                 fmt::format("{0} reports generation {1}{2}, lower than its earlier {3}. The node "
-                             "is accepted because its frames are current; look for a lost disk, a "
-                             "clock set back, or two hosts with this name",
+                 fmt::format("{0} reports generation (start count) {1}{2}, lower than its earlier "
+                             "{3}. The node is accepted because its frames are current; look for a "
+                             "lost disk, a clock set back, or two hosts with this name",
                              name(node), arrived.header.generation, from_where(arrived),
                              peer->order.highest_generation()),
                  now, out);
@@ -170,9 +170,9 @@ void CommCore::Impl::count_refused(const FrameArrived& arrived, PeerOrder::Verdi
                  now, out);
     if (verdict == Verdict::kRefused)
         complain(node, "generation-refused",
-                 fmt::format("{}: dropped a frame of {}{} with generation {}, lower than its "
-                             "earlier {}: either it is a replay, or that node has lost its disk "
-                             "and does not receive this node's heartbeats yet",
+                 fmt::format("{}: dropped a frame of {}{} with generation (start count) {}, lower "
+                             "than its earlier {}: either it is a replay, or that node has lost "
+                             "its disk and does not receive this node's heartbeats yet",
                              interface, name(node), from_where(arrived), arrived.header.generation,
                              peers.at(node).order.highest_generation()),
                  now, out);

@@ -40,8 +40,8 @@ int run_handler(const Words& arguments) {
         if (const auto code = handler_exit(verdict, present_state({resource}).value_or(State{}))) {
             if (!releases(verdict))
                 fmt::print(stderr,
-                           "drbd-peer-outdater: ha-suite does not let {} go on without its peer; "
-                           "see 'hactl data'\n",
+                           "drbd-peer-outdater: ha-suite does not let {} continue without its "
+                           "peer; see 'hactl data'\n",
                            resource);
             return *code;
         }

@@ -70,14 +70,14 @@ std::vector<std::string> weaknesses(const Options& options, bool is_drbd_9) {
     expect("net", "allow-two-primaries", "no", "no", "both nodes can write at once");
     expect("net", "protocol", "C", "C", "a write is acknowledged before it is on the peer's disk");
     expect(is_drbd_9 ? "net" : "disk", "fencing", "dont-care", "resource-and-stonith",
-           "the writes right after a break of the link can be lost");
+           "writes made just after the link fails can be lost");
     expect("net", "on-congestion", "block", "block", "a busy primary acknowledges writes alone");
     if (is_drbd_9) expect("options", "auto-promote", "yes", "no", "a mount makes any node primary");
     for (const char* key : {"after-sb-0pri", "after-sb-1pri", "after-sb-2pri"})
         if (option_or(options, key, "") != "discard-zero-changes" &&
             option_or(options, key, "") != "consensus")
             expect("net", key, "disconnect", "disconnect",
-                   "DRBD throws one side of a split brain away");
+                   "DRBD discards one node's writes after a split brain");
     for (const char* key : {"disk-flushes", "md-flushes"})
         expect("disk", key, "yes", "yes",
                "a power failure loses writes unless the disk's cache has a battery");
@@ -96,9 +96,10 @@ std::vector<std::string> weaknesses_of_file(const Options& options) {
             "without a fence-peer handler a fencing policy refuses every takeover: write '{}'",
             kHandlerLine));
     else if (!options.at("fence-peer").contains("drbd-peer-outdater"))
-        found.push_back(fmt::format(
-            "the handler {} decides without the suite whether a node goes on alone: write '{}'",
-            handler, kHandlerLine));
+        found.push_back(
+            fmt::format("the handler {} bypasses the suite when it decides whether a node may "
+                        "continue alone: write '{}'",
+                        handler, kHandlerLine));
     return found;
 }
 

@@ -36,13 +36,15 @@ class ChangeRules {
         const ChangePhase phase = facts_.phase;
         if (phase == kFinishing)
             return end_maintenance(kDone, "the new configuration is in effect");
-        if (phase == kReturning) return end_maintenance(kUndone, "the change has been taken back");
+        if (phase == kReturning)
+            return end_maintenance(kUndone, "the configuration change has been rolled back");
         if (phase == kReverted) return when_reverted();
         for (const NodeSummary& node : status_.nodes)
             if (goes_back(phase_of(node)) && node.name != notice_.joining)
                 return {kReverted,
-                        fmt::format("{} has returned to the old files, so this node does too",
-                                    node.name)};
+                        fmt::format(
+                            "{} has rolled back to the old configuration, so this node does too",
+                            node.name)};
         if (notice_.leaving == facts_.self) return when_leaving();
         if (phase == kPrepared) return when_prepared();
         if (phase == kSwitched) return when_switched();
@@ -95,7 +97,9 @@ class ChangeRules {
             return {kSwitched,
                     "the suite restarts with the new configuration; the groups keep running"};
         if (has_waited(2))
-            return {kReverted, "the change is cancelled, because not all nodes were ready for it"};
+            return {
+                kReverted,
+                "the configuration change is cancelled, because not all nodes were ready for it"};
         const bool are_ready = lacking(has_change).empty() && is_leaver_ready() && is_at_rest;
         return notice_.author == facts_.self && are_ready ? ChangeStep{.maintenance = true}
                                                           : ChangeStep{};
@@ -105,11 +109,12 @@ class ChangeRules {
     [[nodiscard]] ChangeStep when_switched() const {
         const std::vector<std::string> missing = lacking(has_switched);
         if (missing.empty() && std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
-            return {kArrived, "this node has met all nodes with the new configuration"};
+            return {kArrived,
+                    "this node is in contact with all nodes, and they have the new configuration"};
         if (!has_waited(2)) return {};
         return {kReverted,
-                fmt::format("the change is taken back, because {} did not start with the new "
-                            "configuration",
+                fmt::format("the change is being rolled back, because {} did not start with the "
+                            "new configuration",
                             missing.empty() ? "all nodes together"
                                             : fmt::format("{}", fmt::join(missing, " and ")))};
     }
@@ -125,13 +130,14 @@ class ChangeRules {
         if (facts_.dropped.n4_arrived) return {kReverted};
         if (notice_.joining == facts_.self || facts_.dropped.n5_look) return {};
         return {kLookingBack,
-                "a node is missing; the suite restarts with the old configuration to look for it"};
+                "a node is missing and may have rolled back; the suite restarts with the old "
+                "configuration to try to reach it"};
     }
 
     // The look is shorter than the wait, so two nodes that both look meet with the new files.
     [[nodiscard]] ChangeStep when_looking_back() const {
         if (!any_stays(goes_on) && !has_waited(1)) return {};
-        return {kArrived, "no node has gone back; the suite restarts with the new configuration"};
+        return {kArrived, "no node has rolled back; the suite restarts with the new configuration"};
     }
 
     [[nodiscard]] ChangeStep when_reverted() const {
@@ -168,10 +174,13 @@ class ChangeRules {
 ChangeStep next_change_step(const ChangeFacts& facts) {
     const bool may_go_back =
         is_open(facts.phase) && !goes_back(facts.phase) && !goes_on(facts.phase);
-    if (facts.is_cancelled && may_go_back) return {kReverted, "an admin has cancelled the change"};
+    if (facts.is_cancelled && may_go_back)
+        return {kReverted, "an admin has cancelled the configuration change"};
     if (facts.status != nullptr) return ChangeRules(facts, *facts.status).step();
     if (facts.phase != kSwitched || facts.waited < facts.patience) return {};
-    return {kReverted, "the change is taken back, because the daemons do not start with it"};
+    return {kReverted,
+            "the change is being rolled back, because the daemons do not start with the new "
+            "configuration"};
 }
 
 }  // namespace hb::finish

@@ -101,7 +101,7 @@ Result<void> end_rehearsal(const Errand& errand) {
             !kept)
             fmt::print("{}\n", kept.error().text);
     fmt::print("the rehearsal has {}, and {}\n", has_passed ? "passed" : "ended without passing",
-               away.empty() ? "each group is where it was"
+               away.empty() ? "every group is on its original node"
                             : fmt::format("{} could not be moved back", fmt::join(away, ", ")));
     return runtime::replace_state_file(path, "");
 }
@@ -118,7 +118,7 @@ int hb::finish_main(int argc, char** argv) {
         .program = "hb-finish",
         .about = "hb-finish of ha-suite: only hb-master starts it.",
         .options = {
-            {"change", "take the next step of the open change", &is_change},
+            {"change", "continue the unfinished configuration change", &is_change},
             {"rehearsal", "wait for the end of the rehearsal, and clean up", &is_rehearsal},
             {"state-dir", "as for hb-master", &errand.state_dir, true},
             {"run-dir", "as for hb-master", &errand.run_dir, true},

@@ -67,7 +67,8 @@ Result<std::string> data_text(const ipc::DataFile& file, const std::vector<std::
                             entry.is_relearned, entry.is_preserved);
         for (const DataMember& member : r.set) {
             if (rank(member.node) >= nodes.size())
-                return failure(fmt::format("the record of {} names an unknown node", entry.name));
+                return failure(fmt::format(
+                    "the list of in-sync copies of {} contains an unknown node", entry.name));
             text += fmt::format(" {} {} {:d}", nodes[rank(member.node)], member.copy,
                                 r.yielded.contains(member.node));
         }
@@ -79,7 +80,7 @@ Result<std::string> data_text(const ipc::DataFile& file, const std::vector<std::
 Result<ipc::DataFile> parse_data_text(std::string_view text,
                                       const std::vector<std::string>& nodes) {
     if (take_until(text, '\n') != kDataHeading)
-        return failure("the file begins with an unknown line");
+        return failure("the first line of the file is not a recognised header");
     std::string_view second = take_until(text, '\n');
     const bool names_witness = take_until(second, ' ') == "witness";
     const auto word = whole_number<std::uint64_t>(second);
@@ -95,8 +96,8 @@ Result<ipc::DataFile> parse_data_text(std::string_view text,
         if (!entry->record.exists()) continue;
         const bool is_in_order = file.entries.empty() || file.entries.back().name < entry->name;
         if (!is_in_order || file.entries.size() == limits::kDataSets)
-            return failure(
-                fmt::format("line {}: the record is out of order, or there are too many", line));
+            return failure(fmt::format(
+                "line {}: the entry is out of order, or the file has too many entries", line));
         file.entries.push_back(std::move(*entry));
     }
     return failure("the file is truncated");

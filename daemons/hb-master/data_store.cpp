@@ -43,7 +43,7 @@ Result<void> DataStore::load() {
     if (!file) return std::unexpected(file.error());
     // This release writes a word here first. An earlier one takes steps without the records (D5).
     if (spec_.word > file->word)
-        return failure("an earlier release has run here since the file was written");
+        return failure("an earlier release of ha-suite has run here since the file was written");
     spec_.word = file->word;
     memory_.kept = std::move(file->entries);
     return {};

@@ -149,7 +149,7 @@ std::string FileHistory::text() const {
 
 Result<FileHistory> FileHistory::parse(std::string_view text) {
     if (take_until(text, '\n') != kHistoryFirstLine)
-        return failure("the file begins with an unknown line");
+        return failure("the first line of the file is not a recognised header");
     FileHistory all;
     while (!text.empty()) {
         std::string_view line = take_until(text, '\n');

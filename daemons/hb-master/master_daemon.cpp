@@ -66,9 +66,9 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
       child_(suite_.loop, SIGCHLD, [this]() noexcept { reap_orphans(); }) {
     // What hb-resource's agents leave behind becomes our child, so that we can tell what it is.
     if (::prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0)
-        suite_.log.log(
-            Level::kWarn, "no-subreaper",
-            "cannot become the subreaper for processes that agents leave behind, ignoring");
+        suite_.log.log(Level::kWarn, "no-subreaper",
+                       "cannot become the subreaper for processes that agents leave behind; "
+                       "continuing anyway");
     suite_.data.when_kept([this](const ipc::DataFile& file) noexcept { is_kept(file); });
     logs_.look_at_files();
     open_control_socket();
@@ -466,16 +466,17 @@ void MasterDaemon::is_kept(const std::string& text) noexcept {
 
 // If hb-master ends before they are on disk, the next one learns them from the peers.
 void MasterDaemon::is_not_kept(const std::string& why) noexcept {
-    suite_.log.log(
-        Level::kError, "generation-not-kept",
-        fmt::format("the generations of the other nodes cannot be saved to disk: {}", why));
+    suite_.log.log(Level::kError, "generation-not-kept",
+                   fmt::format("the peers' start counters (generations), which help to detect "
+                               "replayed heartbeats, cannot be saved to disk: {}",
+                               why));
 }
 
 void MasterDaemon::keeps_slowly() noexcept {
     suite_.log.log(
         Level::kWarn, "disk-slow",
-        fmt::format("a small write to {} takes longer than {} s: the generation numbers of the "
-                    "other nodes will be saved late",
+        fmt::format("a small write to {} takes longer than {} s: the peers' start counters "
+                    "(generations) will be saved late",
                     suite_.prepared.options.state_dir, runtime::BackgroundWriter::kSlow / 1s));
 }
 

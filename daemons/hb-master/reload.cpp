@@ -74,7 +74,7 @@ void Reload::ask(const Wanted& wanted) {
     if (!outcome.ok || outcome.changes.empty()) return end();
     if (!supervisor_.all_ready()) {
         outcome.ok = false;
-        outcome.text = "a daemon is just being started; try again";
+        outcome.text = "a daemon is still starting; try again";
         return end();
     }
     std::set<Program> ready = supervisor_.ready_programs();

@@ -169,9 +169,9 @@ void end_left_over_calls(const std::string& run_dir, const std::string& tree, lo
         while (is_left(call)) {
             ::poll(nullptr, 0, kLockPollMs);
             if (runtime::now() < warn_at) continue;
-            log.log(
-                Level::kError, "calls-do-not-die",
-                fmt::format("{} cannot be killed yet; nothing is started before it is gone", name));
+            log.log(Level::kError, "calls-do-not-die",
+                    fmt::format("{} cannot be killed yet; nothing is started until it has exited",
+                                name));
             warn_at = runtime::now() + kLockWarning;
         }
     }
@@ -301,9 +301,9 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     // N2: the other nodes may run with other files, and this node would take their groups over.
     if (!change) {
         fail(log, "change-unreadable",
-             fmt::format("{}. The suite does not start, because a change of all nodes may be "
-                         "unfinished. Copy the files in {} from a node that works, and then remove "
-                         "this record",
+             fmt::format("{}. The suite does not start, because a cluster-wide configuration "
+                         "change may be unfinished. Copy the files in {} from a node that works, "
+                         "and then remove the unreadable file",
                          change.error().text, options.config_dir));
         return std::nullopt;
     }
@@ -355,9 +355,9 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     // On disk before anything is started: a frame of this generation may leave soon after.
     if (const Result<void> begun = store.begin(runtime::wall_time().seconds); !begun) {
         fail(log, "generation-not-kept",
-             fmt::format(
-                 "the generation number cannot be saved to disk, so it could be used twice: {}",
-                 begun.error().text));
+             fmt::format("this node's start counter (generation) cannot be saved to disk, so a "
+                         "later start could reuse the number: {}",
+                         begun.error().text));
         return std::nullopt;
     }
     if (!store.note().empty()) log.log(Level::kWarn, "generation-new", store.note());

@@ -89,7 +89,7 @@ void ControlSocket::send(ClientId client, const ipc::MembershipToTool& message) 
     const auto it = clients_.find(client);
     if (it == clients_.end()) return;
     if (it->second.channel->send(proto::encode(message)) == runtime::SendResult::kTooLarge)
-        drop(client, "the status does not fit into the client's socket");
+        drop(client, "the status is too large for the client's socket buffer");
 }
 
 // The channel itself goes later: this may be one of its callbacks.

@@ -117,9 +117,9 @@ Event left_out(const std::string& node, const View& view, Duration hold) {
 Event goodbye_unanswered(const View& view) {
     return {"goodbye-unanswered",
             Level::kNotice,
-            fmt::format(
-                "view {}: a node left before all its groups were taken over: continuing without it",
-                view.id.number),
+            fmt::format("membership change {}: a node left before all its groups were taken over; "
+                        "the cluster continues without that node",
+                        view.id.number),
             {{"HB_VIEW", to_string(view.id)}}};
 }
 

@@ -422,14 +422,15 @@ News MembershipCore::Impl::keep_topics(Peer& p, const PeerFrame& frame) {
 bool MembershipCore::Impl::plausible(Peer& p, const TopicVersion& version, const ViewTopic& view) {
     const char* wrong = nullptr;
     if (view.incarnation != version.incarnation)
-        wrong = "a membership view from a different run of the node";
+        wrong = "a membership list from a different run of the node";
     if (view.accepted && view.accepted->id.number > kLargestViewNumber)
-        wrong = "a view number that is out of range";
+        wrong = "a membership number that is out of range";
     if (view.accepted && !view.accepted->contains(view.accepted->id.coordinator))
         wrong = "a view without its coordinator";
     if (view.accepted)
         for (const Member& m : view.accepted->members)
-            if (rank(m.node) >= peers.size()) wrong = "a view with a node that is not in ha.cf";
+            if (rank(m.node) >= peers.size())
+                wrong = "a membership list with a node that is not in ha.cf";
     if (wrong == nullptr) return true;
     if (!p.nonsense_said)
         events.push_back(facts::peer_nonsense(settings.node_names[rank(p.node)], wrong));

@@ -46,7 +46,7 @@ void make_as_root(const Path& directory, const passwd& user) {
         runtime::UniqueFd next(::openat(parent.get(), name.c_str(), kFlags | links));
         if (!next)
             fail(
-                "{} is not a directory, or is a link that root does not control; make {} for the "
+                "{} is not a directory, or is a link that root does not control; create {} for the "
                 "user {}",
                 walked.string(), directory.string(), user.pw_name);
         if (made && ((is_last ? ::fchown(next.get(), user.pw_uid, user.pw_gid)

@@ -202,7 +202,7 @@ void rejoin(Instance instance, const std::string& host, bool full) {
     if (instance.data_state() != Data::kGood) server.stop(Stop::kNow);
     // The primary's own address as HOST must not cost the only copy.
     if (const auto note = server.note(); note && note->token == primary.history().back().token)
-        fail("{} is this copy itself, not another node's", host);
+        fail("{} is this database itself: give the address of another node", host);
     settle_killed_promotion(instance);
     clear_killed_swap(instance);
     if (instance.data_state() == Data::kGood) {

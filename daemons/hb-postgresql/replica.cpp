@@ -140,7 +140,8 @@ void follow(const Instance& instance, const std::string& host, const std::string
                       Exit::kNeedsRejoin);
     if (!end)
         throw Failure(
-            "this copy cannot be compared, because it does not start with the WAL that it has",
+            "this copy cannot be compared with the primary, because it does not start with the WAL "
+            "that it has",
             Exit::kNeedsRejoin);
     primary.require_can_serve(instance.history(), *end);
     remove_file(instance.outside_marker());

@@ -110,10 +110,10 @@ Words problems_of(const Instance& instance, const std::optional<ServerView>& vie
                         "commits: \\drds in psql shows which",
                         view->weak_setting));
     if (view && !view->idle_slot.empty())
-        problems.push_back(fmt::format(
-            "the replication slot {} has stayed on the replica, and keeps WAL until the "
-            "disk is full: drop it with pg_drop_replication_slot",
-            view->idle_slot));
+        problems.push_back(
+            fmt::format("the replication slot {} was left behind on the replica, and keeps WAL "
+                        "until the disk is full: drop it with pg_drop_replication_slot",
+                        view->idle_slot));
     if (!names_in(instance.data / "pg_tblspc").empty())
         problems.emplace_back(
             "the database has a tablespace, so the driver cannot make a new copy");

@@ -77,8 +77,9 @@ std::string reply(std::string_view request, const OnRequest& on_request) {
     const std::string_view method = line.substr(0, first);
     Answer answer{.code = 400, .text = "this is not an HTTP request\n"};
     if (is_too_long(request)) {
-        answer = {.code = 431,
-                  .text = fmt::format("the head of a request may have {} bytes\n", kMostHeadBytes)};
+        answer = {
+            .code = 431,
+            .text = fmt::format("the request headers must not exceed {} bytes\n", kMostHeadBytes)};
     } else if (first < last && line.substr(last + 1).starts_with("HTTP/1.")) {
         const std::string_view path = path_in_target(line.substr(first + 1, last - first - 1));
         // HAProxy checks with OPTIONS unless it is told otherwise, and goes by the status code.

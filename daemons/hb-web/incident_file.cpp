@@ -85,8 +85,9 @@ void IncidentFile::write() noexcept {
 
 void IncidentFile::ended(const std::string& trouble) noexcept {
     if (!trouble.empty() && trouble_.empty())
-        log_.log(Level::kWarn, "incidents-not-kept",
-                 fmt::format("the status page cannot keep what happened on disk: {}", trouble));
+        log_.log(
+            Level::kWarn, "incidents-not-kept",
+            fmt::format("the status page cannot save its list of incidents to disk: {}", trouble));
     trouble_ = trouble;
     if (done_ && writer_ && !writer_->is_busy()) due_.arm(runtime::now());
 }

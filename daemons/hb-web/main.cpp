@@ -46,7 +46,7 @@ struct Options {
 void must(const Result<void>& done) {
     if (!done)
         throw std::runtime_error(
-            "refusing to run with privileges that are not as they should be: " + done.error().text);
+            "refusing to run, because privileges were not dropped correctly: " + done.error().text);
 }
 
 // All of its row in the table of programs but the filter, which its writer of files must not

@@ -63,20 +63,22 @@ void write_nodes(const ClusterStatus& status, Exposition& out) {
         for (const NodeSummary& node : status.nodes)
             out.value(of(node) ? 1 : 0, {{"node", node.name}});
     };
-    each("node_active", "Whether the node takes part in the cluster.",
+    each("node_active", "Whether the node is a member of the cluster.",
          [](const NodeSummary& n) { return n.status == NodeStatus::kActive; });
-    each("node_standby", "Whether the node is on standby and takes no group.",
+    each("node_standby", "Whether the node is on standby and accepts no groups.",
          [](const NodeSummary& n) { return n.standby; });
-    each("node_files_differ", "Whether the configuration of the node is another one than here.",
+    each("node_files_differ",
+         "Whether the node's configuration differs from that of the reporting node.",
          [](const NodeSummary& n) { return n.config_differs.any(); });
-    each("node_fence_trouble", "Whether a fence device that the node uses does not answer.",
+    each("node_fence_trouble", "Whether one of the node's fence devices is not responding.",
          [](const NodeSummary& n) { return !n.fence_trouble.empty(); });
-    out.metric("node_info", "gauge", "Version of the ha-suite that runs on the node.");
+    out.metric("node_info", "gauge", "The version of ha-suite that runs on the node.");
     for (const NodeSummary& node : status.nodes)
         if (!node.release.version.empty())
             out.value(1, {{"node", node.name}, {"version", node.release.version}});
     out.metric("node_restart_due", "gauge",
-               "Whether the programs that are installed on the node are not those that run.");
+               "Whether ha-suite needs a restart on the node, because the installed programs "
+               "differ from the running ones.");
     for (const NodeSummary& node : status.nodes)
         if (node.release.restart_due)
             out.value(*node.release.restart_due ? 1 : 0, {{"node", node.name}});
@@ -96,16 +98,16 @@ void write_links(const ClusterStatus& status, Exposition& out) {
             }
         }
     };
-    each("link_up", "Whether heartbeats of the node come on the link.",
+    each("link_up", "Whether the node's heartbeats arrive over the link.",
          [&](const LinkStatus& l, Exposition::Labels labels) {
              out.value(l.state.up ? 1 : 0, labels);
          });
-    each("link_lost_ratio", "Share of the newest frames of the node that did not come on the link.",
+    each("link_lost_ratio", "Fraction of the node's recent packets that were lost on the link.",
          [&](const LinkStatus& l, Exposition::Labels labels) {
              if (l.quality.judged > 0)
                  out.value(static_cast<double>(l.quality.lost) / l.quality.judged, labels);
          });
-    each("link_round_trip_seconds", "Time to the node and back.",
+    each("link_round_trip_seconds", "Round-trip time to the node.",
          [&](const LinkStatus& l, Exposition::Labels labels) {
              if (l.quality.round_trip)
                  out.value(std::chrono::duration<double>(*l.quality.round_trip).count(), labels);
@@ -123,24 +125,27 @@ void write_groups(const ClusterStatus& status, Exposition& out) {
         for (const GroupSummary& g : status.groups)
             out.value(of(g) ? 1 : 0, {{"group", g.shown()}});
     };
-    out.metric("group_state", "gauge", "1 for the state that the node says the group is in there.");
+    out.metric("group_state", "gauge",
+               "The group's state as reported by the node. The series for the current state is 1.");
     for (const GroupSummary& g : status.groups)
         for (const auto& [node, state] : g.by_node)
             out.value(1, {{"group", g.shown()},
                           {"node", status.nodes.at(rank(node)).name},
                           {"state", to_string(state)}});
-    out.metric("group_blocked", "gauge", "1 for the rule that keeps the group from being started.");
+    out.metric("group_blocked", "gauge",
+               "1 if a safety rule prevents the group from starting. The label names the rule.");
     for (const GroupSummary& g : status.groups)
         if (!g.blocked_by.empty()) out.value(1, {{"group", g.shown()}, {"rule", g.blocked_by}});
-    each("group_reachable", "Whether the group runs where clients reach it.",
+    each("group_reachable", "Whether the group runs on a node that clients can reach.",
          [](const GroupSummary& g) { return g.state == GroupState::kRunning && !g.unreachable; });
-    each("group_served", "Whether clients have the service of the group.", is_served);
-    each("group_failed", "Whether the group has failed, and no node starts it.",
+    each("group_served", "Whether the group's service is available to clients.", is_served);
+    each("group_failed", "Whether the group has failed, so that no node will start it.",
          [](const GroupSummary& g) { return g.state == GroupState::kFailed; });
-    each("group_maintenance", "Whether the group is left alone.",
+    each("group_maintenance", "Whether the group is in maintenance.",
          [](const GroupSummary& g) { return g.maintenance; });
     out.metric("group_excluded", "gauge",
-               "Whether the node will not take the group: its start or a health check failed.");
+               "Whether the node refuses to run the group, because a start or a health check "
+               "failed there.");
     for (const GroupSummary& g : status.groups)
         for (std::size_t r = 0; r < status.nodes.size(); ++r)
             out.value(g.cannot_run.contains(node_id(r)) || g.ill.contains(node_id(r)) ? 1 : 0,
@@ -163,7 +168,8 @@ void write_checks(const ClusterStatus& status, Exposition& out) {
 
 void write_evidence(const ClusterStatus& status, Exposition& out) {
     if (status.quorum) {
-        out.metric("quorum_held", "gauge", "Whether a majority of the nodes is together.");
+        out.metric("quorum_held", "gauge",
+                   "Whether this node is in contact with a majority of the nodes.");
         out.value(status.quorum->held() ? 1 : 0);
     }
     if (status.witness) {
@@ -192,15 +198,16 @@ void write_counters(const ClusterStatus& status, const Incidents& incidents, Exp
     auto restarts_of = incidents.started_again();
     for (const char* program : {"hb-comm", "hb-resource", "hb-membership"})
         restarts_of.try_emplace(program);
-    out.metric("group_starts_total", "counter", "Starts of the group on this node.");
+    out.metric("group_starts_total", "counter",
+               "Number of times that the group was started on this node.");
     for (const auto& [group, starts] : starts_of)
         out.value(static_cast<double>(starts.count), {{"group", shown(group)}});
     out.metric("group_outage_seconds_total", "counter",
-               "Time without the group before its starts on this node.");
+               "Total time for which the group was down before this node started it.");
     for (const auto& [group, starts] : starts_of)
         out.value(starts.seconds_without, {{"group", shown(group)}});
     out.metric("group_moves_total", "counter",
-               "Moves of the group to another node, by their cause.");
+               "Number of times that the group moved to another node, by cause.");
     for (const auto& [move, count] : incidents.moves())
         out.value(static_cast<double>(count), {{"group", shown(move.first)},
                                                {"cause", describe(move.second, "a node")},
@@ -211,15 +218,18 @@ void write_counters(const ClusterStatus& status, const Incidents& incidents, Exp
         for (const auto& [of, count] : counts)
             out.value(static_cast<double>(count), {{label, of}});
     };
-    each("late_heartbeats_total", "Heartbeats of the node later than warntime.", "node", late_of);
-    each("bad_frames_total", "Frames that this node did not take, by the reason.", "reason",
+    each("late_heartbeats_total",
+         "Number of heartbeats from the node that arrived later than warntime.", "node", late_of);
+    each("bad_frames_total", "Number of packets that this node rejected, by reason.", "reason",
          incidents.bad_frames());
-    each("program_restarts_total", "Starts of a program after it had ended, while the suite ran.",
-         "program", restarts_of);
+    each("program_restarts_total",
+         "Number of times that the suite restarted the program after it exited.", "program",
+         restarts_of);
 }
 
 void write_data(const ClusterStatus& status, Exposition& out) {
-    out.metric("data_copies_in_sync", "gauge", "Members of the in-sync set of replicated data.");
+    out.metric("data_copies_in_sync", "gauge",
+               "Number of copies of the replicated data that are in sync.");
     for (const DataSummary& data : status.data)
         out.value(static_cast<double>(data.record.set.size()),
                   {{"group", shown_name(status, data)}, {"data", data.name}});
@@ -238,7 +248,7 @@ void write_data(const ClusterStatus& status, Exposition& out) {
                                        {"data", data.name},
                                        {"node", status.nodes.at(rank(copy.node)).name}});
     };
-    each_copy("data_in_sync", "1 if the copy on the node is in the in-sync set.",
+    each_copy("data_in_sync", "1 if the node's copy of the data is in sync.",
               [](const DataSummary& data, const CopySummary& copy) {
                   return data.is_in_sync(copy) ? 1.0 : 0.0;
               });
@@ -247,7 +257,7 @@ void write_data(const ClusterStatus& status, Exposition& out) {
                   return data.lag_of(copy).transform(
                       [](std::uint64_t bytes) { return static_cast<double>(bytes); });
               });
-    each_copy("data_rebuild_ratio", "How far the rebuild of the copy on the node has got.",
+    each_copy("data_rebuild_ratio", "Progress of rebuilding the node's copy of the data.",
               [](const DataSummary&, const CopySummary& copy) {
                   const auto percent = copy.report ? copy.report->progress : std::nullopt;
                   return percent.transform([](std::uint32_t done) { return done / 100.0; });
@@ -258,7 +268,8 @@ void write_data(const ClusterStatus& status, Exposition& out) {
 
 std::string metrics(const ClusterStatus& status, const Incidents& incidents) {
     Exposition out;
-    out.metric("info", "gauge", "Version of ha-suite, and the node that says all this.");
+    out.metric("info", "gauge",
+               "The version of ha-suite, and the name of the node that reports these metrics.");
     out.value(1, {{"version", kVersion}, {"node", status.nodes.at(rank(status.self)).name}});
     write_nodes(status, out);
     write_links(status, out);
@@ -269,7 +280,7 @@ std::string metrics(const ClusterStatus& status, const Incidents& incidents) {
     std::map<std::string, int> problems;
     for (const Problem& problem : find_problems(status))
         ++problems[problem.id];
-    out.metric("problems", "gauge", "What 'hactl status' finds wrong, by its id.");
+    out.metric("problems", "gauge", "The problems that 'hactl status' reports, by problem id.");
     for (const auto& [id, count] : problems)
         out.value(count, {{"id", id}});
     write_counters(status, incidents, out);

@@ -43,7 +43,8 @@ std::string to_text(const Ballot& ballot) {
 }
 
 Result<Ballot> parse_ballot(std::string_view text) {
-    if (!text.starts_with(kBallotLine)) return failure("the file begins with an unknown line");
+    if (!text.starts_with(kBallotLine))
+        return failure("the first line of the file is not a recognised header");
     text.remove_prefix(kBallotLine.size());
     Ballot ballot;
     std::size_t vote = 0;
@@ -97,7 +98,8 @@ Result<bool> WitnessStore::add(const std::string& nodes, const std::string& key)
     for (const ServedCluster& one : *served) {
         if (one.key == key) return false;
         if (wire::witness_cluster(one.key) == cluster)
-            return failure("another cluster has a key too much like this one: make a new one");
+            return failure(
+                "this key gives the same cluster id as another cluster's key: create a new key");
     }
     std::string name = nodes;
     std::ranges::replace(name, ',', '+');

@@ -291,7 +291,8 @@ void Skeleton::carry_out(ipc::AbandonSettings&, std::vector<UniqueFd>&) {
 }
 
 void Skeleton::carry_out(ipc::CommitSettings&, std::vector<UniqueFd>&) {
-    if (!daemon_ || !prepared_) return give_up("hb-master commits settings that it did not send");
+    if (!daemon_ || !prepared_)
+        return give_up("hb-master asked this daemon to apply settings that it never received");
     const ipc::Setup before = *setup_;
     setup_->settings = std::move(prepared_->settings);  // who we are stays
     setup_->digests = prepared_->digests;
@@ -354,7 +355,8 @@ void Skeleton::carry_out(ipc::ControlSocket&, std::vector<UniqueFd>& fds) {
 }
 
 void Skeleton::carry_out(ipc::CheckerChannel& message, std::vector<UniqueFd>& fds) {
-    if (!daemon_ || fds.size() != 1) return give_up("hb-master sent no channel to a checker");
+    if (!daemon_ || fds.size() != 1)
+        return give_up("hb-master did not pass a connection to the health checker process");
     daemon_->on_checker(message.user, std::move(fds.front()));
 }
 
@@ -439,7 +441,7 @@ SendResult Skeleton::send(Program to, ipc::Message message) {
     const SendResult sent = at->second.channel->send(bytes);
     if (sent == SendResult::kTooLarge)
         log_.log(Level::kError, "message-too-large",
-                 fmt::format("{} bytes for {} do not fit into its channel", bytes.size(),
+                 fmt::format("a message of {} bytes is too large to be sent to {}", bytes.size(),
                              to_string(to)));
     return sent;
 }

@@ -136,8 +136,10 @@ TEST_F(NodeChange, a_dead_node_is_removed_and_replaced) {
     run_members(3, "ucast eth1 10.77.1.1\nucast eth1 10.77.1.2\nucast eth1 10.77.1.3\n");
     node(3).power_off();
     cluster().wait("node3 is dead", [&] { return cluster().node_status(1, 3) == "dead"; });
-    EXPECT_THAT(hactl(1, {"node", "add", "node4"}, 3), HasSubstr("node3 is not there"));
-    EXPECT_THAT(hactl(1, {"node", "remove", "node3", "--yes"}), HasSubstr("node3 is away"));
+    EXPECT_THAT(hactl(1, {"node", "add", "node4"}, 3),
+                HasSubstr("node3 is unreachable or leaving"));
+    EXPECT_THAT(hactl(1, {"node", "remove", "node3", "--yes"}),
+                HasSubstr("node3 is unreachable, and will not learn"));
     wait_well(2);
     node(3).boot();
     node(3).run({"sh", "-c", "rm -r /etc/ha.d/ha.cf /var/lib/ha-suite/*"});
@@ -162,7 +164,7 @@ TEST_F(NodeChange, a_pair_gives_its_witness_up_for_a_third_node) {
 TEST_F(NodeChange, a_host_that_never_starts_is_given_up) {
     run_members(2);
     hactl(3, invite_node3());
-    EXPECT_THAT(answer(), HasSubstr("was taken back"));
+    EXPECT_THAT(answer(), HasSubstr("was rolled back"));
     for (const unsigned n : {1U, 2U}) {
         wait_well(n);
         EXPECT_EQ(node(n).read_file(kChangedHaCf), cluster().config().ha_cf());
@@ -190,7 +192,7 @@ TEST_F(NodeChange, a_port_that_a_firewall_blocks_is_taken_back) {
     node(2).block_heartbeats(Direction::kBoth, 695);
     edit(1, kChangedHaCf, "auto_failback on\n", "auto_failback on\nrtprio 5\nudpport 695\n");
     ask_in_background("apply --restart");
-    EXPECT_THAT(answer(), HasSubstr("was taken back"));
+    EXPECT_THAT(answer(), HasSubstr("was rolled back"));
     wait_well(2);
     EXPECT_EQ(node(1).read_file(kChangedHaCf), cluster().config().ha_cf());
     EXPECT_THAT(node(1).read_file("/etc/ha.d/ha.cf.not-applied"), HasSubstr("udpport 695"));
@@ -282,7 +284,7 @@ TEST_F(NodeChange, a_damaged_record_is_named_and_prevents_a_start) {
                    [&] { return hactl(1, {"status", "--json"}).contains("change-unreadable"); });
     cluster().stop(2);
     cluster().start(2);
-    says(2, "a change of all nodes may be unfinished");
+    says(2, "a cluster-wide configuration change may be unfinished");
     cluster().wait("node2 gives up", [&] { return cluster().master(2).exit_code() == 6; });
     node(2).remove_file(kChangeFile);
     cluster().start(2);

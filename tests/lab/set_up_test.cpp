@@ -118,7 +118,7 @@ TEST_F(FreshHosts, init_names_all_that_is_wrong_in_one_run) {
               6);
     for (const char* problem :
          {"10.77.0.1 is an address of node1 itself", "10.77.0.2 is in use", "fd77::2 is in use",
-          "10.99.0.5 is in no network of node1", "nothing.service", "--heartbeat eht0"})
+          "10.99.0.5 is not in any network of node1", "nothing.service", "--heartbeat eht0"})
         EXPECT_THAT(said, HasSubstr(problem));
     EXPECT_THAT(hactl(1, {"init", "--address", "nginx"}, 6),
                 HasSubstr("'nginx' is not an IP address"));

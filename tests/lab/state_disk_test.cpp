@@ -90,7 +90,10 @@ TEST_F(StateDisk, that_is_full_is_said_and_refuses_a_start) {
     const std::string before = kept(1);
     const std::size_t mark = lab().log().mark();
     node2_returns();
-    cluster().wait_log(1, "the generations of the other nodes cannot be saved to disk", mark);
+    cluster().wait_log(1,
+                       "the peers' start counters (generations), which help to detect replayed "
+                       "heartbeats, cannot be saved to disk",
+                       mark);
     EXPECT_EQ(kept(1), before);
     cluster().wait_settled();
     EXPECT_FALSE(dog(1).expired());
@@ -100,8 +103,10 @@ TEST_F(StateDisk, that_is_full_is_said_and_refuses_a_start) {
     cluster().wait_owner(2);
     const std::size_t stopped = lab().log().mark();
     cluster().start(1);
-    cluster().wait_log(
-        1, "the generation number cannot be saved to disk, so it could be used twice", stopped);
+    cluster().wait_log(1,
+                       "this node's start counter (generation) cannot be saved to disk, so a later "
+                       "start could reuse the number",
+                       stopped);
     cluster().wait("node1 does not start", [&] { return !cluster().is_running(1); });
     must(1, {"rm", std::string(kStateDir) + "/junk"});
     cluster().start(1);

@@ -189,8 +189,8 @@ TEST_F(StatusPage, that_cannot_read_or_write_its_memory_goes_on) {
     // No file can be replaced by a directory. The page may write once more between rm and mkdir.
     node(2).run({"bash", "-c", "until mkdir -p $0/x; do rm -f $0; done", kMemory});
     take_over();
-    cluster().wait_log(2, "the status page cannot keep what happened on disk", mark);
-    EXPECT_EQ(lab().log().count("node2", "cannot keep what happened", mark), 1U);
+    cluster().wait_log(2, "the status page cannot save its list of incidents to disk", mark);
+    EXPECT_EQ(lab().log().count("node2", "cannot save its list of incidents", mark), 1U);
     EXPECT_TRUE(runs_at(2));
 }
 

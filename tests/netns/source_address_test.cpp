@@ -125,7 +125,7 @@ TEST_F(SourceAddress, ARouteThatCannotBePutBackIsPutBackByTheNextStartAndStop) {
     ASSERT_THAT(routes("route"), IsEmpty());
     const ShellResult stop = source("stop");
     EXPECT_EQ(stop.code, 0) << stop.output;
-    EXPECT_THAT(stop.output, HasSubstr("cannot be put back"));
+    EXPECT_THAT(stop.output, HasSubstr("cannot restore the source address"));
     EXPECT_EQ(source("monitor").code, 7);
     must("ip link set eth0 up");
     ASSERT_EQ(source("start").code, 0);
@@ -164,8 +164,9 @@ TEST_F(SourceAddress, WithoutADefaultRouteThereItIsRefused) {
         "ip addr add 10.1.0.1/24 dev eth1; ip route add default via 10.1.0.254");
     const ShellResult refused = source("start");
     EXPECT_EQ(refused.code, 1);
-    EXPECT_THAT(refused.output, HasSubstr("there is no default route over eth0, the interface of "
-                                          "10.0.0.5 (but default via 10.1.0.254 dev eth1)"));
+    EXPECT_THAT(refused.output,
+                HasSubstr("there is no default route over eth0, which has the address 10.0.0.5 "
+                          "(but default via 10.1.0.254 dev eth1)"));
     EXPECT_EQ(source("monitor").code, 7);
     EXPECT_EQ(source("stop").code, 0);
 }

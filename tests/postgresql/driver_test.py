@@ -116,7 +116,7 @@ def first_use_and_planned_moves():
     for n, (old, new) in enumerate([(a, b), (b, a), (a, b)], 2):
         move(old, new, f't{n}')
         new.sql(f'insert into t values ({n})')
-    until(lambda: 'slot backup has stayed on the replica' in a.status().get('problem', ''))
+    until(lambda: 'slot backup was left behind on the replica' in a.status().get('problem', ''))
     same(b.sql(ROWS), '1 2 3 4')
     same(b.sql("select count(*), bool_or(rolsuper) from pg_roles where rolname ~ '^ha_suite'"), '2|f')
     for host in a, b:
@@ -426,7 +426,7 @@ def clear_messages():
     for action in ('follow', a.address, 'b_t1'), ('rejoin', a.address, 'full'):
         has(b.refuses(*action, password='0' * 64), 'refuses the password', 'authkeys')
     has(b.refuses('follow', '10.77.0.9', 'b_t1'), '10.77.0.9 port 5432')
-    has(a.refuses('rejoin', a.address, 'full'), "this copy itself, not another node's")
+    has(a.refuses('rejoin', a.address, 'full'), "is this database itself")
     has(b.refuses('follow', a.address, 'B'), 'usage')
     a.do('wait', 'b_t1', password='0' * 64)
     b.do('follow', a.address, 'b_t1', password='0' * 64)

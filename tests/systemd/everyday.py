@@ -95,7 +95,7 @@ def change_the_nodes(cluster):
             if number == 4:
                 host.power_off()
                 cluster.journal(owner.name, 'node-dead', began, HB_NODE='node4')
-                cluster.poll(lambda: owner.call('hactl', 'node', 'remove', 'node4', '--dry-run')[1].count('is away')
+                cluster.poll(lambda: owner.call('hactl', 'node', 'remove', 'node4', '--dry-run')[1].count('not learn')
                              or None, c.PATIENCE, 'node4 has left the view')
             owner.run('hactl', 'node', 'remove', host.name, '--yes')
             owner.run(*WAIT_UNTIL_WELL)

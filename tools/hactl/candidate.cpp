@@ -28,7 +28,7 @@ Result<config::Loaded> load_with_candidate(const std::string& config_dir, const 
     if (!text) return failure(path + ": there is no such file");
     if (as.empty()) as = kind_of_file(*text);
     const PrivateDirectory stage;
-    if (stage.path().empty()) return failure("no temporary directory can be made");
+    if (stage.path().empty()) return failure("cannot create a temporary directory");
     std::error_code ignored;
     for (const auto& entry : fs::directory_iterator(fs::absolute(config_dir), ignored))
         if (entry.path().filename() != as &&

@@ -37,15 +37,15 @@ control::Outcome<ClusterStatus> end_of_change(const std::string& run_dir, std::u
         const HostRecord& own = status->nodes.at(rank(status->self)).record;
         has_begun = has_begun || own.change == id;
         if (!has_begun && runtime::now() > began + kChangeBeginsWithin)
-            return std::unexpected(
-                Trouble{ExitCode::kLost, "the change has not begun on this node"});
+            return std::unexpected(Trouble{
+                ExitCode::kLost, "the configuration change did not start on this node in time"});
         if (own.change != id || is_open(own.change_phase)) continue;
         ended = std::min(ended, runtime::now());
         if (in_progress(*status).empty() || runtime::now() > ended + kRestAfterChange)
             return *status;
     }
-    return std::unexpected(
-        Trouble{ExitCode::kNotYet, "the change has not ended yet: see 'hactl status'"});
+    return std::unexpected(Trouble{
+        ExitCode::kNotYet, "the configuration change has not finished yet: see 'hactl status'"});
 }
 
 }  // namespace
@@ -54,15 +54,17 @@ std::string why_no_change(const ClusterStatus& status, const config::ChangeNotic
     for (const NodeSummary& node : status.nodes) {
         if (node.name == notice.leaving && notice.is_leaver_away) continue;
         if (!node.in_view || node.leaving)
-            return fmt::format("{} is not there, and all nodes have to change together", node.name);
+            return fmt::format("{} is unreachable or leaving, but this change needs all nodes",
+                               node.name);
         if (is_open(node.record.change_phase))
-            return fmt::format("an earlier change has not ended on {}", node.name);
+            return fmt::format("an earlier configuration change is still in progress on {}",
+                               node.name);
         if (node.release.version == kUntoldVersion)
             return fmt::format("{} runs ha-suite 0.1.0 and needs the upgrade first", node.name);
         if (node.standby && node.name != notice.leaving)
             return fmt::format(
-                "{} is on standby, and the restart would end that: run 'hactl "
-                "active' there first",
+                "{} is on standby, and the restart would make it active again: run 'hactl active' "
+                "there first",
                 node.name);
     }
     for (const GroupSummary& group : status.groups)
@@ -103,7 +105,7 @@ control::Outcome<ClusterStatus> ChangeRun::wait() const {
         return status;
     return std::unexpected(Trouble{
         ExitCode::kRefused,
-        "the change was taken back, because a node did not start with the new files. The old ones "
+        "the change was rolled back, because a node did not start with the new files. The old ones "
         "are in effect, and the new ones are kept as NAME.not-applied. The log names the node"});
 }
 
@@ -112,7 +114,8 @@ control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_
     const auto status = client ? client->status() : std::unexpected(client.error());
     if (!status) return std::unexpected(status.error());
     const HostRecord& own = status->nodes.at(rank(status->self)).record;
-    if (!is_open(own.change_phase)) return "Nothing has changed: no change is open on this node.";
+    if (!is_open(own.change_phase))
+        return "Nothing has changed: this node has no unfinished configuration change to cancel.";
     fmt::print(stderr,
                "A missing node may have finished the change. If it comes back with the new files, "
                "two nodes can run the same group. Make sure that it stays off.\n");
@@ -121,7 +124,8 @@ control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_
     if (const auto written = runtime::replace_state_file(path, "cancel\n"); !written)
         return std::unexpected(Trouble{ExitCode::kRefused, written.error().text});
     // The suite of a node that was joining stops for good, so there is no status to wait for.
-    return "This node goes back to its old files. 'hactl status --check --wait' waits for that.";
+    return "This node goes back to its old files. To wait until it has finished, run 'hactl status "
+           "--check --wait'.";
 }
 
 }  // namespace hb::hactl

@@ -51,8 +51,9 @@ class FirstHost {
         if (const auto opened = invitation.open(settings_); !opened)
             return cannot_init(opened.error().text, ExitCode::kRefused);
         for (const config::DataSpec& data : config::data_specs(settings_)) {
-            fmt::print("For replication, each host has to reach the port of {} on the other.\n",
-                       data.name);
+            fmt::print(
+                "For replication, each host has to reach the port of {} on the other host.\n",
+                data.name);
             if (config::failover_of(data, settings_, node_id(0)) == DataFailover::kByAdmin)
                 fmt::print("Without --witness, only an admin can replace a dead primary of {}.\n",
                            data.name);
@@ -123,8 +124,8 @@ class FirstHost {
         for (const std::string& word : wanted.resources)
             if (word.find_first_of("#\n") != std::string::npos)
                 all.push_back(
-                    fmt::format("{}: a resource cannot have '#' or a line end, because haresources "
-                                "would ignore what follows",
+                    fmt::format("{}: a resource cannot contain '#' or a line break, because "
+                                "haresources would ignore what follows",
                                 config::printable(word)));
         for (const std::string& word : {wanted.replicated, wanted.witness})
             if (word.find_first_of("#\n\t ") != std::string::npos)
@@ -188,7 +189,7 @@ class FirstHost {
         }
         const config::Loaded loaded = config::load_directory(options_.config_dir);
         if (!loaded.settings.find_node(other.name))
-            return failure(fmt::format("ha.cf here names {}, and not {}",
+            return failure(fmt::format("ha.cf on this host lists the nodes {}, but not {}",
                                        fmt::join(loaded.settings.nodes, ", "), other.name));
         return std::pair(files_, files_);
     }

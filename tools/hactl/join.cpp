@@ -71,8 +71,8 @@ Result<runtime::UniqueFd> connect_to(const Place& place) {
         }
     }
     return failure(
-        fmt::format("{}, tcp/{}: {}. Does 'hactl init' or 'hactl node add' wait there, and is the "
-                    "port open in its firewall?",
+        fmt::format("{}, tcp/{}: {}. Is 'hactl init' or 'hactl node add' waiting on that host, and "
+                    "is the port open in its firewall?",
                     place.host, place.port, std::strerror(error)));
 }
 

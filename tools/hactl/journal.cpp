@@ -89,7 +89,7 @@ Result<JournalPart> read_journal(std::int64_t since_ms, std::size_t most) {
     const std::optional<std::int64_t> oldest = oldest_ms(opened);
     if (!oldest)
         return failure(::geteuid() == 0
-                           ? "the journal has no entry: does systemd-journald run on this host?"
+                           ? "the journal has no entries: is systemd-journald running on this host?"
                            : "the journal has no entry that this user may read: run as root, or "
                              "join the group systemd-journal");
     for (const JournalWriter& writer : kJournalWriters) {

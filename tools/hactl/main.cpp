@@ -184,9 +184,10 @@ void add_rehearse(CLI::App& app, rehearsal::Options& o) {
     rehearse->add_flag("--yes", o.is_sure, "do not ask for confirmation");
     CLI::Option* json =
         rehearse->add_flag("--json", o.json, "print JSON (docs/hactl-status-json.md)");
-    rehearse->add_flag("--hands", o.has_hands, "also pull a service cable and cut a node's power")
+    rehearse
+        ->add_flag("--hands", o.has_hands, "also ask you to pull a cable and cut a node's power")
         ->excludes(json);
-    rehearse->add_option("--timeout", o.timeout, "seconds that one step may take")
+    rehearse->add_option("--timeout", o.timeout, "the timeout for each step, in seconds")
         ->capture_default_str()
         ->check(CLI::Range(1U, 86400U));
     rehearse->add_option("--libexec-dir", o.libexec_dir, "the directory that contains hb-notify")
@@ -394,7 +395,7 @@ int run(int argc, char** argv) {
 
     CLI::App* maintenance = app.add_subcommand(
         "maintenance",
-        "leave groups alone on all nodes, while the suite or a service is worked on");
+        "leave groups unmanaged on all nodes while you work on the suite or a service");
     maintenance->require_subcommand(1);
     CLI::App* maintenance_on =
         maintenance->add_subcommand("on",

@@ -74,8 +74,8 @@ class NodeCommand {
                 settings_ = check_files(files_, options_.config_dir).settings;
             }
             if (other.facts.name != name_)
-                return failure(fmt::format("this line is for {}, and that host is named {}", name_,
-                                           other.facts.name));
+                return failure(fmt::format("this 'hactl join' command is for {}, but was run on {}",
+                                           name_, other.facts.name));
             if (!other.follows_changes) return failure(name_ + " needs a newer ha-suite");
             return std::pair(with(other.facts), with(other.facts));
         };
@@ -98,12 +98,13 @@ class NodeCommand {
     [[nodiscard]] Outcome<void> remove() {
         const auto node = control::find_node(status_, name_);
         if (!node) return nothing_to_do("not a node");
-        if (*node == status_.self) return node_refusal("run this command on a node that stays");
+        if (*node == status_.self)
+            return node_refusal("run this command on a node that stays in the cluster");
         for (const DataSummary& data : status_.data)
             if (data.record.names(*node))
                 return node_refusal(fmt::format(
-                    "{0} is in the in-sync set of {1}. Stop ha-suite on {0}, and ask again when "
-                    "'hactl data' no longer counts its copy",
+                    "{0} has an in-sync copy of {1}. Stop ha-suite on {0}, and run this command "
+                    "again when 'hactl data' no longer shows that copy as in sync",
                     name_, data.name));
         Files files = files_;
         files["ha.cf"].text = ha_cf_without(files["ha.cf"].text, settings_, name_);
@@ -113,8 +114,8 @@ class NodeCommand {
                                           .leaving = name_,
                                           .is_leaver_away = !status_.nodes.at(rank(*node)).in_view};
         const std::string risk = fmt::format(
-            "{} is away, and will not learn of this. Make sure that ha-suite never starts there "
-            "with its old files.",
+            "{} is unreachable, and will not learn that it was removed. Make sure that ha-suite "
+            "never starts there with its old files.",
             name_);
         if (auto agreed = prepare(files, notice, notice.is_leaver_away ? risk : "");
             !agreed || options_.dry_run)
@@ -180,7 +181,8 @@ class NodeCommand {
         if (!notice.joining.empty()) expected.push_back(notice.joining);
         if (!std::ranges::is_permutation(expected, checked.settings.nodes))
             return node_refusal(
-                "the node lines of ha.cf have other edits: change one node at a time");
+                "ha.cf has been edited to add or remove another node as well: change one node at a "
+                "time");
         if (auto tried =
                 accepted(ChangeRun(options_.run_dir, proposal_of(files, notice)).try_out());
             !tried)
@@ -226,7 +228,7 @@ class NodeCommand {
     }
 
     [[nodiscard]] static Outcome<void> finish(const ChangeRun& run) {
-        fmt::print("The suite restarts on all nodes. The groups go on running.\n");
+        fmt::print("The suite restarts on all nodes. The groups keep running.\n");
         std::fflush(stdout);
         const auto status = run.wait();
         if (!status) return std::unexpected(status.error());

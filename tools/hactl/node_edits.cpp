@@ -150,11 +150,13 @@ NodeEffects effects_of(const config::Settings& before, const config::Settings& a
             "brain. 'hactl witness add HOST' prevents that for two nodes.",
             before.has_quorum() || before.witness);
     } else if (before.has_quorum()) {
-        say("Two nodes have no majority, so fencing alone will decide a failover.");
+        say("With two nodes, a single node is not a majority, so fencing alone will decide a "
+            "failover.");
     }
     if (before.witness && !after.witness)
-        say(fmt::format("The witness {} will no longer be used, because it is for two nodes.",
-                        before.witness->host));
+        say(fmt::format(
+            "The witness {} will no longer be used, because it works only with two nodes.",
+            before.witness->host));
     if (fences_all(before) && !fences_all(after) && nodes > 1)
         say("No fence device covers the new node. Add a stonith_host line for it afterwards.",
             true);

@@ -62,8 +62,9 @@ std::optional<ReloadOutcome> refuse_addresses(control::Client& client,
     const bool is_sent =
         options.names.empty() || std::ranges::count(options.names, "haresources") > 0;
     if (options.force || !is_sent) return std::nullopt;
-    ReloadOutcome refusal{
-        .text = "a group would get an address that does not fit; --force applies it anyway"};
+    ReloadOutcome refusal{.text =
+                              "a group would get an address that does not fit this host's "
+                              "networks; --force applies it anyway"};
     for (std::string& problem : problems_of_gained(
              client.reload(true).value_or(ReloadOutcome{}).changes, options.config_dir))
         refusal.findings.push_back({Severity::kError, "haresources", std::move(problem)});

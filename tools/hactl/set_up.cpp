@@ -87,7 +87,7 @@ Result<HostFacts> facts_of_this_host(const std::string& config_dir) {
 Checked check_files(const Files& files, const std::string& config_dir) {
     Checked checked;
     const PrivateDirectory directory;
-    if (directory.path().empty()) return {{}, {"/run: no directory can be made there"}};
+    if (directory.path().empty()) return {{}, {"cannot create a directory in /run"}};
     for (const auto& [name, file] : files)
         if (const auto done = runtime::replace_durably(directory.path() + "/" + name, file.text);
             !done)
@@ -125,7 +125,7 @@ std::vector<std::string> write_problems(const Files& files, const std::string& c
     while (!fs::exists(nearest, error) && nearest.has_relative_path())
         nearest = nearest.parent_path();
     if (::access((nearest / ".").c_str(), W_OK) != 0)
-        problems.push_back(fmt::format("{}: {}: the files need a directory that can be written",
+        problems.push_back(fmt::format("{}: {}: the configuration directory must be writable",
                                        nearest.string(), std::strerror(errno)));
     const Files there = read_files(config_dir);
     const auto is_there = [&](const Files::value_type& file) {

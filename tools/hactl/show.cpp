@@ -338,7 +338,8 @@ std::string show_health(const ClusterStatus& status, std::uint64_t now) {
             text += fmt::format("  {:{}}  {}\n", node.name, width, said);
         }
     }
-    return text.empty() ? "No node has a health check: see the directive health of ha.cf.\n" : text;
+    return text.empty() ? "No node has a health check: see the 'health' directive in ha.cf.\n"
+                        : text;
 }
 
 std::string show_fence_history(const ClusterStatus& status,

@@ -56,8 +56,8 @@ std::string no_interface(const config::AddressSpec& spec, const HostFacts& host)
         return fmt::format("{} has no interface {} for {} ({})", host.name, spec.interface,
                            spec.address.to_string(), networks_of(host));
     return fmt::format(
-        "{0} is in no network of {1} ({2}). Choose an address in one of them, or name its mask and "
-        "interface: {0}/BITS/INTERFACE",
+        "{0} is not in any network of {1} ({2}). Choose an address in one of them, or name its "
+        "mask and interface: {0}/BITS/INTERFACE",
         spec.address.to_string(), host.name, networks_of(host));
 }
 
@@ -73,14 +73,15 @@ std::vector<std::string> address_problems(const config::AddressSpec& spec, const
     const std::string address = spec.address.to_string();
     if (const control::LocalInterface* holder = holder_of(spec.address, host))
         return {fmt::format(
-            "{} is an address of {} itself, on {}, and a move would take it away from that host. "
+            "{} is an address of {} itself (on {}), and a failover would remove it from that host. "
             "Choose a free address for the service, or first give the host another one",
             address, host.name, holder->name)};
     const control::LocalInterface* const interface = interface_for(spec, host);
     if (interface == nullptr) return {no_interface(spec, host)};
     if (interface->name == "lo")
         return {
-            fmt::format("no client would reach {} on lo: name the interface of the clients ({})",
+            fmt::format("{} would be on the loopback interface, where clients cannot reach it: "
+                        "specify the interface that faces the clients ({})",
                         address, networks_of(host))};
     std::vector<std::string> problems;
     if (!interface->up)
@@ -109,10 +110,10 @@ std::vector<std::string> heartbeat_problems(const Wanted& wanted, const HostFact
     std::vector<std::string> problems;
     for (const std::string& name : wanted.heartbeats)
         if (std::ranges::find(ways, name, &control::LocalInterface::name) == ways.end())
-            problems.push_back(fmt::format(
-                "--heartbeat {}: name an interface of {} that is up and leads to other hosts by "
-                "IPv4 ({})",
-                name, host.name, networks_of(host)));
+            problems.push_back(
+                fmt::format("--heartbeat {}: name an interface of {} that is up and can reach "
+                            "other hosts over IPv4 ({})",
+                            name, host.name, networks_of(host)));
     return problems;
 }
 

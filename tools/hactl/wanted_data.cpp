@@ -36,10 +36,10 @@ Result<std::string> with_instance(const std::string& replicated, const std::stri
     std::ranges::sort(found);
     if (found.size() == 1) return fmt::format("{}::{}", replicated, found.front());
     if (found.empty())
-        return failure(fmt::format(
-            "--replicated: {} has no cluster. Install the package postgresql, or name a data "
-            "directory: --replicated postgresql::/PATH",
-            clusters));
+        return failure(
+            fmt::format("--replicated: {} has no database cluster. Install the package postgresql, "
+                        "or name a data directory: --replicated postgresql::/PATH",
+                        clusters));
     return failure(
         fmt::format("--replicated: this host has the clusters {}. Name one: --replicated "
                     "postgresql::{}",

@@ -53,7 +53,7 @@ constexpr AgentParameter kEither[] = {
 constexpr AgentParameter kIpv6[] = {
     {.name = "ipv6addr",
      .brief = "IPv6 address",
-     .text = "The address: 2001:db8::10. The number of bits may follow it: 2001:db8::10/64.",
+     .text = "The address: 2001:db8::10. The prefix length may follow it: 2001:db8::10/64.",
      .required = true},
     kPrefix,
     kInterface,

@@ -113,14 +113,14 @@ constexpr AgentParameter kOptionalEntry = {
 
 constexpr AgentParameter kVirtualRouteParameters[] = {
     {.name = "route",
-     .brief = "the words of 'ip route add', with commas between them",
+     .brief = "the arguments of 'ip route add', separated by commas",
      .text = "192.0.2.0/24,via,10.0.0.1,dev,eth0. Put IPv6 addresses in brackets.",
      .required = true},
     kOptionalEntry};
 
 constexpr AgentParameter kVirtualRuleParameters[] = {
     {.name = "rule",
-     .brief = "the words of 'ip rule add', with commas between them",
+     .brief = "the arguments of 'ip rule add', separated by commas",
      .text = "from,192.0.2.0/24,table,7,priority,1000. Put IPv6 addresses in brackets.",
      .required = true},
     kOptionalEntry};

@@ -56,7 +56,9 @@ void PingSecret::Free::operator()(std::uint8_t* key) const {
 PingSecret::PingSecret() {
     if (sodium_init() < 0) throw std::runtime_error("libsodium cannot be initialised");
     key_.reset(static_cast<std::uint8_t*>(sodium_malloc(kKey)));
-    if (!key_) throw std::runtime_error("no protected memory for the secret of pings");
+    if (!key_)
+        throw std::runtime_error(
+            "cannot allocate protected memory for the secret that authenticates pings");
     randombytes_buf(key_.get(), kKey);
     identifier_ = static_cast<std::uint16_t>(randombytes_uniform(0x10000));
     sodium_mprotect_readonly(key_.get());

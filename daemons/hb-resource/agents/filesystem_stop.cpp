@@ -102,7 +102,7 @@ class Stop {
             who.insert(who.begin(), describe(holders));
         return {Code::kGenericError,
                 fmt::format("cannot unmount {}: {}", entry.target,
-                            who.empty() ? "it is busy, but no process was found that uses it"
+                            who.empty() ? "it is busy, but no process appears to be using it"
                                         : fmt::format("it is held by {}", fmt::join(who, ", ")))};
     }
 
@@ -110,7 +110,7 @@ class Stop {
         if (const std::string text = describe(holders); text != said_) {
             said_ = text;
             say(holders.empty()
-                    ? fmt::format("{} is busy, but no process was found that uses it", entry.target)
+                    ? fmt::format("{} is busy, but no process appears to be using it", entry.target)
                     : fmt::format("{} is busy: held by {}", entry.target, text));
         }
         if (request_.force == ForceUnmount::kNo) return;
@@ -198,7 +198,7 @@ class Stop {
             return {Code::kGenericError,
                     fmt::format("{} is no longer seen as mounted, but still in use by {}", disk_,
                                 who.empty() ? "the kernel" : describe(who))};
-        say(fmt::format("{} is unmounted, and in use by something that is not a file system",
+        say(fmt::format("{} is unmounted, but something other than a file system still uses it",
                         disk_));
         return {};
     }

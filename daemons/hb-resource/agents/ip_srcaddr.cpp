@@ -100,7 +100,7 @@ Answer start_ip_srcaddr(const Call& call) {
 void put_back(SourceStep step) {
     auto done = carry_out(step);
     if (!done && step.source) {
-        say(fmt::format("{}: the source {} cannot be put back: {}", step.route.text,
+        say(fmt::format("{}: cannot restore the source address {}: {}", step.route.text,
                         step.source->to_string(), done.error().text));
         step.source.reset();
         done = carry_out(step);
@@ -120,7 +120,7 @@ Answer stop_ip_srcaddr(const Call& call) {
     if (const auto looked = look_again(*now); !looked) return refused(looked.error());
     const SourceEnd end = source_end(now->question, now->present, now->remembered);
     if (!end.still.empty())
-        return {Code::kGenericError, fmt::format("{} is still the source of {}",
+        return {Code::kGenericError, fmt::format("{} is still the source address of {}",
                                                  now->question.address.to_string(), end.still)};
     const auto written = now->memory(call).write({.left = end.left});
     if (!written) return refused(written.error());

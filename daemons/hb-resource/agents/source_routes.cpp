@@ -232,7 +232,7 @@ Result<SourceRoutes> read_source_routes(IpAddress::Family family, std::uint32_t 
         if (error != -NLE_DUMP_INTR)
             return failure(fmt::format("cannot read the routes: {}", nl_geterror(error)));
     }
-    return failure("cannot read the routes: they change all the time");
+    return failure("cannot read the routes, because they keep changing");
 }
 
 Result<void> carry_out(const SourceStep& step) {

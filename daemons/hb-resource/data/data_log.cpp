@@ -35,7 +35,7 @@ void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput&
         text = "acknowledges writes without a replica";
     if (action.verb == Verb::kBringUp) text = "is up";
     if (action.verb == Verb::kAbandon)
-        text = "is detached, so that the writes which were frozen fail";
+        text = "is detached, so that the frozen writes return an error";
     if (action.verb == Verb::kRejoin && action.host.empty()) text = "is replaced from its peer";
     if (action.verb == Verb::kWait && releases(mirror_value<PeerVerdict>(action.name)))
         text = "may be written without its peer, which is " + action.name;

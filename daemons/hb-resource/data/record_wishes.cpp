@@ -114,7 +114,8 @@ std::string promotion_waits(const DataFacts& facts) {
                    : fmt::format("waiting for {} to record which copies are in sync", other->name);
     if (facts.has_yielded(other->node) || facts.dropped.d3_yield) return {};
     if (other->is_absent)
-        return fmt::format("{} may have newer data, and nothing rules that out", other->name);
+        return fmt::format("{} may have newer data, and this node cannot rule that out",
+                           other->name);
     return facts.agreeing(*other) != nullptr
                ? std::string()
                : fmt::format("waiting for {} to confirm which copies are in sync", other->name);
@@ -125,13 +126,14 @@ std::string first_record_waits(const DataFacts& facts, const OwnStanding& own) {
         const DataReport* const report = peer.report;
         if (report == nullptr || report->state == CopyState::kUnknown)
             return fmt::format(
-                "this node does not know which copies are in sync, and {} has not sent its record",
+                "this node does not know which copies are in sync, and {} has not reported what it "
+                "knows",
                 peer.name);
         if (report->entry.record.exists())
             return "the node is finding out which copies are in sync";
         // The records may have been lost, and the other copy may be the newer one.
         if (!own.lineage.empty() && report->lineage == own.lineage)
-            return fmt::format("{} has the same database, and no record tells which copy is newer",
+            return fmt::format("{} has the same database, and it is not known which copy is newer",
                                peer.name);
     }
     if (!facts.is_preferred)

@@ -234,7 +234,7 @@ void CopyWatch::asked(const GroupName& name, Group& group, std::size_t index,
     if (is_only_asked && r.stops >= kStopsInVain) {
         r.stops = 0;
         r.can_say_stopped = false;
-        r.trouble = word + " says that it runs although it was stopped";
+        r.trouble = word + " reports that it is running, although it was stopped";
         out.emplace_back(copy_event(
             "copy-stays", Level::kWarn,
             r.trouble + ": it is left alone until its status says otherwise", name, word));

@@ -230,8 +230,8 @@ void Connectivity::note_no_pings(const Group& g, const Connection& owner_has) {
     if (g.reach.no_pings_is_told()) return;
     reach_[g].tell_no_pings();
     outbox_.say_group(Level::kInfo, "no-ping-node-there", g,
-                      fmt::format("no ping node is reached through {}, the interface of {}: only a "
-                                  "loss of carrier can be detected on that network",
+                      fmt::format("no ping node is reached through {}, which {} uses: only a loss "
+                                  "of carrier can be detected on that network",
                                   *g.addresses.interfaces.begin(), g.settings.shown()),
                       {{"HB_LINK", *g.addresses.interfaces.begin()}});
 }

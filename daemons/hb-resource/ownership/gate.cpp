@@ -100,10 +100,9 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
     if (!left && !drop.g2_heard) {
         if (is_heard && !counts_as_silent(p, drop)) {
             if (p.status.connected && p.status.accepted && p.status.accepted->members.size() > 1)
-                return closed(
-                    "G4",
-                    fmt::format("{} belongs to another partition of the cluster, which decides",
-                                p.name));
+                return closed("G4", fmt::format("{} belongs to another partition of the cluster, "
+                                                "and that partition decides where groups run",
+                                                p.name));
             return closed(
                 "G2",
                 p.status.hears_us

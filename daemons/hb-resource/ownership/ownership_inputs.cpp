@@ -351,7 +351,7 @@ void Impl::ignore_quorum(const ipc::AdminRequest& r) {
     contact.ignore_quorum(true);
     outbox.say(
         Level::kWarn, "quorum-ignored",
-        fmt::format("quorum is ignored until a node joins or leaves, requested by {}", r.who));
+        fmt::format("quorum is ignored until a node joins or leaves (requested by {})", r.who));
     outbox.answer(r, true, "quorum is ignored until a node joins or leaves");
 }
 

@@ -78,17 +78,17 @@ TEST(Compare, FencePasswordsAndKeysAreNotShown) {
 
 TEST(Compare, WhoSignsWithAKeyThatTheOtherDoesNotHave) {
     EXPECT_THAT(differences({}, {.authkeys = "auth 2\n1 hmac-sha256 secret-one\n2 sha1 two\n"}),
-                testing::ElementsAre("authkeys: error: b signs with key 2, which a does not have: "
-                                     "a rejects everything that b sends"));
+                testing::ElementsAre("authkeys: error: b signs with key 2, which a does not have, "
+                                     "so a rejects everything that b sends"));
     EXPECT_THAT(differences({}, {.authkeys = "auth 1\n1 hmac-sha256 other\n"}),
                 testing::ElementsAre("authkeys: error: a signs with key 1, which is different on "
-                                     "b: b rejects everything that a sends",
+                                     "b, so b rejects everything that a sends",
                                      "authkeys: error: b signs with key 1, which is different on "
-                                     "a: a rejects everything that b sends"));
+                                     "a, so a rejects everything that b sends"));
     EXPECT_THAT(differences({.authkeys = "auth 1\n1 hmac-sha256 secret-one\n2 sha1 two\n"},
                             {.authkeys = "auth 2\n1 hmac-sha256 secret-one\n2 sha1 two\n"}),
-                testing::ElementsAre(
-                    "authkeys: note: a signs with key 1, b with key 2; each knows the other's"));
+                testing::ElementsAre("authkeys: note: a signs with key 1 and b with key 2; this "
+                                     "works, because both nodes have both keys"));
 }
 
 }  // namespace

@@ -182,7 +182,7 @@ TEST(Verdict, NamesEachProblem) {
          "has no recent result on node2: it hangs"},
         {"leftover", [](auto& s) { s.nodes[1].leftover = "old: stop failed"; },
          "node2 may still run resources that were removed"},
-        {"node-apart", [](auto& s) { s.nodes[1].in_view = false; }, "node2 does not take part"},
+        {"node-apart", [](auto& s) { s.nodes[1].in_view = false; }, "node2 has not joined"},
         {"node-no-ping", [](auto& s) { s.nodes[1].no_ping_answers = true; },
          "node2 reaches no ping node"},
         {"node-standby", [](auto& s) { s.nodes[1].leaving = true; }, "node2 is being stopped"},

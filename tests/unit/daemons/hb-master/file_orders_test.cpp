@@ -270,7 +270,7 @@ TEST_F(FileOrdersTest, AnOrderWaitsForADaemonThatStartsButNotForEver) {
     EXPECT_TRUE(answers_.empty());
     run_for(2s);
     ASSERT_EQ(answers_.size(), 1U);
-    EXPECT_THAT(answers_[0].outcome.text, HasSubstr("a daemon is just being started"));
+    EXPECT_THAT(answers_[0].outcome.text, HasSubstr("a daemon is still starting"));
     orders_.carry_out(from_peer(FilesTask::kTake));
     run_for(5s);
     EXPECT_TRUE(supervisor_.hear(Program::kComm, ipc::Ready{}));

@@ -109,10 +109,9 @@ TEST(SourceStart, TakesEveryDefaultRouteOverTheInterfaceOfTheAddress) {
 
 // The kernel would replace the first.
 TEST(SourceStart, TakesOnlyTheFirstOfThoseThatTheKernelTakesForOne) {
-    EXPECT_THAT(
-        started(question(), routes({over(kDefault, kEth1), kDefault})),
-        ElementsAre(
-            "there is no default route over eth0, the interface of 10.0.0.5 (but 0.0.0.0/0 0)"));
+    EXPECT_THAT(started(question(), routes({over(kDefault, kEth1), kDefault})),
+                ElementsAre("there is no default route over eth0, which has the address 10.0.0.5 "
+                            "(but 0.0.0.0/0 0)"));
 }
 
 TEST(SourceStart, SaysWhatIsMissing) {
@@ -121,7 +120,7 @@ TEST(SourceStart, SaysWhatIsMissing) {
     EXPECT_THAT(started(nowhere, routes({kDefault})),
                 ElementsAre("10.0.0.5 is not an address of this host"));
     EXPECT_THAT(started(question(), routes({kNetwork})),
-                ElementsAre("there is no default route over eth0, the interface of 10.0.0.5"));
+                ElementsAre("there is no default route over eth0, which has the address 10.0.0.5"));
 }
 
 TEST(SourceStart, RemembersWhatWasThere) {
@@ -181,8 +180,9 @@ TEST(SourceStart, ADestinationOfItsOwnIsAllItTouches) {
     q.protocol = 3;
     EXPECT_THAT(started(q, present), ElementsAre("192.0.2.0/24 6: 10.0.0.5"));
     q.metric = 7;
-    EXPECT_THAT(started(q, present), ElementsAre("there is no route to 192.0.2.0/24 over eth0, the "
-                                                 "interface of 10.0.0.5 (but 192.0.2.0/24 5)"));
+    EXPECT_THAT(started(q, present),
+                ElementsAre("there is no route to 192.0.2.0/24 over eth0, which has the address "
+                            "10.0.0.5 (but 192.0.2.0/24 5)"));
 }
 
 TEST(SourceStop, PutsBackWhatWasThere) {
@@ -235,7 +235,7 @@ TEST(SourceStop, WhatCouldNotBePutBackIsLeftForTheNextTime) {
     SourceQuestion elsewhere = question();
     elsewhere.links = {kEth1};
     EXPECT_THAT(started(elsewhere, routes({kNetwork}), then),
-                ElementsAre("there is no default route over eth0, the interface of 10.0.0.5"));
+                ElementsAre("there is no default route over eth0, which has the address 10.0.0.5"));
 }
 
 TEST(SourceStop, HasFailedWhileAnyRouteHasOurSource) {
@@ -271,7 +271,7 @@ TEST(SourceState, IsWhatTheKernelSays) {
     EXPECT_EQ(state(question(), routes({with_source(kDefault, "10.0.0.9")}), was),
               "0.0.0.0/0 0 has source 10.0.0.9, not 10.0.0.5");
     EXPECT_EQ(state(question(), routes({kNetwork}), was),
-              "there is no default route over eth0, the interface of 10.0.0.5");
+              "there is no default route over eth0, which has the address 10.0.0.5");
     EXPECT_EQ(state(question(),
                     routes({with_source(kDefault, "10.0.0.5"),
                             {.destination = "0.0.0.0/0", .metric = 9}}),

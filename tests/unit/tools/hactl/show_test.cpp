@@ -89,7 +89,7 @@ TEST(Show, ANodeWithOtherFiles) {
 TEST(Show, WhatHealthChecksSayOnEachNode) {
     ClusterStatus status = two_nodes();
     EXPECT_EQ(show_health(status, 1000),
-              "No node has a health check: see the directive health of ha.cf.\n");
+              "No node has a health check: see the 'health' directive in ha.cf.\n");
     status.nodes[0].checks = {{.check = "tcp 127.0.0.1:80",
                                .answered = true,
                                .fails = false,

@@ -103,7 +103,7 @@ class Privileges : public ClusterTest {
 
 TEST_F(Privileges, of_every_process_are_those_of_its_row) {
     ClusterConfig config;
-    config.groups = {{.resources = "10.77.0.100/24/eth0 Lingering"}};
+    config.groups = {{.resources = "10.77.0.100/24/eth0 Lingering RoutedAddress::192.0.2.10"}};
     config.more = {fmt::format("ping {}", kRouter),
                    "respawn hacluster /usr/lib/heartbeat/ipfail",
                    "stonith_host * /run/bin/fence nodes=node2",
@@ -117,6 +117,9 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
     for (const unsigned n : {1U, 2U}) {
         ASSERT_EQ(node(n).run({"sh", "-ec", kSleepers}).exit_code, 0);
         node(n).write_file("/run/bin/fence", "#!/bin/sh\nexec /run/bin/of-fence 50\n", 0755);
+        node(n).spawn(
+            {"sh", "-ec", "mkdir -p /run/bird; exec bird -f -c /usr/share/bird2/bird.conf"},
+            "bird");
     }
     cluster().write_script("/etc/ha.d/rc.d/status", "#!/bin/sh\nexec /run/bin/of-hook 600\n");
     cluster().write_script("/etc/ha.d/resource.d/Lingering", kLingeringAgent);
@@ -135,6 +138,11 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
                0;
     });
 
+    cluster().wait("hb-bgp has asked BIRD", [&] {
+        auto status = cluster().status(1);
+        return status && (*status)["nodes"][0]["bgp"]["daemon"] == "BIRD";
+    });
+
     accounts_ = {id_of("passwd", "hacluster"), id_of("group", "haclient"),
                  id_of("passwd", "hareader"), id_of("group", "hareader")};
     const gid_t of_daemon = id_of("group", "daemon");
@@ -148,6 +156,7 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
                                                  {"hb-resource", Role::kResource},
                                                  {"of-agent", Role::kAgent},
                                                  {"hb-ipfail", Role::kIpfail},
+                                                 {"hb-bgp", Role::kBgp},
                                                  {"hb-fence", Role::kFence},
                                                  {"of-fence", Role::kFence},
                                                  {"of-check", Role::kCheck},

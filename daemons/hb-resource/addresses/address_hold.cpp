@@ -240,6 +240,9 @@ void AddressAgent::settle_restore(const Request& request, int error, MonoTime no
         if (held == held_.end()) return;
         held->second.problem.clear();
         announce_at(request.address, out);
+        // 'ip address flush' can remove the address again before the kernel's answer is read.
+        if (request.gone && expected(held->second.spec).empty())
+            plan_restore(held->second, request.address, now, out);
         return;
     }
     out.emplace_back(

@@ -247,6 +247,24 @@ TEST_F(AddressAgentTest, PutsBackWhatSomebodyElseRemoved) {
     EXPECT_EQ(events_.back().level, Level::kWarn);
 }
 
+TEST_F(AddressAgentTest, NoticesASecondRemovalBeforeTheKernelHasAnswered) {
+    run(Operation::kStart, spec("10.0.0.5"));
+    settle();
+    const KernelAddress address = kernel_.addresses.back();
+    kernel_.remove(address);
+    report();
+    collect();
+    const AddressRequest request = std::exchange(requests_, {}).at(0);
+    ASSERT_EQ(kernel_.carry_out(request), 0);
+    kernel_.remove(address);
+    report();
+    agent_.answered(request.request, 0, now_, out_);
+    collect();
+    EXPECT_EQ(wait(), 1s);
+    settle();
+    EXPECT_THAT(kernel_.names(), ElementsAre("10.0.0.5"));
+}
+
 TEST_F(AddressAgentTest, DoesNotFightWithoutPauses) {
     run(Operation::kStart, spec("10.0.0.5"));
     settle();

@@ -216,8 +216,9 @@ std::string why_no_restart(const FileSet& to_run, const FileSet& on_disk,
         const SharedFile* const saved = on_disk.find(file.name);
         if (to_run.find(file.name) == nullptr && (saved == nullptr || saved->text != file.text))
             return fmt::format(
-                "{} has been edited on this node, and the restart would put that edit into effect: "
-                "apply it or undo it first",
+                "{0} has been edited on this node, and the restart would put that edit into "
+                "effect: "
+                "first run 'hactl apply {0}', or undo the edit",
                 file.name);
     }
     const SharedFile* const haresources = to_run.find("haresources");

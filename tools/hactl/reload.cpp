@@ -43,6 +43,14 @@ bool may_restart_for(const ReloadOutcome& outcome, const ApplyOptions& options) 
            std::ranges::all_of(outcome.changes, is_allowed);
 }
 
+// This node may have been restarted with the new files already, so that only its peers need a
+// restart. If they have another objection, they repeat it when the restart is tried out.
+bool is_refused_by_peers(const ReloadOutcome& outcome, const ClusterStatus& status) {
+    return std::ranges::any_of(outcome.findings, [&](const auto& finding) {
+        return std::ranges::count(status.nodes, finding.at, &NodeSummary::name) > 0;
+    });
+}
+
 control::Outcome<ReloadOutcome> apply_by_restart(const ApplyOptions& options) {
     ChangeRun run(options.run_dir, {.is_forced = options.force}, options.names);
     auto outcome = run.try_out();
@@ -80,10 +88,12 @@ control::Outcome<ReloadOutcome> ask_to_apply(control::Client& client, const Clus
                                                   options.dry_run, options.names)
                                  : client.apply(options.dry_run, options.names);
     if (!outcome || outcome->ok) return outcome;
-    if (may_restart_for(*outcome, options)) return apply_by_restart(options);
+    if (may_restart_for(*outcome, options) ||
+        (options.restart && is_refused_by_peers(*outcome, status)))
+        return apply_by_restart(options);
     if (std::ranges::any_of(outcome->changes, needs_restart) &&
         std::ranges::count(outcome->changes, "node", &ReloadChange::what) == 0)
-        outcome->text += "; 'hactl apply --restart' does that without stopping a group";
+        outcome->text += "; try 'hactl apply --restart', which keeps the groups running";
     return outcome;
 }
 

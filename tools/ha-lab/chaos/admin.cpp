@@ -45,7 +45,8 @@ void Admin::watch() {
         }
         command.keys_agree = observer_.keys_agree();
         command.span.until = clock_.now();
-        const auto debt = debts_.find(command.words);
+        const auto debt = debts_.find(
+            command.is_undo ? command.words : command.step.fill(command.step.kind->command));
         if (debt != debts_.end() && command.exit_code == 0 &&
             command.span.from >= debt->second.since)
             debts_.erase(debt);
@@ -73,7 +74,9 @@ void Admin::tidy_up(const Scene& scene) {
         // One at a time and in turn, because one of them may be refused until another is through.
         const auto turn = static_cast<std::ptrdiff_t>(repetitions_++ % debts_.size());
         const auto& [words, debt] = *std::next(debts_.begin(), turn);
-        give(debt.step, debt.step.node, words, false);
+        const std::string narrower(debt.step.kind->narrower_command);
+        give(debt.step, debt.step.node, debts_.size() > 1 && !narrower.empty() ? narrower : words,
+             false);
     }
     for (std::size_t place = before; place < commands_.size(); ++place)
         commands_[place].is_tidying = true;

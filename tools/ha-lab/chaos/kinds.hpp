@@ -102,6 +102,8 @@ struct Kind {
 
     // After the round, the admin repeats the command if it has not ended with 0.
     bool must_be_finished = false;
+    // Repeated instead of the command while another edit is unfinished too, as hactl advises.
+    std::string_view narrower_command = {};
     std::vector<Remedy> remedies;
     // The kind of step by which an admin ends a copy that the suite leaves alone.
     std::string_view taken_back_by;

@@ -93,6 +93,7 @@ class HaresourcesParser {
     [[nodiscard]] std::optional<NodeId> node_of(const Word& word);
     [[nodiscard]] std::optional<Resource> resource_of(const Word& word);
     [[nodiscard]] bool check_type(const Word& word, const Resource& resource);
+    [[nodiscard]] std::optional<Position> line_that_names(const IpAddress& address) const;
     [[nodiscard]] bool check_address(const Word& word, const Resource& resource);
     [[nodiscard]] bool check_built_in(const BuiltInAgent& agent, const Word& word,
                                       const Resource& resource);
@@ -254,6 +255,16 @@ bool HaresourcesParser::check_type(const Word& word, const Resource& resource) {
     return true;
 }
 
+std::optional<Position> HaresourcesParser::line_that_names(const IpAddress& address) const {
+    const auto is_it = [&](const std::string& host) { return IpAddress::parse(host) == address; };
+    for (const Medium& medium : settings_.media)
+        if (is_it(medium.peer)) return medium.position;
+    for (const PingNode& ping : settings_.pings)
+        if (std::ranges::any_of(ping.members, is_it)) return ping.position;
+    if (settings_.witness && is_it(settings_.witness->host)) return settings_.witness->position;
+    return std::nullopt;
+}
+
 bool HaresourcesParser::check_address(const Word& word, const Resource& resource) {
     const bool is_routed = resource.type == kRoutedType;
     if (is_routed && resource.args.empty()) {
@@ -277,6 +288,13 @@ bool HaresourcesParser::check_address(const Word& word, const Resource& resource
         is_routed ? parse_routed_address(resource.args[0]) : parse_address_spec(resource.args[0]);
     if (!spec) {
         diagnostics_.error(word.at, spec.error().text);
+        return false;
+    }
+    if (const auto line = is_routed ? line_that_names(spec->address) : std::nullopt) {
+        diagnostics_.error(word.at,
+                           fmt::format("{} is the address of a host ({}), and announcing it would "
+                                       "cut that host off: choose an unused address",
+                                       spec->address.to_string(), to_string(*line)));
         return false;
     }
     if (!is_routed && spec->address.is_v4() == (resource.type == "IPv6addr")) {

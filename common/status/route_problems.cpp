@@ -57,8 +57,8 @@ class RouteSearch {
         const bool runs = state == GroupState::kRunning;
         const BgpRoute* const route = bgp_.route_of(address);
         const std::string compare =
-            fmt::format("on {}, compare the configuration of {} with the output of 'hactl bgp'",
-                        node_.name, bgp_.daemon);
+            fmt::format("on {}, compare the configuration of {} with the output of 'hactl bgp {}'",
+                        node_.name, bgp_.daemon, bgp_.daemon == "FRR" ? "frr" : "bird");
         if (!bgp_.can_announce(address) && std::ranges::count(group.no_session, id_) > 0)
             return Problem{
                 .id = "no-bgp-session",

@@ -56,29 +56,37 @@ void Connection::fail(std::string_view what) {
 }
 
 void Connection::greet() {
-    if (dialect_->greets) std::ignore = read_answer();
+    if (dialect_->greets) std::ignore = read_answer(socket_.get());
     if (dialect_->first_command != nullptr) std::ignore = ask(dialect_->first_command);
 }
 
 std::string Connection::ask(const std::string& command) {
-    const std::string line = command + dialect_->end_of_command;
-    if (::send(socket_.get(), line.data(), line.size(), MSG_NOSIGNAL) != std::ssize(line))
-        fail("has closed its control socket");
-    return read_answer();
+    return exchange(socket_.get(), command);
 }
 
-std::string Connection::read_answer() {
+void Connection::ask_companion() {
+    if (companion_) std::ignore = exchange(companion_.get(), "show version");
+}
+
+std::string Connection::exchange(int socket, const std::string& command) {
+    const std::string line = command + dialect_->end_of_command;
+    if (::send(socket, line.data(), line.size(), MSG_NOSIGNAL) != std::ssize(line))
+        fail("has closed its control socket");
+    return read_answer(socket);
+}
+
+std::string Connection::read_answer(int socket) {
     std::string answer;
     std::array<char, 16384> buffer{};
     // Seconds are counted one by one, so that a pause of this host is not held against the daemon.
     for (int waited = 0; trouble_.empty();) {
         if (dialect_->is_whole(answer)) return answer;
-        pollfd wanted{socket_.get(), POLLIN, 0};
+        pollfd wanted{socket, POLLIN, 0};
         if (::poll(&wanted, 1, 1000) <= 0) {
             if (++waited == kAnswerSeconds) fail(fmt::format("has not answered for {} s", waited));
             continue;
         }
-        const ssize_t size = ::recv(socket_.get(), buffer.data(), buffer.size(), 0);
+        const ssize_t size = ::recv(socket, buffer.data(), buffer.size(), 0);
         if (size > 0)
             answer.append(buffer.data(), static_cast<std::size_t>(size));
         else

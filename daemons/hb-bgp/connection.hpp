@@ -17,6 +17,8 @@ class Connection {
 
     void greet();
     [[nodiscard]] std::string ask(const std::string& command);
+    // FRR announces no new route while zebra hangs.
+    void ask_companion();
     // Ends early if the daemon does.
     void pause(Duration time);
 
@@ -24,7 +26,8 @@ class Connection {
     [[nodiscard]] const std::string& trouble() const { return trouble_; }
 
   private:
-    [[nodiscard]] std::string read_answer();
+    [[nodiscard]] std::string exchange(int socket, const std::string& command);
+    [[nodiscard]] std::string read_answer(int socket);
     void fail(std::string_view what);
 
     const Dialect* dialect_ = nullptr;

@@ -36,6 +36,7 @@ void watch(Connection& daemon, const std::vector<std::string_view>& neighbors,
     for (unsigned round = 0;; ++round) {
         const Sessions sessions = sessions_that_count(dialect.sessions(ask), neighbors);
         if (std::exchange(before, sessions) != sessions || round % kRoundsBetweenRoutes == 0) {
+            daemon.ask_companion();
             state = {.daemon = dialect.daemon};
             for (const Session& session : sessions)
                 state.sessions.push_back(session.shown);

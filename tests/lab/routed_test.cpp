@@ -128,12 +128,13 @@ TEST_P(Routed, the_group_leaves_a_node_that_cannot_announce_it) {
     wait_well();
     node(2).kill(is_frr() ? "bgpd" : "bird");
     expect_served_by(1);
+    EXPECT_EQ(shell(2, "ip route show type blackhole"), "");
     if (!is_frr()) return;
     bgp_->kill_daemon(2);
     cluster().wait("zebra is gone", [&] { return !node(2).pid_of("zebra"); });
     bgp_->start_daemon(2);
     wait_well();
-    node(1).kill("zebra");
+    shell(1, "pkill -STOP -x zebra");
     expect_served_by(2);
 }
 
@@ -148,8 +149,12 @@ TEST_P(Routed, crashes_and_other_programs_move_nothing) {
     shell(1, "ip route del 192.0.2.10 table 94; ip route del 2001:db8::10 proto 94");
     says(1, "The route for 192.0.2.10 was missing");
     says(1, "The route for 2001:db8::10 was missing");
-    shell(1, "echo 'rtprio 5' >>/etc/ha.d/ha.cf");
-    hactl(1, {"apply", "--restart"});
+    // node2 has the new setting already, so only its peer needs the restart.
+    shell(2, "echo 'rtprio 5' >>/etc/ha.d/ha.cf");
+    ASSERT_EQ(cluster().stop(2), 0);
+    cluster().start(2);
+    wait_well();
+    hactl(2, {"apply", "--restart"});
     wait_well();
     expect_served_by(1);
     EXPECT_EQ(metric_on(1), metric);
@@ -169,8 +174,18 @@ TEST_P(Routed, a_wrong_export_is_a_problem) {
                       : "sed -i /bgp_med/d /etc/bird/bird.conf; birdc configure");
     wait_problem(2, "route-metric");
     shell(1, is_frr() ? "vtysh -c configure -c 'router bgp' -c 'no redistribute kernel'"
-                      : "birdc disable ha_suite_pipe4");
+                      : "birdc disable ha_suite_kernel4");
     wait_problem(2, "route-not-announced");
+}
+
+TEST_P(Routed, a_rehearsal_finds_a_wrong_export_on_the_standby) {
+    shell(2, is_frr() ? "vtysh -c configure -c 'no ip prefix-list ha-suite'"
+                      : "birdc disable ha_suite_kernel4");
+    const CommandResult result =
+        node(1).run({"/media/bin/hactl", "rehearse", "--yes", "--timeout", "600"}, 120s);
+    EXPECT_EQ(result.exit_code, 7);
+    EXPECT_THAT(result.out + result.err, HasSubstr("does not announce 192.0.2.10"));
+    expect_served_by(1);
 }
 
 INSTANTIATE_TEST_SUITE_P(With, Routed, testing::Values("bird", "frr"),
@@ -186,11 +201,15 @@ TEST_F(RoutedFiles, a_pair_without_witness_or_daemon_is_told_so) {
         const std::string status = hactl(1, {"status", "--json"});
         return status.contains("may-run-twice") && status.contains("no-bgp-session");
     });
+    EXPECT_THAT(hactl(1, {"bgp", "frr"}), HasSubstr("set origin igp"));
     node(1).write_file("/run/bird.conf", "router id 1.1.1.1;\n" + hactl(1, {"bgp", "bird"}));
     EXPECT_EQ(node(1).run({"bird", "-p", "-c", "/run/bird.conf"}).err, "");
     EXPECT_THAT(
         hactl(1, {"bgp", "frr", "--as", "1", "--neighbor-as", "2", "--neighbor", "fd00::1"}, 2),
         HasSubstr("192.0.2.10 needs a --neighbor with an IPv4 address"));
+    node(1).write_file("/etc/ha.d/ha.cf",
+                       node(1).read_file("/etc/ha.d/ha.cf") + "ucast eth0 192.0.2.10\n");
+    EXPECT_THAT(hactl(1, {"check"}, 6), HasSubstr("192.0.2.10 is the address of a host (ha.cf:"));
 }
 
 }  // namespace

@@ -55,21 +55,27 @@ std::string frr_router(const BgpWishes& wishes) {
 // The preference keeps a route that was learned from the last owner from hiding this node's own.
 std::string bird_lines(const BgpWishes& wishes) {
     std::string text = "# The routed addresses of ha-suite. Their metric becomes the MED.\n";
-    for (const int version : {4, 6})
+    for (const int version : {4, 6}) {
         text += fmt::format(
             "ipv{0} table ha_suite{0};\n"
             "protocol kernel ha_suite_kernel{0} {{\n"
             "    kernel table {1};\n"
             "    learn;\n"
             "    ipv{0} {{ table ha_suite{0}; preference 250; import all; export none; }};\n"
-            "}}\n"
+            "}}\n",
+            version, kRouteTable);
+        // From the master table the route would usually be exported to the kernel again, where it
+        // outlives a crash of BIRD. Sessions of our own therefore use our table.
+        if (!wishes.neighbors.empty()) continue;
+        text += fmt::format(
             "protocol pipe ha_suite_pipe{0} {{\n"
             "    table master{0};\n"
             "    peer table ha_suite{0};\n"
-            "    import where krt_source = {2};\n"
+            "    import where krt_source = {1};\n"
             "    export none;\n"
             "}}\n",
-            version, kRouteTable, kRouteProtocol);
+            version, kRouteProtocol);
+    }
     text += fmt::format(
         "function ha_suite_route() {{\n"
         "    if source != RTS_INHERIT || krt_source != {} then return false;\n"
@@ -80,17 +86,20 @@ std::string bird_lines(const BgpWishes& wishes) {
     if (wishes.neighbors.empty())
         return text +
                "# Put these lines above your BGP protocols, and begin their export filters with:\n"
-               "#   if ha_suite_route() then accept;\n";
+               "#   if ha_suite_route() then accept;\n"
+               "# Begin the export filters of your kernel protocols with:\n"
+               "#   if ha_suite_route() then reject;\n";
     if (wishes.bfd) text += "protocol bfd {}\n";
     for (std::size_t n = 0; n < wishes.neighbors.size(); ++n)
         text += fmt::format(
             "protocol bgp ha_suite_bgp{} {{\n"
             "    local as {};\n"
             "    neighbor {} as {};\n{}"
-            "    ipv{} {{ import none; export where ha_suite_route(); }};\n"
+            "    ipv{} {{ table ha_suite{}; import none; export where ha_suite_route(); }};\n"
             "}}\n",
             n + 1, wishes.own_as, wishes.neighbors[n].to_string(), wishes.neighbor_as,
-            wishes.bfd ? "    bfd on;\n" : "", ip_version(wishes.neighbors[n]));
+            wishes.bfd ? "    bfd on;\n" : "", ip_version(wishes.neighbors[n]),
+            ip_version(wishes.neighbors[n]));
     return text;
 }
 
@@ -105,6 +114,7 @@ std::string frr_lines(const BgpWishes& wishes) {
         text += fmt::format(
             "route-map ha-suite{} permit 10\n"
             " match {} address prefix-list ha-suite\n"
+            " set origin igp\n"  // as BIRD does: routers compare the origin before the MED
             "exit\n",
             version, ip);
     }

@@ -138,9 +138,14 @@ bool Player::watch(Duration patience, const std::function<bool()>& holds) {
 }
 
 Player::Found Player::settle(Duration patience) {
-    if (watch(patience, [this] {
-            return all_findings(status_).empty() && have_all_checks_answered(status_);
-        }))
+    // Clients are waiting, and a wrong export filter does not repair itself.
+    const auto is_unannounced = [this] {
+        return std::ranges::count(find_problems(status_), "route-not-announced", &Problem::id) > 0;
+    };
+    const auto is_well = [this] {
+        return all_findings(status_).empty() && have_all_checks_answered(status_);
+    };
+    if (watch(patience, [&] { return is_well() || is_unannounced(); }) && is_well())
         return std::nullopt;
     const Problems problems = all_findings(status_);
     if (problems.empty()) return Finding{"a health check has no result", "hactl health"};

@@ -40,7 +40,7 @@ std::string AdminWishes::doubt_on(NodeId node, const Group& g) const {
     const GroupReport* const said = is_self ? nullptr : known_.said_by(node, g.settings.name);
     if (!is_self && said == nullptr) return {};
     if (is_self ? connectivity_.has_no_session(g) : said->no_session)
-        return "no BGP session is established";
+        return "no BGP session can announce one of its addresses";
     if (const std::string ill = is_self ? connectivity_.illness(g) : said->ill; !ill.empty())
         return fmt::format("a check fails ({})", ill);
     return (is_self ? connectivity_.is_unchecked(g) : said->unchecked) ? "a check has no result yet"

@@ -93,6 +93,8 @@ std::string bird_lines(const BgpWishes& wishes) {
     for (std::size_t n = 0; n < wishes.neighbors.size(); ++n)
         text += fmt::format(
             "protocol bgp ha_suite_bgp{} {{\n"
+            "    error wait time 1, 10;\n"  // by default a node would stay unfit for up to 5
+                                            // minutes
             "    local as {};\n"
             "    neighbor {} as {};\n{}"
             "    ipv{} {{ table ha_suite{}; import none; export where ha_suite_route(); }};\n"

@@ -22,7 +22,10 @@ int fuzz_haresources(const std::uint8_t* data, std::size_t size) {
             if (!is_address_type(resource.type)) continue;
             const auto spec = address_of(resource);
             HB_ASSERT(spec.has_value());
-            HB_ASSERT(parse_address_spec(to_string(*spec)) == *spec);
+            const auto reread = resource.type == kRoutedType
+                                    ? parse_routed_address(spec->address.to_string())
+                                    : parse_address_spec(to_string(*spec));
+            HB_ASSERT(reread == *spec);
         }
     }
     parse_haresources(print_haresources(settings), again, diagnostics);

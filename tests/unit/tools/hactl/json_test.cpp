@@ -49,7 +49,8 @@ TEST(StatusJson, IsAContract) {
       "version": null,
       "restart_due": null,
       "change": null,
-      "rehearsed": null
+      "rehearsed": null,
+      "bgp": null
     },
     {
       "name": "node2",
@@ -97,7 +98,8 @@ TEST(StatusJson, IsAContract) {
       "version": null,
       "restart_due": null,
       "change": null,
-      "rehearsed": null
+      "rehearsed": null,
+      "bgp": null
     }
   ],
   "witness": null,

@@ -157,7 +157,10 @@ void MasterDaemon::act(const StartProgram& action) {
          .on_exit =
              [this, program](const runtime::ExitStatus& status) noexcept {
                  troubles_.daemon_ended(program);
-                 supervisor_.daemon_ended(program, exit_of(status));
+                 Exit end = exit_of(status);
+                 end.is_rehearsed =
+                     suite_.record.is_rehearsing && end.signalled && end.code == SIGKILL;
+                 supervisor_.daemon_ended(program, std::move(end));
              }});
     if (!started) {
         suite_.daemons.erase(program);

@@ -123,7 +123,8 @@ void SupervisorCore::on(const ProgramExited& in, MonoTime now, Out& out) {
 }
 
 void SupervisorCore::bury_daemon(Daemon& dead, const ProgramExited& in, MonoTime now, Out& out) {
-    const bool was_short = !dead.ready || now - dead.started < kShortLife;
+    const bool was_short =
+        !dead.ready || (now - dead.started < kShortLife && !in.exit.is_rehearsed);
     dead.short_lives = was_short ? dead.short_lives + 1 : 0;
     const bool expected = dead.told_to_stop && (in.program != Program::kResource || left_);
     dead.alive = false;

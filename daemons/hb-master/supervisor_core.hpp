@@ -50,7 +50,8 @@ struct SupervisorSettings {
 struct Exit {
     bool signalled = false;
     int code = 0;
-    std::string text;  // "killed by signal 9 (Killed)"
+    std::string text;           // "killed by signal 9 (Killed)"
+    bool is_rehearsed = false;  // 'hactl rehearse' has killed the daemon, so it has not crashed
 };
 struct ProgramReady {
     Program program{};

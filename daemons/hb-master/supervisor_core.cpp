@@ -123,8 +123,7 @@ void SupervisorCore::on(const ProgramExited& in, MonoTime now, Out& out) {
 }
 
 void SupervisorCore::bury_daemon(Daemon& dead, const ProgramExited& in, MonoTime now, Out& out) {
-    const bool was_short =
-        !dead.ready || (now - dead.started < kShortLife && !in.exit.is_rehearsed);
+    const bool was_short = !dead.ready || now - dead.started < kShortLife;
     dead.short_lives = was_short ? dead.short_lives + 1 : 0;
     const bool expected = dead.told_to_stop && (in.program != Program::kResource || left_);
     dead.alive = false;
@@ -149,7 +148,8 @@ void SupervisorCore::bury_daemon(Daemon& dead, const ProgramExited& in, MonoTime
                                fmt::format("{} ended", to_string(in.program))));
         return;
     }
-    dead.crashes = now - dead.started < kShortClientLife ? dead.crashes + 1 : 0;
+    if (!in.exit.is_rehearsed)
+        dead.crashes = now - dead.started < kShortClientLife ? dead.crashes + 1 : 0;
     dead.last_end = in.exit.text;
     const bool is_over = phase_ == Phase::kEndingClients || phase_ == Phase::kEndingDaemons;
     const Duration pause = back_off(dead.short_lives);

@@ -169,7 +169,7 @@ const KernelLink* KernelTable::link(const std::string& name) const {
 
 std::vector<KernelAddress> KernelTable::find(const IpAddress& address) const {
     std::vector<KernelAddress> found;
-    for (auto at = addresses_.lower_bound({address, 0, 0});
+    for (auto at = addresses_.lower_bound({address, 0, 0, IpAddress{}});
          at != addresses_.end() && at->second.value.address == address; ++at)
         found.push_back(at->second.value);
     return found;
@@ -184,7 +184,7 @@ template <typename F>
 void KernelTable::in_subnet_of(const KernelAddress& member, F&& f) const {
     if (!member.address.is_v4()) return;
     const std::uint32_t network = member.address.v4_host_order() & netmask_v4(member.prefix);
-    for (auto at = addresses_.lower_bound({IpAddress::v4(network), 0, 0});
+    for (auto at = addresses_.lower_bound({IpAddress::v4(network), 0, 0, IpAddress{}});
          at != addresses_.end() &&
          same_subnet(at->second.value.address, member.address, member.prefix);
          ++at) {

@@ -48,8 +48,11 @@ struct KernelAddress {
     bool operator==(const KernelAddress&) const = default;
 
     // What the kernel distinguishes addresses by; ordered so that a subnet is a range.
-    using Key = std::tuple<IpAddress, int, unsigned>;
-    [[nodiscard]] Key key() const { return {address, link, prefix}; }
+    // IPv4 allows the same address twice with different peers.
+    using Key = std::tuple<IpAddress, int, unsigned, IpAddress>;
+    [[nodiscard]] Key key() const {
+        return {address, link, prefix, address.is_v4() ? peer.value_or(address) : address};
+    }
 };
 
 // A unicast route of the main table, one per next hop.

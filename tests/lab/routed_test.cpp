@@ -90,9 +90,12 @@ TEST_P(Routed, each_owner_has_a_better_route_also_after_a_blackout) {
     EXPECT_THAT(hactl(2, {"net", "--seconds", "1"}),
                 HasSubstr(fmt::format("announces 2001:db8::10/128 with MED {}", last)));
     for (const unsigned n : {2U, 1U}) {
+        shell(3 - n, "ip address add 192.0.2.10/32 dev lo");  // beside ours, which has a peer
         hactl(1, {"move", "web", node(n).name()});
         expect_better_on(n);
-        EXPECT_EQ(shell(3 - n, "ip route show table all proto 94"), "");
+        EXPECT_EQ(
+            shell(3 - n, "ip route show table all proto 94; ip -o address show lo scope global"),
+            "");
     }
     node(1).power_off();
     expect_better_on(2);

@@ -108,8 +108,8 @@ void AddressAgent::begin_stop(Call call, Out& out) {
     const std::uint64_t id = call.operation.id;
     const IpAddress address = call.operation.spec.address;
     // Deletions under way count: stopped means that the kernel has said so.
-    for (auto at = under_way_.lower_bound({address, 0, 0});
-         at != under_way_.end() && std::get<IpAddress>(at->first) == address; ++at) {
+    for (auto at = under_way_.lower_bound({address, 0, 0, IpAddress{}});
+         at != under_way_.end() && std::get<0>(at->first) == address; ++at) {
         Request& newest = requests_.at(*at->second.rbegin());
         if (newest.what == What::kDelete && newest.calls.insert(id).second) call.outstanding++;
     }
@@ -409,8 +409,8 @@ std::vector<KernelAddress> AddressAgent::expected(const config::AddressSpec& spe
     std::vector<KernelAddress> all;
     for (const KernelAddress& each : there(spec))
         if (newest_under_way(each.key()) == nullptr) all.push_back(each);
-    for (auto at = under_way_.lower_bound({address, 0, 0});
-         at != under_way_.end() && std::get<IpAddress>(at->first) == address; ++at) {
+    for (auto at = under_way_.lower_bound({address, 0, 0, IpAddress{}});
+         at != under_way_.end() && std::get<0>(at->first) == address; ++at) {
         const Request& request = requests_.at(*at->second.rbegin());
         if (request.what == What::kAdd && is_meant(spec, request.address))
             all.push_back(request.address);

@@ -99,7 +99,7 @@ TEST_F(SourceAddress, AnotherSourceIsPutBack) {
     shell("ip addr del 10.0.0.9/24 dev eth0");
     const ShellResult stop = source("stop");
     EXPECT_EQ(stop.code, 0) << stop.output;
-    EXPECT_THAT(stop.output, HasSubstr("the source 10.0.0.9 cannot be put back"));
+    EXPECT_THAT(stop.output, HasSubstr("cannot restore the source address 10.0.0.9"));
     EXPECT_THAT(routes("route"), HasSubstr("default via 10.0.0.254 dev eth0 metric 7\n"));
 }
 

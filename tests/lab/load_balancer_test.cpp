@@ -53,7 +53,7 @@ class LoadBalancer : public ClusterTest {
         ClusterTest::TearDown();
     }
 
-    // What curl prints on the client's host. A failed request is an answer too, and does not throw.
+    // Runs curl on the client's host and returns its output. A failed request does not throw.
     std::string curl(const std::string& words) {
         return lab()
             .client()
@@ -83,7 +83,7 @@ class LoadBalancer : public ClusterTest {
                        [&] { return page_of(kBalancer) == node(to).name(); });
     }
     void wait_standby(unsigned n) {
-        cluster().wait("the standby fails the check and serves nobody",
+        cluster().wait("the standby fails the check and serves no page",
                        [&] { return health_of(n) == "503" && page_of(n).empty(); });
     }
 

@@ -67,7 +67,7 @@ class SimKernel {
         return address_changed_.at(group);
     }
 
-    // Of the route of a routed group, while its first resource is up.
+    // Returns the metric of a routed group. It is valid while the first resource is up.
     [[nodiscard]] std::uint32_t route_metric(std::size_t group) const { return metrics_.at(group); }
     void set_route_metric(std::size_t group, std::uint32_t metric) { metrics_[group] = metric; }
 

@@ -161,10 +161,10 @@ TEST_F(BesideRelease, daemons_that_tell_no_version_are_shown_as_the_first) {
 }
 
 TEST_F(BesideRelease, a_change_of_all_nodes_waits_for_the_upgrade) {
-    run_with_release(kFirstReleaseWithApply, {2});
+    run_with_release(kFirstReleaseWithApply, {2}, {.keepalive = "200ms"});
     EXPECT_THAT(hactl(1, {"node", "add", "node3"}, 3), HasSubstr("node2 runs ha-suite 0.1.0"));
     for (const unsigned n : {1U, 2U}) {
-        in_node(n, "echo 'udpport 695' >> /etc/ha.d/ha.cf");
+        in_node(n, "echo 'rtprio 5' >> /etc/ha.d/ha.cf");
         hactl(n, {"apply", "--restart"}, 3);
         EXPECT_EQ(node(3 - n).read_file("/etc/ha.d/ha.cf"), cluster().config().ha_cf());
         cluster().write_config(n);

@@ -22,10 +22,12 @@ ChangePhase phase_named(std::string_view word) {
 ClusterChange prepare_change(const ChangeNotice& notice, const FileSet& running,
                              const FileSet& fresh) {
     ClusterChange change{.notice = notice, .phase = ChangePhase::kPrepared};
+    for (const SharedFile& file : running.files)
+        change.before.put({.name = file.name, .text = file.text});
+    change.after = change.before;
     for (const SharedFile& file : fresh.files) {
         const SharedFile* const old = running.find(file.name);
         if (old != nullptr && old->text == file.text) continue;
-        if (old != nullptr) change.before.put({.name = old->name, .text = old->text});
         change.after.put({.name = file.name,
                           .text = file.text,
                           .is_closed = file.is_closed,
@@ -37,6 +39,10 @@ ClusterChange prepare_change(const ChangeNotice& notice, const FileSet& running,
 bool runs_new_files(ChangePhase phase) {
     using enum ChangePhase;
     return phase == kSwitched || phase == kArrived || phase == kFinishing || phase == kDone;
+}
+
+const FileSet& texts_of_phase(const ClusterChange& change) {
+    return runs_new_files(change.phase) ? change.after : change.before;
 }
 
 bool holds_groups_still(const ClusterChange& change, const std::string& self) {

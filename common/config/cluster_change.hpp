@@ -16,7 +16,8 @@ namespace hb::config {
 struct ClusterChange {
     ChangeNotice notice;
     ChangePhase phase{};
-    // Both sets have only the files that differ, and are empty once the change has ended.
+    // Both sets are complete, so that a restart does not depend on files that an admin may be
+    // editing. They are empty once the change has ended.
     FileSet before = {};
     FileSet after = {};
     bool operator==(const ClusterChange&) const = default;
@@ -27,6 +28,8 @@ struct ClusterChange {
                                            const FileSet& fresh);
 
 [[nodiscard]] bool runs_new_files(ChangePhase phase);
+// The texts that the node runs with in its present phase.
+[[nodiscard]] const FileSet& texts_of_phase(const ClusterChange& change);
 // N2: every group begins in maintenance on this node, also after a boot.
 [[nodiscard]] bool holds_groups_still(const ClusterChange& change, const std::string& self);
 // This node has left the cluster, or has failed to join it.

@@ -110,9 +110,25 @@ std::optional<std::string> read_secret(const std::string& path, const Position& 
     return std::nullopt;
 }
 
-ParsedKeys read_keys(const std::string& dir, FileSet& texts) {
+// The files of a directory, except where the caller has a text to use instead.
+struct TextSource {
+    const std::string& dir;
+    const FileSet& given;
+
+    [[nodiscard]] Result<std::string> read(const std::string& name) const {
+        if (const SharedFile* const file = given.find(name)) return file->text;
+        return read_file(dir + "/" + name);
+    }
+    [[nodiscard]] std::optional<std::string> read_key_file(const std::string& name,
+                                                           Diagnostics& diagnostics) const {
+        if (const SharedFile* const file = given.find(name)) return file->text;
+        return read_secret(dir + "/" + name, {name, 0, 0}, diagnostics);
+    }
+};
+
+ParsedKeys read_keys(const TextSource& source, FileSet& texts) {
     ParsedKeys result;
-    auto text = read_secret(dir + "/authkeys", {"authkeys", 0, 0}, result.diagnostics);
+    auto text = source.read_key_file(kAuthkeysFile, result.diagnostics);
     if (!text) return result;
     texts.put({.name = kAuthkeysFile, .text = *text});
     ParsedKeys parsed = parse_authkeys(*text);
@@ -123,17 +139,17 @@ ParsedKeys read_keys(const std::string& dir, FileSet& texts) {
 }
 
 // The key that the nodes share with their witness.
-std::string read_witness_key(const std::string& dir, const Position& line, FileSet& texts,
+std::string read_witness_key(const TextSource& source, const Position& line, FileSet& texts,
                              Diagnostics& diagnostics) {
-    const std::string path = dir + "/" + kWitnessKeyFile;
-    if (::access(path.c_str(), F_OK) != 0) {
+    const std::string path = source.dir + "/" + kWitnessKeyFile;
+    if (source.given.find(kWitnessKeyFile) == nullptr && ::access(path.c_str(), F_OK) != 0) {
         diagnostics.error(
             line,
             fmt::format("this node has no witness key: 'hactl witness add' makes [{}]", path));
         return {};
     }
     const Position whole{kWitnessKeyFile, 0, 0};
-    auto text = read_secret(path, whole, diagnostics);
+    auto text = source.read_key_file(kWitnessKeyFile, diagnostics);
     if (!text) return {};
     texts.put({.name = kWitnessKeyFile, .text = *text});
     std::string key = text->substr(0, text->find_first_of("\r\n"));
@@ -251,11 +267,13 @@ std::string own_node_name(const std::string& dir, std::string_view given) {
     return given.empty() ? find_own_node(dir) : to_lower(given);
 }
 
-Loaded load_directory(const std::string& dir, std::string_view own_node, const std::string& home) {
+Loaded load_directory(const std::string& dir, std::string_view own_node, const std::string& home,
+                      const FileSet& given) {
+    const TextSource source{dir, given};
     Loaded result;
     result.own_node = own_node_name(dir, own_node);
     Diagnostics diagnostics;
-    if (const Result<std::string> text = read_file(dir + "/ha.cf")) {
+    if (const Result<std::string> text = source.read("ha.cf")) {
         result.texts.put({.name = "ha.cf", .text = *text});
         Parsed parsed = parse_ha_cf(*text);
         warn_of_passwords(parsed.settings, dir + "/ha.cf", parsed.diagnostics);
@@ -272,27 +290,27 @@ Loaded load_directory(const std::string& dir, std::string_view own_node, const s
                                                "; a commented sample comes with the "
                                                "suite, in config/");
     }
-    if (const Result<std::string> text = read_file(dir + "/haresources")) {
+    if (const Result<std::string> text = source.read("haresources")) {
         result.texts.put({.name = "haresources", .text = *text});
         const AgentDirectories agents = agent_directories(home.empty() ? dir : home);
         parse_haresources(*text, result.settings, diagnostics, "haresources", &agents);
     } else {
         diagnostics.error({"haresources", 0, 0}, text.error().text);
     }
-    ParsedKeys keys = read_keys(dir, result.texts);
+    ParsedKeys keys = read_keys(source, result.texts);
     diagnostics.append(keys.diagnostics);
     result.keys = std::move(keys.keys);
     check_key_of_data(result, diagnostics);
     if (result.settings.witness)
         result.keys.witness =
-            read_witness_key(dir, result.settings.witness->position, result.texts, diagnostics);
+            read_witness_key(source, result.settings.witness->position, result.texts, diagnostics);
     result.diagnostics = diagnostics.sorted();
     return result;
 }
 
 LoadedKeys load_authkeys(const std::string& dir) {
     FileSet texts;
-    ParsedKeys keys = read_keys(dir, texts);
+    ParsedKeys keys = read_keys({dir, FileSet{}}, texts);
     wipe(texts);
     return {std::move(keys.keys), keys.diagnostics.sorted()};
 }

@@ -27,9 +27,10 @@ struct Loaded {
 void wipe(Loaded& loaded);  // its keys, and the texts that have them
 
 // `own_node` empty: the first line of `dir`/nodeinfo, or what uname(2) says. `home` is the
-// directory with resource.d, if `dir` has only files that are to be installed there.
+// directory with resource.d, if `dir` has only files that are to be installed there. The texts in
+// `given` are used instead of the files with their names.
 [[nodiscard]] Loaded load_directory(const std::string& dir, std::string_view own_node = {},
-                                    const std::string& home = {});
+                                    const std::string& home = {}, const FileSet& given = {});
 
 // The name under which load_directory() reads the files.
 [[nodiscard]] std::string own_node_name(const std::string& dir, std::string_view given = {});

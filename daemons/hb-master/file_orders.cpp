@@ -183,9 +183,7 @@ Result<void> FileOrders::plan(const FileSet& offered, const FileSet& on_disk) {
     if (!made) return std::unexpected(made.error());
     plan_ = std::move(*made);
     if (plan_.to_run.change && order_.task != FilesTask::kTake)
-        if (std::string why =
-                why_no_restart(plan_.to_run, on_disk, running.settings, running.texts);
-            !why.empty())
+        if (std::string why = why_no_restart(plan_.to_run, running.settings); !why.empty())
             return failure(std::move(why));
     return {};
 }

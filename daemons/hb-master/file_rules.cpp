@@ -210,17 +210,7 @@ FileSet with_history(FileSet set, const FileHistory& history) {
     return set;
 }
 
-std::string why_no_restart(const FileSet& to_run, const FileSet& on_disk,
-                           const config::Settings& running, const FileSet& texts) {
-    for (const SharedFile& file : texts.files) {
-        const SharedFile* const saved = on_disk.find(file.name);
-        if (to_run.find(file.name) == nullptr && (saved == nullptr || saved->text != file.text))
-            return fmt::format(
-                "{0} has been edited on this node, and the restart would put that edit into "
-                "effect: "
-                "first run 'hactl apply {0}', or undo the edit",
-                file.name);
-    }
+std::string why_no_restart(const FileSet& to_run, const config::Settings& running) {
     const SharedFile* const haresources = to_run.find("haresources");
     if (haresources == nullptr) return {};
     const SharedFile* const ha_cf = to_run.find("ha.cf");

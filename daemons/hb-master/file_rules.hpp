@@ -52,11 +52,9 @@ struct FilesPlan {
                                            bool is_trial);
 
 // N1: why this node cannot restart with these texts; empty if it can. `running` has the settings in
-// effect, and `texts` the files that they came from.
+// effect.
 [[nodiscard]] std::string why_no_restart(const config::FileSet& to_run,
-                                         const config::FileSet& on_disk,
-                                         const config::Settings& running,
-                                         const config::FileSet& texts);
+                                         const config::Settings& running);
 
 // The set as another node gets it, with what this node knows about older texts.
 [[nodiscard]] config::FileSet with_history(config::FileSet set, const FileHistory& history);

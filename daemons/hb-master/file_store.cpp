@@ -155,10 +155,13 @@ Result<void> put_change_in_place(Disk& disk, const std::string& state_dir,
         return disk.remove(config::change_path(state_dir));
     }
     const bool is_new = config::runs_new_files(change.phase);
-    for (const SharedFile& file : (is_new ? change.after : change.before).files)
+    for (const SharedFile& file : config::texts_of_phase(change).files) {
+        const SharedFile* const other = (is_new ? change.before : change.after).find(file.name);
+        if (other != nullptr && other->text == file.text) continue;
         if (auto done = put_in_place(disk, config_dir, file, is_new ? kBeforeApply : kNotApplied);
             !done)
             return done;
+    }
     return {};
 }
 

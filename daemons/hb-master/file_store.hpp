@@ -74,8 +74,9 @@ class Disk {
 [[nodiscard]] Result<config::ClusterChange> read_change(const Disk& disk,
                                                         const std::string& state_dir);
 
-// Writes the files that belong to the phase of the change. Files that are taken back stay beside
-// them, as NAME.not-applied. A node that is no member any more keeps its ha.cf as ha.cf.removed.
+// Writes the files that the change alters, as its phase needs them. Files that are taken back stay
+// beside them, as NAME.not-applied. A node that is no member any more keeps its ha.cf as
+// ha.cf.removed.
 [[nodiscard]] Result<void> put_change_in_place(Disk& disk, const std::string& state_dir,
                                                const std::string& config_dir,
                                                const config::ClusterChange& change,

@@ -44,6 +44,12 @@ SettingsHost::Fresh HostSettings::read_fresh(const std::string& directory, bool 
                                : config::load_directory(directory, suite_.prepared.loaded.own_node,
                                                         options.config_dir);
     Fresh result{.outcome = check_fresh(!dry_run), .supervised = {}};
+    // N1: the next restart would take the reload back, and forget a group that it had added.
+    if (directory.empty() && result.outcome.ok && !result.outcome.changes.empty() &&
+        is_open(suite_.prepared.change.phase))
+        result.outcome = {
+            .text =
+                "a cluster-wide configuration change is in progress: reload when it has finished"};
     if (result.outcome.ok) {
         fresh_clients_ = clients_of(options, fresh_, suite_.prepared.accounts, suite_.log);
         result.supervised = supervised_by(fresh_, fresh_clients_);

@@ -273,11 +273,9 @@ Result<config::ClusterChange> settle_change(const Options& options) {
     const std::string self = config::own_node_name(options.config_dir, options.node);
     const Result<void> done =
         put_change_in_place(host_disk(), options.state_dir, options.config_dir, *change, self);
-    wipe(change->before);
-    wipe(change->after);
     // A node that ran with the files of another phase could arrive where it is not (N3).
     if (!done) throw std::runtime_error("the files of a cluster-wide change: " + done.error().text);
-    return config::ClusterChange{.notice = change->notice, .phase = change->phase};
+    return change;
 }
 
 void log_diagnostics(const std::vector<config::Diagnostic>& diagnostics, log::Logger& log) {
@@ -307,7 +305,10 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
                          change.error().text, options.config_dir));
         return std::nullopt;
     }
-    config::Loaded loaded = config::load_directory(options.config_dir, options.node);
+    config::Loaded loaded = config::load_directory(options.config_dir, options.node, {},
+                                                   config::texts_of_phase(*change));
+    wipe(change->before);
+    wipe(change->after);
     config::Diagnostics system;
     check_here(options, loaded, system);
     const bool ipfail = is_ipfail_wanted(loaded.settings);
@@ -376,7 +377,7 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
                     .lock = std::move(*lock),
                     .store = std::move(store),
                     .files = std::move(files_of_all),
-                    .change = std::move(*change)};
+                    .change = {.notice = change->notice, .phase = change->phase}};
 }
 
 }  // namespace hb::master

@@ -55,7 +55,7 @@ struct Prepared {
 [[nodiscard]] std::optional<Prepared> prepare(const Options& options, log::Logger& log,
                                               int& exit_code);
 
-// Puts the files of an open change in place, and returns its record without them.
+// Puts the files of an open change in place, and returns its record.
 Result<config::ClusterChange> settle_change(const Options& options);
 
 // What the files and this host make of a configuration, beyond what load_directory() says.

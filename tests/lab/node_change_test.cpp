@@ -192,8 +192,17 @@ TEST_F(NodeChange, a_port_that_a_firewall_blocks_is_taken_back) {
     node(2).block_heartbeats(Direction::kBoth, 695);
     edit(1, kChangedHaCf, "auto_failback on\n", "auto_failback on\nrtprio 5\nudpport 695\n");
     ask_in_background("apply --restart");
+    cluster().wait("node2 runs with the new port", [&] {
+        return said_by(2, kChangedHaCf).contains("695") && cluster().status(2).has_value();
+    });
+    // An edit in the middle stays a draft, also on the way back.
+    edit(2, "/etc/ha.d/haresources", "counted\n", "counted\nnode2 10.77.0.101/24/eth0\n");
+    const CommandResult reload = cluster().hactl(2, {"reload"});
+    EXPECT_THAT(reload.out + reload.err, HasSubstr("reload when it has finished"));
     EXPECT_THAT(answer(), HasSubstr("was rolled back"));
     wait_well(2);
+    EXPECT_FALSE(node(2).holds("10.77.0.101"));
+    EXPECT_THAT(node(2).read_file("/etc/ha.d/haresources"), HasSubstr("10.77.0.101"));
     EXPECT_EQ(node(1).read_file(kChangedHaCf), cluster().config().ha_cf());
     EXPECT_THAT(node(1).read_file("/etc/ha.d/ha.cf.not-applied"), HasSubstr("udpport 695"));
     nothing_moved();
@@ -249,9 +258,12 @@ TEST_F(NodeChange, a_restart_takes_no_draft_along_and_regroups_nothing) {
     const std::string path = "/etc/ha.d/haresources";
     edit(1, kChangedHaCf, "auto_failback on\n", "auto_failback on\nrtprio 5\n");
     edit(2, path, "counted", "counted\nnod oops");
-    EXPECT_THAT(cluster().hactl(1, {"apply", "--restart", "ha.cf"}).err,
-                HasSubstr("haresources has been edited"));
-    cluster().write_config(2);
+    hactl(1, {"apply", "--restart", "ha.cf"});
+    EXPECT_THAT(node(2).read_file(kChangedHaCf), HasSubstr("rtprio 5"));
+    ASSERT_THAT(node(2).read_file(path), HasSubstr("nod oops"));
+    edit(2, path, "\nnod oops", "");
+    wait_well(2);
+    edit(1, kChangedHaCf, "rtprio 5", "rtprio 6");
     edit(1, path, " counted", "\nnode2 counted");
     EXPECT_THAT(hactl(1, {"apply", "--restart"}, 3), HasSubstr("could run on two nodes"));
     node(1).write_file(path, "node1 10.77.0.101/24/eth0\n");

@@ -118,10 +118,15 @@ ExitCode agree_to_start(control::PrivateLine& line, const std::string& trial,
 }
 
 // N2: it is on disk before ha.cf, so the suite never starts here without knowing of the change.
-Result<void> note_change(const std::string& state_dir, std::uint64_t id, const std::string& self) {
+Result<void> note_change(const std::string& state_dir, std::uint64_t id, const std::string& self,
+                         const Files& files) {
     if (::mkdir(state_dir.c_str(), 0700) != 0 && errno != EEXIST) return errno_failure(state_dir);
-    const config::ClusterChange change{.notice = {.id = id, .author = {}, .joining = self},
-                                       .phase = ChangePhase::kSwitched};
+    config::ClusterChange change{.notice = {.id = id, .author = {}, .joining = self},
+                                 .phase = ChangePhase::kSwitched};
+    for (const auto& [name, file] : files)
+        if (std::ranges::find(config::kSharedFiles, name) != config::kSharedFiles.end())
+            change.after.put({.name = name, .text = file.text});
+    change.before = change.after;  // hactl writes the files itself
     return runtime::replace_durably(config::change_path(state_dir), to_text(change));
 }
 
@@ -160,7 +165,8 @@ ExitCode run_join(const JoinOptions& options) {
     const ExitCode agreed = agree_to_start(*line, offer->trial, checked.settings, *here, change);
     if (agreed != ExitCode::kDone) return agreed;
     if (change != 0) {
-        if (const auto noted = note_change(options.state_dir, change, here->name); !noted)
+        if (const auto noted = note_change(options.state_dir, change, here->name, offer->files);
+            !noted)
             return cannot_join(noted.error().text, ExitCode::kRefused);
         stop_units(checked.settings);
     }

@@ -163,16 +163,20 @@ TEST(ChangeSteps, ACancelNeedsNoDaemonAndComesTooLateWhenAllHaveArrived) {
     EXPECT_EQ(next_change_step(facts).next, std::nullopt);
 }
 
-TEST(ChangeRecord, KeepsTheFilesThatDifferUntilItHasEnded) {
+TEST(ChangeRecord, KeepsAllTextsUntilItHasEnded) {
     config::FileSet running;
     running.put({.name = "ha.cf", .text = "node a b\n"});
     running.put({.name = "authkeys", .text = "secret\n"});
-    config::FileSet fresh = running;
+    config::FileSet fresh;
     fresh.put({.name = "ha.cf", .text = "node a b c\n"});
     config::ClusterChange change = config::prepare_change(kAdds, running, fresh);
     EXPECT_EQ(config::parse_cluster_change(to_text(change)).value(), change);
-    EXPECT_THAT(to_text(change), testing::Not(testing::HasSubstr("secret")));
+    EXPECT_EQ(config::texts_of_phase(change), running);
+    change.phase = kSwitched;
+    running.put(fresh.files.front());
+    EXPECT_EQ(config::texts_of_phase(change), running);
     change.phase = kDone;
+    EXPECT_THAT(to_text(change), testing::Not(testing::HasSubstr("secret")));
     EXPECT_THAT(to_text(change), testing::Not(testing::HasSubstr("node a b")));
 }
 

@@ -21,8 +21,8 @@ shared_buffers = 4MB
 huge_pages = off
 wal_level = minimal
 max_wal_senders = 0
-min_wal_size = 4MB
-max_wal_size = 16MB
+min_wal_size = 32MB
+max_wal_size = 32MB
 autovacuum = off
 fsync = on
 synchronous_commit = on
@@ -62,7 +62,7 @@ std::string DatabaseTest::ocf_service() const {
         programs_, kData);
 }
 
-void DatabaseTest::run_database(const std::string& service) {
+void DatabaseTest::run_database(const std::string& service, const std::string& creation) {
     ClusterConfig config;
     config.keepalive = "100ms";
     config.more = {"monitor 1s"};
@@ -75,24 +75,25 @@ void DatabaseTest::run_database(const std::string& service) {
     ASSERT_EQ(disk_->device(), "/var/lib/lab/shared");
     cluster().write_script(fmt::format("/etc/ha.d/resource.d/{}", kScript),
                            fmt::format(kScriptText, programs_, kData));
-    make_database();
+    make_database(creation);
     start_cluster();
     writer_ = std::make_unique<RowWriter>(lab(), kVip);
     wait_served_by(1);
     begin();
 }
 
-void DatabaseTest::make_database() {
+void DatabaseTest::make_database(const std::string& creation) {
     const auto run = [&](const std::string& command) {
         const CommandResult result = node(1).run({"sh", "-ec", command}, 60s);
         ASSERT_EQ(result.exit_code, 0) << command << "\n" << result.out << result.err;
     };
-    run(fmt::format("mount -t ext4 {} {}\ninstall -d -o postgres -m 700 {}", disk_->device(),
-                    kMountPoint, kData));
-    run(
-        fmt::format("runuser -u postgres -- {}/initdb -D {} -A trust --no-sync --no-locale "
-                    "-E UTF8 --wal-segsize=1",
-                    programs_, kData));
+    const std::string quick_creation = fmt::format(
+        "mount -t ext4 {0} {1}\n"
+        "install -d -o postgres -m 700 {2}\n"
+        "runuser -u postgres -- {3}/initdb -D {2} -A trust --no-sync --no-locale -E UTF8 "
+        "--wal-segsize=1",
+        disk_->device(), kMountPoint, kData, programs_);
+    run(creation.empty() ? quick_creation : creation);
     node(1).write_file(fmt::format("{}/database.conf", kData), kConfiguration);
     node(1).write_file(fmt::format("{}/access.conf", kData), kAccess);
     run(

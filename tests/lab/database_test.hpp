@@ -24,7 +24,8 @@ class DatabaseTest : public ClusterTest {
 
     // Configures, makes the disk and the database on it, starts the suite and the client, and waits
     // until rows are acknowledged on node1. `service`: the last word of the group's line.
-    void run_database(const std::string& service);
+    // `creation` has the commands that mount the disk and run initdb; empty: quick ones.
+    void run_database(const std::string& service, const std::string& creation = {});
     // Which of its programs do the work: of Debian's OCF agent, and of a script of ours.
     [[nodiscard]] std::string ocf_service() const;
     static constexpr const char* kScript = "database";  // in resource.d of all nodes
@@ -44,7 +45,7 @@ class DatabaseTest : public ClusterTest {
     void TearDown() override;
 
   private:
-    void make_database();
+    void make_database(const std::string& creation);
     [[nodiscard]] bool runs_on(unsigned n);
     void expect_nothing_lost();
 

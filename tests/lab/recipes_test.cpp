@@ -1,5 +1,5 @@
-// docs/recipes.md, as it stands there, with the lab's addresses in place of its own. HAProxy's
-// recipe is played by Health, and the web server's by tests/systemd.
+// docs/recipes.md, as it stands there, with the lab's addresses in place of its own. The
+// recipes that need systemd are played by tests/systemd/recipes.py.
 #include "tests/lab/database_test.hpp"
 #include "tests/lab/recipe.hpp"
 
@@ -36,7 +36,17 @@ class DatabaseRecipe : public DatabaseTest {};
 TEST_F(DatabaseRecipe, a_database_on_a_shared_disk) {
     const std::string line = recipe("A database on a shared disk", "node1").at(0);
     ASSERT_THAT(line, HasSubstr("::/srv::ext4 ocf::heartbeat:pgsql::"));
-    run_database(line.substr(line.rfind(' ') + 1));
+    std::vector<std::string> commands = recipe("A database on a shared disk", "mkfs");
+    ASSERT_EQ(commands.back(), "umount /srv");
+    commands.pop_back();  // run_database() unmounts after it has let the client in
+    std::string creation;
+    for (std::string& command : commands) {
+        constexpr std::string_view kDisk = "/dev/disk/by-id/DISK";
+        if (const std::size_t at = command.find(kDisk); at != std::string::npos)
+            command.replace(at, kDisk.size(), "/var/lib/lab/shared");
+        creation += command + "\n";
+    }
+    run_database(line.substr(line.rfind(' ') + 1), creation);
     node(1).power_off();
     wait_served_by(2);
 }

@@ -14,6 +14,7 @@ import cases
 import cluster as c
 import everyday
 import machine
+import recipes
 from cases import check
 
 CASES = []
@@ -589,6 +590,21 @@ def the_postgresql_of_debian_is_replicated_as_the_manual_says(cluster):
         check(sql(first, 'select sum(n) from t') == ['6'], 'a row is lost')
     finally:
         witness.power_off()
+
+
+@case
+def the_first_five_minutes_work_as_the_readme_says(cluster):
+    recipes.play_the_first_five_minutes(cluster)
+
+
+@case
+def haproxy_is_set_up_as_its_recipe_says(cluster):
+    recipes.play_haproxy(cluster)
+
+
+@case
+def a_second_address_and_fence_devices_are_added_as_the_recipes_say(cluster):
+    recipes.play_two_addresses_and_fence_devices(cluster)
 
 
 def invitation(node, command='hactl join '):

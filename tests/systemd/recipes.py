@@ -1,0 +1,96 @@
+"""The first five minutes of the README and the recipes, with commands and files taken from those pages."""
+import pathlib
+import re
+import time
+
+import cluster as c
+from cases import check
+from everyday import WAIT_UNTIL_WELL
+
+TREE = pathlib.Path(__file__).resolve().parents[2]
+SECOND_ADDRESS = '10.77.0.101'
+
+
+class Recipe:
+    """One section of a page, with the addresses of the test's network."""
+
+    def __init__(self, title, page='docs/recipes.md'):
+        section = (TREE / page).read_text(encoding='utf-8').split(f'\n## {title}\n')[1].split('\n## ')[0]
+        self.text = section.replace('10.0.0.5', c.ADDRESS).replace('10.0.0.6', SECOND_ADDRESS)
+
+    def shows(self, begins):
+        """Returns the block or the inline command that begins with these words."""
+        return re.search(rf'`\s*({re.escape(begins)}[^`]*)`', self.text)[1]
+
+
+def create_pair(cluster, recipe):
+    first, second = cluster.nodes.values()
+    for node in first, second:
+        node.run('systemctl', 'disable', '--now', '--quiet', c.UNIT)
+        node.run('sh', '-c', 'cd /etc/ha.d; rm -rf ha.cf haresources authkeys /var/lib/ha-suite/* /run/init')
+    first.run('systemd-run', '--quiet', '--property=StandardOutput=file:/run/init', *recipe.shows('hactl init').split())
+    line = cluster.poll(lambda: re.search(r'^ +hactl join .*', first.call('cat', '/run/init')[1], re.M), c.PATIENCE,
+                        'hactl init prints its line')
+    second.run(*line[0].split())
+    first.run(*WAIT_UNTIL_WELL)
+    return first, second
+
+
+def append(node, path, text):
+    node.run('sh', '-c', 'printf "%s\\n" "$1" >>"$0"', path, text)
+
+
+def wait_for_page(cluster, client, path, word):
+    cluster.poll(lambda: word in client.call('curl', '-sim2', f'http://{c.ADDRESS}{path}')[1] or None, c.PATIENCE,
+                 f'{client.name} gets {path}')
+
+
+def play_the_first_five_minutes(cluster):
+    readme = Recipe('The first five minutes', 'README.md')
+    check(readme.shows('hactl init').split() == Recipe('A web server and its address').shows('hactl init').split(),
+          'the recipe for nginx has another command than the README')
+    for node in cluster.nodes.values():
+        node.run('systemctl', 'enable', '--now', '--quiet', 'nginx')  # as apt leaves it
+    first, second = create_pair(cluster, readme)
+    check(readme.shows('node1 nginx') in first.run('cat', '/etc/ha.d/haresources'), 'haresources has another line')
+    check(second.show('nginx', 'ActiveState') == 'inactive', 'nginx runs on the standby')
+    wait_for_page(cluster, second, '/', 'nginx')
+    said = first.run('sh', '-ec', readme.shows('hactl status'))
+    check('nginx runs on node2' in said, said)
+    second.power_off()
+    wait_for_page(cluster, first, '/', 'nginx')
+    cluster.boot(second.name)
+    first.run(*WAIT_UNTIL_WELL)
+    check(second.show('nginx', 'ActiveState') == 'inactive', 'the boot has started nginx on the standby')
+
+
+def play_haproxy(cluster):
+    recipe = Recipe('HAProxy on both hosts')
+    first, second = create_pair(cluster, recipe)
+    for node in first, second:
+        append(node, '/etc/haproxy/haproxy.cfg', recipe.shows('frontend'))
+        node.run('systemctl', 'start', 'haproxy')
+    append(first, '/etc/ha.d/ha.cf', recipe.shows('health all'))
+    first.run('hactl', 'apply')
+    first.run(*WAIT_UNTIL_WELL)
+    owner = cluster.nodes[cluster.wait_for_owner()]
+    owner.run('systemctl', 'stop', 'haproxy')
+    wait_for_page(cluster, owner, '/healthz', 'ready')
+
+
+def play_two_addresses_and_fence_devices(cluster):
+    """The laboratory plays the failovers of these recipes, because it has a shared disk and a BMC."""
+    recipe = Recipe('Two addresses, one for each host')
+    first, second = create_pair(cluster, recipe)
+    first.write('/etc/ha.d/haresources', recipe.shows('node1'))
+    first.run('hactl', 'apply')
+    cluster.poll(lambda: SECOND_ADDRESS in second.run('ip', 'address') or None, c.PATIENCE, 'node2 has its address')
+    first.run(*WAIT_UNTIL_WELL)
+
+    recipe = Recipe('A database on a shared disk')
+    began = time.monotonic()
+    append(first, '/etc/ha.d/ha.cf', recipe.shows('stonith_host'))
+    first.run(*recipe.shows('hactl apply --restart').split())
+    second.run('pidof', 'hb-fence')
+    moves = [e for e in cluster.watch.so_far() if e.kind == 'address' and c.ADDRESS in e.what and e.at >= began]
+    check(not moves, f'the address has moved: {moves}')

@@ -241,7 +241,8 @@ class Planner {
                 add_group(group.name, group.position, was, is,
                           "the owner stops the removed resources, starts the new ones, and leaves "
                           "the others alone");
-            if (old != before.groups.end() || under_other_name(group, after, before) != nullptr)
+            if (old != before.groups.end() || under_other_name(group, after, before) != nullptr ||
+                std::ranges::count(group.resources, kRoutedType, &Resource::type) > 0)
                 found_.back().gained = new_addresses(group, layout_before);
             if (const auto moved = moved_into(group, layout_before, layout_after))
                 found_.back().refused = fmt::format(

@@ -196,6 +196,18 @@ INSTANTIATE_TEST_SUITE_P(With, Routed, testing::Values("bird", "frr"),
 
 class RoutedFiles : public ClusterTest {};
 
+TEST_F(RoutedFiles, the_address_of_the_gateway_is_refused) {
+    run_cluster({});
+    const std::string path = "/etc/ha.d/haresources";
+    const std::string before = node(1).read_file(path) + "node1 RoutedAddress::";
+    node(1).write_file(path, before + Lab::kRouterAddress + "\n");
+    const CommandResult refused = cluster().hactl(1, {"apply"});
+    EXPECT_NE(refused.exit_code, 0);
+    EXPECT_THAT(refused.out + refused.err, HasSubstr("is in use"));
+    node(1).write_file(path, before + kRoutedVip + "\n");
+    hactl(1, {"apply"});
+}
+
 TEST_F(RoutedFiles, a_pair_without_witness_or_daemon_is_told_so) {
     run_cluster({.groups = {{1, "web = RoutedAddress::192.0.2.10"}}});
     EXPECT_THAT(hactl(1, {"check"}), HasSubstr("warning: ARP cannot show"));

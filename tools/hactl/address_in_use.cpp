@@ -64,7 +64,13 @@ std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& cha
     if (gained.empty() || !here) return {};
     auto specs = config::group_addresses(config::load_directory(config_dir).settings);
     std::erase_if(specs, [&](const config::AddressSpec& spec) {
-        return !gained.contains(spec.address) || spec.interface == "lo";
+        return !gained.contains(spec.address) || (spec.interface == "lo" && !spec.peer);
+    });
+    // A routed address is on lo, but it may belong to a neighbour, such as the gateway.
+    for (config::AddressSpec& spec : specs)
+        if (spec.peer) spec.interface.clear();
+    std::erase_if(specs, [&](const config::AddressSpec& spec) {
+        return spec.peer && interface_for(spec, *here) == nullptr;
     });
     std::vector<std::string> problems = addresses_in_use(specs, *here);
     for (const config::AddressSpec& spec : specs)

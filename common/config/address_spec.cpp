@@ -143,14 +143,15 @@ Result<AddressSpec> parse_address_spec(std::string_view text) {
     AddressFields fields{.address = parts[0]};
     const auto address = IpAddress::parse(parts[0]);
     if (address && !address->is_v4() && parts.size() > 3)
-        return failure("too many fields: ip/bits/interface is the longest form of an IPv6 address");
+        return failure(
+            "too many fields: an IPv6 address takes at most three, as in ip/bits/interface");
     if (address && parts.size() == 2 && is_interface_name(parts[1]))
         return failure(fmt::format(
-            "'{}' is an interface, and the mask before it is missing: "
-            "{}/{}/{}",
+            "'{}' is an interface, but the netmask must come first: write {}/{}/{}",
             printable(parts[1]), parts[0], address->is_v4() ? 24 : 64, printable(parts[1])));
     if (address && parts.size() > 4)
-        return failure("too many fields: ip/mask/interface/broadcast is the longest form");
+        return failure(
+            "too many fields: an address takes at most four, as in ip/mask/interface/broadcast");
     // Heartbeat's rule: a third field that begins with a digit is the broadcast address.
     const bool short_form = address && address->is_v4() && parts.size() == 3 && !parts[2].empty() &&
                             parts[2][0] >= '0' && parts[2][0] <= '9';
@@ -180,7 +181,8 @@ Result<AddressSpec> parse_routed_address(std::string_view text) {
     spec->prefix = spec->address.is_v4() ? 32 : 128;
     spec->peer = loopback_peer_of(spec->address);
     if (is_link_local(spec->address) || spec->peer == spec->address)
-        return failure(fmt::format("routers do not forward packets to {}", bare));
+        return failure(fmt::format(
+            "{} cannot be a routed address, because routers do not forward packets to it", bare));
     if (text != bare && text != fmt::format("{}/{}", bare, *spec->prefix))
         return failure(
             fmt::format("'{}': a routed address has no mask and no interface; write {}::{}",

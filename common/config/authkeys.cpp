@@ -154,10 +154,9 @@ const Method* AuthkeysParser::method_of(const Word& word) {
     std::vector<std::string_view> names;
     for (const Method& m : kMethods)
         names.push_back(m.name);
-    diagnostics_.error(word.at,
-                       fmt::format("Invalid authtype: crc, md5, sha1, hmac-sha256, blake2b "
-                                   "and xchacha20-poly1305 are known{}",
-                                   did_you_mean(word.text, names)));
+    diagnostics_.error(word.at, fmt::format("Invalid authtype: the supported methods are crc, md5, "
+                                            "sha1, hmac-sha256, blake2b and xchacha20-poly1305{}",
+                                            did_you_mean(word.text, names)));
     return nullptr;
 }
 
@@ -207,17 +206,19 @@ void AuthkeysParser::take_key(const std::vector<Word>& words, std::uint8_t id) {
         // What `openssl md5` prints before the hash: no secret, so it may be named.
         constexpr std::string_view kOpenssl = "(stdin)=";
         diagnostics_.warning(
-            words[3].at, words[2].text.ends_with(kOpenssl)
-                             ? "only the word before this one is used as the key, as in Heartbeat. "
-                               "That word ends with '(stdin)=', which openssl prints before every "
-                               "hash, so the key is not secret. Leave it until all nodes run "
-                               "ha-suite, then change the key on all of them"
-                             : "only the word before this one is used as the key, as in Heartbeat; "
-                               "the rest of the line is ignored");
+            words[3].at,
+            words[2].text.ends_with(kOpenssl)
+                ? "the key is not secret. As in Heartbeat, only the first word after the method is "
+                  "used as the key, and here that word ends with '(stdin)=', the prefix that "
+                  "openssl prints before every hash. Keep this line until all nodes run ha-suite, "
+                  "then change the key on all of them"
+                : "only the first word after the method is used as the key, as in Heartbeat; the "
+                  "rest of the line is ignored");
     }
     // Heartbeat took it as the key, so both ends agree only if we do, too.
     if (wants_key && words[2].text.starts_with('#'))
-        diagnostics_.warning(words[2].at, "this is taken as the key, not as a comment");
+        diagnostics_.warning(words[2].at,
+                             "the word that begins with '#' is taken as the key, not as a comment");
     if (!method->warning.empty()) diagnostics_.warning(words[1].at, std::string(method->warning));
     out_.keys.keys[id] = {method->method, wants_key ? std::string(words[2].text) : std::string()};
 }

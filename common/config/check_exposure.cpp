@@ -15,8 +15,8 @@ void warn_if_all_can_write(const std::string& path, const Position& at, Diagnost
     if (::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode) ||
         (status.st_mode & S_IWOTH) == 0)
         return;
-    diagnostics.warning(at, fmt::format("every user can change this file, and so choose what the "
-                                        "suite runs: chmod o-w {}",
+    diagnostics.warning(at, fmt::format("this file is world-writable, so any user can make "
+                                        "ha-suite run arbitrary commands. Run: chmod o-w {}",
                                         path));
 }
 
@@ -32,7 +32,7 @@ void warn_of_open_keys(const Loaded& loaded, Diagnostics& diagnostics) {
     if (file != nullptr && file->text.contains(kRotationMark))
         diagnostics.warning(whole,
                             "'hactl key rotate' was interrupted, and the old key is still "
-                            "accepted: run it again");
+                            "accepted: run the command again");
 }
 
 }  // namespace

@@ -242,8 +242,8 @@ std::string misused_program_warning(const HealthCheck& check) {
     if (check.user.empty() &&
         is_one_of({"ping", "ping6", "fping", "arping", "check_icmp", "sudo", "su"}))
         return fmt::format(
-            "health: {} needs privileges, which a check without user= cannot gain: add user=root, "
-            "or user=hacluster",
+            "health: {} needs privileges, but a check can gain privileges only if it has a user= "
+            "option. Add user=root or user=hacluster",
             name);
     if (check.user.empty() && name == "killall")
         return "health: without user=root, killall fails for the processes of other users: write "
@@ -252,8 +252,8 @@ std::string misused_program_warning(const HealthCheck& check) {
         for (const std::string_view option : {"interval=", "fall=", "rise=", "user=", "on=owner"})
             if (word.starts_with(option))
                 return fmt::format(
-                    "health: '{}' is passed to the program. If it is an option of the check, it "
-                    "belongs before the word '{}'",
+                    "health: '{}' is passed to the program as an argument. If you meant it as an "
+                    "option of the health check, move it before the word '{}'",
                     option, check.kind == CheckKind::kNagios ? "nagios" : "script");
     return {};
 }
@@ -268,8 +268,8 @@ std::string idle_word_warning(const HealthCheck& check) {
         better.word.clear();
     }
     return fmt::format(
-        "health: only http and https support word=, so this check passes even if the word is "
-        "missing. Write: {}",
+        "health: the option word= works only for http and https checks, so this check passes even "
+        "if the expected text is missing. Write: {}",
         suggested_line(better));
 }
 
@@ -286,10 +286,11 @@ void check_groups_exist(const Settings& settings, const HealthCheck& check,
                               fmt::format("health: haresources has no group '{}'{}",
                                           printable(name), did_you_mean(name, known)));
     if (const std::size_t groups = settings.groups_of(check).size(); check.on_owner && groups > 1)
-        diagnostics.error(check.position,
-                          fmt::format("health: a check with on=owner belongs to one group, not to "
-                                      "{}: write a line for each",
-                                      groups));
+        diagnostics.error(
+            check.position,
+            fmt::format("health: a check with on=owner must apply to a single group, but this "
+                        "check applies to {} groups. Write a separate line for each group",
+                        groups));
 }
 
 void check_managed_service(const Settings& settings, const HealthCheck& check,
@@ -311,8 +312,8 @@ void check_managed_service(const Settings& settings, const HealthCheck& check,
     if (group != nullptr)
         diagnostics.note(
             check.position,
-            fmt::format("health: every node runs this check. If it tests {}, which haresources "
-                        "runs on one node only, write: {}",
+            fmt::format("health: every node runs this check, but {} is in haresources and runs on "
+                        "only one node. If the check tests that service, write: {}",
                         printable(service_name(*resource)), line_on_owner(check, *group)));
 }
 

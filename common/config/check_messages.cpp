@@ -56,15 +56,16 @@ void check_nagios_words(std::span<const std::string> words, bool has_user, Reaso
     } else if (::stat(path.c_str(), &pipe) != 0) {
         if (errno == ENOENT)
             reasons.push_back(
-                fmt::format("there is no [{}]; Nagios makes it when it runs with "
-                            "check_external_commands=1",
+                fmt::format("the command file [{}] does not exist; Nagios creates it when started "
+                            "with check_external_commands=1",
                             path));
     } else if (!S_ISFIFO(pipe.st_mode)) {
         reasons.push_back(fmt::format("[{}] is not a pipe: remove it, and restart Nagios", path));
     } else if (!has_user && (pipe.st_mode & S_IWOTH) == 0) {
-        reasons.push_back(fmt::format(
-            "it is not allowed to write to [{}]: run it as the file's owner: notify nagios ...",
-            path));
+        reasons.push_back(
+            fmt::format("it has no permission to write to [{}]. Name the file's owner as the user "
+                        "on this line, as in 'notify nagios ...'",
+                        path));
     }
 }
 
@@ -76,8 +77,8 @@ void check_message_line(const NotifyLine& line, Diagnostics& diagnostics) {
     if (command.needs_shell()) {
         if (line.command.contains('|'))
             diagnostics.warning(line.position,
-                                "notify: the '|' hides the result of hb-message, so a message that "
-                                "is lost counts as delivered. Remove it and what follows it");
+                                "notify: the '|' hides the exit status of hb-message, so failed "
+                                "deliveries go unnoticed. Remove the '|' and the rest of the line");
         return;
     }
     const auto words = std::span(command.words).subspan(1);

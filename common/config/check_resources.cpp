@@ -129,8 +129,8 @@ void check_source_addresses(const Settings& settings, Diagnostics& diagnostics) 
                 diagnostics.warning(
                     at->position,
                     fmt::format(
-                        "{}: no earlier resource of the group gives this host the address {}", word,
-                        source->address.to_string()));
+                        "{}: the address {} is not added by any earlier resource in this group",
+                        word, source->address.to_string()));
             const Routes routes = {source->table.empty() ? "main" : source->table,
                                    source->destination, source->destination_prefix, source->metric};
             const auto [first, is_new] = of_this.emplace(routes, at->position);
@@ -161,8 +161,8 @@ void check_shared_resources(const Settings& settings, Diagnostics& diagnostics) 
                       ": if this is a shared disk, two nodes would mount it, which destroys the "
                       "file system. Put everything that needs the disk on one line"
                 : what +
-                      ": when one of them leaves a node, the resource stops for the others too. "
-                      "Put everything that needs the resource on one line");
+                      ": when one group leaves a node, it stops the resource that the other groups "
+                      "still need. Put everything that needs the resource on one line");
     }
 }
 

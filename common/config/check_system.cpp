@@ -170,8 +170,8 @@ void check_own_address(const Resource& resource, const AgentDirectories& directo
 
 std::string su_warning(const std::string& script) {
     return fmt::format(
-        "{} starts programs with 'su', so a shutdown kills them before their group is stopped: use "
-        "'runuser', or run 'hactl standby' before each shutdown",
+        "{} starts programs with 'su'. At shutdown, systemd kills such programs before ha-suite "
+        "can stop them cleanly. Use 'runuser' instead, or run 'hactl standby' before each shutdown",
         script);
 }
 
@@ -181,11 +181,10 @@ void check_driver(const Resource& resource, const Settings& settings,
     if (!spec) return;  // the parser has said why
     const std::string path = driver_path(spec->driver, directories);
     if (!is_executable_file(path))
-        diagnostics.error(
-            resource.position,
-            fmt::format(
-                "the driver '{}' is missing: {} is not a program; only '{}' and '{}' are built in",
-                spec->driver, path, kPostgresqlDriver, kDrbdDriver));
+        diagnostics.error(resource.position,
+                          fmt::format("the driver '{}' is missing: {} is not an executable file. "
+                                      "Only '{}' and '{}' are built in",
+                                      spec->driver, path, kPostgresqlDriver, kDrbdDriver));
     const auto warn = [&](const std::string& text) {
         diagnostics.warning(resource.position, text);
     };
@@ -226,9 +225,10 @@ void check_agents(const Settings& settings, const AgentDirectories& directories,
             if (::access(directories.systemd_runs.c_str(), F_OK) == 0 && starts_by_su(text))
                 diagnostics.warning(resource.position, su_warning(found->path));
             if (needs_resource_agents(text) && !has_resource_agents(directories))
-                diagnostics.warning(resource.position,
-                                    fmt::format("{} reads shell functions that are missing: {}",
-                                                found->path, kInstallResourceAgents));
+                diagnostics.warning(
+                    resource.position,
+                    fmt::format("{} needs the OCF shell functions, which are not installed: {}",
+                                found->path, kInstallResourceAgents));
             if (found->kind == AgentKind::kBuiltIn)
                 check_own_address(resource, directories, diagnostics);
             check_host(resource, diagnostics);
@@ -242,7 +242,7 @@ void check_fence_agents(const Settings& settings, Diagnostics& diagnostics) {
                 device.position,
                 fmt::format(
                     "fence agent [{}] is missing, or not executable{}", device.agent,
-                    device.agent.starts_with('/') ? "" : ": the package fence-agents has it"));
+                    device.agent.starts_with('/') ? "" : ": install the package fence-agents"));
 }
 
 // A USB adapter may be plugged in later; something else of that name never becomes a line.
@@ -311,7 +311,7 @@ void check_interfaces(const Settings& settings, Diagnostics& diagnostics) {
     for (const Medium& medium : settings.media)
         if (medium.kind != MediumKind::kSerial)
             check.look_up(medium.interface, medium.position,
-                          "no heartbeats use this link until the interface exists");
+                          "this link cannot carry heartbeats until the interface exists");
     for (const Group& group : settings.groups)
         for (const Resource& resource : group.resources)
             if (const auto address = address_of(resource))
@@ -361,16 +361,16 @@ void check_any_medium(const Settings& settings, Diagnostics& diagnostics) {
     if (std::ranges::none_of(settings.media, may_work))
         return diagnostics.error(
             settings.media[0].position,
-            "none of the heartbeat links in ha.cf exists on this host: it would reach no other "
-            "node, and would start groups that already run elsewhere");
+            "none of the heartbeat links in ha.cf exists on this host. This node could not reach "
+            "its peers, and would start groups that already run elsewhere");
     const std::vector<const Medium*> futile = lines_to_itself(settings, look_at_this_host());
     const bool reaches_a_peer = std::ranges::any_of(settings.media, [&](const Medium& medium) {
         return may_work(medium) && std::ranges::find(futile, &medium) == futile.end();
     });
     for (const Medium* line : futile) {
         const std::string text = fmt::format(
-            "{} is this host itself, so its heartbeats {}. Write a line for each node: then the "
-            "same ha.cf suits all of them",
+            "{} is this host's own address, so heartbeats {}. Add one such line for each node, so "
+            "that the same ha.cf works on all nodes",
             printable(line->peer),
             reaches_a_peer ? fmt::format("on {} would reach no other node", line->interface)
                            : "would reach no other node, and groups would run on two nodes");

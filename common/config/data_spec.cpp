@@ -79,7 +79,7 @@ Result<void> check_postgresql_option(const std::string& key, const std::string& 
 
 Result<void> check_drbd_option(const std::string& key) {
     if (key == "failover" || key == "patience") return {};
-    return failure("the options are failover and patience");
+    return failure("the only valid options are 'failover' and 'patience'");
 }
 
 // The words of Heartbeat's days stand for Replicated::drbd::RESOURCE.
@@ -128,9 +128,10 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
         wrong.push_back(fmt::format("driver and instance must be one word of at most {} bytes",
                                     limits::kGroupNameBytes));
     else if (is_postgresql && !is_postgresql_instance(spec.instance))
-        wrong.push_back(fmt::format(
-            "'{}' is neither a cluster as pg_lsclusters names it (15/main) nor an absolute path",
-            spec.instance));
+        wrong.push_back(
+            fmt::format("'{}' must be a PostgreSQL cluster name such as 15/main (see "
+                        "pg_lsclusters), or an absolute path",
+                        spec.instance));
     if (spec.is_mirror() && (spec.instance.starts_with('-') || spec.instance.contains('/')))
         wrong.push_back(
             fmt::format("'{}' is not a valid DRBD resource name", printable(spec.instance)));
@@ -201,27 +202,27 @@ void check_data_failover(const DataSpec& spec, const Resource& resource, const S
         return false;
     };
     const char* const better = settings.nodes.size() == 2
-                                   ? "'hactl witness add HOST' or a fence device"
+                                   ? "a witness ('hactl witness add HOST') or a fence device"
                                    : "a third node in nodes=";
     if (spec.nodes.size() > 1 && is_decided_by(DataFailover::kByAdmin))
         diagnostics.warning(
             resource.position,
             fmt::format("if the primary of {} dies, only an admin can promote its replica ('hactl "
-                        "data force'); {} makes the failover automatic",
+                        "data force'). For automatic failover, add {}",
                         spec.name, better));
     else if (spec.is_risky && spec.is_mirror())
         diagnostics.warning(
             resource.position,
             fmt::format(
-                "{} fails over without proof that the other copy has every write: if all cables "
-                "between the nodes fail, there is a split brain; {} prevents that",
+                "{} fails over even if the peer's copy may be out of date, so a failure of all "
+                "links between the nodes causes a split brain. To prevent a split brain, add {}",
                 spec.name, better));
     else if (spec.is_risky)
         diagnostics.warning(
             resource.position,
             fmt::format(
-                "failover=risky: the replica of {} takes over without proof that it has all "
-                "acknowledged writes, so writes can be lost; {} makes this option unnecessary",
+                "failover=risky: the replica of {} takes over even if it may be out of date, so "
+                "acknowledged writes can be lost. For safe failover, remove this option and add {}",
                 spec.name, better));
 }
 
@@ -236,14 +237,16 @@ void check_data_neighbours(const DataSpec& spec, const Resource& resource, const
                            Diagnostics& diagnostics) {
     for (const Resource& other : group.resources) {
         if (&other < &resource && is_address_type(other.type) && !spec.is_mirror())
-            diagnostics.warning(other.position,
-                                fmt::format("clients reach {} before {} accepts writes: put the "
-                                            "address after the data resource on this line",
-                                            other.word, spec.name));
+            diagnostics.warning(
+                other.position,
+                fmt::format("the address {} comes up before {} is ready to accept writes: put the "
+                            "address after the data resource on this line",
+                            other.word, spec.name));
         if (spec.driver == kPostgresqlDriver && other.word == kPostgresqlDriver)
             diagnostics.warning(other.position,
-                                "the driver starts and stops PostgreSQL, and this service would "
-                                "stop the replica too: remove it from the line");
+                                "remove the 'postgresql' service from this line. The Replicated "
+                                "resource already starts and stops PostgreSQL, and stopping the "
+                                "service would also stop the replica");
     }
 }
 
@@ -268,11 +271,12 @@ void check_data_specs(const Settings& settings, Diagnostics& diagnostics) {
             else if (spec->is_mirror() && ++mirrors > 1 && seen.contains(all_of_drbd))
                 diagnostics.error(
                     at,
-                    "a DRBD entry without a resource name covers all DRBD resources, but another "
-                    "entry names one of them: name each resource, as in drbddisk::r0");
+                    "two DRBD entries overlap, because an entry without a resource name covers all "
+                    "DRBD resources. Give every entry a resource name, as in drbddisk::r0");
             else if (seen.size() > limits::kDataSets)
                 diagnostics.error_once(
-                    at, fmt::format("at most {} resources can be Replicated", limits::kDataSets));
+                    at, fmt::format("haresources can have at most {} Replicated resources",
+                                    limits::kDataSets));
             else if (!spec->nodes.contains(group.preferred))
                 diagnostics.error(
                     at, fmt::format("the group prefers {}, but that node is not listed in nodes=",

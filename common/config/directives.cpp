@@ -40,8 +40,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .derive = derive_warntime,
      .prints_default = always,
      .on_reload = takes_effect(),
-     .help = "A heartbeat that comes later than this is logged as late. From then on, this node "
-             "also probes the addresses that it would have to take over."},
+     .help = "A heartbeat is logged as late if it takes longer than this to arrive. While a peer's "
+             "heartbeat is late, this node prepares for a takeover by probing whether the peer's "
+             "floating addresses are still in use."},
     {.name = "deadtime",
      .syntax = "TIME",
      .form = value<&Settings::deadtime>(),
@@ -58,7 +59,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = value<&Settings::initdead>(),
      .repeat = kLastCounts,
      .shortest = 1ms,
-     .fallback = "deadtime if that is above 10s, 12s if it is below 6s, else twice deadtime",
+     .fallback = "12s if deadtime is below 6s; twice deadtime if deadtime is 6s to 10s; otherwise "
+                 "the same as deadtime",
      .derive = derive_initdead,
      .prints_default = always,
      .on_reload = takes_effect("the new value applies to nodes that have not been seen yet"),
@@ -134,8 +136,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = kMediaAnew,
      .per_node = true,
      .help = "Heartbeats over serial lines. Each line is a separate link: a null-modem cable to "
-             "one other node. List it at the same position among the links on both nodes. "
-             "Heartbeats are not forwarded to other nodes."},
+             "one other node. The line must have the same position in the list of links on both "
+             "nodes. Heartbeats are not forwarded to other nodes."},
     {.name = "baud",
      .syntax = "RATE",
      .form = lines(&HaCfParser::take_baud, printed_by_another, kChoice),
@@ -145,8 +147,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "19200",
      .on_reload = kMediaAnew,
      .per_node = true,
-     .help = "Speed of the serial lines, the same at both ends. Put this directive before the "
-             "`serial` lines. `hactl check` says when it is too low for keepalive and deadtime."},
+     .help =
+         "Speed of the serial lines, the same at both ends. Put this directive before the `serial` "
+         "lines. `hactl check` reports if the speed is too low for keepalive and deadtime."},
 
     // ---- the way back
     {.name = "auto_failback",
@@ -185,17 +188,17 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .on_reload = kOneProgram,
      .per_node = true,
-     .help = "A program that is started as USER when communication is up, and again whenever it "
-             "exits, unless it exits with code 100. PROGRAM is an absolute path. A program called "
-             "`ipfail`, whatever its directory, is the suite's own hb-ipfail."},
+     .help = "Runs PROGRAM (an absolute path) as USER once cluster communication is up. The "
+             "program is restarted whenever it exits, unless its exit code is 100. If the program "
+             "is named `ipfail`, ha-suite runs its own hb-ipfail instead."},
     {.name = "failfast",
      .syntax = "USER PROGRAM [ARGUMENT...]",
      .form = lines(&HaCfParser::take_respawn, printed_by_another),
      .repeat = kOften,
      .on_reload = kOneProgram,
      .per_node = true,
-     .help = "The same as `respawn`. Heartbeat reset the host when the program died; here it is "
-             "started again, and a warning says so."},
+     .help = "The same as `respawn`. Heartbeat reset the host when the program died; ha-suite only "
+             "restarts the program, and warns about this difference."},
     {.name = "notify",
      .syntax = "[USER] PROGRAM [ARGUMENT...]",
      .form = lines(&HaCfParser::take_notify, print_notify),
@@ -204,9 +207,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .per_node = true,
      .redact = shown_notify_line,
      .help = "A program that receives the cluster's events on its standard input, as one line of "
-             "JSON each (docs/notify-events.md). It runs as USER, or as hacluster. PROGRAM is an "
-             "absolute path. Quotes keep words together, and `${file:PATH}` stands for the secret "
-             "in that file. A directive of this suite, not of Heartbeat."},
+             "JSON each (docs/notify-events.md). It runs as USER (by default, hacluster). PROGRAM "
+             "is an absolute path. Quotes keep words together, and `${file:PATH}` stands for the "
+             "secret in that file. This directive is new in ha-suite."},
 
     // ---- hosts that run nothing of ours; print_pings prints them all, in their order
     {.name = "ping",
@@ -238,19 +241,21 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "stop with ping nodes",
      .prints_default = with_pings,
      .on_reload = takes_effect(),
-     .help = "What a node does when it reaches neither a ping node nor a peer. With `stop`, it "
-             "stops all its groups before another node may start them. With `keep`, it keeps them, "
-             "so they may run on two nodes. A directive of this suite, not of Heartbeat."},
+     .help =
+         "What a node does when it reaches neither a ping node nor a peer. With `stop`, it stops "
+         "all its groups before another node may start them. With `keep`, the groups keep running, "
+         "and may end up running on two nodes. This directive is new in ha-suite."},
     {.name = "quorum",
      .syntax = "majority|off",
      .form = value<&Settings::quorum>(),
      .fallback = "majority with three or more nodes",
-     .on_reload = needs_restart("quorum is safe only if all nodes follow the same rule: stop the "
-                                "suite on all nodes, change the files, start it"),
+     .on_reload =
+         needs_restart("quorum is safe only if all nodes follow the same rule. Stop ha-suite on "
+                       "all nodes, change ha.cf, and then start ha-suite again"),
      .help = "With `majority`, a node takes over from an unreachable node only if it is connected "
              "to more than half of the configured nodes, counting itself; a node without that "
-             "majority stops its groups. With `off`, a takeover needs no majority. A directive of "
-             "this suite, not of Heartbeat."},
+             "majority stops its groups. With `off`, a takeover needs no majority. This directive "
+             "is new in ha-suite."},
     {.name = "witness",
      .syntax = "HOST [PORT]",
      .form = lines(&HaCfParser::take_witness, print_witness),
@@ -258,21 +263,21 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = kMediaAnew,
      .help = "A third machine that votes for one of two nodes when they lose contact, which "
              "prevents a split brain. It runs `hb-witness`; `hactl witness add HOST` writes this "
-             "line and makes the key (docs/witness.md). PORT is 9694 unless given. A directive of "
-             "this suite, not of Heartbeat."},
+             "line and makes the key (docs/witness.md). PORT is 9694 unless given. This directive "
+             "is new in ha-suite."},
     {.name = "handover",
      .syntax = "TIME",
      .form = value<&Settings::handover>(),
      .on_reload = needs_restart("all nodes need the same value, because it tells each node how "
                                 "long the others may take to release their groups"),
      .help = "Extra time, beyond a quarter of deadtime, for a node to stop its groups after it has "
-             "lost the majority or its ping nodes. Takeovers wait this much longer. A directive of "
-             "this suite, not of Heartbeat."},
+             "lost the majority or its ping nodes. Takeovers wait this much longer. This directive "
+             "is new in ha-suite."},
     {.name = "watchdog",
      .syntax = "DEVICE",
      .form = value<&Settings::watchdog>(),
      .on_reload =
-         needs_restart("the device is armed when the suite starts, and stays armed until it stops"),
+         needs_restart("the watchdog is armed at startup, and stays armed until ha-suite stops"),
      .per_node = true,
      .help = "The watchdog device of this node, such as /dev/watchdog: it resets the host when the "
              "suite hangs or dies, or cannot stop a group that it must release. Its timeout is "
@@ -280,21 +285,21 @@ constexpr auto kInEffect = std::to_array<Directive>({
     {.name = "watchdog_evidence",
      .syntax = "on|off",
      .form = value<&Settings::watchdog_evidence>(),
-     .on_reload = needs_restart("every node has to have an armed watchdog before any node relies "
-                                "on it"),
-     .help = "`on` declares that every node has a watchdog. An unreachable node without a majority "
-             "then counts as off once its watchdog timeout has passed. This requires quorum. A "
-             "directive of this suite, not of Heartbeat."},
+     .on_reload =
+         needs_restart("the watchdog must be armed on every node before this setting is safe"),
+     .help = "`on` declares that every node has a watchdog. If a node is unreachable and has lost "
+             "quorum, the other nodes then assume that it has been reset once its watchdog timeout "
+             "has passed. This requires quorum. This directive is new in ha-suite."},
     {.name = "gate_ignore",
      .syntax = "MAC...",
      .form = lines(&HaCfParser::take_gate_ignore, print_gate_ignore),
      .repeat = kOften,
      .fallback = "none",
      .on_reload = takes_effect(),
-     .help = "MAC addresses of devices that answer for addresses which they do not have (proxy "
-             "ARP). Their answers are logged, but do not prevent a group from starting. Never list "
-             "a cluster node here, or two nodes could hold the same address. A directive of this "
-             "suite, not of Heartbeat."},
+     .help =
+         "MAC addresses of devices that answer ARP requests on behalf of other hosts (proxy ARP). "
+         "Their answers are logged, but do not prevent a group from starting. Never list a cluster "
+         "node here, or two nodes could hold the same address. This directive is new in ha-suite."},
 
     // ---- routed addresses
     {.name = "bgp_socket",
@@ -303,8 +308,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "/run/bird/bird.ctl, or else /run/frr/bgpd.vty",
      .on_reload = takes_effect(),
      .per_node = true,
-     .help = "The control socket at which the suite asks the routing daemon for its BGP sessions. "
-             "A name that ends in .vty belongs to FRR's bgpd, and any other name to BIRD."},
+     .help = "The control socket of the routing daemon, used to query the state of BGP sessions. "
+             "If the name ends in .vty, the daemon is assumed to be FRR's bgpd; otherwise, BIRD."},
     {.name = "bgp_neighbors",
      .syntax = "NEIGHBOR...",
      .form = lines(&HaCfParser::take_bgp_neighbors, print_bgp_neighbors),
@@ -312,9 +317,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "all",
      .on_reload = takes_effect(),
      .per_node = true,
-     .help = "The BGP neighbours through which clients reach the routed addresses. Name each by "
-             "its address, or by its interface if the session is unnumbered. A node is fit for "
-             "such an address only while it has a session with one of them."},
+     .help =
+         "The BGP neighbours through which clients reach the routed addresses. Name each by its "
+         "address, or by its interface if the session is unnumbered. A node is eligible to hold a "
+         "routed address only while it has a BGP session with at least one of these neighbours."},
 
     // ---- logs
     {.name = "logfile",
@@ -345,7 +351,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .refusal = "Log facility({}) not valid{}",
      .on_reload = takes_effect(),
      .per_node = true,
-     .help = "The syslog facility of messages, `none` for none."},
+     .help = "The syslog facility for log messages; `none` turns syslog logging off."},
     {.name = "syslogmsgfmt",
      .syntax = "on|off",
      .form = value<&Settings::classic_log_lines>(),
@@ -353,9 +359,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .choices = "off|on",  // the first is true
      .on_reload = takes_effect(),
      .per_node = true,
-     .help = "The format of lines in log files. With `on`, it is that of syslog: `Nov 26 07:52:21 "
-             "node1 hb-comm: [3688]: info: text`. With `off`, it is that of Heartbeat before 2009: "
-             "`hb-comm[3688]: 2015/01/27_09:05:29 info: text`."},
+     .help = "The format of lines in log files. `on` selects the syslog format: `Nov 26 07:52:21 "
+             "node1 hb-comm: [3688]: info: text`. `off` selects the format that Heartbeat used "
+             "before 2009: `hb-comm[3688]: 2015/01/27_09:05:29 info: text`."},
     {.name = "debug",
      .syntax = "LEVEL",
      .form = value<&Settings::debug>(),
@@ -380,15 +386,15 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = takes_effect(),
      .per_node = true,
      .help = "Whether `hactl apply` and `hactl key rotate` may write the configuration files of "
-             "this node. Switch it off where Ansible or a similar tool manages them: then no other "
-             "node can change them, and the key of the heartbeats gives no root access to this "
-             "host (docs/security.md). A directive of this suite, not of Heartbeat."},
+             "this node. Turn this off if Ansible or a similar tool manages the files. Other nodes "
+             "then cannot change the files, so a stolen cluster key does not give root access to "
+             "this host (docs/security.md). This directive is new in ha-suite."},
     {.name = "apiauth",
      .syntax = "CLIENT [uid=USER,...] [gid=GROUP,...]",
      .form = lines(&HaCfParser::take_apiauth, print_apiauth),
      .repeat = kOften,
      .fallback = "root and the group haclient",
-     .on_reload = needs_restart("its users and groups are looked up when the suite starts"),
+     .on_reload = needs_restart("the users and groups are looked up only at startup"),
      .per_node = true,
      .help = "Users and groups with read-only access, such as `hactl status` and `cl_status`. Only "
              "root and the group haclient may run commands that change something. CLIENT was the "
@@ -397,7 +403,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .syntax = "on|off",
      .form = value<&Settings::realtime>(),
      .repeat = kLastCounts,
-     .on_reload = needs_restart("scheduling and locked memory are set up at the start"),
+     .on_reload = needs_restart("scheduling and locked memory are set up only at startup"),
      .per_node = true,
      .help = "Whether the daemons use real-time scheduling and locked memory. Use `off` only if "
              "the host requires it, because high load can then delay heartbeats."},
@@ -407,7 +413,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kLastCounts,
      .least = 1,
      .most = kMostRtprio,
-     .on_reload = needs_restart("scheduling is set up at the start"),
+     .on_reload = needs_restart("scheduling is set up only at startup"),
      .per_node = true,
      .help = "The real-time priority (SCHED_RR) of hb-resource. hb-membership runs one level "
              "higher, and hb-comm, which sends the heartbeats, two levels higher, up to 99."},
@@ -415,11 +421,11 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .syntax = "NAME=VALUE",
      .form = lines(&HaCfParser::take_env, print_env),
      .repeat = kOften,
-     .on_reload = takes_effect("scripts get the new value at their next call, and running programs "
-                               "when they are restarted"),
+     .on_reload = takes_effect("scripts get the new value at their next call; programs that are "
+                               "already running get it when they are restarted"),
      .per_node = true,
-     .help = "Resource scripts and respawned programs find HA_NAME in their environment, with that "
-             "value."},
+     .help = "Sets the environment variable HA_NAME to VALUE for resource scripts and respawned "
+             "programs."},
 
     // ---- groups and their resources
     {.name = "monitor",
@@ -430,7 +436,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = takes_effect(),
      .help = "How often the status of running resources is checked. If resources are listed (as "
              "written in haresources, or by a type such as Filesystem), the line applies only to "
-             "them. A directive of this suite, not of Heartbeat."},
+             "them. This directive is new in ha-suite."},
     {.name = "status_page",
      .syntax = "ADDRESS:PORT",
      .form = lines(&HaCfParser::take_status_page, print_status_pages),
@@ -440,7 +446,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .per_node = true,
      .help = "The address at which this node serves the status page, /metrics for Prometheus and "
              "/healthz for load balancers (docs/monitoring.md). All are read-only, and open to "
-             "anyone who can reach the address. A directive of this suite, not of Heartbeat."},
+             "anyone who can reach the address. This directive is new in ha-suite."},
     {.name = "health",
      .syntax = "GROUP[,GROUP...]|all [OPTION=VALUE...] KIND TARGET",
      .form = lines(&HaCfParser::take_health, print_health),
@@ -448,25 +454,26 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = kHealthAnew,
      .redact = shown_health_line,
-     .help =
-         "A check of a service (docs/health.md). With `on=owner` the check runs where the group "
-         "runs, and a failure restarts the service as a failed monitor does. Otherwise every node "
-         "runs the check all the time, and when it fails, the group moves to a node that passes "
-         "all checks. KIND and TARGET: `tcp ADDRESS:PORT`, `http URL`, `https URL`, `dns ADDRESS "
-         "NAME`, `unit NAME`, `file PATH`, `process NAME`, `script PROGRAM...` and `nagios "
-         "PROGRAM...`. Options: `interval` (1s), `timeout` (the interval), `fall` (3), `rise` (2), "
-         "`delay` after the start of the suite or of the group (0), `user` (hacluster); for http "
-         "and https, `word` in the body, `status` codes (200-399), `host` name and `proxy`; "
-         "`verify=no` for any certificate; `name` for the status; `env=NAME=VALUE` for a program. "
-         "Quotes keep words together, and `${file:PATH}` stands for the secret in that file. A "
-         "directive of this suite, not of Heartbeat."},
+     .help = "A check of a service (docs/health.md). With `on=owner` the check runs where the "
+             "group runs, and a failure restarts the service just as a failed status check would. "
+             "Otherwise every node runs the check all the time, and when it fails, the group moves "
+             "to a node that passes all checks. KIND and TARGET: `tcp ADDRESS:PORT`, `http URL`, "
+             "`https URL`, `dns ADDRESS NAME`, `unit NAME`, `file PATH`, `process NAME`, `script "
+             "PROGRAM...` and `nagios PROGRAM...`. The options and their defaults are `interval` "
+             "(1s), `timeout` (the interval), `fall` (3), `rise` (2), `user` (hacluster) and "
+             "`delay` (0), which is the wait after ha-suite or the group starts. Checks over http "
+             "and https also accept `word` (text that the body must contain), `status` (accepted "
+             "codes, by default 200-399), `host` and `proxy`. `verify=no` turns certificate "
+             "verification off. `name` sets the name shown in the status. `env=NAME=VALUE` sets an "
+             "environment variable for the program. Quotes keep words together, and `${file:PATH}` "
+             "stands for the secret in that file. This directive is new in ha-suite."},
     {.name = "restarts",
      .syntax = "COUNT [TIME]",
      .form = lines(&HaCfParser::take_restarts, print_restarts),
      .fallback = "3 10min",
      .on_reload = takes_effect(),
      .help = "Restart a failed resource on the same node up to COUNT times within TIME, then move "
-             "its group. A directive of this suite, not of Heartbeat."},
+             "its group. This directive is new in ha-suite."},
     {.name = "agent_timeout",
      .syntax = "start|stop|status TIME [RESOURCE...]",
      .form = lines(&HaCfParser::take_agent_timeout, print_agent_timeout),
@@ -475,16 +482,16 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = takes_effect(),
      .help = "How long one call of an agent may take. After that, the agent gets SIGTERM, then "
              "SIGKILL, and the call counts as failed. If resources are listed, the line applies "
-             "only to them. A directive of this suite, not of Heartbeat."},
+             "only to them. This directive is new in ha-suite."},
     {.name = "failback_window",
      .syntax = "HH:MM-HH:MM...",
      .form = lines(&HaCfParser::take_failback_window, print_failback_window),
      .repeat = kOften,
      .fallback = "always",
      .on_reload = takes_effect(),
-     .help = "With `auto_failback on`: the hours of the day (local time) in which groups go back "
-             "by themselves to the node that haresources names. `hactl failback` does it at any "
-             "time. A directive of this suite, not of Heartbeat."},
+     .help =
+         "Limits automatic failback (`auto_failback on`) to these hours of the day, in local time. "
+         "A manual `hactl failback` works at any time. This directive is new in ha-suite."},
 
     // ---- fencing
     {.name = "stonith",
@@ -493,9 +500,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = kFencesAnew,
      .has_secrets = true,
-     .help = "Fence devices of one type that every node uses, with their parameters in a file. "
-             "Each line of the file describes one device, with the parameters that follow the type "
-             "in a stonith_host line."},
+     .help = "Reads fence devices of the given type from a file. All nodes use these devices. Each "
+             "line of the file holds the parameters of one device, in the same format as in a "
+             "stonith_host line."},
     {.name = "stonith_host",
      .syntax = "NODE|* TYPE PARAMETER...",
      .form = lines(&HaCfParser::take_stonith_host, print_stonith_host),
@@ -503,17 +510,18 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = kFencesAnew,
      .has_secrets = true,
-     .help = "A fence device that NODE, or every node, uses to switch other nodes off. TYPE is one "
-             "of Heartbeat's types (external/ipmi, ipmilan, apcmaster, meatware, ...) with "
-             "Heartbeat's parameters in their order, or a fence agent (fence_ipmilan) with its "
-             "parameters as NAME=VALUE; nodes=, level= and delay= are this suite's own."},
+     .help = "A fence device that NODE (or every node) uses to power other nodes off. TYPE can be "
+             "a Heartbeat STONITH type (external/ipmi, ipmilan, apcmaster, meatware, ...), "
+             "followed by the same parameters as in Heartbeat. It can also be a fence agent such "
+             "as fence_ipmilan, followed by NAME=VALUE parameters. The options nodes=, level= and "
+             "delay= are new in ha-suite."},
     {.name = "fence_action",
      .syntax = "off|reboot",
      .form = value<&Settings::fencing, &Fencing::action>(),
      .prints_default = with_fencing,
      .on_reload = kFencesAnew,
      .help = "What happens to a fenced node: `off` leaves it switched off, `reboot` switches it on "
-             "again. A directive of this suite, not of Heartbeat."},
+             "again. This directive is new in ha-suite."},
     {.name = "fence_timeout",
      .syntax = "TIME",
      .form = value<&Settings::fencing, &Fencing::timeout>(),
@@ -521,7 +529,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .prints_default = with_fencing,
      .on_reload = kFencesAnew,
      .help = "How long one call of a fence agent may take; then it is killed and counts as failed. "
-             "A directive of this suite, not of Heartbeat."},
+             "This directive is new in ha-suite."},
     {.name = "fence_check",
      .syntax = "TIME|off",
      .form = value<&Settings::fencing, &Fencing::check>(),
@@ -530,8 +538,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "1h",
      .prints_default = with_fencing,
      .on_reload = kFencesAnew,
-     .help =
-         "How often idle fence devices are checked. A directive of this suite, not of Heartbeat."},
+     .help = "How often idle fence devices are checked. This directive is new in ha-suite."},
     {.name = "fence_delay",
      .syntax = "TIME",
      .form = value<&Settings::fencing, &Fencing::delay>(),
@@ -539,7 +546,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = kFencesAnew,
      .help = "Without quorum, two nodes that lose contact could fence each other at the same time. "
              "To prevent that, the node that is listed later in ha.cf waits this long before it "
-             "fences. A directive of this suite, not of Heartbeat."},
+             "fences. This directive is new in ha-suite."},
 });
 
 constexpr auto kDirectives = complete(kInEffect, kIdle);

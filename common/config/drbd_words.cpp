@@ -25,10 +25,13 @@ bool is_stock_script(const std::string& path) {
 std::string why_plain_script(const Resource& resource, const Settings& settings,
                              const AgentDirectories& directories) {
     if (const auto path = find_script(resource.type, directories); path && !is_stock_script(*path))
-        return fmt::format("{} is not the script of drbd-utils; remove it to get the built-in DRBD",
-                           *path);
-    if (settings.nodes.size() != 2) return "the built-in DRBD needs a cluster of two nodes";
-    return resource.args.size() > 1 ? "the built-in DRBD takes the name of one resource" : "";
+        return fmt::format(
+            "{} is not the standard script from drbd-utils; remove it to use the built-in DRBD "
+            "driver",
+            *path);
+    if (settings.nodes.size() != 2) return "the built-in DRBD driver needs a cluster of two nodes";
+    return resource.args.size() > 1 ? "the built-in DRBD driver accepts only one resource name"
+                                    : "";
 }
 
 }  // namespace
@@ -45,22 +48,24 @@ void check_drbd_words(const Settings& settings, const AgentDirectories& director
     for (const Group& group : settings.groups)
         for (const Resource& resource : group.resources)
             if (const auto path = find_script(resource.type, directories); resource.is_drbd && path)
-                diagnostics.note(resource.position,
-                                 fmt::format("{} is built in, so {} of drbd-utils is not run",
-                                             resource.type, *path));
+                diagnostics.note(
+                    resource.position,
+                    fmt::format("{} is built in, so the script {} from drbd-utils is not run",
+                                resource.type, *path));
             else if (is_drbd_word(resource) && !resource.is_drbd)
                 diagnostics.warning(
                     resource.position,
-                    fmt::format(
-                        "{} is run as a plain script, so the group may start on an outdated copy, "
-                        "and drbd-peer-outdater refuses every takeover from a dead node: {}",
-                        resource.type, why_plain_script(resource, settings, directories)));
+                    fmt::format("{} is run as a plain script, so the group may start on an "
+                                "outdated copy of the data. In addition, drbd-peer-outdater will "
+                                "block any takeover from a dead node. Cause: {}",
+                                resource.type, why_plain_script(resource, settings, directories)));
     if (std::ranges::any_of(data_specs(settings), &DataSpec::is_mirror)) return;
     for (const RespawnLine& line : settings.respawn)
         if (is_dopd(line.command))
-            diagnostics.warning(line.position,
-                                "dopd is not started, and no group has the built-in DRBD that "
-                                "replaces dopd: write drbddisk::RESOURCE in haresources");
+            diagnostics.warning(
+                line.position,
+                "dopd is not started, because the built-in DRBD driver replaces it. However, no "
+                "group uses that driver: write drbddisk::RESOURCE in haresources");
 }
 
 bool is_dopd(std::string_view command) {

@@ -111,8 +111,8 @@ std::optional<std::string> from_latin1(std::string_view bytes, std::string_view 
             for (const char c : take_word(rest, " \t\v\f\r\n").text)
                 append_utf8(word, latin1_character(static_cast<unsigned char>(c)));
             diagnostics.warning({std::string(file), number, static_cast<unsigned>(bad) + 1},
-                                fmt::format("this is not UTF-8: it is read as Latin-1, '{}'. Save "
-                                            "the file as UTF-8",
+                                fmt::format("this text is not valid UTF-8, so it is read as "
+                                            "Latin-1 ('{}'). Save the file as UTF-8",
                                             printable(word)));
         }
         has_any = true;
@@ -150,8 +150,8 @@ std::optional<std::string> decode(std::string_view bytes, std::string_view file,
                                   Diagnostics& diagnostics) {
     if (const auto order = utf16_order(bytes)) {
         diagnostics.warning({std::string(file), 0, 0},
-                            "this file is UTF-16, and is read as that. Save it as UTF-8: Heartbeat "
-                            "and older releases of this suite refuse it");
+                            "this file is encoded in UTF-16. Save it as UTF-8, because Heartbeat "
+                            "and older releases of ha-suite cannot read UTF-16");
         return from_utf16(bytes, *order);
     }
     if (comments == Comments::kWholeLine) return std::nullopt;  // a key is of any bytes

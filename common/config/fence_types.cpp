@@ -63,10 +63,11 @@ constexpr FenceType kTypes[] = {
 };
 
 constexpr std::pair<std::string_view, std::string_view> kNever[] = {
-    {"null", "this type reports a node as off without switching it off"},
-    {"external/null", "this type reports a node as off without switching it off"},
-    {"ssh", "a node that hangs does not answer, so it can never be known to be off"},
-    {"external/ssh", "a node that hangs does not answer, so it can never be known to be off"},
+    {"null", "this type reports success without actually powering the node off"},
+    {"external/null", "this type reports success without actually powering the node off"},
+    {"ssh", "a hung node does not answer ssh, so this type cannot confirm that the node is off"},
+    {"external/ssh",
+     "a hung node does not answer ssh, so this type cannot confirm that the node is off"},
     {"suicide", "an unreachable node cannot be asked to switch itself off"},
     {"fence_ack_manual", "manual fencing is built in: use meatware"},
     {"fence_heuristics_ping", "this type switches nothing off"},

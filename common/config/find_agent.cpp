@@ -105,14 +105,13 @@ Result<FoundAgent> ocf_agent(const OcfName& name, const AgentDirectories& in) {
     }
     if (std::ranges::find(kPromotableOnly, name.type) != kPromotableOnly.end())
         return failure(
-            fmt::format("OCF agent {}:{} runs on several nodes and is promoted on one: such "
-                        "agents are not supported, a group runs on one node",
+            fmt::format("OCF agent {}:{} needs a promotable (master/slave) resource. Such "
+                        "resources are not supported, because a group runs on only one node",
                         name.provider, name.type));
     if (std::ranges::find(kPacemakerOnly, name.type) != kPacemakerOnly.end())
-        return failure(
-            fmt::format("OCF agent {}:{} works with Pacemaker only, which does not run "
-                        "beside this suite",
-                        name.provider, name.type));
+        return failure(fmt::format(
+            "OCF agent {}:{} requires Pacemaker, which cannot be used together with ha-suite",
+            name.provider, name.type));
     return found;
 }
 
@@ -160,8 +159,8 @@ Result<void> refuse_replication(const FoundAgent& found) {
     for (const auto& [name, value] : found.parameters)
         if (found.type == "pgsql" && name == "rep_mode" && (value == "async" || value == "sync"))
             return failure(fmt::format(
-                "OCF agent {}:{} with rep_mode={} runs on several nodes and is promoted on one: "
-                "that is not supported; use Replicated::postgresql::VERSION/NAME instead",
+                "OCF agent {}:{} with rep_mode={} needs a promotable (master/slave) resource, "
+                "which is not supported; use Replicated::postgresql::VERSION/NAME instead",
                 found.provider, found.type, value));
     return {};
 }
@@ -218,8 +217,8 @@ std::optional<Result<FoundAgent>> named_ocf(const Resource& resource, const Agen
         if (auto good = check_own(*found); !good) return std::unexpected(good.error());
     if (is_address_type(found->type))
         found->warning = fmt::format(
-            "{}: this agent is started without checking that its address is free; {}::... makes "
-            "that check",
+            "{}: this agent is started without checking whether another host already uses the "
+            "address. To enable the check, write {}::... instead",
             resource.word, found->type);
     return found;
 }
@@ -288,7 +287,7 @@ std::optional<Result<FoundAgent>> unit(const Resource& resource, const AgentDire
     const auto file = find_unit(resource.type, in);
     if (!file) return std::nullopt;
     if (file->is_masked)
-        return failure(fmt::format("unit {0} is masked: 'systemctl unmask {0}'", file->name));
+        return failure(fmt::format("unit {0} is masked: run 'systemctl unmask {0}'", file->name));
     if (!resource.args.empty())
         return failure(fmt::format("unit {} takes no arguments, but '{}' is given", file->name,
                                    printable(resource.args[0])));
@@ -302,7 +301,7 @@ std::optional<Result<FoundAgent>> unit(const Resource& resource, const AgentDire
 std::string suggest_type(const std::string& type, const AgentDirectories& in) {
     if (std::ranges::find(kWrappers, type, &Wrapper::type) != kWrappers.end() &&
         !has_resource_agents(in))
-        return fmt::format("; for the OCF agent of that name, {}", kInstallResourceAgents);
+        return fmt::format("; to use the OCF agent with this name, {}", kInstallResourceAgents);
     std::vector<std::string> scripts;
     for (const std::string& directory : {in.resource_d, in.init_d}) {
         std::error_code none;  // a directory that is not there has no scripts
@@ -350,7 +349,8 @@ std::optional<UnitFile> find_unit(const std::string& type, const AgentDirectorie
 
 std::string boot_warning(const std::string& unit) {
     return fmt::format(
-        "unit {0} is enabled: systemd starts it at boot on every node; 'systemctl disable {0}'",
+        "unit {0} is enabled, so systemd starts it at boot on every node. Run 'systemctl disable "
+        "{0}'",
         unit);
 }
 

@@ -109,9 +109,10 @@ bool HaCfParser::check_repetition(const Statement& s) {
         broken(s, s.name.at, twice + ", with a different value: keep only one line");
         return false;
     }
-    diagnostics_.warning(s.name.at, fmt::format("{}: '{}' is in effect, not '{}'; of two values "
-                                                "the last one counts, as with Heartbeat",
-                                                twice, printable(value), printable(first.value)));
+    diagnostics_.warning(
+        s.name.at,
+        fmt::format("{}: '{}' is in effect, not '{}', because the last value wins, as in Heartbeat",
+                    twice, printable(value), printable(first.value)));
     return true;
 }
 
@@ -196,8 +197,8 @@ void HaCfParser::settle_failback() {
             const bool is_off = out_.settings.auto_failback == AutoFailback::kOff;
             diagnostics_.warning(
                 at,
-                fmt::format("'nice_failback' is obsolete, and contradicts auto_failback at {}: "
-                            "'auto_failback {}' is in effect, as with Heartbeat; remove this line",
+                fmt::format("'nice_failback' is obsolete, and contradicts auto_failback at {}. As "
+                            "in Heartbeat, the result is 'auto_failback {}'. Remove this line",
                             to_string(given->second), is_off ? "off" : "on"));
             return;
         }

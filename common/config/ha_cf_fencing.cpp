@@ -65,7 +65,8 @@ bool FenceReader::read(const Word& type, std::optional<NodeId> from, std::span<c
     } else if (type.text.starts_with("fence_") || type.text.starts_with('/')) {
         device_.agent = type.text;
         if (device_.agent == "fence_dummy")
-            diagnostics_.warning(type.at, "fence_dummy switches nothing off: for tests only");
+            diagnostics_.warning(type.at,
+                                 "fence_dummy does not power any node off; use it only for tests");
     } else {
         return unknown_type();
     }
@@ -92,8 +93,8 @@ bool FenceReader::unknown_type() {
     }
     return fail(
         type_->at,
-        fmt::format("Invalid Stonith type [{}]{}: {} are known; every agent of the package "
-                    "fence-agents is used by its own name: fence_NAME {}",
+        fmt::format("Invalid Stonith type [{}]{}: the supported types are {}. To use an agent from "
+                    "the package fence-agents, write fence_NAME {}",
                     printable(type_->text), did_you_mean(type_->text, names), list, kOwnSyntax));
 }
 
@@ -159,11 +160,9 @@ bool FenceReader::named(const Word& word) {
     // hb-fence says these by itself.
     static constexpr std::string_view kReserved[] = {"action", "plug", "port", "nodename"};
     if (std::ranges::find(kReserved, name) != std::end(kReserved))
-        return fail(
-            word.at,
-            fmt::format(
-                "'{}' is set by the suite; give the device's name for a node as nodes=NODE:PLUG",
-                name));
+        return fail(word.at, fmt::format("the parameter '{}' is set automatically. To specify the "
+                                         "plug or port of a node, write nodes=NODE:PLUG",
+                                         name));
     if (device_.is_human())
         return fail(word.at,
                     fmt::format("'{}': manual fencing takes no parameter", printable(name)));
@@ -222,7 +221,8 @@ bool FenceReader::check_plugs() {
         for (std::size_t k = i + 1; k < device_.targets.size(); k++)
             if (device_.targets[i].plug == device_.targets[k].plug)
                 return fail(type_->at,
-                            fmt::format("the device cannot tell {} from {}: nodes={}:PLUG,{}:PLUG",
+                            fmt::format("the fence device cannot distinguish {} from {}. Give each "
+                                        "node its own plug: nodes={}:PLUG,{}:PLUG",
                                         settings_.node_name(device_.targets[i].node),
                                         settings_.node_name(device_.targets[k].node),
                                         settings_.node_name(device_.targets[i].node),
@@ -236,15 +236,16 @@ bool FenceReader::finish(const FenceType* known) {
         for (std::size_t r = 0; r < settings_.nodes.size(); r++)
             device_.targets.push_back({node_id(r), settings_.nodes[r]});
     if (device_.targets.empty())
-        return fail(type_->at,
-                    fmt::format("'nodes=' is missing: which node does this device switch "
-                                "off? {} {}",
-                                device_.type, kOwnSyntax));
+        return fail(
+            type_->at,
+            fmt::format(
+                "'nodes=' is missing: list the nodes that this device can power off. Usage: {} {}",
+                device_.type, kOwnSyntax));
     if (!device_.is_human() && !check_plugs()) return false;
     if (device_.from && device_.targets.size() == 1 && device_.targets[0].node == *device_.from)
-        diagnostics_.warning(type_->at,
-                             fmt::format("{} never fences itself, so no node uses this device",
-                                         settings_.node_name(*device_.from)));
+        diagnostics_.warning(type_->at, fmt::format("this fence device is never used: only {} may "
+                                                    "use it, and its only target is that same node",
+                                                    settings_.node_name(*device_.from)));
     if (settings_.fencing.devices.size() == limits::kFenceDevices) {
         diagnostics_.error_once(type_->at,
                                 fmt::format("more than {} fence devices", limits::kFenceDevices));
@@ -273,8 +274,8 @@ void parse_fence_file(std::string_view text, std::string_view file, const Places
     const FenceType* known = find_fence_type(line.type);
     if (known != nullptr && known->plug_is_node) return;
     diagnostics.error({std::string(file), 0, 0},
-                      fmt::format("the file lists no device: write one device per line, with the "
-                                  "parameters that follow '{}' in a stonith_host line",
+                      fmt::format("the file lists no device: write the parameters of one device "
+                                  "per line, as you would after '{}' in a stonith_host line",
                                   printable(line.type)));
 }
 
@@ -318,7 +319,7 @@ void HaCfParser::settle_fencing() {
             if (!from) {
                 bad_value(
                     s, words[0].at,
-                    fmt::format("'{}' is not a node of the cluster, and not '*'{}",
+                    fmt::format("'{}' is neither a node of the cluster nor '*'{}",
                                 printable(words[0].text), did_you_mean(words[0].text, names)));
                 continue;
             }

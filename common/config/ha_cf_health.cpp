@@ -121,14 +121,15 @@ std::string_view wrong_target(const HealthCheck& check) {
             return is_endpoint(target) ? "" : "ADDRESS:PORT, such as 127.0.0.1:80";
         case CheckKind::kHttp:
             return is_url(check) ? ""
-                                 : "a URL of the form http://ADDRESS[:PORT]/PATH, without a user "
-                                   "or further words, such as http://127.0.0.1/healthz";
+                                 : "a URL of the form http://ADDRESS[:PORT]/PATH, such as "
+                                   "http://127.0.0.1/healthz. The URL must not contain a user "
+                                   "name, and must come last on the line";
         case CheckKind::kHttps:
-            return is_url(check)
-                       ? ""
-                       : "a URL of the form https://ADDRESS[:PORT]/PATH, without a user or further "
-                         "words, such as https://127.0.0.1/healthz (the name of "
-                         "the server: host=NAME)";
+            return is_url(check) ? ""
+                                 : "a URL of the form https://ADDRESS[:PORT]/PATH, such as "
+                                   "https://127.0.0.1/healthz. The URL must not contain a user "
+                                   "name, and must come last on the line. To set the server name, "
+                                   "use the option host=NAME";
         case CheckKind::kUnit:
             return is_unit(target) ? "" : "the name of a systemd unit, such as nginx.service";
         case CheckKind::kFile:
@@ -301,7 +302,7 @@ void HaCfParser::take_health(const Statement& s) {
     const auto namesake = std::ranges::find(out_.settings.health, check.name, &HealthCheck::name);
     if (!check.name.empty() && namesake != out_.settings.health.end())
         return broken(s, s.name.at,
-                      fmt::format("health: the check at {} is called '{}' already",
+                      fmt::format("health: the check at {} already has the name '{}'",
                                   to_string(namesake->position), printable(check.name)));
     check.target = target_of(check.kind, rest.text);
     explain_words(s, rest, check.runs_program());

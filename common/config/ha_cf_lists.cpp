@@ -84,9 +84,10 @@ void HaCfParser::add_ping(PingNode node) {
         if (const auto address = IpAddress::parse(host); address && is_link_local(*address))
             diagnostics_.warning(
                 node.position,
-                fmt::format("{} is a link-local address, which is unlikely to answer because a "
-                            "ping line names no interface. Name an address that every node reaches",
-                            host));
+                fmt::format(
+                    "{} is a link-local address. Pings to it will probably fail, because no "
+                    "interface can be specified here. Use an address that every node can reach",
+                    host));
     std::size_t hosts = node.members.size();
     for (const PingNode& other : pings)
         hosts += other.members.size();
@@ -257,10 +258,11 @@ void HaCfParser::take_respawn(const Statement& s) {
                         "line is accepted, but the program is not started",
                         program));
     if (s.directive->name == "failfast")
-        diagnostics_.warning(line.position,
-                             fmt::format("failfast: when '{}' dies it is started again, the host "
-                                         "is not reset",
-                                         program));
+        diagnostics_.warning(
+            line.position,
+            fmt::format(
+                "failfast: if '{}' dies, ha-suite restarts the program and does not reset the host",
+                program));
     if (out_.settings.respawn.size() == kMostClients)
         return limit(s, line.position, fmt::format("more than {} respawn lines", kMostClients));
     out_.settings.respawn.push_back(std::move(line));
@@ -311,26 +313,31 @@ void HaCfParser::explain_words(const Statement& s, const Line& text, bool is_com
                    fmt::format("{}: ${{file:PATH}} needs a path that begins with /", directive));
     if (words.has_open_quote)
         diagnostics_.warning(
-            text.at, fmt::format("{}: a quote is not closed, so it is taken literally{}", directive,
-                                 text.has_comment ? "; '#' begins a comment in quotes, too: put "
-                                                    "such a word into a file, as ${file:PATH}"
-                                                  : "; if you mean that, write \\ before it"));
+            text.at,
+            fmt::format("{}: a quote is not closed, so it is taken literally{}", directive,
+                        text.has_comment
+                            ? ". Note that '#' starts a comment even inside quotes. To use a value "
+                              "that contains '#', store it in a file and write ${file:PATH}"
+                            : "; if this is intended, write \\ before the quote"));
     if (!is_command) return;
     if (words.needs_shell())
-        diagnostics_.note(text.at, fmt::format("{}: /bin/sh runs this line, because of its '{}'; "
-                                               "put that in single quotes if it is an argument",
-                                               directive, words.shell_sign));
+        diagnostics_.note(
+            text.at, fmt::format("{}: /bin/sh runs this line, because it contains '{}'. To pass "
+                                 "that text to the program literally, put it in single quotes",
+                                 directive, words.shell_sign));
     else if (words.doubtful_sign == '"')
-        diagnostics_.warning(text.at,
-                             fmt::format("{}: a word looks like JSON, so it keeps its double "
-                                         "quotes: put it in single quotes if you mean that",
-                                         directive));
+        diagnostics_.warning(
+            text.at,
+            fmt::format("{}: an argument looks like JSON, so its double quotes are passed to the "
+                        "program. If this is intended, put the argument in single quotes",
+                        directive));
     else if (words.doubtful_sign != 0)
         diagnostics_.warning(
             text.at,
-            fmt::format("{}: '{}' inside a word is passed on literally: quote the word if you mean "
-                        "that, or put spaces around the character if it is meant for a shell",
-                        directive, words.doubtful_sign));
+            fmt::format(
+                "{}: '{}' inside a word is passed to the program literally. If this is intended, "
+                "quote the word. If you meant a shell operator, put spaces around it",
+                directive, words.doubtful_sign));
 }
 
 void print_notify(const Settings& s, CanonicalText& text) {
@@ -391,7 +398,7 @@ void HaCfParser::take_env(const Statement& s) {
     const bool is_new = out_.settings.env.insert_or_assign(name, value).second;
     if (!is_new)
         diagnostics_.warning(s.words[0].at,
-                             fmt::format("env: {} is given twice: the last one counts", name));
+                             fmt::format("env: {} is given twice: the last value is used", name));
 }
 
 void print_env(const Settings& s, CanonicalText& text) {

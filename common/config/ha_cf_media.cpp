@@ -92,10 +92,11 @@ void HaCfParser::take_udpport(const Statement& s) {
         late_udpports_.push_back({s.name.at, out_.settings.udpport});
         return;
     }
-    diagnostics_.warning(s.name.at,
-                         fmt::format("'udpport' applies only to the links below it; '{}' at {} has "
-                                     "the same port, so it makes no difference",
-                                     describe(*early), to_string(early->position)));
+    diagnostics_.warning(
+        s.name.at,
+        fmt::format("'udpport' applies only to the links below it. This is harmless here, because "
+                    "the earlier link '{}' at {} uses the same port anyway",
+                    describe(*early), to_string(early->position)));
 }
 
 void HaCfParser::settle_udpport() {
@@ -238,8 +239,9 @@ void HaCfParser::take_mcast(const Statement& s) {
     if (!loop) broken(s, s.words[4].at, "bad loop: " + loop.error().text);
     if (interface_error || !group_ok || !port || !ttl || !loop) return;
     if (*ttl == 0)
-        diagnostics_.warning(s.words[3].at, fmt::format("with {} 0 no heartbeat leaves this host",
-                                                        v6 ? "hops" : "ttl"));
+        diagnostics_.warning(s.words[3].at,
+                             fmt::format("{} is set to 0, so heartbeats never leave this host",
+                                         v6 ? "hops" : "ttl"));
 
     Medium medium;
     medium.kind = kind_of(*s.directive);

@@ -192,8 +192,8 @@ bool HaresourcesParser::is_cut_off(const LogicalLine& line) {
     diagnostics_.error(
         {line.open->file, line.open->line + 1, 1},
         fmt::format(
-            "a comment or an empty line interrupts a group: line {} ends with a backslash, but "
-            "'{}' in line {} does not belong to that group. Remove what is between them",
+            "a comment or an empty line interrupts a group. Line {} ends with a backslash, but "
+            "'{}' on line {} is not read as its continuation. Remove the lines in between",
             line.open->line, printable(line.words[0].text), line.words[0].at.line));
     return true;
 }
@@ -208,9 +208,10 @@ void HaresourcesParser::leave_out_own_pings() {
             if (place == addresses_.end()) return false;
             diagnostics_.warning(
                 ping.position,
-                fmt::format("{} does not count as a ping node: it is a floating address ({}), "
-                            "which stops answering when its owner dies. Name a router or a switch",
-                            member, to_string(place->second.at)));
+                fmt::format(
+                    "{} is ignored as a ping node, because it is a floating address ({}) and stops "
+                    "answering when the node that holds it dies. Use a router or a switch instead",
+                    member, to_string(place->second.at)));
             return true;
         });
     std::erase_if(settings_.pings, [](const PingNode& ping) { return ping.members.empty(); });
@@ -291,10 +292,11 @@ bool HaresourcesParser::check_address(const Word& word, const Resource& resource
         return false;
     }
     if (const auto line = is_routed ? line_that_names(spec->address) : std::nullopt) {
-        diagnostics_.error(word.at,
-                           fmt::format("{} is the address of a host ({}), and announcing it would "
-                                       "cut that host off: choose an unused address",
-                                       spec->address.to_string(), to_string(*line)));
+        diagnostics_.error(
+            word.at,
+            fmt::format("{} already belongs to a host (see {}). Announcing a route to this address "
+                        "would make that host unreachable, so choose an unused address",
+                        spec->address.to_string(), to_string(*line)));
         return false;
     }
     if (!is_routed && spec->address.is_v4() == (resource.type == "IPv6addr")) {

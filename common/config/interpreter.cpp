@@ -53,8 +53,8 @@ Interpreter interpreter_of(const std::string& script) {
                                               "ELF")};
     if (line.ends_with('\r'))
         return {.problem =
-                    "its lines end with CR and LF, as on Windows, and the kernel takes the CR for "
-                    "a part of the interpreter's name (sed -i 's/\\r$//' repairs it)"};
+                    "it has Windows (CRLF) line endings, which break the #! line. Convert the file "
+                    "with sed -i 's/\\r$//'"};
     const std::vector<std::string> words = words_of(std::string_view(line).substr(2));
     if (words.empty()) return {.is_shell = true};
     if (::access(words[0].c_str(), X_OK) != 0)

@@ -145,7 +145,8 @@ std::string read_witness_key(const TextSource& source, const Position& line, Fil
     if (source.given.find(kWitnessKeyFile) == nullptr && ::access(path.c_str(), F_OK) != 0) {
         diagnostics.error(
             line,
-            fmt::format("this node has no witness key: 'hactl witness add' makes [{}]", path));
+            fmt::format("this node has no witness key: run 'hactl witness add' to create [{}]",
+                        path));
         return {};
     }
     const Position whole{kWitnessKeyFile, 0, 0};
@@ -166,10 +167,9 @@ void read_fence_file(const Places::FenceFile& line, Settings& settings, Diagnost
     const Result<struct stat> status = stat_of(file, line.path);
     if (!status) return diagnostics.error(line.path_at, status.error().text);
     if ((status->st_mode & 0007) != 0)
-        diagnostics.warning(line.path_at,
-                            fmt::format("every user may read the passwords in [{}]; 600 "
-                                        "recommended.",
-                                        line.path));
+        diagnostics.warning(
+            line.path_at,
+            fmt::format("any user can read the passwords in [{}]; 600 recommended.", line.path));
     Result<std::string> text = read_all(file, line.path);
     if (!text) return diagnostics.error(line.path_at, text.error().text);
     parse_fence_file(*text, line.path, line, settings, diagnostics);
@@ -201,8 +201,8 @@ void read_secrets_of(std::string_view text, const Position& at, SecretTexts& to,
         wipe(*read);
         struct stat status{};
         if (::stat(path.c_str(), &status) == 0 && (status.st_mode & S_IROTH) != 0)
-            diagnostics.warning(at,
-                                fmt::format("every user may read this secret: chmod 600 {}", path));
+            diagnostics.warning(
+                at, fmt::format("any user can read this secret. Run: chmod 600 {}", path));
     }
 }
 
@@ -227,9 +227,10 @@ void warn_of_passwords(const Settings& settings, const std::string& path,
         });
         if (!has_secret) continue;
         return diagnostics.warning(
-            device.position, fmt::format("every user may read this line's password: chmod 600 {}, "
-                                         "or name a script that prints it (password_script=)",
-                                         path));
+            device.position,
+            fmt::format("any user can read the password on this line. Run 'chmod 600 {}', or use "
+                        "password_script= to get the password from a script",
+                        path));
     }
 }
 
@@ -239,7 +240,7 @@ void check_key_of_data(const Loaded& loaded, Diagnostics& diagnostics) {
     if (key == loaded.keys.keys.end() || !needs_data_password(loaded.settings)) return;
     if (const std::string_view why = why_public(key->second); !why.empty())
         diagnostics.error({"authkeys", 0, 0},
-                          fmt::format("key {} {}, so strangers could read replicated data: {}",
+                          fmt::format("key {} {}, so an attacker could read replicated data: {}",
                                       key->first, why, kHowToGetAKey));
 }
 

@@ -43,8 +43,8 @@ std::vector<RcScript> find_rc_scripts(const std::string& directory) {
 
 std::string refusal_of(const RcScript& script) {
     return script.path + " is not run: it calls '" + script.moves_resources +
-           "', which would take or give up resources behind the cluster's back. Heartbeat needed "
-           "that call, but this suite does not: remove the file, or the call";
+           "', which would start or stop resources without the cluster's knowledge. Only Heartbeat "
+           "needed that call. Remove the call or the whole file";
 }
 
 std::string word_that_moves_resources(std::string_view script) {

@@ -165,9 +165,9 @@ std::string why_not_by_restart(Settings before, const Settings& after) {
     for (const Group& group : before.groups)
         if (find(after, group.name) == nullptr)
             return fmt::format(
-                "the group {} would be removed but go on running. To remove it, first run 'hactl "
-                "apply haresources' without other changes. To change its first resource, first "
-                "give it a name and apply that",
+                "the group {} would be removed while still running. To remove it, run 'hactl apply "
+                "haresources' with no other changes. To replace its first resource, name the group "
+                "in a separate 'hactl apply' beforehand",
                 group.shown());
     const Layout layout_before = layout_of(before);
     const Layout layout_after = layout_of(after);

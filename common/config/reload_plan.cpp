@@ -163,8 +163,7 @@ class Planner {
             change.note = s.health.empty() ? "hb-health is started" : "hb-health is stopped";
         if (name == "deadtime" && (!s.watchdog.empty() || s.watchdog_evidence))
             change.refused =
-                "the watchdog's timeout follows deadtime, and can be set only when the watchdog is "
-                "armed";
+                "the watchdog's timeout is derived from deadtime, and can be set only at startup";
     }
 
     // ---- haresources
@@ -215,7 +214,8 @@ class Planner {
                 former != nullptr && is_readdressed(*former, before, after)) {
                 add_group(group.label, group.position, words_of(before, *former),
                           words_of(after, group),
-                          "the owner replaces the address and leaves the other resources alone");
+                          "the node that runs the group replaces the address and leaves the other "
+                          "resources alone");
                 found_.back().refused =
                     "all nodes have to rename the group together: 'hactl apply' does that";
                 found_.back().is_new_address = true;
@@ -239,15 +239,15 @@ class Planner {
                           "the preferred node changes; with auto_failback, the group moves there");
             else
                 add_group(group.name, group.position, was, is,
-                          "the owner stops the removed resources, starts the new ones, and leaves "
-                          "the others alone");
+                          "the node that runs the group stops the removed resources, starts the "
+                          "new ones, and leaves the others alone");
             if (old != before.groups.end() || under_other_name(group, after, before) != nullptr ||
                 std::ranges::count(group.resources, kRoutedType, &Resource::type) > 0)
                 found_.back().gained = new_addresses(group, layout_before);
             if (const auto moved = moved_into(group, layout_before, layout_after))
                 found_.back().refused = fmt::format(
-                    "{} was in group {}, and may still run on another node: remove it, reload on "
-                    "all nodes, add it here, and reload on all nodes again",
+                    "{} was in group {}, and may still run on another node. First remove it and "
+                    "reload on all nodes; then add it to the new group and reload again",
                     moved->word, moved->from);
         }
     }
@@ -281,8 +281,8 @@ class Planner {
                               .what = fmt::format("data {}", spec.name),
                               .before = fmt::format("in group {}", old->group),
                               .after = "with other options, or in another group",
-                              .refused = "the group, nodes and driver options of replicated data "
-                                         "cannot change while the suite runs"});
+                              .refused = "a replicated resource cannot change its group, its nodes "
+                                         "or its driver options while ha-suite is running"});
         }
     }
 

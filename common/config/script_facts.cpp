@@ -123,7 +123,7 @@ std::string why_idle(const FoundAgent& script, const AgentDirectories& directori
     const auto unit = find_unit(name_of_script(script.path), directories);
     if (!unit || !unit->is_masked) return {};
     if (script_text(script.path).find(kLsbFunctions) == std::string::npos) return {};
-    return fmt::format("unit {0} is masked, so {1} does nothing: 'systemctl unmask {0}'",
+    return fmt::format("unit {0} is masked, so {1} does nothing: run 'systemctl unmask {0}'",
                        unit->name, script.path);
 }
 
@@ -137,8 +137,8 @@ std::vector<std::string> script_warnings(const FoundAgent& script,
         warnings.push_back(fmt::format("{} cannot run on this host: {}", script.path, problem));
     if (!knows_status(text))
         warnings.push_back(
-            fmt::format("{} has no 'status' action, so it is not monitored. 'hactl status' counts "
-                        "that as a problem unless ha.cf says 'monitor off' for it",
+            fmt::format("{} has no 'status' action, so it is not monitored. 'hactl status' reports "
+                        "this as a problem until you set 'monitor off' for this resource in ha.cf",
                         script.path));
     for (const std::string& file : files_read(text))
         if (::access(file.c_str(), R_OK) != 0)

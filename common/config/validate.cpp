@@ -84,13 +84,12 @@ void Validator::check_nodes(std::string_view own_node) {
         const auto alike = std::ranges::find(settings_.nodes, first_label(own_node), first_label);
         diagnostics_.error(
             places_.nodes[0],
-            fmt::format(
-                "Current node [{}] not in configuration! The names of the node lines are those "
-                "that `uname -n` prints on each node{}",
-                printable(own_node),
-                alike == settings_.nodes.end()
-                    ? std::string()
-                    : fmt::format("; '{}' is not an exact match", *alike)));
+            fmt::format("Current node [{}] not in configuration! Each name in a 'node' line must "
+                        "match the output of `uname -n` on that node{}",
+                        printable(own_node),
+                        alike == settings_.nodes.end()
+                            ? std::string()
+                            : fmt::format("; '{}' is not an exact match", *alike)));
     }
     if (settings_.nodes.size() == 1)
         diagnostics_.warning(places_.nodes[0],
@@ -118,15 +117,14 @@ void Validator::check_times() {
     else if (is_sound({"initdead"}) && s.initdead < kShortInitdead)
         diagnostics_.warning(
             place("initdead", "deadtime"),
-            fmt::format(
-                "Initial dead time [{}] may be too small! Switches and peers may need longer "
-                "after a power failure; 10s and more is usual",
-                hb::to_string(s.initdead)));
+            fmt::format("Initial dead time [{}] may be too small! Switches and peers may need "
+                        "longer after a power failure; 10s or more is usual",
+                        hb::to_string(s.initdead)));
     if (is_sound({"deadtime", "warntime"}) && s.warntime > s.deadtime)
         diagnostics_.warning(
             place("warntime", "deadtime"),
-            fmt::format("Warn time [{}] is greater than deadtime [{}] ({}): no heartbeat is logged "
-                        "as late before its node is dead",
+            fmt::format("Warn time [{}] is greater than deadtime [{}] ({}): a node will be "
+                        "declared dead without any earlier warning about late heartbeats",
                         hb::to_string(s.warntime), hb::to_string(s.deadtime), cite("deadtime")));
     else if (is_given("warntime") && is_sound({"warntime", "keepalive"}) &&
              s.warntime <= s.keepalive)
@@ -162,8 +160,8 @@ void Validator::check_lease() {
     else if (!s.pings.empty() && s.isolation_stop)
         diagnostics_.warning(
             place("deadtime", "keepalive"),
-            fmt::format("{}: so the ping nodes ({}) are pinged every {}, and a lost heartbeat "
-                        "stops nothing while one of them answers",
+            fmt::format("{}. To compensate, the ping nodes ({}) are pinged every {}. As long as a "
+                        "ping node answers, a lost heartbeat does not stop any group",
                         text, to_string(s.pings[0].position), hb::to_string(ping_pace())));
 }
 
@@ -199,7 +197,7 @@ void Validator::check_lines() {
         if (m.kind != MediumKind::kSerial) continue;
         const Duration frame = line_frame_time(s.nodes.size(), s.media.size(), m.baud);
         const std::string costs =
-            fmt::format("{} takes {} for a heartbeat of {} bytes at {} baud", m.interface,
+            fmt::format("{} takes {} to send a heartbeat of {} bytes at {} baud", m.interface,
                         hb::to_string(std::chrono::ceil<std::chrono::milliseconds>(frame)),
                         line_heartbeat_bytes(s.nodes.size(), s.media.size()) + kLineRoom, m.baud);
         const std::string dead =
@@ -259,12 +257,13 @@ void Validator::check_quorum() {
                         s.nodes.size()));
     if (!is_sound({"node", "quorum"}) || s.nodes.empty()) return;
     if (s.quorum == true && s.nodes.size() < kQuorumNodes)
-        diagnostics_.error(places_.directives.at("quorum"),
-                           fmt::format("'quorum majority' with {} node{} ({}): a node that loses "
-                                       "the only other one never has a majority, and nothing would "
-                                       "be taken over; with two nodes use ping nodes or fencing",
-                                       s.nodes.size(), s.nodes.size() == 1 ? "" : "s",
-                                       to_string(places_.nodes[0])));
+        diagnostics_.error(
+            places_.directives.at("quorum"),
+            fmt::format("'quorum majority' needs at least three nodes, but the cluster has {} "
+                        "node{} ({}). After a node failure there would be no majority, and so no "
+                        "failover. With two nodes, use ping nodes or fencing instead",
+                        s.nodes.size(), s.nodes.size() == 1 ? "" : "s",
+                        to_string(places_.nodes[0])));
     if (s.quorum == false && s.nodes.size() >= kQuorumNodes)
         diagnostics_.warning(places_.directives.at("quorum"),
                              "with 'quorum off', each partition of a split cluster may run all "
@@ -301,10 +300,11 @@ void Validator::check_fencing() {
             if (x != y && !fencing.covers(node_id(y), node_id(x)))
                 without.push_back(settings_.nodes[y]);
         if (without.empty()) continue;
-        diagnostics_.warning(fencing.devices[0].position,
-                             fmt::format("no fence device lets {} switch {} off, so a takeover "
-                                         "from that node relies on missing heartbeats alone",
-                                         fmt::join(without, ", "), settings_.nodes[x]));
+        diagnostics_.warning(
+            fencing.devices[0].position,
+            fmt::format("{0} cannot fence {1}, because no suitable fence device is configured. A "
+                        "takeover from {1} will be based only on missing heartbeats",
+                        fmt::join(without, ", "), settings_.nodes[x]));
     }
 }
 

@@ -207,7 +207,7 @@ std::optional<Error> bad_host_v6(std::string_view text) {
     if (address->bytes[0] == 0xff ||
         std::ranges::equal(kMapped, std::span(address->bytes).first(kMapped.size())) ||
         *address == IpAddress{.family = IpAddress::Family::kV6})
-        return Error{fmt::format("'{}' is not the address of one host", printable(text))};
+        return Error{fmt::format("'{}' is not a unicast IPv6 address", printable(text))};
     return std::nullopt;
 }
 
@@ -215,9 +215,9 @@ std::optional<Error> bad_ping_host(std::string_view text, PingFamily family) {
     const auto address = IpAddress::parse(text);
     if (!address) {
         if (text.find('%') != std::string_view::npos && text.find(':') != std::string_view::npos)
-            return Error{
-                fmt::format("'{}' names an interface: use an address that every node reaches",
-                            printable(text))};
+            return Error{fmt::format(
+                "'{}' must not include an interface (%): use an address that every node can reach",
+                printable(text))};
         return bad_host(text);
     }
     if (family == PingFamily::kV4 && !address->is_v4())

@@ -61,8 +61,8 @@ std::string balancer_conf(const Block& top, const Block& globals, Ledger& ledger
     }
     for (const Statement* server : servers)
         ledger.remarks().warning(
-            server->at, fmt::format("virtual_server stays with keepalived: let it run with the {} "
-                                    "that is written beside ha.cf",
+            server->at, fmt::format("virtual_server is not converted: keep running keepalived for "
+                                    "load balancing, using the {} that is written next to ha.cf",
                                     kBalancerFile));
     return text;
 }

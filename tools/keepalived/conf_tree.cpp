@@ -202,8 +202,8 @@ class Reader {
         }
         if (line.starts_with('$') && define(line, at)) return;
         if (line.starts_with("~SEQ") || line.starts_with("~LST"))
-            return tree_.diagnostics.error(
-                at, "~SEQ and ~LST are not supported: write out what they stand for");
+            return tree_.diagnostics.error(at,
+                                           "~SEQ and ~LST are not supported: expand them by hand");
         const std::string meant = with_values(line);
         if (meant == line)
             return is_include(first) && !rest.empty() ? include(rest, at, depth)
@@ -307,8 +307,9 @@ class Reader {
             } else {
                 CutWord word = cut_word(line, "{}");
                 if (word.has_open_quote)
-                    tree_.diagnostics.warning(
-                        at, "a quote is not closed: it is read as if the line ended with one");
+                    tree_.diagnostics.warning(at,
+                                              "a quote is not closed: the quoted text is assumed "
+                                              "to run to the end of the line");
                 statement.written.append(statement.words.empty() ? "" : " ").append(word.written);
                 statement.words.push_back(std::move(word.text));
             }

@@ -126,8 +126,9 @@ class Joiner {
                                 name_of(node), other->interface, instance.interface));
         for (const Check* check : missing(theirs->checks, ours.checks, &Check::text))
             remarks_.warning(
-                check->at, fmt::format("{} checks something else, '{}': write that into its ha.cf",
-                                       name_of(node), check->text));
+                check->at,
+                fmt::format("{} uses a different check, '{}': add that check to ha.cf on that node",
+                            name_of(node), check->text));
         for (const Check* check : missing(ours.checks, theirs->checks, &Check::text))
             remarks_.warning(
                 check->at,
@@ -203,18 +204,18 @@ class Joiner {
         for (const Instance& instance : group.first->instances)
             if (const auto own = ranking(group, instance).front();
                 own.first != group.preferred || own.second->preempts != best.preempts)
-                remarks_.warning(
-                    instance.at,
-                    fmt::format(
-                        "{} prefers a different node than {}, which decides for their group",
-                        instance.name, leader.name));
+                remarks_.warning(instance.at,
+                                 fmt::format("{} prefers a different node than {}, whose "
+                                             "preference applies to the whole group",
+                                             instance.name, leader.name));
         const auto unknown = std::ranges::find(site_.nodes, nullptr, &Node::conf);
         if (unknown == site_.nodes.end() || best.is_master) return;
         if (ranks.size() == 1 && best.priority <= kDefaultPriority)
             group.preferred = static_cast<std::size_t>(unknown - site_.nodes.begin());
-        remarks_.note(leader.at, fmt::format("the preferred node {} is a guess: give the file of "
-                                             "{} with --peer-file, so that the priorities decide",
-                                             name_of(group.preferred), unknown->name));
+        remarks_.note(leader.at,
+                      fmt::format("the preferred node {} is a guess: pass the keepalived.conf of "
+                                  "{} with --peer-file, so that the priorities can be compared",
+                                  name_of(group.preferred), unknown->name));
     }
 
     // A single weight that lets the next node win means what a check means here.
@@ -239,13 +240,13 @@ class Joiner {
                     remarks_.warning(
                         check.at,
                         fmt::format("{} adds up several weights, but checks have no weight: the "
-                                    "group moves only to a node that passes all checks. Remove the "
-                                    "checks that a healthy node may fail",
+                                    "group moves only to a node that passes all checks. Remove any "
+                                    "check that can fail on a healthy node",
                                     group.label));
                 else if (std::abs(check.weight) <= lead || !is_taken_away)
                     remarks_.warning(
                         check.at,
-                        fmt::format("checks have no weight: {} now leaves a node where this one "
+                        fmt::format("checks have no weight: {} now leaves a node where this check "
                                     "fails, though keepalived may not have moved it ({})",
                                     group.label,
                                     is_taken_away

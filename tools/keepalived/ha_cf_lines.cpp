@@ -121,7 +121,8 @@ std::string timing_lines(const Groups& groups, Remarks& remarks) {
                             "yourself, set 'auto_failback off' and run 'hactl failback'",
                             time_of(2 * deadtime)));
         else
-            remarks.note(*instance->preempt_delay, "this delay is not needed: no group returns");
+            remarks.note(*instance->preempt_delay,
+                         "this delay is not needed: no group fails back automatically");
     }
     return fmt::format("keepalive {}\ndeadtime {}\n\nauto_failback {}\n",
                        time_of(deadtime / kHeartbeats), time_of(deadtime), returns ? "on" : "off");
@@ -220,7 +221,8 @@ std::string mail_lines(const Routers& routers, const Site& site, Remarks& remark
         if (lines.empty())
             remarks.note(at, "smtp_alert has no effect: notification_email names no address");
         else if (site.find_program("sendmail").empty())
-            remarks.warning(at, "smtp_alert: hb-message needs a sendmail, and this host has none");
+            remarks.warning(
+                at, "smtp_alert: hb-message needs sendmail, which is not installed on this host");
         else
             remarks.note(at, "smtp_alert: hb-message reports the moves and problems of all groups");
     return fmt::format("{}", fmt::join(lines, ""));

@@ -47,9 +47,10 @@ void report_shared_includes(const Site& site, Remarks& remarks) {
         for (const auto& [path, at] : node.conf->included)
             if (own.included.contains(path))
                 remarks.warning(
-                    at, fmt::format("this host's {0} was read for {1}, too. If it differs there, "
-                                    "copy it from {1} and let this line name the copy",
-                                    path, node.name));
+                    at, fmt::format(
+                            "this host's {0} was read for {1}, too. If {1} has a different version "
+                            "of the file, copy that version here and point this line at the copy",
+                            path, node.name));
     }
 }
 

@@ -46,7 +46,8 @@ std::optional<std::string> Scripts::user_at(const Statement* statement, std::siz
         !group.empty() && group != user)
         ledger_.remarks().warning(
             statement->at,
-            fmt::format("the group '{}' is left out: scripts have the groups of {}", group, user));
+            fmt::format("the group '{}' is left out: scripts run with the groups of user {}", group,
+                        user));
     return user;
 }
 

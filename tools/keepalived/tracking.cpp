@@ -175,8 +175,8 @@ Check Tracking::script_check(const Statement& conf) {
         user ? health_target({command, user == "root", timeout}, site_.find_program)
              : HealthTarget{"", "'user' names no user"};
     if (timeout > interval)
-        remarks.note(conf.at, fmt::format("{} runs every {}, not every {}, so that it keeps its "
-                                          "timeout: a check ends before the next begins",
+        remarks.note(conf.at, fmt::format("{} runs every {}, not every {}, because the interval of "
+                                          "a check cannot be shorter than its timeout",
                                           name, time_of(timeout), time_of(interval)));
     if (target.kind.empty())
         remarks.warning(conf.at, fmt::format("{} is left out: {}", name, target.text));

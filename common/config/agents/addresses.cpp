@@ -30,7 +30,9 @@ constexpr AgentParameter kBroadcast = {
 constexpr AgentParameter kLabel = {
     .name = "iflabel",
     .brief = "label of the address",
-    .text = "The part after the colon in eth0:web, for IPv4 only. Default: the first free number.",
+    .text =
+        "The label of the address, such as web in eth0:web (IPv4 only). Default: the first free "
+        "number.",
 };
 
 constexpr AgentParameter kIpv4[] = {
@@ -53,7 +55,8 @@ constexpr AgentParameter kEither[] = {
 constexpr AgentParameter kIpv6[] = {
     {.name = "ipv6addr",
      .brief = "IPv6 address",
-     .text = "The address: 2001:db8::10. The prefix length may follow it: 2001:db8::10/64.",
+     .text = "The IPv6 address, with an optional prefix length, such as 2001:db8::10 or "
+             "2001:db8::10/64.",
      .required = true},
     kPrefix,
     kInterface,
@@ -94,8 +97,8 @@ const BuiltInAgent kIPaddrAgent = {
     .type = "IPaddr",
     .brief = "An IPv4 address",
     .text =
-        "Adds an IPv4 address to an interface, announces it to the network by gratuitous ARP, "
-        "and removes it.",
+        "On start, adds an IPv4 address to an interface and announces it by gratuitous ARP. On "
+        "stop, removes the address.",
     .parameters = kIpv4,
     .times = kOfAddresses,
     .check = [](const Parameters& given,
@@ -106,8 +109,8 @@ const BuiltInAgent kIPaddr2Agent = {
     .type = "IPaddr2",
     .brief = "An IPv4 or IPv6 address",
     .text =
-        "Adds an address to an interface, announces it to the network, and removes it. The "
-        "same as IPaddr; it takes IPv6 addresses, too.",
+        "On start, adds an address to an interface and announces it to the network. On stop, "
+        "removes the address. This agent works like IPaddr, but also accepts IPv6 addresses.",
     .parameters = kEither,
     .times = kOfAddresses,
     .check = [](const Parameters& given,
@@ -118,9 +121,9 @@ const BuiltInAgent kIPv6addrAgent = {
     .type = "IPv6addr",
     .brief = "An IPv6 address",
     .text =
-        "Adds an IPv6 address to an interface, without duplicate address detection, announces it "
-        "by a neighbour advertisement, and removes it. The address is marked as deprecated, so "
-        "that the host does not choose it as a source address.",
+        "On start, adds an IPv6 address to an interface (without duplicate address detection) and "
+        "announces it by a neighbour advertisement. On stop, removes the address. The address is "
+        "marked as deprecated, so that the host does not choose it as a source address.",
     .parameters = kIpv6,
     .times = kOfAddresses,
     .check = [](const Parameters& given,

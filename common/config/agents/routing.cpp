@@ -74,7 +74,8 @@ Result<IpWords> route_selector(const IpWords& words) {
     }
     if (has_destination) return selector;
     return failure(
-        "the route has no destination: write 192.0.2.0/24,via,10.0.0.1 or default,dev,eth0");
+        "the route has no destination: write it in the form 192.0.2.0/24,via,10.0.0.1 or "
+        "default,dev,eth0");
 }
 
 Result<IpWords> rule_selector(const IpWords& words) {
@@ -92,7 +93,8 @@ Result<IpWords> rule_selector(const IpWords& words) {
     }
     // Without one, the order of the rules would be the order in which groups came to this node.
     if (std::ranges::any_of(words, names_priority)) return selector;
-    return failure("the rule has no priority: write from,192.0.2.0/24,table,7,priority,1000");
+    return failure(
+        "the rule has no priority: write it in the form from,192.0.2.0/24,table,7,priority,1000");
 }
 
 template <RoutingKind Kind>
@@ -136,7 +138,7 @@ Result<RoutingCommands> routing_commands(RoutingKind kind, std::string_view text
     const std::vector<std::string_view> parts = split(text, ',');
     IpWords words(parts.begin(), parts.end());
     if (std::ranges::any_of(words, &std::string::empty))
-        return failure("a word is missing beside a comma");
+        return failure("the comma-separated list has an empty item");
     const char* const family = take_family(words);
     if (std::ranges::none_of(words, names_protocol))
         words.insert(words.begin(), {"protocol", kOwnProtocol});

@@ -42,14 +42,15 @@ std::unexpected<Trouble> cannot_connect(const std::string& path, int error) {
             Trouble{.code = ExitCode::kNotRunning,
                     .text = fmt::format("{}: only root and the group haclient may connect", path),
                     .denied = true});
-    if (error == EAGAIN) return passing("hb-membership accepts no more requests at the moment");
+    if (error == EAGAIN)
+        return passing("hb-membership is too busy to accept requests at the moment");
     return trouble(ExitCode::kNotRunning, fmt::format("{}: {}", path, std::strerror(error)));
 }
 
 std::unexpected<Trouble> lost() {
     return passing(
-        "hb-membership closed the connection: it has exited, or is older than this program and "
-        "does not know the request (after an upgrade, restart ha-suite)");
+        "hb-membership closed the connection: it has exited, or it is too old to understand the "
+        "request. If you have just upgraded, restart ha-suite");
 }
 std::unexpected<Trouble> no_answer() {
     return passing("hb-membership does not answer");
@@ -66,7 +67,8 @@ Outcome<Client> Client::connect(const std::string& run_dir) {
     sockaddr_un address{};
     address.sun_family = AF_UNIX;
     if (path.size() >= sizeof address.sun_path)
-        return trouble(ExitCode::kUsage, fmt::format("{}: too long for a socket", path));
+        return trouble(ExitCode::kUsage,
+                       fmt::format("{}: the path is too long for a socket", path));
     std::memcpy(address.sun_path, path.data(), path.size());
 
     runtime::UniqueFd fd(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
@@ -83,8 +85,8 @@ Outcome<Client> Client::connect(const std::string& run_dir) {
     if (!answer)
         return std::unexpected(
             Trouble{ExitCode::kNotRunning,
-                    "hb-membership closed the connection: it accepts only root and the group "
-                    "haclient, and a limited number of clients; its log says why",
+                    "hb-membership closed the connection. Either too many clients are connected, "
+                    "or you are neither root nor in the group haclient. See the log for the reason",
                     true, true});
     if (!*answer) return no_answer();
     const auto theirs = proto::decode<ipc::Hello>(**answer);
@@ -125,7 +127,7 @@ Outcome<std::optional<ipc::MembershipToTool>> Client::receive(MonoTime deadline)
     if (!message)
         return trouble(ExitCode::kLost,
                        fmt::format("hb-membership sent a reply that this program does not "
-                                   "understand ({}): check that both have the same version",
+                                   "understand ({}): check that both programs are the same version",
                                    message.error().text));
     if (auto* answer = std::get_if<ipc::Status>(&*message)) note_older_daemons(answer->status);
     return std::move(*message);

@@ -85,7 +85,7 @@ std::string reply(std::string_view request, const OnRequest& on_request) {
         // HAProxy checks with OPTIONS unless it is told otherwise, and goes by the status code.
         answer = method == "GET" || method == "HEAD" || method == "OPTIONS"
                      ? on_request(decoded(path))
-                     : Answer{.code = 405, .text = "nothing can be changed here\n"};
+                     : Answer{.code = 405, .text = "the status page is read-only\n"};
     }
     return fmt::format(
         "HTTP/1.1 {} {}\r\nContent-Type: {}\r\nContent-Length: {}\r\n{}Cache-Control: no-store\r\n"

@@ -59,7 +59,7 @@ void leave_root(const skeleton::Accounts& accounts) {
         must(runtime::drop_privileges(skeleton::privileges_of(skeleton::Role::kWebFile, accounts)));
     ::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
     ::prctl(PR_SET_PDEATHSIG, death_signal);  // a change of user clears it
-    if (::getppid() != parent) throw std::runtime_error("hb-master has ended");
+    if (::getppid() != parent) throw std::runtime_error("hb-master has exited");
 }
 
 class Site {
@@ -175,7 +175,7 @@ int hb::web_main(int argc, char** argv) {
         .about = "Serves the status page at the given addresses, such as 127.0.0.1:9694.",
         .options =
             {
-                {"run-dir", "the directory of the control socket", &options.run_dir},
+                {"run-dir", "the directory that contains the control socket", &options.run_dir},
                 {"state-dir", "the directory in which incidents are stored", &options.state_dir},
                 {"host", "this node's name", &options.host},
                 {"log", "journal or stderr", &options.log, false, {"journal", "stderr"}},

@@ -68,7 +68,7 @@ void write_nodes(const ClusterStatus& status, Exposition& out) {
     each("node_standby", "Whether the node is on standby and accepts no groups.",
          [](const NodeSummary& n) { return n.standby; });
     each("node_files_differ",
-         "Whether the node's configuration differs from that of the reporting node.",
+         "Whether the node has a different configuration than the node that serves these metrics.",
          [](const NodeSummary& n) { return n.config_differs.any(); });
     each("node_fence_trouble", "Whether one of the node's fence devices is not responding.",
          [](const NodeSummary& n) { return !n.fence_trouble.empty(); });
@@ -125,8 +125,9 @@ void write_groups(const ClusterStatus& status, Exposition& out) {
         for (const GroupSummary& g : status.groups)
             out.value(of(g) ? 1 : 0, {{"group", g.shown()}});
     };
-    out.metric("group_state", "gauge",
-               "The group's state as reported by the node. The series for the current state is 1.");
+    out.metric(
+        "group_state", "gauge",
+        "The group's state as reported by the node, in the state label. The value is always 1.");
     for (const GroupSummary& g : status.groups)
         for (const auto& [node, state] : g.by_node)
             out.value(1, {{"group", g.shown()},
@@ -203,7 +204,7 @@ void write_counters(const ClusterStatus& status, const Incidents& incidents, Exp
     for (const auto& [group, starts] : starts_of)
         out.value(static_cast<double>(starts.count), {{"group", shown(group)}});
     out.metric("group_outage_seconds_total", "counter",
-               "Total time for which the group was down before this node started it.");
+               "Total downtime of the group before this node started it.");
     for (const auto& [group, starts] : starts_of)
         out.value(starts.seconds_without, {{"group", shown(group)}});
     out.metric("group_moves_total", "counter",
@@ -223,7 +224,7 @@ void write_counters(const ClusterStatus& status, const Incidents& incidents, Exp
     each("bad_frames_total", "Number of packets that this node rejected, by reason.", "reason",
          incidents.bad_frames());
     each("program_restarts_total",
-         "Number of times that the suite restarted the program after it exited.", "program",
+         "Number of times that the program exited and was restarted by ha-suite.", "program",
          restarts_of);
 }
 
@@ -252,7 +253,8 @@ void write_data(const ClusterStatus& status, Exposition& out) {
               [](const DataSummary& data, const CopySummary& copy) {
                   return data.is_in_sync(copy) ? 1.0 : 0.0;
               });
-    each_copy("data_lag_bytes", "Bytes that the replica has not confirmed, rounded down.",
+    each_copy("data_lag_bytes",
+              "Replication lag: bytes not yet confirmed by the replica, rounded down.",
               [](const DataSummary& data, const CopySummary& copy) {
                   return data.lag_of(copy).transform(
                       [](std::uint64_t bytes) { return static_cast<double>(bytes); });

@@ -64,7 +64,8 @@ std::string group_title(const GroupSummary& group) {
 }
 
 Reading check_reading(const CheckState& check) {
-    if (check.idle) return {"idle", check.check + " is checked only on the owner"};
+    if (check.idle)
+        return {"idle", check.check + " is checked only on the node that runs the group"};
     if (!check.stale.empty())
         return {"odd", fmt::format("{} has no recent result: {}", check.check, check.stale)};
     if (check.fails) return {"bad", fmt::format("{} fails: {}", check.check, check.said)};
@@ -210,7 +211,8 @@ class Cards {
         if (!is_served(group)) return group_tile(group, state, {});
         const auto runs = [](const auto& each) { return each.second == GroupState::kRunning; };
         if (std::ranges::count_if(group.by_node, runs) > 1)
-            return group_tile(group, state, signed_line({"bad", "Another node runs it, too"}));
+            return group_tile(group, state,
+                              signed_line({"bad", "The group is also running on another node"}));
         state.tone = group.maintenance ? "odd" : "good";
         return group_tile(group, state,
                           group.maintenance ? "" : signed_line(failover_of(group, id)));
@@ -272,10 +274,11 @@ class Cards {
             const bool is_known = std::ranges::all_of(status_.groups, [&](const GroupSummary& g) {
                 return g.by_node.contains(id) && g.by_node.at(id) == GroupState::kStopped;
             });
-            const std::string text = node.status == NodeStatus::kDead && node.heard_ago
-                                         ? "Last heartbeat at " + time_before(*node.heard_ago)
-                                     : is_known ? "No group runs on " + node.name
-                                                : node.name + " has not reported what it runs";
+            const std::string text =
+                node.status == NodeStatus::kDead && node.heard_ago
+                    ? "Last heartbeat at " + time_before(*node.heard_ago)
+                : is_known ? "No group runs on " + node.name
+                           : node.name + " has not reported which groups it is running";
             groups = fmt::format("<p class=\"empty\">{}</p>\n", as_markup(text));
         }
         for (const CheckState& check : node.checks)
@@ -312,8 +315,8 @@ class Cards {
                                              : Reading{"odd", "Not ready"};
         const std::string text =
             witness.vote ? fmt::format("The witness has voted for {}.", name(*witness.vote))
-            : counts     ? "If the nodes lose contact, the witness decides which one continues."
-                         : "The cluster cannot rely on the witness at the moment.";
+            : counts ? "If the nodes lose contact, the witness decides which node runs the groups."
+                     : "The cluster cannot rely on the witness at the moment.";
         return card("Witness", state,
                     fmt::format("<p class=\"witness\"><code>{}</code></p>{}\n",
                                 as_markup(witness.host), small_line(text)));

@@ -116,7 +116,7 @@ Result<std::optional<std::string>> LineCipher::take_sealed(const std::string& se
         return failure(kAnotherSecret);
     expect(Step::kSize, kSizeBytes);
     if (is_open_) return message;
-    if (message != kGreeting) return failure("the other end has another version of ha-suite");
+    if (message != kGreeting) return failure("the other end has a different version of ha-suite");
     is_open_ = true;
     return std::nullopt;
 }

@@ -50,7 +50,7 @@ std::string where_it_is(const GroupSummary& group, const ClusterStatus& now) {
         return fmt::format("{} is {} on {}", group.shown(), to_string(group.state),
                            now.nodes.at(rank(*group.owner)).name);
     if (group.state != GroupState::kRunning || !group.owner)
-        return fmt::format("{} runs nowhere", group.shown());
+        return fmt::format("{} is not running on any node", group.shown());
     return fmt::format("{} runs on {}", group.shown(), now.nodes.at(rank(*group.owner)).name);
 }
 
@@ -141,7 +141,7 @@ std::string Wish::removed(const ClusterStatus& now) const {
     if (meant == groups_.end() ||
         std::ranges::find(now.groups, request_.group, &GroupSummary::name) != now.groups.end())
         return {};
-    return fmt::format("{} was removed from haresources meanwhile", meant->second.shown);
+    return fmt::format("{} was removed from haresources in the meantime", meant->second.shown);
 }
 
 std::string Wish::failed_start(const GroupSummary& group, const ClusterStatus& now) const {
@@ -181,14 +181,15 @@ bool Wish::is_cancelled(const GroupSummary& group, const ClusterStatus& now) con
 }
 
 std::string Wish::why_cancelled(const GroupSummary& group, const ClusterStatus& now) const {
-    if (request_.stay) return "'hactl active' has ended the standby";
+    if (request_.stay) return "'hactl active' has taken this node off standby";
     const std::optional<NodeId> to = destination(group, now.self);
     std::vector<std::string> obstacles;
     for (std::size_t r = 0; r < now.nodes.size(); ++r) {
         if (to ? node_id(r) != *to : node_id(r) == now.self) continue;
         obstacles.push_back(obstacle(group, node_id(r), now));
         if (obstacles.back().empty())
-            return fmt::format("'hactl why {}' tells what was decided instead", group.shown());
+            return fmt::format("'hactl why {}' shows what the cluster decided instead",
+                               group.shown());
     }
     return fmt::format("{}", fmt::join(obstacles, "; "));
 }
@@ -204,7 +205,7 @@ std::string Wish::failed(const ClusterStatus& now) const {
         for (const auto& [node, state] : g.by_node)
             if (state == GroupState::kFailed)
                 return fmt::format(
-                    "{0} could not stop {1}: {2}. Remove the cause, and run 'hactl cleanup' on {0}",
+                    "{0} could not stop {1}: {2}. Fix the cause, then run 'hactl cleanup' on {0}",
                     now.nodes.at(rank(node)).name, g.shown(), g.reason);
         if (std::string why = failed_start(g, now); !why.empty()) return why;
         if (g.maintenance && is_at_rest(g))

@@ -49,8 +49,8 @@ std::vector<std::string> addresses_in_use(const std::vector<config::AddressSpec>
         if (const control::LocalInterface* const interface = interface_for(spec, here))
             for (const MacAddress& mac : listener->answers(interface->index, spec.address))
                 problems.push_back(
-                    fmt::format("{} is in use: {} answers for it on {}. Choose a free address, or "
-                                "first remove it from that host",
+                    fmt::format("{} is in use: the host with MAC address {} answers for it on {}. "
+                                "Choose a free address, or first remove the address from that host",
                                 spec.address.to_string(), mac.to_string(), interface->name));
     return problems;
 }

@@ -46,15 +46,16 @@ control::ExitCode run_bgp(const BgpOptions& options) {
             wishes.neighbors.push_back(*address);
         else
             fmt::print(stderr,
-                       "hactl bgp: --neighbor '{}' must be an IP address that is not link-local; "
-                       "write any other session yourself\n",
+                       "hactl bgp: --neighbor '{}' must be an IP address that is not link-local. "
+                       "Other kinds of BGP session must be configured by hand\n",
                        word);
     }
     if (wishes.neighbors.size() != options.neighbors.size()) return control::ExitCode::kUsage;
     for (const IpAddress& address : wishes.addresses)
         if (!wishes.neighbors.empty() &&
             std::ranges::count(wishes.neighbors, address.family, &IpAddress::family) == 0) {
-            fmt::print(stderr, "hactl bgp: {} needs a --neighbor with an IPv{} address\n",
+            fmt::print(stderr,
+                       "hactl bgp: announcing {} needs a --neighbor with an IPv{} address\n",
                        address.to_string(), address.is_v4() ? 4 : 6);
             return control::ExitCode::kUsage;
         }

@@ -54,17 +54,18 @@ std::string why_no_change(const ClusterStatus& status, const config::ChangeNotic
     for (const NodeSummary& node : status.nodes) {
         if (node.name == notice.leaving && notice.is_leaver_away) continue;
         if (!node.in_view || node.leaving)
-            return fmt::format("{} is unreachable or leaving, but this change needs all nodes",
-                               node.name);
+            return fmt::format(
+                "{} is unreachable or shutting down, and this change needs all nodes to be up",
+                node.name);
         if (is_open(node.record.change_phase))
             return fmt::format("an earlier configuration change is still in progress on {}",
                                node.name);
         if (node.release.version == kUntoldVersion)
-            return fmt::format("{} runs ha-suite 0.1.0 and needs the upgrade first", node.name);
+            return fmt::format("{} runs ha-suite 0.1.0 and must be upgraded first", node.name);
         if (node.standby && node.name != notice.leaving)
             return fmt::format(
-                "{} is on standby, and the restart would make it active again: run 'hactl active' "
-                "there first",
+                "{} is on standby. This change restarts ha-suite, which would take the node off "
+                "standby. Run 'hactl active' on that node first",
                 node.name);
     }
     for (const GroupSummary& group : status.groups)
@@ -103,10 +104,11 @@ control::Outcome<ClusterStatus> ChangeRun::wait() const {
     auto status = end_of_change(run_dir_, id());
     if (!status || status->nodes.at(rank(status->self)).record.change_phase == ChangePhase::kDone)
         return status;
-    return std::unexpected(Trouble{
-        ExitCode::kRefused,
-        "the change was rolled back, because a node did not start with the new files. The old ones "
-        "are in effect, and the new ones are kept as NAME.not-applied. The log names the node"});
+    return std::unexpected(
+        Trouble{ExitCode::kRefused,
+                "the change was rolled back, because a node did not start with the new files. The "
+                "old configuration is back in effect, and the new files were saved with the suffix "
+                ".not-applied. See the log to find out which node failed"});
 }
 
 control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_sure) {
@@ -116,16 +118,17 @@ control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_
     const HostRecord& own = status->nodes.at(rank(status->self)).record;
     if (!is_open(own.change_phase))
         return "Nothing has changed: this node has no unfinished configuration change to cancel.";
-    fmt::print(stderr,
-               "A missing node may have finished the change. If it comes back with the new files, "
-               "two nodes can run the same group. Make sure that it stays off.\n");
+    fmt::print(
+        stderr,
+        "An unreachable node may already have switched to the new configuration. Make sure that "
+        "such a node stays powered off: if it comes back, two nodes could run the same group.\n");
     if (const auto agreed = ask_admin(is_sure); !agreed) return std::unexpected(agreed.error());
     const std::string path = config::cancel_path(run_dir, {.id = own.change, .author = {}});
     if (const auto written = runtime::replace_state_file(path, "cancel\n"); !written)
         return std::unexpected(Trouble{ExitCode::kRefused, written.error().text});
     // The suite of a node that was joining stops for good, so there is no status to wait for.
-    return "This node goes back to its old files. To wait until it has finished, run 'hactl status "
-           "--check --wait'.";
+    return "This node is restoring its previous configuration. To wait for the result, run 'hactl "
+           "status --check --wait'.";
 }
 
 }  // namespace hb::hactl

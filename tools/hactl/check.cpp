@@ -66,13 +66,13 @@ void say_what_is_not_covered(const config::Loaded& loaded, Report& report) {
     for (const config::Group& group : loaded.settings.groups) {
         if (!config::routed_addresses(group).empty() &&
             config::may_run_twice(loaded.settings, *loaded.self, group, false)) {
-            report.say(
-                {.at = group.position,
-                 .severity = config::Severity::kWarning,
-                 .text = fmt::format("ARP cannot show who has a routed address, so nodes that lose "
-                                     "contact may both run {}: add a witness (hactl witness add "
-                                     "HOST), a third node with quorum, or fencing",
-                                     group.shown())});
+            report.say({.at = group.position,
+                        .severity = config::Severity::kWarning,
+                        .text = fmt::format(
+                            "if the nodes lose contact, they may both run {}, because ARP cannot "
+                            "detect that a routed address is already in use. Add a witness (hactl "
+                            "witness add HOST), a third node with quorum, or fencing",
+                            group.shown())});
             continue;
         }
         const auto what = config::uncovered(loaded.settings, *loaded.self, group);
@@ -81,12 +81,14 @@ void say_what_is_not_covered(const config::Loaded& loaded, Report& report) {
         report.say(
             {.at = group.position,
              .severity = config::Severity::kNote,
-             .text = fmt::format(
-                 "two nodes, no {}: if {}, both may run {} ({})",
-                 is_cut ? "witness, no fencing" : "fencing, no watchdog",
-                 is_cut ? "they lose contact" : "one freezes or all its processes are killed",
-                 group.name,
-                 is_cut ? "hactl witness add HOST" : "'stonith_host' or 'watchdog' in ha.cf")});
+             .text = fmt::format("this two-node cluster has no {}. If {}, both nodes may run {} at "
+                                 "the same time. To prevent this, {}",
+                                 is_cut ? "witness and no fencing" : "fencing and no watchdog",
+                                 is_cut ? "the nodes lose contact"
+                                        : "a node freezes or all its processes are killed",
+                                 group.name,
+                                 is_cut ? "run 'hactl witness add HOST'"
+                                        : "add 'stonith_host' or 'watchdog' to ha.cf")});
     }
 }
 
@@ -167,10 +169,12 @@ ExitCode run_check(const CheckOptions& given) {
     for (const config::Diagnostic& diagnostic : system.sorted())
         report.say(diagnostic);
     say_what_is_not_covered(loaded, report);
-    report.conclude(has_candidate ? options.path : options.config_dir,
-                    has_candidate ? "the file is consistent with the files in " + options.config_dir
-                                  : "the suite would start as " + loaded.own_node,
-                    "the suite would not start");
+    report.conclude(
+        has_candidate ? options.path : options.config_dir,
+        has_candidate
+            ? "the file is consistent with the rest of the configuration in " + options.config_dir
+            : "the suite would start as " + loaded.own_node,
+        "the suite would not start");
     if (options.json) fmt::print("{}\n", report.json());
     if (!options.print.empty() && loaded.ok())
         fmt::print("{}", options.print == "ha.cf" ? config::print_ha_cf(loaded.settings)

@@ -55,9 +55,10 @@ void check_pings(const config::Settings& settings, config::Diagnostics& diagnost
             if (!answered.contains(host++))
                 diagnostics.warning(
                     ping.position,
-                    fmt::format("{} does not answer a ping from this host, and is ignored until "
-                                "its first answer. Check the address, and whether ICMP is filtered",
-                                member));
+                    fmt::format(
+                        "{} does not answer a ping from this host, and will be ignored until it "
+                        "starts answering. Check the address, and whether ICMP is filtered",
+                        member));
 }
 
 }  // namespace hb::hactl

@@ -84,11 +84,12 @@ void check_rights_of_checks(const config::Settings& settings, config::Diagnostic
         if (!right || !checker || !is_denied_to(loop, *checker, *right)) continue;
         config::HealthCheck as_root = check;
         as_root.user = "root";
-        diagnostics.warning(check.position,
-                            fmt::format("health: the user {} cannot {}, so this check can never "
-                                        "pass. Give that user permission, or write: {}",
-                                        check.user.empty() ? skeleton::kSuiteUser : check.user,
-                                        right->what, suggested_line(as_root)));
+        diagnostics.warning(
+            check.position,
+            fmt::format("health: the user {} cannot {}, so this check can never pass. Give that "
+                        "user permission, or change the line to run the check as root: {}",
+                        check.user.empty() ? skeleton::kSuiteUser : check.user, right->what,
+                        suggested_line(as_root)));
     }
 }
 

@@ -119,9 +119,10 @@ std::expected<About, std::string> understand(const RequestOptions& options,
         options.kind == ipc::RequestKind::kStandby || options.kind == ipc::RequestKind::kTakeover;
     if (!node || !is_about_here) return std::unexpected(group.error());
     if (*node == status.self) return About{};
-    return std::unexpected(fmt::format(
-        "this node is {}: run the command on {}, or move one group with 'hactl move GROUP NODE'",
-        name_of(status, status.self), name_of(status, *node)));
+    return std::unexpected(
+        fmt::format("this command acts only on the local node, {}. Run it on {} instead, or move a "
+                    "single group with 'hactl move GROUP NODE'",
+                    name_of(status, status.self), name_of(status, *node)));
 }
 
 // A cleanup concerns only this node.
@@ -143,7 +144,8 @@ control::Outcome<void> wait(const RequestOptions& options, const Wish& wish, Cli
     if (!waited->failed.empty()) return std::unexpected(Trouble{ExitCode::kNotYet, waited->failed});
     return std::unexpected(
         Trouble{ExitCode::kNotYet,
-                fmt::format("the request was accepted, but not done within {}:\n  {}",
+                fmt::format("the request was accepted, but did not complete within {}:\n"
+                            "  {}",
                             people_time(options.timeout), fmt::join(waited->missing, "\n  "))});
 }
 

@@ -52,10 +52,10 @@ ExitCode wait_for_force(control::Client& client, const ClusterStatus& before,
         if (runtime::now() < until) continue;
         return data_fails(
             {ExitCode::kNotYet,
-             is_written
-                 ? fmt::format("this copy now counts as up to date, but {} does not run yet: {}",
-                               group.shown(), now->reason)
-                 : "the change is not saved to disk yet: see journalctl -u ha-suite"});
+             is_written ? fmt::format("this node's copy of the data is now marked as up to date, "
+                                      "but {} is not running yet: {}",
+                                      group.shown(), now->reason)
+                        : "the change is not saved to disk yet: see journalctl -u ha-suite"});
     }
 }
 
@@ -97,7 +97,9 @@ ExitCode run_data_change(const DataOptions& options, ipc::RequestKind kind) {
     const auto again = client->request(request);
     if (!again) return data_fails(again.error());
     if (again->text != stake->text)
-        return data_fails({ExitCode::kRefused, "the cluster has changed meanwhile; try again"});
+        return data_fails(
+            {ExitCode::kRefused,
+             "the state of the cluster has changed in the meantime; run the command again"});
     request.force = true;
     const auto done = client->request(request);
     if (!done) return data_fails(done.error());

@@ -54,8 +54,8 @@ std::string difference_of_keys(const std::string& ours, const std::string& their
         else if (here.keys.at(index) != there.keys.at(index))
             say(fmt::format("key {} is different on {}", index, sides.there));
     if (here.sign_with != there.sign_with)
-        say(fmt::format("{} signs with key {}, {} with key {}", sides.here, here.sign_with,
-                        sides.there, there.sign_with));
+        say(fmt::format("{} signs with key {}, but {} signs with key {}", sides.here,
+                        here.sign_with, sides.there, there.sign_with));
     return text;
 }
 
@@ -89,7 +89,8 @@ std::string difference_of(const config::SharedFile& theirs, const std::string& o
 
 ExitCode run_diff(const DiffOptions& options) {
     if (::geteuid() != 0)
-        return cannot_compare({ExitCode::kRefused, "only root may see these files"});
+        return cannot_compare(
+            {ExitCode::kRefused, "only root may compare the configuration files"});
     auto client = control::Client::connect(options.run_dir);
     if (!client) return cannot_compare(client.error());
     const auto status = client->status();

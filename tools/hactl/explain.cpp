@@ -44,8 +44,9 @@ std::string values(const config::Directive& d) {
     using config::ValueType;
     switch (d.form.type) {
         case ValueType::kTime:
-            return fmt::format("a time: 2, 2s, 500ms, 1min; without a unit it is in seconds{}",
-                               d.none.empty() ? "" : "; or off");
+            return fmt::format(
+                "a time such as 2, 2s, 500ms or 1min (the default unit is seconds){}",
+                d.none.empty() ? "" : "; or off");
         case ValueType::kNumber:
             return fmt::format("a whole number from {} to {}{}{}", d.least, d.most,
                                d.unit.empty() ? "" : ", in ", d.unit);
@@ -74,7 +75,8 @@ std::string entry(const config::Directive& d) {
     line("Changed by a reload", config::on_reload(d));
     if (d.is_idle())
         line("In effect",
-             fmt::format("no, it is accepted only for compatibility with Heartbeat: {}", d.idle));
+             fmt::format("no, this directive is accepted only for compatibility with Heartbeat: {}",
+                         d.idle));
     return text;
 }
 

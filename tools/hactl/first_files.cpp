@@ -21,17 +21,14 @@ constexpr std::array<std::string_view, 5> kInside = {"docker", "br-", "veth", "v
 // A third node brings quorum, for which deadtime has to be five times keepalive.
 constexpr const char* kHaCf =
     "node {} {}\n"
-    "bcast {}\n"
-    "\n"
+    "bcast {}\n\n"
     "keepalive 200ms\n"
     "deadtime 1s\n"
     "warntime 500ms\n"
-    "initdead 12s\n"
-    "\n"
-    "# on: a group goes back to the node that haresources names, when that node returns.\n"
-    "auto_failback {}\n"
-    "\n"
-    "# Groups move when fewer of these hosts answer than on the other node:\n"
+    "initdead 12s\n\n"
+    "# If on, a group moves back when its preferred node (set in haresources) is up again.\n"
+    "auto_failback {}\n\n"
+    "# Uncomment to move the groups to the node that can reach more ping hosts:\n"
     "#ping ROUTER\n"
     "#respawn hacluster /usr/lib/heartbeat/ipfail\n";
 
@@ -89,8 +86,9 @@ Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here,
             continue;
         const control::LocalInterface* const other = same_network(way, ways);
         if (other == nullptr && !wanted.heartbeats.empty())
-            return failure(fmt::format("--heartbeat {0}: {1} is not in the network of {0}",
-                                       way.name, there.name));
+            return failure(
+                fmt::format("--heartbeat {0}: {1} has no interface on the same network as {0}",
+                            way.name, there.name));
         if (other == nullptr) continue;
         ours.push_back(way.name);
         theirs.push_back(other->name);

@@ -107,7 +107,7 @@ std::string own_libexec_dir() {
 ExitCode run_health_test(const HealthOptions& options) {
     const config::Loaded loaded = config::load_directory(options.config_dir);
     if (!loaded.ok()) {
-        fmt::print(stderr, "hactl health: the files have errors: run 'hactl check'\n");
+        fmt::print(stderr, "hactl health: the configuration has errors: run 'hactl check'\n");
         return ExitCode::kBadConfig;
     }
     const std::string program = master::find_program(options.libexec_dir, "hb-health");
@@ -134,9 +134,10 @@ ExitCode run_health_test(const HealthOptions& options) {
     }
     if (wanted.empty() && has_left_out) return ExitCode::kDone;
     if (!wanted.empty() && ::geteuid() != 0)
-        fmt::print(stderr,
-                   "hactl health: only root can run checks as their configured users. They now run "
-                   "as you, so the suite may get other results\n");
+        fmt::print(
+            stderr,
+            "hactl health: only root can run checks as their configured users. The checks will run "
+            "under your account instead, so the results may differ from what ha-suite sees\n");
     std::size_t running = wanted.size();
     std::size_t failed = 0;
     for (const config::HealthCheck& check : wanted) {

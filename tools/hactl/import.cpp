@@ -136,14 +136,16 @@ ExitCode write_imported(const keepalived::Imported& imported, const ImportOption
         fmt::print(stderr, "hactl import: {}\n", written.error().text);
         return ExitCode::kBadConfig;
     }
-    fmt::print("ha.cf, haresources and authkeys are in {}. Next: hactl check, then {} to {}\n",
-               options.config_dir,
-               options.peers.size() == 1 ? "'hactl init --no-start' to send them" : "copy them",
-               fmt::join(options.peers, ", "));
+    fmt::print(
+        "ha.cf, haresources and authkeys are in {}. Next, run 'hactl check', then {} to {}\n",
+        options.config_dir,
+        options.peers.size() == 1 ? "run 'hactl init --no-start' to send the files"
+                                  : "copy the files",
+        fmt::join(options.peers, ", "));
     for (const auto& [name, text] : imported.balancers)
         fmt::print(
-            "{}/{} contains the virtual servers, so that keepalived can continue as a load "
-            "balancer only\n",
+            "{}/{} contains the virtual servers. Use this file to keep running keepalived for load "
+            "balancing only\n",
             options.config_dir, name);
     return ExitCode::kDone;
 }

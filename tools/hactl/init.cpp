@@ -52,11 +52,13 @@ class FirstHost {
             return cannot_init(opened.error().text, ExitCode::kRefused);
         for (const config::DataSpec& data : config::data_specs(settings_)) {
             fmt::print(
-                "For replication, each host has to reach the port of {} on the other host.\n",
+                "For replication, each host must be able to connect to {} on the other host.\n",
                 data.name);
             if (config::failover_of(data, settings_, node_id(0)) == DataFailover::kByAdmin)
-                fmt::print("Without --witness, only an admin can replace a dead primary of {}.\n",
-                           data.name);
+                fmt::print(
+                    "Without --witness, {} will not fail over automatically: if the primary dies, "
+                    "an admin must promote the replica.\n",
+                    data.name);
         }
         const bool has_come = invitation.wait(
             [this](const Joiner& other) { return files_for(other.facts); },
@@ -68,7 +70,7 @@ class FirstHost {
         return has_come ? ExitCode::kDone
                         : cannot_init(
                               "no host has joined; run this command again to get a new 'hactl "
-                              "join' line",
+                              "join' command",
                               ExitCode::kNotYet);
     }
 
@@ -109,10 +111,11 @@ class FirstHost {
         Checked checked = check_files(files_, options_.config_dir);
         settings_ = std::move(checked.settings);
         if (const auto ignored = not_configured(options_.wanted, settings_); !ignored.empty())
-            checked.problems.push_back(fmt::format(
-                "the configuration in {0} does not have {1}. Edit it and run 'hactl apply'; or, to "
-                "begin again, stop ha-suite on both hosts and remove {0}/ha.cf",
-                options_.config_dir, fmt::join(ignored, ", ")));
+            checked.problems.push_back(
+                fmt::format("the existing configuration in {0} does not have {1}. Edit the "
+                            "configuration and run 'hactl apply'. To start over instead, stop "
+                            "ha-suite on both hosts and remove {0}/ha.cf",
+                            options_.config_dir, fmt::join(ignored, ", ")));
         return checked.problems;
     }
 
@@ -124,8 +127,8 @@ class FirstHost {
         for (const std::string& word : wanted.resources)
             if (word.find_first_of("#\n") != std::string::npos)
                 all.push_back(
-                    fmt::format("{}: a resource cannot contain '#' or a line break, because "
-                                "haresources would ignore what follows",
+                    fmt::format("{}: a resource cannot contain '#' or a line break, because the "
+                                "rest of its line in haresources would be ignored",
                                 config::printable(word)));
         for (const std::string& word : {wanted.replicated, wanted.witness})
             if (word.find_first_of("#\n\t ") != std::string::npos)
@@ -203,7 +206,7 @@ class FirstHost {
         if (options_.peer.empty()) fmt::print("{} has joined\n", other);
         if (is_made && !options_.wanted.witness.empty())
             fmt::print(
-                "\nOn the witness, as root, once hb-witness is installed there:\n\n"
+                "\nInstall hb-witness on the witness host, then run this command there as root:\n\n"
                 "  hb-witness add {} {},{} {}\n\n",
                 options_.wanted.witness, here_.name, other, witness_key_);
         std::fflush(stdout);
@@ -214,8 +217,8 @@ class FirstHost {
         for (const auto& [name, file] : files_)
             if (!file.is_open && !holds_keys(name))
                 fmt::print(stderr,
-                           "hactl init: {0} has an older ha-suite, which lets every user read its "
-                           "copy of {1}. Run on that host: chmod 600 {2}/{1}*\n",
+                           "hactl init: {0} has an older ha-suite, which leaves {1} "
+                           "world-readable. To fix this, run on that host: chmod 600 {2}/{1}*\n",
                            host, name, options_.config_dir);
     }
 

@@ -59,9 +59,13 @@ Result<void> Invitation::open(const config::Settings& settings) {
                 std::ranges::count(moving, a.address, &config::AddressSpec::address) == 0)
                 host = a.address.to_string();
     if (port_ != kSetUpPort) host += fmt::format(":{}", port_);
-    fmt::print("On the other host, as root, within 15 minutes:\n\n  hactl join {} {}\n\n", host,
-               secret_);
-    fmt::print("Until then, the firewall of this host has to allow incoming tcp/{}.\n", port_);
+    fmt::print(
+        "Run this command as root on the other host within 15 minutes:\n\n"
+        "  hactl join {} {}\n\n",
+        host, secret_);
+    fmt::print(
+        "Until the other host has joined, this host's firewall has to allow incoming tcp/{}.\n",
+        port_);
     if (const std::string ports = heartbeat_ports(settings); !ports.empty())
         fmt::print("For heartbeats, both firewalls have to allow incoming {}.\n", ports);
     return {};
@@ -74,15 +78,16 @@ bool Invitation::wait(const FilesFor& files_for, const Agreed& agreed) {
         fmt::print(stderr, "hactl {}: {}: {}\n", command_, host.to_string(), why.text);
     };
     unsigned strangers = 0;
-    control::LineDoor door(
-        std::move(listener_), secret_, [&](const IpAddress& host, const Error& why) {
-            if (strangers == kMostStrangersNamed) return;
-            complain(host, why);
-            if (++strangers == kMostStrangersNamed)
-                fmt::print(stderr,
-                           "hactl {}: further connections without the secret are not reported\n",
-                           command_);
-        });
+    control::LineDoor door(std::move(listener_), secret_,
+                           [&](const IpAddress& host, const Error& why) {
+                               if (strangers == kMostStrangersNamed) return;
+                               complain(host, why);
+                               if (++strangers == kMostStrangersNamed)
+                                   fmt::print(stderr,
+                                              "hactl {}: further connections with a wrong or "
+                                              "missing secret will not be reported\n",
+                                              command_);
+                           });
     while (auto caller = door.next(until)) {
         const Result<void> done = talk(caller->line, files_for, agreed);
         if (done) return true;

@@ -151,8 +151,8 @@ ExitCode run_join(const JoinOptions& options) {
     if (const auto status = control::present_status(options.run_dir);
         status && is_open(status->nodes.at(rank(status->self)).record.change_phase))
         checked.problems.emplace_back(
-            "ha-suite on this host is still finishing its removal or an earlier join: wait about a "
-            "minute until it has stopped");
+            "this host is still busy with an earlier 'hactl node remove' or 'hactl join'. Wait "
+            "about a minute for ha-suite to stop, then try again");
     if (checked.problems.empty() && !options.keeps_data)
         checked.problems =
             data_problems_here(checked.settings, options.config_dir, /*is_first_host=*/false);

@@ -12,7 +12,7 @@ namespace {
 using Talk = nlohmann::json;
 
 constexpr std::size_t kMostSentenceBytes = 2000;
-constexpr const char* kAnotherVersion = "the other host has another version of ha-suite";
+constexpr const char* kAnotherVersion = "the other host has a different version of ha-suite";
 
 std::string message_of(const Talk& talk) {
     return talk.dump(-1, ' ', false, Talk::error_handler_t::replace);

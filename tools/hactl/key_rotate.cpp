@@ -75,13 +75,13 @@ std::string why_nodes_are_not_ready(const ClusterStatus& status) {
     }
     if (!away.empty())
         return fmt::format(
-            "{} is unreachable, and would be locked out when it comes back with only the old key. "
+            "{} is unreachable, so it would miss the new key and be locked out of the cluster. "
             "Rotate the key when all nodes are up",
             fmt::join(away, " and "));
     if (!old.empty())
         return fmt::format(
-            "{} runs ha-suite 0.1.0 and needs the upgrade first: an eavesdropper who knows the old "
-            "key could read the new one",
+            "{} runs ha-suite 0.1.0 and must be upgraded first. With that version, an eavesdropper "
+            "who knows the old key could read the new key",
             fmt::join(old, " and "));
     return {};
 }
@@ -108,9 +108,10 @@ class Rotation {
             fmt::print("{}\n", what);
             return true;
         }
-        std::string why = outcome->ok ? "not every node has completed this step, but the nodes can "
-                                        "still communicate. Run the command again when all are up"
-                                      : outcome->text;
+        std::string why = outcome->ok
+                              ? "not every node has completed this step, but the nodes can still "
+                                "communicate. Run the command again when all nodes are up"
+                              : outcome->text;
         for (const ReloadFinding& f : outcome->findings)
             if (outcome->ok || f.severity == Severity::kError)
                 why += fmt::format("\n  {}: {}", f.at, f.text);
@@ -144,7 +145,8 @@ ExitCode rotate(Rotation& rotation, config::AuthKeys& keys, std::optional<std::u
     if (!rotation.step(keys, fresh, fmt::format("all nodes sign with key {}", fresh)))
         return ExitCode::kRefused;
     config::AuthKeys last{fresh, {{fresh, keys.keys.at(fresh)}}, {}};
-    const bool is_done = rotation.step(last, std::nullopt, "the old key is removed from all nodes");
+    const bool is_done =
+        rotation.step(last, std::nullopt, "the old key has been removed from all nodes");
     config::wipe(last);
     return is_done ? ExitCode::kDone : ExitCode::kRefused;
 }

@@ -54,7 +54,7 @@ ExitCode run_keygen(const KeygenOptions& options) {
     if (::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
         ::fsync(file.get()) != 0)
         return cannot(options.output);
-    fmt::print("{}: wrote a new key; copy the file to every node, as root with mode 600\n",
+    fmt::print("{}: wrote a new key; copy the file to every node (owner root, mode 600)\n",
                options.output);
     return ExitCode::kDone;
 }

@@ -49,8 +49,8 @@ LinkTrial::LinkTrial(const config::Settings& settings) {
         auto socket = broadcast_socket(medium);
         if (!socket && socket.error() == EADDRINUSE)
             problems_.push_back(
-                fmt::format("another program uses udp/{0} on {1}, which heartbeats need: 'ss -ulpn "
-                            "sport = {0}' names it",
+                fmt::format("another program uses the heartbeat port udp/{0} on {1}. To find the "
+                            "program, run 'ss -ulpn sport = {0}'",
                             medium.port, medium.interface));
         links_.push_back({socket ? std::move(*socket) : runtime::UniqueFd(), medium.port});
     }

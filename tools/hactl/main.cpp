@@ -32,9 +32,10 @@ struct ScopeArguments {
     std::string group;
 
     void add_to(CLI::App& command) {
-        auto* scope = command.add_option(
-            "group", word,
-            "one group, the groups that prefer this node (local), or all other groups (foreign)");
+        auto* scope =
+            command.add_option("group", word,
+                               "which groups to move: a group name, 'all', 'local' (groups that "
+                               "prefer this node) or 'foreign' (groups that prefer another node)");
         scope->type_name("GROUP or one of {all,local,foreign}");
         command.add_option("--group", group, "only this group")->excludes(scope);
     }
@@ -50,15 +51,15 @@ struct ScopeArguments {
 
 void add_bgp(CLI::App& app, BgpOptions& options) {
     CLI::App* bgp = app.add_subcommand(
-        "bgp", "print the lines with which BIRD or FRR announces the routed addresses");
+        "bgp", "print the BIRD or FRR configuration for announcing the routed addresses");
     bgp->add_option("daemon", options.daemon, "the routing daemon")
         ->check(CLI::IsMember({"bird", "frr"}))
         ->required();
     const CLI::Range as_number(1U, 4'294'967'294U);
-    CLI::Option* neighbor =
-        bgp->add_option("--neighbor", options.neighbors,
-                        "also print a session with the router at this address; may be repeated")
-            ->allow_extra_args(false);
+    CLI::Option* neighbor = bgp->add_option("--neighbor", options.neighbors,
+                                            "also print the configuration for a BGP session with "
+                                            "the router at this address; may be repeated")
+                                ->allow_extra_args(false);
     neighbor->needs(
         bgp->add_option("--as", options.own_as, "the AS number of the nodes")->check(as_number));
     neighbor->needs(
@@ -66,7 +67,8 @@ void add_bgp(CLI::App& app, BgpOptions& options) {
             ->check(as_number)
             ->needs(neighbor));
     bgp->add_flag("--bfd", options.bfd, "watch the sessions with BFD")->needs(neighbor);
-    bgp->add_option("--config-dir", options.config_dir, "the directory of ha.cf and haresources")
+    bgp->add_option("--config-dir", options.config_dir,
+                    "the directory that contains ha.cf and haresources")
         ->capture_default_str();
 }
 
@@ -117,32 +119,35 @@ void add_set_up(CLI::App& app, Arguments& arguments) {
                      "haresources accepts");
     init->add_option("--name", o.wanted.label,
                      "the name of the group (default: the name of its first service)");
-    init->add_option("--heartbeat", o.wanted.heartbeats,
-                     "an interface for heartbeats (default: all networks that both hosts have)");
-    init->add_option("--replicated", o.wanted.replicated,
-                     "a database that both hosts keep a copy of: postgresql, or "
-                     "postgresql::15/main");
+    init->add_option(
+        "--heartbeat", o.wanted.heartbeats,
+        "an interface for heartbeats (default: all networks that the two hosts share)");
+    init->add_option(
+        "--replicated", o.wanted.replicated,
+        "a database to replicate between the two hosts: postgresql, or postgresql::15/main");
     init->add_option("--witness", o.wanted.witness,
                      "a third machine that breaks ties: HOST or HOST,PORT");
-    init->add_option(
-        "--peer", o.peer,
-        "the name of the second host; only write the files, without waiting for that host");
+    init->add_option("--peer", o.peer,
+                     "the name of the second host; with this option, init only writes the "
+                     "configuration files and does not wait for 'hactl join'");
     init->add_option("--port", o.port, "the TCP port that the second host connects to")
         ->capture_default_str()
         ->check(CLI::Range(1U, 65535U));
-    CLI::App* join = app.add_subcommand(
-        "join",
-        "join a cluster: run this on the new host, as printed by 'hactl init' or 'hactl node add'");
+    CLI::App* join = app.add_subcommand("join",
+                                        "add this host to a cluster; 'hactl init' or 'hactl node "
+                                        "add' prints the full command to run");
     JoinOptions& j = arguments.join;
     join->add_option("host", j.host, "HOST, or HOST:PORT")->required();
-    join->add_option("secret", j.secret, "the printed secret, valid for one host and 15 minutes")
+    join->add_option("secret", j.secret,
+                     "the secret printed by 'hactl init' or 'hactl node add'; it admits one host "
+                     "and expires after 15 minutes")
         ->required();
-    join->add_flag("--keep-data", j.keeps_data,
-                   "join although the replicated database already holds user data on this host; "
-                   "that data is not touched");
+    join->add_flag(
+        "--keep-data", j.keeps_data,
+        "join even if this host's database already contains user data; the data is left untouched");
     j.state_dir = kStateDir;
     join->add_option("--state-dir", j.state_dir,
-                     "the directory to use, as with the same option of hb-master")
+                     "the directory to use; see the hb-master option of the same name")
         ->capture_default_str();
     for (auto [command, directory, no_start] : {std::tuple(init, &o.config_dir, &o.no_start),
                                                 std::tuple(join, &j.config_dir, &j.no_start)}) {
@@ -157,7 +162,7 @@ void add_nodes(CLI::App& app, NodeOptions& o) {
         app.add_subcommand("node", "add or remove a node while the groups keep running");
     node->require_subcommand(1);
     CLI::App* add = node->add_subcommand(
-        "add", "print the command to run on a new host, and add that host to the cluster");
+        "add", "add a host to the cluster; prints a 'hactl join' command to run on the new host");
     add->add_option("--port", o.port, "the TCP port that the new host connects to")
         ->capture_default_str()
         ->check(CLI::Range(1U, 65535U));
@@ -171,7 +176,7 @@ void add_nodes(CLI::App& app, NodeOptions& o) {
         command->add_flag("--dry-run", o.dry_run, "only say what would change");
         command
             ->add_option("--config-dir", o.config_dir,
-                         "the directory of ha.cf, haresources and authkeys")
+                         "the directory that contains ha.cf, haresources and authkeys")
             ->capture_default_str();
     }
 }
@@ -185,14 +190,17 @@ void add_rehearse(CLI::App& app, rehearsal::Options& o) {
     CLI::Option* json =
         rehearse->add_flag("--json", o.json, "print JSON (docs/hactl-status-json.md)");
     rehearse
-        ->add_flag("--hands", o.has_hands, "also ask you to pull a cable and cut a node's power")
+        ->add_flag("--hands", o.has_hands,
+                   "include the manual tests, in which you pull a cable and cut a node's power")
         ->excludes(json);
     rehearse->add_option("--timeout", o.timeout, "the timeout for each step, in seconds")
         ->capture_default_str()
         ->check(CLI::Range(1U, 86400U));
     rehearse->add_option("--libexec-dir", o.libexec_dir, "the directory that contains hb-notify")
         ->capture_default_str();
-    rehearse->add_option("--config-dir", o.config_dir, "the directory of ha.cf and haresources")
+    rehearse
+        ->add_option("--config-dir", o.config_dir,
+                     "the directory that contains ha.cf and haresources")
         ->capture_default_str();
 }
 
@@ -204,8 +212,8 @@ void add_timeline(CLI::App& app, TimelineOptions& o) {
         ->add_option("--since", o.since, "how far back to look: 12h, 7d, or \"2026-12-24 03:00\"")
         ->capture_default_str();
     timeline->add_option("--with", o.with,
-                         "a file with the output of 'hactl timeline --json' from another node; - "
-                         "reads standard input");
+                         "a file with the output of 'hactl timeline --json' from another node (use "
+                         "'-' for standard input)");
     o.config_dir = kConfigDir;
     timeline->add_option("--log-file", o.log_file, "read this file in place of the journal");
     CLI::Option* html = timeline->add_option("--html", o.html, "write an HTML report to this file");
@@ -213,9 +221,9 @@ void add_timeline(CLI::App& app, TimelineOptions& o) {
 }
 
 void add_files_of_all(CLI::App& app, Arguments& arguments) {
-    CLI::App* apply = app.add_subcommand(
-        "apply",
-        "apply this node's configuration files to all nodes; if one node refuses, none changes");
+    CLI::App* apply = app.add_subcommand("apply",
+                                         "apply this node's configuration files to all nodes; if "
+                                         "any node rejects the files, nothing is changed");
     apply
         ->add_option("file", arguments.apply.names,
                      "only these files (default: ha.cf, haresources and authkeys)")
@@ -223,26 +231,27 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
     apply->add_flag("--dry-run", arguments.apply.dry_run,
                     "check that all nodes would accept the files; change nothing");
     apply->add_flag("--force", arguments.apply.force,
-                    "overwrite files that were changed on the other nodes, too");
+                    "overwrite the files even if they were edited on the other nodes");
     apply->add_flag("--json", arguments.apply.json, "print JSON (docs/hactl-status-json.md)");
-    CLI::Option* restart = apply->add_flag(
-        "--restart", arguments.apply.restart,
-        "restart the suite on all nodes if a setting needs that; the groups keep running");
-    CLI::Option* cancel =
-        apply
-            ->add_flag("--cancel", arguments.apply.cancel,
-                       "on this node, cancel a change that is waiting for a lost node")
-            ->excludes(restart)
-            ->excludes("--dry-run")
-            ->excludes("--json");
+    CLI::Option* restart = apply->add_flag("--restart", arguments.apply.restart,
+                                           "restart the suite on all nodes if a changed setting "
+                                           "requires a restart; the groups keep running");
+    CLI::Option* cancel = apply
+                              ->add_flag("--cancel", arguments.apply.cancel,
+                                         "cancel a configuration change that is stuck waiting for "
+                                         "an unreachable node (affects this node only)")
+                              ->excludes(restart)
+                              ->excludes("--dry-run")
+                              ->excludes("--json");
     apply->add_flag("--yes", arguments.apply.is_sure, "with --cancel: do not ask for confirmation")
         ->needs(cancel);
     CLI::App* diff = app.add_subcommand(
         "diff", "show how the other nodes' configuration files differ from this node's");
-    diff->add_option("node", arguments.diff.node, "compare only with this node (default: all)");
+    diff->add_option("node", arguments.diff.node,
+                     "the node to compare with (default: all other nodes)");
     diff->add_flag("--json", arguments.diff.json, "print JSON (docs/hactl-status-json.md)");
     diff->add_option("--config-dir", arguments.diff.config_dir,
-                     "the directory of ha.cf, haresources and authkeys")
+                     "the directory that contains ha.cf, haresources and authkeys")
         ->capture_default_str();
     CLI::App* key = app.add_subcommand("key", "manage the key that authenticates heartbeats");
     key->require_subcommand(1);
@@ -252,15 +261,16 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
 }
 
 void add_data(CLI::App& app, DataOptions& o) {
-    CLI::App* data =
-        app.add_subcommand("data", "show the copies of replicated data, and which are in sync");
+    CLI::App* data = app.add_subcommand(
+        "data", "show whether each node's copy of the replicated data is in sync");
     data->require_subcommand(0, 1);
     data->add_flag("--json", o.json, "print JSON (docs/hactl-status-json.md)");
     for (CLI::App* command :
          {data->add_subcommand("rebuild",
-                               "replace the copy on this node by a new one from the primary"),
+                               "replace this node's data with a fresh copy from the primary"),
           data->add_subcommand("force",
-                               "continue with the copy on this node alone; writes may be lost")}) {
+                               "force the cluster to continue with only this node's copy of the "
+                               "data; recent writes may be lost")}) {
         command->add_option("group", o.group, "which")->required();
         CLI::Option* yes = command->add_flag("--yes", o.is_sure, "do not ask for confirmation");
         command->add_flag("--dry-run", o.dry_run, "only show what may be lost")->excludes(yes);
@@ -280,15 +290,16 @@ ExitCode run_data_command(const CLI::App& data, const DataOptions& options) {
 
 void add_force(CLI::App& command, Arguments& arguments) {
     command.add_flag("--force", arguments.request.force,
-                     "move even to a node where a health check fails");
+                     "move the group even if a health check fails on the target node");
 }
 
 void add_notify(CLI::App& app, NotifyOptions& o) {
     CLI::App* notify = app.add_subcommand("notify", "test the notifications");
     notify->require_subcommand(1);
-    CLI::App* test = notify->add_subcommand(
-        "test",
-        "send a test message through each hb-message notify line, and report whether it arrived");
+    CLI::App* test =
+        notify->add_subcommand("test",
+                               "send a test message for each 'notify' line in ha.cf that uses "
+                               "hb-message, and report whether the message was delivered");
     test->add_option("--libexec-dir", o.libexec_dir, "the directory that contains hb-notify")
         ->capture_default_str();
     test->add_option("--config-dir", o.config_dir, "ha.cf")->capture_default_str();
@@ -299,8 +310,8 @@ void add_wait(CLI::App& command, Arguments& arguments) {
         command.add_flag("--json", arguments.request.json,
                          "print JSON (docs/hactl-status-json.md)");
     command.add_flag("--wait,!--no-wait", arguments.request.wait,
-                     "wait until the request is carried out (default); with --no-wait, only until "
-                     "it is accepted");
+                     "wait until the request is carried out (default); with --no-wait, return as "
+                     "soon as the request is accepted");
     command.add_option("--timeout", arguments.timeout, "seconds to wait at most")
         ->capture_default_str()
         ->check(CLI::Range(1U, 86400U));
@@ -330,9 +341,9 @@ int run(int argc, char** argv) {
         status->add_flag("--watch", arguments.status.watch,
                          "print the status again after every change, until interrupted");
     status
-        ->add_flag(
-            "--check", arguments.status.check,
-            "only check for problems: exit with 0 if all is well, or list them and exit with 7")
+        ->add_flag("--check", arguments.status.check,
+                   "only check for problems: list any that are found and exit with 7, or exit with "
+                   "0 if all is well")
         ->excludes(watch);
     status->add_flag("--wait", arguments.status.wait, "with --check: wait until all is well")
         ->needs("--check");
@@ -355,14 +366,14 @@ int run(int argc, char** argv) {
     arguments.scope.add_to(*standby);
     standby
         ->add_flag("--stay", arguments.request.stay,
-                   "stay on standby, and run no group, until 'hactl active'")
+                   "keep this node on standby (running no groups) until you run 'hactl active'")
         ->excludes(standby->get_option("group"))
         ->excludes(standby->get_option("--group"));
     add_force(*standby, arguments);
     add_wait(*standby, arguments);
 
-    CLI::App* active = app.add_subcommand(
-        "active", "end 'hactl standby --stay', so that this node can run groups again");
+    CLI::App* active =
+        app.add_subcommand("active", "take this node off standby, so that it can run groups again");
     add_wait(*active, arguments);
 
     CLI::App* takeover =
@@ -371,8 +382,9 @@ int run(int argc, char** argv) {
     add_force(*takeover, arguments);
     add_wait(*takeover, arguments);
 
-    CLI::App* move = app.add_subcommand(
-        "move", "move one group to a node and pin it there; with --back, to its preferred node");
+    CLI::App* move = app.add_subcommand("move",
+                                        "move one group to a node and pin it there; --back returns "
+                                        "the group to its preferred node");
     move->add_option("group", arguments.scope.group, "which")->required();
     CLI::Option* target =
         move->add_option("node", arguments.request.target, "the node to move the group to");
@@ -383,13 +395,13 @@ int run(int argc, char** argv) {
     add_wait(*move, arguments);
 
     CLI::App* failback =
-        app.add_subcommand("failback", "send groups back to their preferred nodes, now");
+        app.add_subcommand("failback", "move groups back to their preferred nodes now");
     failback->add_option("group", arguments.scope.group, "only this group (default: all)");
     add_force(*failback, arguments);
     add_wait(*failback, arguments);
 
     CLI::App* cleanup = app.add_subcommand(
-        "cleanup", "clear this node's failed starts and stops, and check the resources again");
+        "cleanup", "clear the start and stop failures on this node, and check the resources again");
     cleanup->add_option("group", arguments.scope.group, "only this group (default: all)");
     add_wait(*cleanup, arguments);
 
@@ -407,13 +419,14 @@ int run(int argc, char** argv) {
         add_wait(*command, arguments);
     }
 
-    CLI::App* quorum =
-        app.add_subcommand("quorum", "override the rule that groups run only with a majority");
+    CLI::App* quorum = app.add_subcommand(
+        "quorum",
+        "override the rule that groups run only while a majority of the nodes is reachable");
     quorum->require_subcommand(1);
-    CLI::App* ignore =
-        quorum->add_subcommand("ignore",
-                               "run groups without a majority until a node joins or leaves; use "
-                               "this only if you know that the missing nodes are off");
+    CLI::App* ignore = quorum->add_subcommand(
+        "ignore",
+        "allow groups to run without quorum until a node joins or leaves; use this only if you are "
+        "sure that the unreachable nodes are powered off");
 
     CLI::App* fence =
         app.add_subcommand("fence", "fence a node (switch it off), or test the fence devices");
@@ -422,45 +435,49 @@ int run(int argc, char** argv) {
     fence->add_flag("--force", arguments.request.force,
                     "fence the node even if it is still sending heartbeats");
     add_wait(*fence, arguments);
-    CLI::App* confirm =
-        fence->add_subcommand("confirm",
-                              "confirm that a node is off, so that the takeover continues; if it "
-                              "is on, a group may run on two nodes");
+    CLI::App* confirm = fence->add_subcommand(
+        "confirm",
+        "confirm that a node is powered off, so that the takeover can continue. If the node is in "
+        "fact still running, a group may end up on two nodes");
     confirm->add_option("node", arguments.request.target, "the node that is off")->required();
     CLI::App* test = fence->add_subcommand(
-        "test", "ask a node's fence devices for its power state; changes nothing");
+        "test", "query a node's power state through its fence devices; changes nothing");
     test->add_option("node", arguments.request.target, "the node whose fence devices are tested")
         ->required();
-    CLI::App* history = fence->add_subcommand("history", "list the fencing actions of this node");
+    CLI::App* history =
+        fence->add_subcommand("history", "list the fencing actions that this node has carried out");
     history->add_flag("--json", arguments.request.json, "print JSON");
 
     CLI::App* check = app.add_subcommand("check", "check the configuration for errors");
     check
         ->add_option("--config-dir", arguments.check.config_dir,
-                     "the directory of ha.cf, haresources and authkeys")
+                     "the directory that contains ha.cf, haresources and authkeys")
         ->capture_default_str();
     check->add_option(
         "path", arguments.check.path,
-        "a directory with the files, or one file that is to replace an installed one");
+        "a configuration directory to check, or a single new file to check before you install it");
     check
         ->add_option("--as", arguments.check.as,
-                     "the installed file to be replaced (default: detected from the content)")
+                     "which configuration file the new file will replace (default: detected from "
+                     "the content)")
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}))
         ->needs("path");
     check
-        ->add_flag("--alone", arguments.check.alone,
-                   "ignore the installed haresources, because it is about to be replaced too")
+        ->add_flag(
+            "--alone", arguments.check.alone,
+            "ignore the installed haresources (useful if you are about to replace that file too)")
         ->needs("--as");
     check->add_option("--node", arguments.check.node,
-                      "check as the node of this name (default: this host's name)");
+                      "run the check as if on the named node (default: this host's name)");
     check->add_flag("--agents", arguments.check.agents,
                     "let the OCF agents validate their parameters (validate-all)");
     check
         ->add_option("--print", arguments.check.print,
-                     "print this file in canonical form, with every value that is in effect")
+                     "print the named file in canonical form, showing all effective values")
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}));
-    check->add_option("--peer", arguments.check.peer,
-                      "NODE=DIRECTORY: compare with that node's files, copied to DIRECTORY");
+    check->add_option(
+        "--peer", arguments.check.peer,
+        "NODE=DIRECTORY: compare with a copy of NODE's configuration files in DIRECTORY");
     check->add_flag("--json", arguments.check.json, "print JSON (docs/hactl-status-json.md)")
         ->excludes("--print")
         ->excludes("--peer");
@@ -478,9 +495,9 @@ int run(int argc, char** argv) {
             "--peer-file", arguments.import.peer_files,
             "a copy of the other host's keepalived.conf, so that the priorities can be compared")
         ->allow_extra_args(false);
-    import->add_option(
-        "--instance", arguments.import.instance,
-        "the NAME whose @NAME lines apply, as with keepalived -i (default: this host's name)");
+    import->add_option("--instance", arguments.import.instance,
+                       "the ID that selects the conditional @NAME lines in keepalived.conf, like "
+                       "keepalived -i (default: this host's name)");
     import
         ->add_option("--config-dir", arguments.import.config_dir,
                      "the directory to write the files to")
@@ -506,7 +523,7 @@ int run(int argc, char** argv) {
         ->capture_default_str();
     health_test
         ->add_option("--config-dir", arguments.health.config_dir,
-                     "the directory of ha.cf and haresources")
+                     "the directory that contains ha.cf and haresources")
         ->capture_default_str();
 
     CLI::App* explain = app.add_subcommand("explain", "explain a directive of ha.cf");
@@ -533,19 +550,20 @@ int run(int argc, char** argv) {
         "add a witness to ha.cf, create its key, and print the command to run on the witness");
     witness_add
         ->add_option("--config-dir", arguments.witness.config_dir,
-                     "the directory of ha.cf and witness.key")
+                     "the directory that contains ha.cf and witness.key")
         ->capture_default_str();
     witness_add->add_flag("--new-key", arguments.witness.new_key,
-                          "make a new key, even if this witness has one");
+                          "generate a new key, even if a key for this witness already exists");
     CLI::App* witness_remove =
         witness->add_subcommand("remove", "remove the witness from ha.cf, and delete its key");
     witness_remove
         ->add_option("--config-dir", arguments.witness.config_dir,
-                     "the directory of ha.cf and witness.key")
+                     "the directory that contains ha.cf and witness.key")
         ->capture_default_str();
     witness_add
         ->add_option("host", arguments.witness.words,
-                     "HOST [PORT]; on the second node, the arguments that the first one printed")
+                     "HOST [PORT] of the witness. On the second node, use the arguments that this "
+                     "command printed on the first node")
         ->required();
 
     CLI::App* net =
@@ -553,7 +571,7 @@ int run(int argc, char** argv) {
                            "diagnose the network: which hosts answer for the addresses, which "
                            "heartbeats arrive, and which firewall rules interfere");
     net->add_option("--config-dir", arguments.net.config_dir,
-                    "the directory of ha.cf, haresources and authkeys")
+                    "the directory that contains ha.cf, haresources and authkeys")
         ->capture_default_str();
     net->add_option("--seconds", arguments.net.seconds,
                     "how many seconds to listen (default: four heartbeats, at least two seconds)")

@@ -94,7 +94,7 @@ class NetLook {
                                               : control::find_interface(here_, spec.interface);
         if (interface == nullptr) {
             a.not_asked = spec.interface.empty()
-                              ? "no interface of this host is in the address's network"
+                              ? "this host has no interface in the same subnet as the address"
                               : "there is no " + spec.interface + " here";
             return;
         }

@@ -67,24 +67,24 @@ void address(const NetFacts& facts, const AddressFacts& a, Writer& out) {
         else
             out.say(here);
     } else if (mine) {
-        out.trouble("not here, though the group runs here");
+        out.trouble("the address is missing from this node, although its group is running here");
     } else {
         out.say("not here");
     }
     if (a.interface.empty()) return out.say("not probed: " + a.not_asked);
     if (!a.here.empty() && !a.answered.empty())
-        return out.trouble(fmt::format("on {} another host answers for the address: {}",
+        return out.trouble(fmt::format("on {}, another host answers for the address: {}",
                                        a.interface, macs(facts, a.answered)));
     if (a.answered.size() > 1)
-        return out.trouble(fmt::format("on {} more than one host answers for the address: {}",
+        return out.trouble(fmt::format("on {}, more than one host answers for the address: {}",
                                        a.interface, macs(facts, a.answered)));
     if (!a.answered.empty())
         return out.say(
             fmt::format("on {}, {} answers for the address", a.interface, macs(facts, a.answered)));
     if (elsewhere && a.here.empty())
         return out.trouble(fmt::format(
-            "on {} no host answers for the address, though the group runs", a.interface));
-    out.say(fmt::format("on {} no {}host answers for the address", a.interface,
+            "on {}, no host answers for the address, although its group is running", a.interface));
+    out.say(fmt::format("on {}, no {}host answers for the address", a.interface,
                         a.here.empty() ? "" : "other "));
 }
 
@@ -106,8 +106,8 @@ void sender(const NetFacts& facts, const MediumFacts& m, const SenderFacts& s, W
     const LinkStatus* link = link_of(facts, s.node, m.interface);
     if (link != nullptr && !link->state.up && link->state.fault != ipc::LinkFault::kOneWayOut)
         out.trouble(
-            fmt::format("packets reach {}, but hb-comm receives none from {}: something on this "
-                        "host drops incoming udp/{}",
+            fmt::format("packets arrive on {} from {}, but do not reach the hb-comm daemon. "
+                        "Something on this host, probably a firewall, drops incoming udp/{}",
                         m.interface, s.node, m.port));
 }
 
@@ -130,14 +130,14 @@ void silent_peers(const NetFacts& facts, const MediumFacts& m, Writer& out) {
         if (seen) continue;
         if (link->state.up)
             out.say(
-                fmt::format("no valid heartbeat from {} while listening, though the link is up: "
-                            "listen for longer (--seconds)",
+                fmt::format("no valid heartbeat from {} was captured, although the link is up. Use "
+                            "--seconds to listen for longer",
                             node.name));
         else
-            out.trouble(
-                fmt::format("no valid heartbeat from {}: {}", node.name,
-                            refused ? "the rejected packets may come from that node"
-                                    : "that node does not send, or the network drops its packets"));
+            out.trouble(fmt::format(
+                "no valid heartbeat from {}: {}", node.name,
+                refused ? "the rejected packets may come from that node"
+                        : "either the node is not sending, or the network drops its packets"));
     }
 }
 
@@ -188,15 +188,18 @@ NetReport report(const NetFacts& facts) {
     for (const MediumFacts& m : facts.media)
         medium(facts, m, out);
     if (facts.missed > 0)
-        out.say(fmt::format("{} packets were missed because there were too many", facts.missed));
+        out.say(fmt::format("{} packets were not captured, because they arrived too fast",
+                            facts.missed));
     out.head("\nPacket filter of this host");
     for (const FilterLine& line : facts.filters)
         out.say(fmt::format("{}: {}", line.chain, line.text));
     if (!facts.no_filters.empty())
         out.say("not known: " + facts.no_filters);
     else if (facts.filters.empty())
-        out.say("no nftables rule names the port or drops all packets");
-    out.say("jumps to other chains, sets and maps are not examined");
+        out.say(
+            "found no nftables rule that mentions the heartbeat port, and no rule that drops all "
+            "packets");
+    out.say("this check does not examine nftables sets, maps, or jumps to other chains");
     return out.take();
 }
 

@@ -53,7 +53,7 @@ class NodeCommand {
     [[nodiscard]] Outcome<void> add() {
         if (control::find_node(status_, name_)) return nothing_to_do("a node already");
         if (name_.empty() || name_.find_first_of(" \t\n,#") != std::string::npos)
-            return node_refusal("the name of a node is one word, as 'uname -n' prints it",
+            return node_refusal("a node name must be a single word, as 'uname -n' prints it",
                                 ExitCode::kUsage);
         const config::ChangeNotice notice{.author = {}, .joining = name_};
         if (auto agreed = prepare(with({name_, {}}), notice, {}); !agreed || options_.dry_run)
@@ -89,9 +89,9 @@ class NodeCommand {
             return {};
         };
         if (!invitation.wait(files_for, begin) || !run)
-            return std::unexpected(
-                Trouble{ExitCode::kNotYet,
-                        "no host has joined; run the command again to get a new join line"});
+            return std::unexpected(Trouble{
+                ExitCode::kNotYet,
+                "no host has joined; run the command again to get a new 'hactl join' command"});
         return finish(*run);
     }
 
@@ -99,7 +99,9 @@ class NodeCommand {
         const auto node = control::find_node(status_, name_);
         if (!node) return nothing_to_do("not a node");
         if (*node == status_.self)
-            return node_refusal("run this command on a node that stays in the cluster");
+            return node_refusal(
+                "a node cannot remove itself: run this command on a node that stays in the "
+                "cluster");
         for (const DataSummary& data : status_.data)
             if (data.record.names(*node))
                 return node_refusal(fmt::format(
@@ -114,8 +116,8 @@ class NodeCommand {
                                           .leaving = name_,
                                           .is_leaver_away = !status_.nodes.at(rank(*node)).in_view};
         const std::string risk = fmt::format(
-            "{} is unreachable, and will not learn that it was removed. Make sure that ha-suite "
-            "never starts there with its old files.",
+            "{} is unreachable, and will not learn that it was removed. Make sure that ha-suite is "
+            "never started on that host with the old configuration.",
             name_);
         if (auto agreed = prepare(files, notice, notice.is_leaver_away ? risk : "");
             !agreed || options_.dry_run)
@@ -124,9 +126,11 @@ class NodeCommand {
         ChangeRun run(options_.run_dir, proposal_of(files, notice));
         if (auto begun = accepted(run.begin()); !begun) return begun;
         if (auto done = finish(run); !done) return done;
-        if (!notice.is_leaver_away) fmt::print("The suite on {} stops by itself.\n", name_);
-        fmt::print("{} still knows the key of the cluster; 'hactl key rotate' replaces it.\n",
-                   name_);
+        if (!notice.is_leaver_away) fmt::print("ha-suite on {} will stop automatically.\n", name_);
+        fmt::print(
+            "{} still has the cluster's authentication key. Run 'hactl key rotate' to replace the "
+            "key.\n",
+            name_);
         return {};
     }
 
@@ -181,8 +185,8 @@ class NodeCommand {
         if (!notice.joining.empty()) expected.push_back(notice.joining);
         if (!std::ranges::is_permutation(expected, checked.settings.nodes))
             return node_refusal(
-                "ha.cf has been edited to add or remove another node as well: change one node at a "
-                "time");
+                "ha.cf contains an edit that adds or removes a different node. You can change only "
+                "one node at a time");
         if (auto tried =
                 accepted(ChangeRun(options_.run_dir, proposal_of(files, notice)).try_out());
             !tried)
@@ -193,9 +197,10 @@ class NodeCommand {
         if (!risk.empty()) fmt::print("{}\n", risk);
         const std::vector<ReloadChange> edits = drafts();
         for (const ReloadChange& edit : edits)
-            fmt::print("This edit will also take effect: {}\n", in_words(edit));
+            fmt::print("An unapplied edit in the configuration files will also take effect: {}\n",
+                       in_words(edit));
         if (options_.dry_run)
-            fmt::print("Nothing has changed; all nodes could make this change.\n");
+            fmt::print("Dry run: all nodes would accept this change. Nothing has changed.\n");
         return ask_admin(options_.is_sure || options_.dry_run ||
                          (!effects.is_less_safe && risk.empty() && edits.empty()));
     }
@@ -228,7 +233,7 @@ class NodeCommand {
     }
 
     [[nodiscard]] static Outcome<void> finish(const ChangeRun& run) {
-        fmt::print("The suite restarts on all nodes. The groups keep running.\n");
+        fmt::print("Restarting ha-suite on all nodes. The groups keep running.\n");
         std::fflush(stdout);
         const auto status = run.wait();
         if (!status) return std::unexpected(status.error());

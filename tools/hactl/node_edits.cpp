@@ -143,15 +143,17 @@ NodeEffects effects_of(const config::Settings& before, const config::Settings& a
         say(fmt::format("Only {} is left, so there is no failover any more.", after.nodes[0]),
             true);
     } else if (after.has_quorum()) {
-        say(fmt::format("Groups will run only where {} of the {} nodes reach each other.",
-                        nodes / 2 + 1, nodes));
+        say(fmt::format(
+            "Groups will run only while at least {} of the {} nodes can reach each other.",
+            nodes / 2 + 1, nodes));
     } else if (!after.witness && !fences_all(after)) {
-        say("Without a majority, a witness or fencing, a failure of all cables can cause a split "
-            "brain. 'hactl witness add HOST' prevents that for two nodes.",
+        say("The cluster will have no quorum rule, no witness and no fencing, so a failure of all "
+            "heartbeat links can cause a split brain. To protect a two-node cluster, run 'hactl "
+            "witness add HOST'.",
             before.has_quorum() || before.witness);
     } else if (before.has_quorum()) {
-        say("With two nodes, a single node is not a majority, so fencing alone will decide a "
-            "failover.");
+        say("With only two nodes, the cluster can no longer use majority voting. Failover will "
+            "rely on fencing alone.");
     }
     if (before.witness && !after.witness)
         say(fmt::format(

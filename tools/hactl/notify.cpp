@@ -45,14 +45,14 @@ TestMessage send_test_message(runtime::ChildSpec start, const std::string& line)
 
 control::Outcome<std::vector<TestMessage>> send_test_messages(const NotifyOptions& options) {
     if (::geteuid() != 0)
-        return cannot_test_messages(
-            ExitCode::kRefused,
-            "only root can send messages as the users named in the notify lines");
+        return cannot_test_messages(ExitCode::kRefused,
+                                    "only root can run this test, because each message is sent as "
+                                    "the user configured in its notify line");
     config::Loaded loaded = config::load_directory(options.config_dir);
     config::wipe(loaded);
     if (!loaded.ok())
         return cannot_test_messages(ExitCode::kBadConfig,
-                                    "the files have errors: run 'hactl check'");
+                                    "the configuration has errors: run 'hactl check'");
     const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
     if (!accounts) return cannot_test_messages(ExitCode::kBadConfig, accounts.error().text);
     if (master::find_program(options.libexec_dir, "hb-notify").empty())

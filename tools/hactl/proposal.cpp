@@ -17,8 +17,8 @@ using control::Trouble;
 control::Outcome<void> expect_upgraded_daemons(const ClusterStatus& status) {
     if (status.nodes.at(rank(status.self)).release.version != kUntoldVersion) return {};
     return std::unexpected(Trouble{ExitCode::kRefused,
-                                   "refused: the daemons of this node are still those of ha-suite "
-                                   "0.1.0: restart ha-suite to finish the upgrade"});
+                                   "refused: this node is still running the daemons of ha-suite "
+                                   "0.1.0. Restart ha-suite to finish the upgrade"});
 }
 
 control::Outcome<ReloadOutcome> apply_proposal(control::Client& client, const std::string& run_dir,

@@ -55,12 +55,14 @@ control::Outcome<ReloadOutcome> apply_by_restart(const ApplyOptions& options) {
     ChangeRun run(options.run_dir, {.is_forced = options.force}, options.names);
     auto outcome = run.try_out();
     if (!outcome || !outcome->ok) return outcome;
-    outcome->text = "all nodes could run with these files after a restart of the suite";
+    outcome->text = "all nodes would accept these files, but ha-suite would have to be restarted";
     if (options.dry_run) return outcome;
     if (auto begun = run.begin(); !begun || !begun->ok) return begun;
     const auto status = run.wait();
     if (!status) return std::unexpected(status.error());
-    outcome->text = "in effect on all nodes; the suite was restarted, and the groups kept running";
+    outcome->text =
+        "the new configuration is in effect on all nodes; ha-suite was restarted, and the groups "
+        "kept running";
     return outcome;
 }
 
@@ -71,8 +73,8 @@ std::optional<ReloadOutcome> refuse_addresses(control::Client& client,
         options.names.empty() || std::ranges::count(options.names, "haresources") > 0;
     if (options.force || !is_sent) return std::nullopt;
     ReloadOutcome refusal{.text =
-                              "a group would get an address that does not fit this host's "
-                              "networks; --force applies it anyway"};
+                              "a new address in haresources does not fit this host's networks; use "
+                              "--force to apply the configuration anyway"};
     for (std::string& problem : problems_of_gained(
              client.reload(true).value_or(ReloadOutcome{}).changes, options.config_dir))
         refusal.findings.push_back({Severity::kError, "haresources", std::move(problem)});
@@ -112,7 +114,8 @@ std::string show_reload(const ReloadOutcome& outcome, bool dry_run) {
         if (f.severity == Severity::kError) text += fmt::format("{}: error: {}\n", f.at, f.text);
     for (const ReloadChange& change : outcome.changes)
         text += in_words(change) + "\n";
-    if (outcome.more > 0) text += fmt::format("and {} more; the log has them\n", outcome.more);
+    if (outcome.more > 0)
+        text += fmt::format("and {} more; see the log for the full list\n", outcome.more);
     const char* what = !outcome.ok               ? dry_run ? "would be refused: " : "refused: "
                        : outcome.changes.empty() ? ""
                        : dry_run                 ? "would take effect: "

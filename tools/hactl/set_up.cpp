@@ -60,7 +60,8 @@ void disable_units(const config::Settings& settings) {
             if (runtime::run_program({"systemctl", "is-enabled", "--quiet", resource.word}) != 0)
                 continue;
             if (runtime::run_program({"systemctl", "disable", "--quiet", resource.word}) == 0)
-                fmt::print("{} is started by ha-suite from now on, not at boot\n", resource.word);
+                fmt::print("{} will no longer start at boot; ha-suite starts it from now on\n",
+                           resource.word);
         }
 }
 
@@ -72,7 +73,7 @@ void stop_database_units(const config::Settings& settings) {
         std::ranges::replace(unit, '/', '-');
         if (runtime::run_program({"systemctl", "is-active", "--quiet", unit}) == 0 &&
             runtime::run_program({"systemctl", "stop", unit}) == 0)
-            fmt::print("{} is stopped; ha-suite runs that database from now on\n", unit);
+            fmt::print("{} has been stopped; ha-suite manages this database from now on\n", unit);
     }
 }
 
@@ -135,8 +136,8 @@ std::vector<std::string> write_problems(const Files& files, const std::string& c
     if (!std::ranges::all_of(files, is_there) && !run_dir.empty() &&
         control::Client::connect(run_dir))
         problems.emplace_back(
-            "ha-suite runs on this host with a different configuration: run 'systemctl stop "
-            "ha-suite' first");
+            "ha-suite is already running on this host with a different configuration: run "
+            "'systemctl stop ha-suite' first");
     return problems;
 }
 
@@ -174,18 +175,22 @@ void stop_units(const config::Settings& settings) {
             if (resource.word.ends_with(".service") &&
                 runtime::run_program({"systemctl", "is-active", "--quiet", resource.word}) == 0 &&
                 runtime::run_program({"systemctl", "stop", resource.word}) == 0)
-                fmt::print("{} is stopped, because the cluster runs it\n", resource.word);
+                fmt::print(
+                    "{} has been stopped on this host; the cluster now decides where it runs\n",
+                    resource.word);
 }
 
 ExitCode start_suite(const config::Settings& settings, const std::string& run_dir) {
     if (::access(kSystemdRuns, F_OK) != 0) {
-        fmt::print("systemd does not run here: start ha-suite with this host's service manager\n");
+        fmt::print(
+            "systemd is not running on this host: start ha-suite with this host's service "
+            "manager\n");
         return ExitCode::kDone;
     }
     disable_units(settings);
     stop_database_units(settings);
     if (runtime::run_program({"systemctl", "enable", "--now", "--quiet", "ha-suite"}) != 0) {
-        fmt::print(stderr, "hactl: ha-suite did not start: journalctl -u ha-suite\n");
+        fmt::print(stderr, "hactl: ha-suite did not start: see journalctl -u ha-suite\n");
         return ExitCode::kNotRunning;
     }
     const MonoTime deadline = runtime::now() + kGroupsRunWithin;
@@ -199,7 +204,7 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
         std::this_thread::sleep_for(kAskStatusAgain);
     }
     if (!last) {
-        fmt::print(stderr, "hactl: ha-suite does not answer: journalctl -u ha-suite\n");
+        fmt::print(stderr, "hactl: ha-suite does not answer: see journalctl -u ha-suite\n");
         return ExitCode::kLost;
     }
     const std::vector<Problem> problems = find_problems(*last);
@@ -210,7 +215,8 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
                        name_of(*last, *group.owner), group.shown());
     if (last->witness && !last->witness->heard)
         fmt::print(
-            "If 'hactl init' has printed a line 'hb-witness add', run it on the witness now.\n");
+            "If 'hactl init' printed an 'hb-witness add' command, run that command on the witness "
+            "now.\n");
     return problems.empty() ? ExitCode::kDone : ExitCode::kNotYet;
 }
 

@@ -51,7 +51,7 @@ std::string view_line(const ClusterStatus& status) {
     return fmt::format("This is {0}: {1}. Members: {3} (view {2}), coordinator {4}{5}.\n",
                        self.name, to_string(self.status), status.view->number, members,
                        name_of(status, status.view->coordinator),
-                       status.installed ? "" : ", not yet accepted by all");
+                       status.installed ? "" : ", membership not yet accepted by all nodes");
 }
 
 std::string quorum_line(const ClusterStatus& status) {
@@ -61,7 +61,7 @@ std::string quorum_line(const ClusterStatus& status) {
         fmt::format("Quorum: {} of {} nodes, {} needed", q.present, status.nodes.size(), q.needed);
     if (q.held()) return count + ".\n";
     if (q.ignored) return count + ": no majority, but an admin ran 'hactl quorum ignore'.\n";
-    return count + ": no majority, nothing is started here.\n";
+    return count + ": no majority, so this node starts no groups.\n";
 }
 
 std::string rehearsal_line(const ClusterStatus& status) {
@@ -71,9 +71,8 @@ std::string rehearsal_line(const ClusterStatus& status) {
     const auto seconds = static_cast<std::time_t>(newest->record.rehearsed);
     std::tm local{};
     if (::localtime_r(&seconds, &local) == nullptr) return {};
-    return fmt::format(
-        "The last rehearsal that passed was on {:%Y-%m-%d at %H:%M}, and was run on {}.\n", local,
-        newest->name);
+    return fmt::format("The last successful rehearsal was on {:%Y-%m-%d at %H:%M} (run from {}).\n",
+                       local, newest->name);
 }
 
 // No problem of the verdict: the cluster is as safe as before, and an upgrade wakes nobody up.
@@ -86,7 +85,7 @@ std::string restart_line(const ClusterStatus& status, const Look& look) {
                fmt::format("A restart is due on {}: the installed programs differ from the running "
                            "ones. {}: systemctl restart ha-suite",
                            fmt::join(due, ", "),
-                           due.size() == 1 ? "There" : "On one node after the other"),
+                           due.size() == 1 ? "Run on that node" : "Run on one node at a time"),
                look);
 }
 
@@ -222,8 +221,9 @@ std::string show(const ClusterStatus& status, const Look& look) {
         if (!node.fence_trouble.empty())
             add("", "fence device does not answer: " + node.fence_trouble);
         if (node.config_differs.any())
-            add("", fmt::format("differs from this node in {} (hactl diff {})",
-                                to_string(node.config_differs), node.name));
+            add("", fmt::format(
+                        "its configuration differs from this node's in {} (see 'hactl diff {}')",
+                        to_string(node.config_differs), node.name));
         for (const LinkStatus& link : node.links)
             add("", fmt::format("link {} {}", link.name, link_text(link)));
     }
@@ -262,15 +262,18 @@ std::string show_data(const ClusterStatus& status, const std::vector<Problem>& p
         std::vector<std::string_view> members;
         for (const DataMember& member : data.record.set)
             members.push_back(name_of(status, member.node));
-        text += members.empty() ? std::string("  No copy is recorded as in sync yet.\n")
-                                : fmt::format("  Recorded as in sync: {} (record {}).\n",
-                                              fmt::join(members, " and "), data.record.id.number);
+        text += members.empty()
+                    ? std::string("  No copy of the data is known to be in sync yet.\n")
+                    : fmt::format("  Recorded as in sync: {} (revision {} of this list).\n",
+                                  fmt::join(members, " and "), data.record.id.number);
         const auto group = std::ranges::find(status.groups, data.group, &GroupSummary::name);
         if (data.primary() == nullptr && group != status.groups.end())
             text += fmt::format("  No primary runs: {}.\n", group->reason);
-        text += fmt::format("  {}\n", members.size() == 1
-                                          ? "No other node can take over until its copy is in sync."
-                                          : describe(data.failover));
+        text += fmt::format(
+            "  {}\n",
+            members.size() == 1
+                ? "Failover is not possible until another node's copy of the data is in sync."
+                : describe(data.failover));
         for (const std::string& sentence : not_covered(data))
             text += fmt::format("  Not protected: {}.\n", sentence);
     }
@@ -306,7 +309,8 @@ std::string check_text(const CheckState& check, std::uint64_t now) {
         const char* const last = check.fails ? " (the last run failed)" : " (the last run passed)";
         return fmt::format("no recent result{}: {}", check.answered ? last : "", check.stale);
     }
-    if (check.idle) return "not run: the group does not run on this node, or is in maintenance";
+    if (check.idle)
+        return "skipped, because the group is in maintenance or is not running on this node";
     if (!check.answered)
         return check.said.empty() ? "no answer yet" : "no answer yet: " + check.said;
     const std::chrono::seconds since(now > check.since ? now - check.since : 1);
@@ -334,7 +338,7 @@ std::string show_health(const ClusterStatus& status, std::uint64_t now) {
             const std::string said = one != node.checks.end() ? check_text(*one, now)
                                      : node.status == NodeStatus::kDead
                                          ? "the node is dead"
-                                         : "the node does not report this check";
+                                         : "the node has reported no result for this check";
             text += fmt::format("  {:{}}  {}\n", node.name, width, said);
         }
     }
@@ -344,7 +348,7 @@ std::string show_health(const ClusterStatus& status, std::uint64_t now) {
 
 std::string show_fence_history(const ClusterStatus& status,
                                const std::vector<FenceRecord>& history) {
-    if (history.empty()) return "nothing was fenced from here since hb-fence started\n";
+    if (history.empty()) return "this node has not fenced any node since hb-fence started\n";
     std::string text;
     for (const FenceRecord& r : history)
         text += fmt::format("{} ago  {}  {}  {}: {}\n", people_time(r.ago),

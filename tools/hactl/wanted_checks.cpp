@@ -56,8 +56,8 @@ std::string no_interface(const config::AddressSpec& spec, const HostFacts& host)
         return fmt::format("{} has no interface {} for {} ({})", host.name, spec.interface,
                            spec.address.to_string(), networks_of(host));
     return fmt::format(
-        "{0} is not in any network of {1} ({2}). Choose an address in one of them, or name its "
-        "mask and interface: {0}/BITS/INTERFACE",
+        "{0} is not in any network of {1} ({2}). Choose an address in one of these networks, or "
+        "specify the prefix length and the interface: {0}/BITS/INTERFACE",
         spec.address.to_string(), host.name, networks_of(host));
 }
 
@@ -72,10 +72,10 @@ const control::LocalInterface* interface_for(const config::AddressSpec& spec,
 std::vector<std::string> address_problems(const config::AddressSpec& spec, const HostFacts& host) {
     const std::string address = spec.address.to_string();
     if (const control::LocalInterface* holder = holder_of(spec.address, host))
-        return {fmt::format(
-            "{} is an address of {} itself (on {}), and a failover would remove it from that host. "
-            "Choose a free address for the service, or first give the host another one",
-            address, host.name, holder->name)};
+        return {
+            fmt::format("{} is {}'s own address (on {}), and the host would lose it in a failover. "
+                        "Choose a free address for the service, or change the host's address first",
+                        address, host.name, holder->name)};
     const control::LocalInterface* const interface = interface_for(spec, host);
     if (interface == nullptr) return {no_interface(spec, host)};
     if (interface->name == "lo")
@@ -86,22 +86,23 @@ std::vector<std::string> address_problems(const config::AddressSpec& spec, const
     std::vector<std::string> problems;
     if (!interface->up)
         problems.push_back(
-            fmt::format("{} of {} is down, so {} cannot be added: bring the interface up",
+            fmt::format("interface {} on {} is down, so {} cannot be added: bring the interface up",
                         interface->name, host.name, address));
     const control::LocalAddress* const network = network_with(spec.address, *interface);
     if (network == nullptr) return problems;
-    const std::string own = fmt::format("{} of {} has {}/{}", interface->name, host.name,
+    const std::string own = fmt::format("{} on {} has {}/{}", interface->name, host.name,
                                         network->address.to_string(), network->prefix);
     if (is_edge_of(*network, spec.address))
-        problems.push_back(fmt::format(
-            "{} is the network address or the broadcast address ({}): choose one between these two",
-            address, own));
+        problems.push_back(
+            fmt::format("{} is the network address or the broadcast address ({}): choose a host "
+                        "address within the subnet",
+                        address, own));
     // Who names the interface is taken to mean the mask as well.
     if (spec.interface.empty() && spec.prefix && *spec.prefix < network->prefix)
-        problems.push_back(fmt::format(
-            "{0}/{1} is wider than its network ({2}), and would change the routes of the host: "
-            "write {0}/{3}",
-            address, *spec.prefix, own, network->prefix));
+        problems.push_back(
+            fmt::format("{0}/{1} has a shorter prefix than the existing subnet ({2}), which would "
+                        "change the host's routes. Use {0}/{3} instead",
+                        address, *spec.prefix, own, network->prefix));
     return problems;
 }
 
@@ -111,7 +112,7 @@ std::vector<std::string> heartbeat_problems(const Wanted& wanted, const HostFact
     for (const std::string& name : wanted.heartbeats)
         if (std::ranges::find(ways, name, &control::LocalInterface::name) == ways.end())
             problems.push_back(
-                fmt::format("--heartbeat {}: name an interface of {} that is up and can reach "
+                fmt::format("--heartbeat {}: specify an interface on {} that is up and can reach "
                             "other hosts over IPv4 ({})",
                             name, host.name, networks_of(host)));
     return problems;

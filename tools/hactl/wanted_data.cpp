@@ -41,8 +41,8 @@ Result<std::string> with_instance(const std::string& replicated, const std::stri
                         "or name a data directory: --replicated postgresql::/PATH",
                         clusters));
     return failure(
-        fmt::format("--replicated: this host has the clusters {}. Name one: --replicated "
-                    "postgresql::{}",
+        fmt::format("--replicated: this host has several PostgreSQL clusters ({}). Choose one, for "
+                    "example --replicated postgresql::{}",
                     fmt::join(found, ", "), found.front()));
 }
 
@@ -57,10 +57,10 @@ std::vector<std::string> data_problems_here(const config::Settings& settings,
         if (why.empty() && !is_good && is_first_host) why = "this host has no such database";
         if (is_good && !is_first_host && !status->is_empty)
             why =
-                "the database on this host contains user data, and would be replaced by that of "
-                "the first host. Run 'hactl init' on the host whose data you want to keep; or "
-                "remove this database; or join with --keep-data, and decide later with 'hactl data "
-                "rebuild'";
+                "the database on this host contains user data, which would be replaced with the "
+                "first host's data. To use this host's data, run 'hactl init' here instead. If you "
+                "do not need the data, remove the database. To decide later, join with "
+                "--keep-data; 'hactl data rebuild' can then replace the data";
         if (!why.empty()) problems.push_back(fmt::format("{}: {}", spec.name, why));
     }
     return problems;

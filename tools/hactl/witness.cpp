@@ -81,15 +81,17 @@ Result<bool> change_file(const std::string& path, const std::string& text, mode_
 ExitCode run_witness_add(const WitnessOptions& options) {
     std::optional<NewWitness> wanted = understand(options.words);
     if (!wanted)
-        return no("give HOST [PORT], or the arguments that this command printed on the other node",
-                  ExitCode::kUsage);
+        return no(
+            "specify the witness as HOST [PORT]. On the second node, use the arguments that this "
+            "command printed on the first node",
+            ExitCode::kUsage);
     const std::string ha_cf = options.config_dir + "/ha.cf";
     const auto text = runtime::read_state_file(ha_cf);
     if (!text || !*text)
         return no(text ? ha_cf + ": no such file" : text.error().text, ExitCode::kBadConfig);
     const config::Loaded loaded = config::load_directory(options.config_dir);
     if (loaded.settings.nodes.size() != 2)
-        return no(fmt::format("a witness is for two nodes, and ha.cf names {}",
+        return no(fmt::format("a witness requires exactly two nodes, but ha.cf lists {}",
                               loaded.settings.nodes.size()),
                   ExitCode::kBadConfig);
     const std::string line =
@@ -111,21 +113,21 @@ ExitCode run_witness_add(const WitnessOptions& options) {
     if (!has_new_line) return no(has_new_line.error().text, ExitCode::kRefused);
     if (*has_new_line) fmt::print("{}: {}\n", ha_cf, line);
     if (*has_new_key)
-        fmt::print("{}: the key that only the nodes and the witness share\n", key_file);
+        fmt::print("{}: wrote the secret key that the nodes share with the witness\n", key_file);
     if (!*has_new_line && !*has_new_key)
-        fmt::print("Nothing has changed: this node has that witness already.\n");
+        fmt::print("Nothing has changed: this witness is already configured on this node.\n");
     if (!is_first_node) {
-        fmt::print("Then on each node: hactl reload\n");
+        fmt::print("Then run on each node: hactl reload\n");
         return ExitCode::kDone;
     }
     fmt::print(
-        "\n"
-        "On the witness, as root, once hb-witness is installed there:\n\n"
+        "\nInstall hb-witness on the witness host, then run this command there as root:\n\n"
         "  hb-witness add {}{}{} {} {}\n\n"
-        "Then on this node: hactl apply ha.cf\n"
-        "If each node has an ha.cf of its own, give the same arguments to 'hactl witness add' on "
-        "the\n"
-        "other node instead, and run 'hactl reload' on both.\n",
+        "Then run on this node: hactl apply ha.cf\n"
+        "If you keep a different ha.cf on each node, skip 'hactl apply'. Instead, run 'hactl "
+        "witness add'\n"
+        "on the other node with the arguments shown above, then run 'hactl reload' on both "
+        "nodes.\n",
         wanted->host, wanted->port.empty() ? "" : ",", wanted->port,
         fmt::join(loaded.settings.nodes, ","), wanted->key);
     return ExitCode::kDone;
@@ -146,10 +148,12 @@ ExitCode run_witness_remove(const WitnessOptions& options) {
         return no(done.error().text, ExitCode::kRefused);
     ::unlink((options.config_dir + "/" + config::kWitnessKeyFile).c_str());
     fmt::print(
-        "{} names no witness now, and its key is gone.\n"
-        "Then on this node: hactl apply ha.cf\n"
-        "When 'hactl status' shows no witness on both nodes, on the witness: hb-witness list, and\n"
-        "hb-witness remove NAME\n",
+        "The witness has been removed from {}, and the witness key has been deleted.\n"
+        "Then run on this node: hactl apply ha.cf\n"
+        "Wait until the witness has disappeared from 'hactl status' on both nodes. Then, on the "
+        "witness\n"
+        "host, look up this cluster's name with 'hb-witness list' and run: hb-witness remove "
+        "NAME\n",
         ha_cf);
     return ExitCode::kDone;
 }

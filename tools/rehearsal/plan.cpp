@@ -35,7 +35,8 @@ class Planner {
         if (peers_.empty()) return;
         const std::vector<LinkStatus>& links = status_.nodes.at(rank(peers_.front())).links;
         if (links.size() < 2) {
-            plan_.remarks.emplace_back("No link is silenced, because there is only one.");
+            plan_.remarks.emplace_back(
+                "The link failure test is skipped, because there is only one heartbeat link.");
             return;
         }
         for (std::uint32_t link = 0; link < links.size(); ++link)
@@ -66,30 +67,32 @@ class Planner {
                 add({StepKind::kMove, fmt::format("move {} to {}", group.shown(), name(node)),
                      "the service answers there", node, group.name});
         }
-        plan_.remarks.push_back(fmt::format(
-            "Expect {}. Each lasts as long as one group takes to stop and start, and ends the "
-            "connections of its clients. A group that fails on a node is down until it has started "
-            "on another one.",
-            counted(plan_.steps.size() - before, "outage")));
-        plan_.remarks.push_back(fmt::format(
-            "Only a rehearsal on another node can test the firewall of {}.", name(status_.self)));
+        plan_.remarks.push_back(
+            fmt::format("Expect {}. Each outage lasts while one group stops and starts again, and "
+                        "disconnects that group's clients. If a group fails on a node, it stays "
+                        "down until another node has started it.",
+                        counted(plan_.steps.size() - before, "outage")));
+        plan_.remarks.push_back(
+            fmt::format("To test the firewall of {}, run a rehearsal on another node as well.",
+                        name(status_.self)));
     }
 
     void add_hands(bool has_hands) {
         if (peers_.empty()) return;
         const NodeId peer = peers_.front();
         if (!has_hands) {
-            plan_.remarks.push_back(fmt::format(
-                "With --hands it also has you pull the service cable of {} and cut its power.",
-                name(peer)));
+            plan_.remarks.push_back(
+                fmt::format("With --hands, the rehearsal also asks you to unplug {} from the "
+                            "client network, and then to cut its power.",
+                            name(peer)));
             return;
         }
         add({StepKind::kCable, "pull the service cable of " + name(peer), "a failover", peer});
         add({StepKind::kPower, "cut the power of " + name(peer),
              fmt::format("a failover after {}", people_time(settings_.deadtime)), peer});
         plan_.remarks.push_back(fmt::format(
-            "Before each step by hand all groups move to {}. The step itself interrupts them for "
-            "up to the deadtime of {}, and the time of their start.",
+            "Before each manual step, all groups are moved to {}. The step then interrupts the "
+            "groups for up to {} (deadtime), plus the time they take to start.",
             name(peer), people_time(settings_.deadtime)));
     }
 

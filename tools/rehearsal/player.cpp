@@ -178,7 +178,8 @@ Player::Found Player::ask_witness() {
     if (!watch(settings_.deadtime + settings_.keepalive, is_lost)) return std::nullopt;
     return Finding{
         fmt::format("the witness does not answer {}, or would not vote", name(status_.self)),
-        "see that hb-witness runs there, and that its firewall lets UDP in: hactl net"};
+        "check that hb-witness is running on the witness host, and that the firewall there allows "
+        "incoming UDP; see also 'hactl net'"};
 }
 
 Player::Found Player::ask_fence_device(NodeId node) {
@@ -198,7 +199,8 @@ Player::Found Player::send_message() const {
     for (const hactl::TestMessage& message : *messages)
         if (!message.has_arrived)
             return Finding{fmt::format("the test message of {} was not delivered", message.line),
-                           "repair the receiver or that line; 'hactl notify test' shows the error"};
+                           "fix the notify line or the service that receives the message; 'hactl "
+                           "notify test' shows the error"};
     return std::nullopt;
 }
 
@@ -216,8 +218,9 @@ Player::Found Player::silence_link(std::uint32_t link) {
     });
     std::ignore = silence(Duration::zero());
     if (!was_missed)
-        return Finding{"the other links have lost heartbeats, so the silence was ended early",
-                       "hactl net shows what each link carries"};
+        return Finding{
+            "the test of this link was ended early, because the other links were losing heartbeats",
+            "run 'hactl net' to see the heartbeats on each link"};
     return settle(patience_);
 }
 
@@ -229,7 +232,7 @@ Player::Found Player::kill_daemon(const std::string& daemon) {
         const int fresh = daemons_of(master_)[daemon];
         return fresh > 0 && fresh != old;
     });
-    if (!is_replaced) return Finding{daemon + " was not started again", "journalctl -u ha-suite"};
+    if (!is_replaced) return Finding{daemon + " was not restarted", "journalctl -u ha-suite"};
     // The peers would miss this node only after a deadtime.
     watch(settings_.deadtime + settings_.keepalive, [] { return false; });
     return settle(patience_);
@@ -270,8 +273,8 @@ Player::Found Player::move(const GroupName& group, NodeId node) {
     const auto answer = ask(request);
     if (!answer) return finding_of(answer.error());
     const std::string repair = fmt::format(
-        "repair {0} on {1} ('hactl check' and 'journalctl -u ha-suite' there say more), and run "
-        "'hactl cleanup' there",
+        "repair {0} on {1}, then run 'hactl cleanup' there. For details, run 'hactl check' and "
+        "'journalctl -u ha-suite' on that node",
         shown, name(node));
     if (!answer->ok) return Finding{answer->text, repair};
     watch(patience_,
@@ -296,7 +299,7 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
     note_ports(*found);
     const IpAddress address = *service.address;
     const std::string repair =
-        "compare the configuration of the service on the nodes, and their firewalls";
+        "compare the service's configuration and the firewall rules between the nodes";
     if (service.is_probed && !host_answers(address, kListensWithin))
         return Finding{fmt::format("{} does not answer from {}", address.to_string(), name(node)),
                        "hactl net"};
@@ -339,12 +342,13 @@ Player::Found Player::by_hand(const Step& step) {
     };
     const std::string undo = is_cable ? fmt::format("Plug the cable of {} in again.", peer)
                                       : fmt::format("Switch {} on again.", peer);
-    tell(is_cable ? fmt::format("Pull the cable by which clients reach {} now.", peer)
+    tell(is_cable ? fmt::format("Pull the cable that connects {} to its clients now.", peer)
                   : fmt::format("Cut the power of {} now. Do not shut it down.", peer));
     restart_meters();
     if (!watch(kForHands, [this] { return !all_findings(status_).empty(); }))
-        return Finding{fmt::format("the cluster has noticed nothing in {}", people_time(kForHands)),
-                       "if the cable was pulled, add a ping node to ha.cf. " + undo};
+        return Finding{
+            fmt::format("the cluster did not detect a failure within {}", people_time(kForHands)),
+            "if the cable was pulled, add a ping node to ha.cf. " + undo};
     const bool has_failed_over = watch(patience_, [&] {
         return std::ranges::all_of(status_.groups, [&](const GroupSummary& group) {
             const Service& service = services_[group.name];

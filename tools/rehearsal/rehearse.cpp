@@ -140,7 +140,8 @@ Outcome<Report> rehearse(const Options& options) {
     config::Loaded loaded = config::load_directory(options.config_dir);
     wipe(loaded);
     if (!loaded.ok())
-        return cannot_rehearse("the files have errors: hactl check", ExitCode::kBadConfig);
+        return cannot_rehearse("the configuration has errors: run 'hactl check'",
+                               ExitCode::kBadConfig);
     std::vector<std::string> daemons;
     for (const auto& [name, pid] : daemons_of(client->master_pid()))
         daemons.push_back(name);

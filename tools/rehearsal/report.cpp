@@ -60,7 +60,8 @@ std::string show_plan(const Plan& plan) {
     text += "\n";
     for (const std::string& remark : plan.remarks)
         text += remark + "\n";
-    return text + "Afterwards each group returns to where it is now, also if this command dies.\n";
+    return text +
+           "Afterwards each group returns to where it is now, even if this command is killed.\n";
 }
 
 std::string show_report(const Report& report) {

@@ -62,7 +62,7 @@ std::string describe(CauseKind kind, std::string_view node) {
          {kFailback, "failback to its preferred node"},
          {kPingNodes, "the new owner reaches more ping nodes"},
          {kNoCarrier, "{} has no carrier on the group's network"},
-         {kNoSession, "{} has no BGP session in which to announce the group"},
+         {kNoSession, "{} cannot announce the group's addresses because it has no BGP session"},
          {kHealth, "the group's health check fails on {}"},
          {kLetGo, "the owner stopped the group as a precaution and may start it again"},
          {kOwnerLeaves, "the previous owner is leaving the cluster"},
@@ -73,12 +73,12 @@ std::string describe(CauseKind kind, std::string_view node) {
          {kStopFailed, "the group failed to stop and is blocked until 'hactl cleanup'"},
          {kStartFailed, "the group failed to start"},
          {kStopping, "the group is being stopped"},
-         {kWaits, "the owner may not start the group yet"},
-         {kOutsideView, "the group runs on a node that is not a cluster member now"},
+         {kWaits, "the owner is not allowed to start the group yet"},
+         {kOutsideView, "the group runs on a node that is not currently a cluster member"},
          {kOwnerSilent, "the last owner is unreachable"},
          {kAsking, "a node is checking which of its resources are running"},
-         {kUndecided, "the nodes have not decided yet"},
-         {kMaintenance, "no node starts a group that is in maintenance"},
+         {kUndecided, "the nodes have not yet decided where to run the group"},
+         {kMaintenance, "a group is not started while it is in maintenance"},
          {kOwnerLacksData, "the previous owner's copy of the data cannot be used"}});
     return fmt::format(fmt::runtime(sentence), node);
 }

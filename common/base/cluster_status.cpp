@@ -194,7 +194,7 @@ class Story {
                             group_.shown()));
         } else if (row_ != nullptr && !by_table && !view_.accepted->contains(holder.node->node)) {
             say(summary, CauseKind::kOutsideView,
-                fmt::format("{} is reachable, but {} does not count it as a cluster member; {}",
+                fmt::format("{} is reachable, but {} does not consider it a cluster member; {}",
                             holder.node->name, author_->name, owner_says()));
         } else if (row_ != nullptr && !by_table) {
             summary.cause = cause_of_row();
@@ -222,8 +222,8 @@ class Story {
         if (!r.ill.empty()) remark(summary, "the health check fails on the owner: " + r.ill);
         if (r.weak_evidence)
             remark(summary,
-                   "the address could not be verified as free at the start, because the network "
-                   "was completely silent");
+                   "the group was started without confirming that its address was free, because no "
+                   "network traffic was seen");
         for (const Word& other : heard_)
             if (other.node != holder.node && holds(other.report->state))
                 remark(summary, fmt::format("also {} on {}", to_string(other.report->state),
@@ -235,11 +235,9 @@ class Story {
         for (const Word& word : heard_) {
             const GroupReport& r = *word.report;
             if (r.port_silent && !r.no_carrier && r.state == GroupState::kStopped)
-                remark(
-                    summary,
-                    fmt::format(
-                        "the group moves back to {} when the switch forwards packets to that node",
-                        word.node->name));
+                remark(summary, fmt::format("the group will move back to {} once the switch starts "
+                                            "forwarding packets to that node",
+                                            word.node->name));
             if (r.state == GroupState::kStopped && !r.trouble.empty())
                 remark(summary, fmt::format("on {}, {}", word.node->name, r.trouble));
             const bool is_said =
@@ -268,7 +266,8 @@ class Story {
             const NodeView* n = node(id);
             if (n == nullptr || keeper.released || is_heard(*n)) continue;
             kept += fmt::format(
-                "{}{} left while running the group in maintenance and has not come back",
+                "{}{} left the cluster while running the group in maintenance mode and has not "
+                "come back",
                 kept.empty() ? "" : "; ", n->name);
         }
         if (!kept.empty() && find_holder() == nullptr) {
@@ -343,7 +342,7 @@ class Story {
         if (!given_up) return;
         summary.state = GroupState::kFailed;
         summary.reason += fmt::format(
-            "; the start is retried every few minutes, or at once after 'hactl cleanup {}'",
+            "; the start is retried every few minutes (run 'hactl cleanup {}' to retry now)",
             group_.shown());
     }
 
@@ -537,7 +536,7 @@ std::string_view fault(const ClusterStatus& status) {
     if (status.view && is_stranger(status.view->coordinator))
         return "coordinator: names an unknown node";
     if (status.quorum && (status.quorum->present > known || status.quorum->needed > known))
-        return "quorum: counts more nodes than the cluster has";
+        return "quorum: reports more nodes than the cluster has";
     if (status.witness && status.witness->vote && is_stranger(*status.witness->vote))
         return "witness: votes for an unknown node";
     return "";

@@ -96,7 +96,7 @@ const char* describe(CopyState state) {
                            {kBroken, "is incomplete"},
                            {kForeign, "is a different database"},
                            {kDiverged, "cannot follow the primary"},
-                           {kAhead, "has writes that the primary has lost"},
+                           {kAhead, "contains writes that the primary no longer has"},
                            {kRebuilding, "is being rebuilt"},
                            {kOutdated, "is outdated"},
                            {kDown, "is not up"},

@@ -50,8 +50,8 @@ std::string weakness_line(const Words& resources) {
 std::string problem_line(const Words& resources, const State& state) {
     if (state.behind > 0)
         return fmt::format(
-            "problem='drbdadm verify' has found {} KiB that differ; 'drbdadm disconnect' and "
-            "'drbdadm connect' copy them from the primary\n",
+            "problem='drbdadm verify' has found {} KiB of out-of-sync data; to resynchronize from "
+            "the primary, run 'drbdadm disconnect' and then 'drbdadm connect'\n",
             state.behind / 1024);
     for (const std::string& resource : resources)
         if (const Result<void> read = drbdadm({"sh-dev"}, resource); !read)
@@ -148,8 +148,9 @@ Result<void> demote(const std::string& resource) {
         const Result<void> done = tell_kernel({"secondary"}, resource);
         if (done) return {};
         if (tries == kTriesToDemote)
-            return failure(fmt::format("{} ('fuser -vm $(drbdadm sh-dev {})' shows who uses it)",
-                                       done.error().text, resource));
+            return failure(fmt::format(
+                "{} ('fuser -vm $(drbdadm sh-dev {})' shows which processes use the device)",
+                done.error().text, resource));
     }
 }
 

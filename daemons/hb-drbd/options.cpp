@@ -71,8 +71,11 @@ std::vector<std::string> weaknesses(const Options& options, bool is_drbd_9) {
     expect("net", "protocol", "C", "C", "a write is acknowledged before it is on the peer's disk");
     expect(is_drbd_9 ? "net" : "disk", "fencing", "dont-care", "resource-and-stonith",
            "writes made just after the link fails can be lost");
-    expect("net", "on-congestion", "block", "block", "a busy primary acknowledges writes alone");
-    if (is_drbd_9) expect("options", "auto-promote", "yes", "no", "a mount makes any node primary");
+    expect("net", "on-congestion", "block", "block",
+           "a busy primary acknowledges writes without waiting for its peer");
+    if (is_drbd_9)
+        expect("options", "auto-promote", "yes", "no",
+               "mounting the device makes any node primary");
     for (const char* key : {"after-sb-0pri", "after-sb-1pri", "after-sb-2pri"})
         if (option_or(options, key, "") != "discard-zero-changes" &&
             option_or(options, key, "") != "consensus")
@@ -88,17 +91,18 @@ std::vector<std::string> weaknesses_of_file(const Options& options) {
     std::vector<std::string> found;
     if (options.contains("become-primary-on"))
         found.emplace_back(
-            "with 'become-primary-on' a node becomes primary at boot without the suite: remove "
-            "that line");
+            "'become-primary-on' makes a node primary at boot, outside the control of ha-suite: "
+            "remove that line");
     const std::string handler = option_or(options, "fence-peer", "");
     if (handler.empty())
-        found.push_back(fmt::format(
-            "without a fence-peer handler a fencing policy refuses every takeover: write '{}'",
-            kHandlerLine));
+        found.push_back(
+            fmt::format("no fence-peer handler is set, so a DRBD fencing policy blocks every "
+                        "takeover: add '{}'",
+                        kHandlerLine));
     else if (!options.at("fence-peer").contains("drbd-peer-outdater"))
         found.push_back(
-            fmt::format("the handler {} bypasses the suite when it decides whether a node may "
-                        "continue alone: write '{}'",
+            fmt::format("the handler {} does not ask ha-suite whether a node may run without its "
+                        "peer; replace it with '{}'",
                         handler, kHandlerLine));
     return found;
 }

@@ -69,13 +69,14 @@ Result<History> parse_history(std::uint32_t timeline, std::string_view text) {
         if (first.empty() || first.starts_with('#')) continue;
         const auto number = whole_number<std::uint32_t>(first);
         const auto end = parse_lsn(take_field(line));
-        if (!number || !end) return refuse("has a line without a timeline and a position");
-        if (*number <= previous) return refuse("has timelines that are not in rising order");
+        if (!number || !end)
+            return refuse("has a line that lacks a valid timeline ID or WAL position");
+        if (*number <= previous) return refuse("does not list its timelines in ascending order");
         history.back().number = previous = *number;
         history.push_back({.begin = *end});
     }
-    if (timeline <= previous) return refuse("names an ancestor that is not older than itself");
-    if (timeline > 1 && previous == 0) return refuse("names no ancestor");
+    if (timeline <= previous) return refuse("lists a parent timeline whose ID is too high");
+    if (timeline > 1 && previous == 0) return refuse("lists no parent timeline");
     history.back().number = timeline;
     return history;
 }

@@ -46,7 +46,8 @@ void enter_cluster(Instance& instance, const std::string& name, Access access) {
     const auto parts = split(name, '/');
     instance.version = whole_number<int>(parts[0]).value_or(0);
     if (parts.size() != 2 || instance.version <= 0 || parts[1].empty() || parts[1][0] == '.')
-        fail("the instance {} is neither a cluster such as 15/main nor an absolute path", name);
+        fail("the instance {} is neither a cluster name (such as 15/main) nor an absolute path",
+             name);
     instance.cluster = fmt::format("{}-{}", parts[0], parts[1]);
     instance.config = "/etc/postgresql/" + name;
     instance.own = "/var/lib/postgresql/" + name + ".ha-suite";
@@ -74,7 +75,8 @@ void enter_cluster(Instance& instance, const std::string& name, Access access) {
 
 void enter_directory(Instance& instance, const std::string& name, Access access) {
     instance.config = instance.data = without_last_slash(name);
-    if (!instance.data.has_filename()) fail("the instance / cannot be a data directory");
+    if (!instance.data.has_filename())
+        fail("the root directory (/) cannot be used as the data directory");
     instance.own = instance.data.string() + ".ha-suite";
     instance.log = instance.own / "postgresql.log";
     if (!enter_user(instance, access == Access::kChange ? std::vector{instance.own, instance.data}

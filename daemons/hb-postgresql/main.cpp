@@ -73,8 +73,9 @@ void take_environment(Call& call) {
 std::string option_problem(const Call& call) {
     const auto& options = call.options;
     if (!call.unknown_option.empty())
-        return fmt::format("the driver has no option {}; it has bindir, port and user",
-                           call.unknown_option);
+        return fmt::format(
+            "the driver has no option {}; the valid options are bindir, port and user",
+            call.unknown_option);
     if (!options.port.empty() && whole_number<std::uint16_t>(options.port).value_or(0) == 0)
         return fmt::format("port={} is not a number from 1 to 65535", options.port);
     if (!options.bindir.empty() && !options.bindir.starts_with('/'))

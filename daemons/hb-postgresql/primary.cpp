@@ -41,7 +41,7 @@ void commit_probe(Connection& session) {
     session.ask(kProbeWrite);
     // A commit whose wait was cancelled succeeds with a warning.
     if (!session.warning().empty())
-        fail("the replica has not confirmed the probe: {}", session.warning());
+        fail("the replica has not confirmed the test write: {}", session.warning());
 }
 
 void set_up_roles(Connection& session, const Instance& instance, const std::string& stream_role,
@@ -81,7 +81,7 @@ void await_standby_name(Connection& session, const Instance& instance, const std
         return session.value("SHOW synchronous_standby_names") == standby_names(name);
     };
     if (!wait_until(30s, has_name))
-        fail("the server has not loaded {}; {} may name an error in its configuration",
+        fail("the server has not loaded {}; check {} for configuration errors",
              instance.settings_file().string(), instance.log.string());
     if (name.empty()) return;
     const auto others = fmt::format(
@@ -167,7 +167,7 @@ void begin_timeline(const Server& server, const Instance& instance, const std::s
     write_text(instance.data / "standby.signal", "");
     mark_new_timeline(instance);
     if (instance.history().back().token != token)
-        fail("the server of {} was promoted by another program", instance.data.string());
+        fail("the server for {} was promoted by another program", instance.data.string());
 }
 
 }  // namespace
@@ -213,7 +213,7 @@ void wait_for_replica(const Instance& instance, const std::string& name,
     const Server server(instance);
     auto note = server.note();
     if (!note || note->token.empty())
-        fail("{} is not a primary that the suite has promoted", instance.data.string());
+        fail("{} was not promoted to primary by ha-suite", instance.data.string());
     const auto part = primary_part(note->token, name);
     const auto before = value_of(effective_settings(instance), "synchronous_standby_names");
     if (part.waits_for.empty() || before.empty()) {
@@ -256,7 +256,8 @@ void stop_instance(const Instance& instance, Stop how) {
         configure(instance, {});
     } catch (const Failure& trouble) {
         // standby.signal keeps the promise, and a failed stop would get the node fenced.
-        fmt::print("the server is stopped, but its settings are not updated: {}\n", trouble.what());
+        fmt::print("the server is stopped, but its settings could not be updated: {}\n",
+                   trouble.what());
     }
 }
 

@@ -46,8 +46,8 @@ void make_as_root(const Path& directory, const passwd& user) {
         runtime::UniqueFd next(::openat(parent.get(), name.c_str(), kFlags | links));
         if (!next)
             fail(
-                "{} is not a directory, or is a link that root does not control; create {} for the "
-                "user {}",
+                "{} is not a directory, or is a symbolic link that a non-root user could change; "
+                "create {} for the user {}",
                 walked.string(), directory.string(), user.pw_name);
         if (made && ((is_last ? ::fchown(next.get(), user.pw_uid, user.pw_gid)
                               : ::fchmod(next.get(), 0755)) != 0 ||
@@ -74,7 +74,7 @@ std::string owner_of(const std::vector<Path>& paths) {
         const uid_t owner = controlling_user(path);
         if (owner == 0) continue;
         if (const passwd* user = ::getpwuid(owner)) return user->pw_name;
-        fail("{} belongs to the user number {}, which has no name", path.string(), owner);
+        fail("{} is owned by UID {}, which has no user account", path.string(), owner);
     }
     return "postgres";
 }
@@ -85,7 +85,8 @@ bool become(const std::string& user, const std::vector<Path>& directories) {
     passwd account = *found;
     std::string name = user;  // the next lookup overwrites the texts of `found`
     account.pw_name = name.data();
-    if (account.pw_uid == 0) fail("PostgreSQL does not run as root: set the option user=");
+    if (account.pw_uid == 0)
+        fail("PostgreSQL cannot run as root: set the option user= to an unprivileged account");
     if (::geteuid() == account.pw_uid) return true;
     if (::initgroups(user.c_str(), account.pw_gid) != 0) fail_with_errno("become the user", user);
     for (const auto& directory : directories)

@@ -64,12 +64,15 @@ void prove_and_finish(const Instance& instance, const Upstream& primary) {
     server.restart(Purpose::kTrial, {.upstream = primary.for_streaming("ha-suite rejoin")});
     if (!server.await_open()) fail("the new copy does not start: {}", server.complaint());
     const auto end = end_of_local_wal(instance);
-    if (!end) fail("the new copy does not start without {}", primary.host());
+    if (!end)
+        fail("the new copy of the database cannot start without a connection to {}",
+             primary.host());
     try {
         Upstream(instance, primary.host(), kRejoinConnectLimit)
             .require_can_serve(instance.history(), *end);
     } catch (const Failure& refusal) {
-        fail("the new copy cannot follow the primary: {}", refusal.what());  // with exit code 1
+        fail("the new copy cannot replicate from the primary: {}",
+             refusal.what());  // with exit code 1
     }
     server.stop(Stop::kClean);
     remove_file(instance.outside_marker());
@@ -107,7 +110,8 @@ bool repair_in_place(const Instance& instance, Upstream& primary, Connection& sq
             server.restart(Purpose::kTrial);
         end = end_of_local_wal(instance);
     } catch (const Failure& trouble) {
-        fmt::print("the old data is not rewound: {}\n", trouble.what());
+        fmt::print("skipping pg_rewind, because the old database could not be examined: {}\n",
+                   trouble.what());
         return false;
     }
     try {
@@ -149,13 +153,15 @@ void require_copy_fits(const Instance& instance, const Upstream& primary, Connec
         2);
     if (!source[0].empty())
         fail(
-            "{} has the tablespace {}, and the driver copies no tablespaces: move its tables to "
-            "pg_default and drop it",
+            "{} has the tablespace {}, but tablespaces cannot be copied. Move the tables to "
+            "pg_default, then drop the tablespace",
             primary.host(), source[0]);
     const auto needed = whole_number<std::uint64_t>(source[1]).value_or(0);
     if (const auto room = free_bytes(spare); room < needed)
-        fail("the disk of {} is too full for a copy from {}: it needs {} MB, and {} MB are free",
-             spare.string(), primary.host(), needed >> 20U, room >> 20U);
+        fail(
+            "not enough disk space in {} to copy the database from {}: it needs {} MB, and {} MB "
+            "are free",
+            spare.string(), primary.host(), needed >> 20U, room >> 20U);
     for (const auto& name : instance.data_entries()) {
         const auto entry = instance.data / name;
         if (!std::filesystem::is_symlink(entry) && !on_one_mount(entry, instance.data))
@@ -202,7 +208,10 @@ void rejoin(Instance instance, const std::string& host, bool full) {
     if (instance.data_state() != Data::kGood) server.stop(Stop::kNow);
     // The primary's own address as HOST must not cost the only copy.
     if (const auto note = server.note(); note && note->token == primary.history().back().token)
-        fail("{} is this database itself: give the address of another node", host);
+        fail(
+            "cannot copy the database from itself: {} is the local server. Give the address of "
+            "another node",
+            host);
     settle_killed_promotion(instance);
     clear_killed_swap(instance);
     if (instance.data_state() == Data::kGood) {
@@ -210,8 +219,8 @@ void rejoin(Instance instance, const std::string& host, bool full) {
         // Its writes were acknowledged, and the records of the suite know nothing of them.
         if (is_related && !full && is_present(instance.outside_marker()))
             fail(
-                "this copy was used without the suite, and may have writes that {} lacks: save "
-                "them, then run 'hactl data rebuild' here",
+                "the local database was used outside ha-suite and may contain changes that are "
+                "missing on {}. Save those changes, then run 'hactl data rebuild' on this node",
                 host);
         forget_node_files(instance);
         if (is_related) save_node_files(instance);

@@ -99,7 +99,8 @@ void attach(const Instance& instance, const Upstream& primary, const std::string
         if (!eager.has_passed()) wake_startup(now[1]);
         return now[0] == "t";
     });
-    if (!receives) fail("this copy gets no WAL from {}: {}", primary.host(), server.complaint());
+    if (!receives)
+        fail("the local replica receives no WAL from {}: {}", primary.host(), server.complaint());
 }
 
 }  // namespace
@@ -129,19 +130,19 @@ void follow(const Instance& instance, const std::string& host, const std::string
     }
     if (streams_already(instance, host, name)) return;
     if (const auto room = free_bytes(instance.data / "pg_wal"); room < kRoomForWal)
-        fail("the disk of {} is full: {} MB are free, and a replica needs {} MB for new WAL",
+        fail("the disk holding {} is full: {} MB are free, and a replica needs {} MB for new WAL",
              instance.data.string(), room >> 20U, kRoomForWal >> 20U);
     const auto end = end_of_local_wal(instance);
     Upstream primary(instance, host, kFollowConnectLimit);
     if (const auto lineage = instance.control().value().lineage; lineage != primary.lineage())
-        throw Failure(fmt::format("this copy is a different database from that of {}: its system "
-                                  "identifier is {}, not {}",
+        throw Failure(fmt::format("the primary {} has a different database: the local system "
+                                  "identifier is {}, but the primary's is {}",
                                   host, lineage, primary.lineage()),
                       Exit::kNeedsRejoin);
     if (!end)
         throw Failure(
-            "this copy cannot be compared with the primary, because it does not start with the WAL "
-            "that it has",
+            "cannot compare the local database with the primary, because PostgreSQL does not start "
+            "from the local WAL alone",
             Exit::kNeedsRejoin);
     primary.require_can_serve(instance.history(), *end);
     remove_file(instance.outside_marker());

@@ -96,8 +96,8 @@ Words problems_of(const Instance& instance, const std::optional<ServerView>& vie
     Words problems;
     for (const auto& place : {instance.data, instance.data / "pg_wal"})
         if (const auto room = free_bytes(place); room < kNearlyFull && problems.empty())
-            problems.push_back(
-                fmt::format("the disk of {} is full: {} MB are free", place.string(), room >> 20U));
+            problems.push_back(fmt::format("the disk holding {} is full: {} MB are free",
+                                           place.string(), room >> 20U));
     for (const auto& [name, value] : admin_settings(instance))
         if (weakens_commits(name, value))
             problems.push_back(
@@ -106,21 +106,22 @@ Words problems_of(const Instance& instance, const std::optional<ServerView>& vie
                             name, value));
     if (view && !view->weak_setting.empty())
         problems.push_back(
-            fmt::format("a database has {}, so a takeover can lose its "
-                        "commits: \\drds in psql shows which",
+            fmt::format("a database has {}, so its commits can be lost in a failover. Run \\drds "
+                        "in psql to find the database",
                         view->weak_setting));
     if (view && !view->idle_slot.empty())
         problems.push_back(
-            fmt::format("the replication slot {} was left behind on the replica, and keeps WAL "
-                        "until the disk is full: drop it with pg_drop_replication_slot",
+            fmt::format("the replication slot {} on the replica is unused and will retain WAL "
+                        "until the disk is full. Remove the slot with pg_drop_replication_slot",
                         view->idle_slot));
     if (!names_in(instance.data / "pg_tblspc").empty())
         problems.emplace_back(
-            "the database has a tablespace, so the driver cannot make a new copy");
+            "the database cannot be copied to another node, because it has a tablespace");
     if (const auto lost = instance.data / "lost+found";
         is_present(lost) && ::access(lost.c_str(), R_OK) != 0)
-        problems.push_back(fmt::format("{} keeps other nodes from copying the database: remove it",
-                                       lost.string()));
+        problems.push_back(fmt::format(
+            "other nodes cannot copy the database, because {} is unreadable. Remove that directory",
+            lost.string()));
     return problems;
 }
 

@@ -56,10 +56,12 @@ Connection Upstream::connect(const Settings& more) const {
         const std::string_view reason = refusal.what();
         if (reason.contains("password authentication failed"))
             fail(
-                "{} refuses the password of the role {}: the nodes need the same signing key in "
-                "authkeys; if the role was altered, 'hactl key rotate' sets its password again",
+                "{} refuses the password of the role {}. Check that all nodes have the same "
+                "signing key in authkeys. If someone changed the password, run 'hactl key rotate' "
+                "to reset it",
                 peer, kPeerRole);
-        if (reason.contains("pg_hba.conf")) fail("{} has not been promoted by the suite", peer);
+        if (reason.contains("pg_hba.conf"))
+            fail("{} was not promoted to primary by ha-suite", peer);
         throw;
     }
 }
@@ -86,7 +88,7 @@ Upstream::Upstream(const Instance& instance, std::string host, Milliseconds conn
     if (!history) fail("at {}, {}", host_, history.error().text);
     history_ = std::move(*history);
     if (history_.back().token.empty() || replication_->value("SHOW in_hot_standby") != "off")
-        fail("PostgreSQL at {} has not been promoted by the suite", host_);
+        fail("PostgreSQL at {} was not promoted to primary by ha-suite", host_);
 }
 
 void Upstream::require_can_serve(const History& copy, Lsn copy_end) {
@@ -100,13 +102,16 @@ void Upstream::require_can_serve(const History& copy, Lsn copy_end) {
         fmt::format("up to {} on timeline {}", lsn_text(copy_end), copy.back().number);
     switch (relate(copy, copy_end, history_, *end)) {
         case Relation::kDiverged:
-            throw Failure(fmt::format("this copy has writes that {} lacks ({})", host_, where),
-                          Exit::kNeedsRejoin);
+            throw Failure(
+                fmt::format("the local database contains writes that are missing on {} ({})", host_,
+                            where),
+                Exit::kNeedsRejoin);
         case Relation::kPrimaryLost:
-            throw Failure(fmt::format("{} has lost writes that this copy got from it ({}); it may "
-                                      "have been restored from a backup",
-                                      host_, where),
-                          Exit::kPrimaryLostWrites);
+            throw Failure(
+                fmt::format("the primary {} has lost writes that were already replicated to this "
+                            "node ({}); the primary may have been restored from a backup",
+                            host_, where),
+                Exit::kPrimaryLostWrites);
         case Relation::kContained:
             break;
     }
@@ -119,15 +124,16 @@ void Upstream::require_can_serve(const History& copy, Lsn copy_end) {
                            .value_or(""),
                        copy_end, segment))
         throw Failure(
-            fmt::format("this copy ends in a partial WAL record that {} lacks ({})", host_, where),
+            fmt::format("the local WAL ends in a partial WAL record that is missing on {} ({})",
+                        host_, where),
             Exit::kNeedsRejoin);
     // A standby asks for the whole segment in which its WAL ends.
     const Lsn start = copy_end - (copy_end % segment);
     if (start < *end &&
         !primary.streams(fmt::format("START_REPLICATION {} TIMELINE {}", lsn_text(start),
                                      timeline_at(history_, copy_end))))
-        throw Failure(fmt::format("this copy is too far behind: {} no longer has the WAL from {} "
-                                  "on (wal_keep_size says how much it keeps)",
+        throw Failure(fmt::format("the local replica is too far behind: {} no longer has the WAL "
+                                  "at position {}. Consider increasing wal_keep_size",
                                   host_, lsn_text(start)),
                       Exit::kNeedsRejoin);
 }

@@ -64,7 +64,8 @@ void AddressAgent::detection_failed(const KernelAddress& address, Out& out) {
     again.flags = 0;
     send({.what = What::kAdd,
           .address = std::move(again),
-          .restored = "another host claims the address, and the kernel had stopped using it"},
+          .restored =
+              "the kernel had disabled the address after detecting a duplicate on another host"},
          out);
 }
 
@@ -87,12 +88,13 @@ void AddressAgent::let_host_address_lead(const KernelAddress& newcomer, Out& out
             send({.what = step.what, .address = std::move(step.address), .reorder = true}, out);
         if (takes_others_along) remember_bystanders(primary, number);
     }
-    out.emplace_back(address_event(
-        "host-address-first", Level::kInfo,
-        fmt::format("{} was added to {} later than {}; this host keeps {} as its source address",
-                    newcomer.address.to_string(), link_name(newcomer.link),
-                    primary.address.to_string(), newcomer.address.to_string()),
-        newcomer.address));
+    out.emplace_back(
+        address_event("host-address-first", Level::kInfo,
+                      fmt::format("{} was added to {} after the floating address {}; reordering "
+                                  "the addresses so that {} remains this host's source address",
+                                  newcomer.address.to_string(), link_name(newcomer.link),
+                                  primary.address.to_string(), newcomer.address.to_string()),
+                      newcomer.address));
 }
 
 void AddressAgent::now_synced(MonoTime now, Out& out) {
@@ -116,8 +118,8 @@ void AddressAgent::vanished(const KernelAddress& address, MonoTime now, Out& out
     const auto bystander = bystanders_.find(address.key());
     if (bystander != bystanders_.end()) {
         const std::string why = fmt::format(
-            "the kernel removed it together with {} (net.ipv4.conf.{}."
-            "promote_secondaries is off)",
+            "the kernel removed the address when {} was deleted "
+            "(net.ipv4.conf.{}.promote_secondaries is off)",
             bystander->second.primary.to_string(), link_name(address.link));
         bystanders_.erase(bystander);
         KernelAddress again = address;
@@ -185,7 +187,7 @@ void AddressAgent::restore(Held& held, MonoTime now, Out& out) {
         held.restored_at = now;
     }
     const std::string why =
-        with_link ? "its interface had been set down" : "another program had removed it";
+        with_link ? "the interface had been brought down" : "another program had removed it";
     const Level level = with_link ? Level::kInfo : Level::kWarn;
     if (held.lost && kernel_.link(held.lost->link) != nullptr) {
         KernelAddress again = *held.lost;
@@ -220,12 +222,12 @@ void AddressAgent::wait_for_link(Held& held, const KernelLink& link, MonoTime no
     held.link_was_down = true;
     held.restore_at = now + kRestorePauseMost;
     if (!down_.insert(link.index).second) return;
-    out.emplace_back(
-        address_event("address-lost", Level::kWarn,
-                      fmt::format("{} was set down, which removed its IPv6 addresses, including "
-                                  "{}; they are restored when the interface is up",
-                                  link.name, held.spec.address.to_string()),
-                      held.spec.address));
+    out.emplace_back(address_event(
+        "address-lost", Level::kWarn,
+        fmt::format("{} was brought down and lost its IPv6 addresses, including {}. The floating "
+                    "addresses will be restored when the interface is up again",
+                    link.name, held.spec.address.to_string()),
+        held.spec.address));
 }
 
 void AddressAgent::settle_restore(const Request& request, int error, MonoTime now, Out& out) {

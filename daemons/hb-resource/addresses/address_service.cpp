@@ -162,8 +162,8 @@ void AddressService::reset_clients_of(const std::vector<AddressRequest>& batch) 
     for (const auto& [address, count] : clients_.reset(leaving, runtime::now()))
         callbacks_.on_event({"clients-reset",
                              Level::kInfo,
-                             fmt::format("Closed {} TCP connection{} of {}, which is leaving this "
-                                         "node, so that clients need not wait for a timeout",
+                             fmt::format("Closed {} TCP connection{} on {} before releasing the "
+                                         "address, so that clients need not wait for a timeout",
                                          count, count == 1 ? "" : "s", address.to_string()),
                              {{"HB_ADDRESS", address.to_string()}}});
 }

@@ -34,7 +34,7 @@ Result<FoundInterface> find_interface(const config::AddressSpec& spec, const Ker
     const KernelLink* link = nullptr;
     if (spec.interface.empty() && config::is_link_local(spec.address))
         return failure(
-            fmt::format("{} is a link-local address: its interface has to be named", name));
+            fmt::format("{} is a link-local address, so you must specify its interface", name));
     if (!spec.interface.empty()) {
         link = kernel.link(spec.interface);
         if (link == nullptr) return failure(fmt::format("{}: no such device", spec.interface));

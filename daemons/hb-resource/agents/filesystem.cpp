@@ -41,7 +41,8 @@ Answer take_back(const Request& request, const MountTable& before, Duration pati
     const Result<MountTable> table = read_mount_table();
     if (!table || !is_new(request.directory, before, *table)) return failed;
     if (unmount(request.directory, false, patience) != Unmounted::kYes)
-        failed.reason += fmt::format("; and it cannot be unmounted from {}", request.directory);
+        failed.reason +=
+            fmt::format("; unmounting {} after this error also failed", request.directory);
     return failed;
 }
 

@@ -233,30 +233,31 @@ std::optional<Answer> before_start(const Request& request, const Device& device,
                           fmt::format("cannot mount {} at {}: {} is mounted there", request.device,
                                       request.directory, named(*entry))};
         if (is_broken(*entry, device, request))
-            return Answer{Code::kGenericError,
-                          fmt::format("{} is mounted at {} already, but the kernel made it "
-                                      "read-only after an error: stop it first",
-                                      request.device, request.directory)};
+            return Answer{
+                Code::kGenericError,
+                fmt::format("{} is mounted at {} already, but the kernel made it read-only after "
+                            "an error. Stop the resource before starting it again",
+                            request.device, request.directory)};
         return Answer{};
     }
     for (const MountEntry& entry : table)
         if (is_below(entry.target, request.directory))
             return Answer{
                 Code::kGenericError,
-                fmt::format("cannot mount {} at {}: it would hide {}, which is mounted "
-                            "at {}",
-                            request.device, request.directory, named(entry), entry.target)};
+                fmt::format(
+                    "cannot mount {} at {}: the new mount would hide {}, which is mounted at {}",
+                    request.device, request.directory, named(entry), entry.target)};
     if (const MountEntry* other = elsewhere(request, device, table); other != nullptr)
         return Answer{
             Code::kGenericError,
-            fmt::format("cannot mount {} at {}: it is mounted at {} on this host", request.device,
-                        request.directory, place_of_other(*other, table))};
+            fmt::format("cannot mount {} at {}: the device is already mounted at {} on this host",
+                        request.device, request.directory, place_of_other(*other, table))};
     if (request.is_clone && is_exclusive(device, request.fstype) && !request.force_clones &&
         !has_option(request.options, "ro"))
         return Answer{
             Code::kNotConfigured,
-            fmt::format("{} ({}) can be mounted by one host at a time: it must not be a "
-                        "clone",
+            fmt::format("{} ({}) can be mounted by only one host at a time, so the resource must "
+                        "not be a clone",
                         request.device, request.fstype.empty() ? "a local disk" : request.fstype)};
     if (device.path.empty() && (is_local_disk(device) || device.kind == DeviceKind::kBind))
         return Answer{Code::kNotInstalled, fmt::format("no device {}", request.device)};
@@ -302,8 +303,8 @@ Answer after_stop(const Request& request, const Device& device, const MountTable
     const MountEntry* other = elsewhere(request, device, table);
     if (other == nullptr) return {};
     return {Code::kGenericError,
-            fmt::format("{} is not mounted at {}, but at {} on this host: no other host may mount "
-                        "it; unmount it there",
+            fmt::format("{} is not mounted at {}, but is still mounted at {} on this host. Unmount "
+                        "the device before another host mounts it",
                         request.device, request.directory, place_of_other(*other, table))};
 }
 

@@ -190,14 +190,14 @@ class Stop {
         for (const Copy& copy : copies)
             who.push_back(copy.where);
         if (!who.empty())
-            return {Code::kGenericError,
-                    fmt::format("{} is unmounted, but still mounted in the mount namespace of {}",
-                                disk_, describe(who))};
+            return {Code::kGenericError, fmt::format("{} was unmounted on the host, but is still "
+                                                     "mounted in the mount namespace of {}",
+                                                     disk_, describe(who))};
         who = find_users(device.number, kWalkTime);
         if (!who.empty() || has_file_system(device))
             return {Code::kGenericError,
-                    fmt::format("{} is no longer seen as mounted, but still in use by {}", disk_,
-                                who.empty() ? "the kernel" : describe(who))};
+                    fmt::format("{} is no longer in the mount table, but is still in use by {}",
+                                disk_, who.empty() ? "the kernel" : describe(who))};
         say(fmt::format("{} is unmounted, but something other than a file system still uses it",
                         disk_));
         return {};

@@ -27,7 +27,9 @@ class RoutingEntry {
         const auto added = ip(commands_.add);
         if (!added && !added.error().text.contains("File exists")) {
             if (!is_optional_) return {Code::kGenericError, added.error().text};
-            say("WARNING: the group runs without this route or rule: " + added.error().text);
+            say("WARNING: an optional route or rule could not be added, so the group runs without "
+                "it: " +
+                added.error().text);
         }
         return is_listed() ? unlisted_.clear() : unlisted_.set();
     }

@@ -72,8 +72,8 @@ std::string destination_text(const SourceQuestion& question) {
 
 std::string missing_text(const SourceQuestion& question, const SourceRoutes& present) {
     std::string text =
-        fmt::format("there is no {} over {}, which has the address {}", destination_text(question),
-                    question.where, question.address.to_string());
+        fmt::format("there is no {} on {}, the interface with the address {}",
+                    destination_text(question), question.where, question.address.to_string());
     for (const SourceRoute& route : present)
         if (is_to_destination(route, question)) return text + fmt::format(" (but {})", route.text);
     return text;
@@ -136,11 +136,12 @@ Result<SourcePlan> plan_source_start(const SourceQuestion& question, const Sourc
         return failure(missing_text(question, present));
     for (const SourceRoute& route : found.to_destination) {
         if (find_key(others, route) != nullptr && route.source != question.address)
-            return failure(fmt::format("{}: another IPsrcaddr has given this route {}", route.text,
-                                       source_text(route.source)));
+            return failure(
+                fmt::format("{}: another IPsrcaddr resource already manages the route (it has {})",
+                            route.text, source_text(route.source)));
         if (route.is_advertised)
             return failure(
-                fmt::format("{}: this route comes from router advertisements, so the kernel may "
+                fmt::format("{}: the route comes from router advertisements, so the kernel may "
                             "replace it at any time; IPsrcaddr needs a static route",
                             route.text));
         take(route);

@@ -29,19 +29,20 @@ void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput&
     if (action.verb == Verb::kPromote) text = "is the primary now";
     if (action.verb == Verb::kDemote) text = "is no longer the primary";
     if (action.verb == Verb::kStop) text = "is stopped";
-    if (action.verb == Verb::kRejoin) text = "was rewound or rebuilt from " + action.host;
+    if (action.verb == Verb::kRejoin) text = "was resynchronized from " + action.host;
     if (action.verb == Verb::kFollow && !action.host.empty()) text = "follows " + action.host;
     if (action.verb == Verb::kWait && action.name == kNoReplica)
         text = "acknowledges writes without a replica";
     if (action.verb == Verb::kBringUp) text = "is up";
     if (action.verb == Verb::kAbandon)
-        text = "is detached, so that the frozen writes return an error";
-    if (action.verb == Verb::kRejoin && action.host.empty()) text = "is replaced from its peer";
+        text = "was detached from its disk, so that blocked writes fail instead of hanging";
+    if (action.verb == Verb::kRejoin && action.host.empty())
+        text = "is being resynchronized from the peer";
     if (action.verb == Verb::kWait && releases(mirror_value<PeerVerdict>(action.name)))
-        text = "may be written without its peer, which is " + action.name;
+        text = "may now accept writes without replicating them, because the peer is " + action.name;
     if (text.empty()) return;
-    say_of_data(facts, Level::kInfo, "data-role", fmt::format("the copy of {} here {}", name, text),
-                out);
+    say_of_data(facts, Level::kInfo, "data-role",
+                fmt::format("the copy of {} on this node {}", name, text), out);
 }
 
 }  // namespace hb::resource

@@ -77,11 +77,12 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
     replica_.see(status, facts.spec.patience, facts.now);
     if (serves()) {
         if (primary_->was_overridden(status))
-            say_of_data(facts, Level::kWarn, "data-wait-lost",
-                        fmt::format("a changed setting has let {} acknowledge writes without its "
-                                    "replica; the suite is undoing that",
-                                    facts.spec.name),
-                        out);
+            say_of_data(
+                facts, Level::kWarn, "data-wait-lost",
+                fmt::format("{} was acknowledging writes without waiting for its replica, because "
+                            "a database setting was changed. Restoring synchronous replication",
+                            facts.spec.name),
+                out);
         primary_->see(status, facts.now);
         return operations_.answer(Operation::kStatus, kRunning, "", out);
     }
@@ -114,8 +115,7 @@ std::string DatabaseSet::unfit(const DataFacts& facts) const {
     if (!facts.record().exists()) {
         if (is_owner_) return {};  // it was found running, and hb-membership has not answered yet
         const std::string why = first_record_waits(facts, standing(facts));
-        return why.empty() ? "the nodes are recording for the first time which copies are in sync"
-                           : why;
+        return why.empty() ? "the nodes are still initializing the replication state" : why;
     }
     const bool is_usable = state == CopyState::kGood || state == CopyState::kAhead ||
                            (state == CopyState::kMissing && facts.dropped.d2_good);
@@ -126,12 +126,12 @@ std::string DatabaseSet::unfit(const DataFacts& facts) const {
         const DataPeer* const primary = facts.owner == self_ ? nullptr : facts.primary();
         if (is_owner_ || primary == nullptr || primary->report->token == replica_.followed_token())
             return {};
-        return fmt::format("its copy does not follow the primary on {}", primary->name);
+        return fmt::format("its database is not replicating from the primary on {}", primary->name);
     }
     return facts.entry.is_relearned && facts.record().names(self_)
-               ? "the node has lost its records, so its copy may be older or newer than the other "
-                 "one"
-               : "its copy is not recorded as in sync";
+               ? "the node has lost its saved replication state and cannot tell whether its data "
+                 "is up to date"
+               : "its copy is not known to be in sync";
 }
 
 OwnStanding DatabaseSet::standing(const DataFacts& facts) const {
@@ -270,7 +270,8 @@ void DatabaseSet::answer_start(const DataFacts& facts, DataOutput& out) {
         other->report->token == primary_->token())
         return operations_.answer(
             Operation::kStart, kFailed,
-            fmt::format("{} has writes that the copy here has lost", other->name), out);
+            fmt::format("the local database has lost writes that still exist on {}", other->name),
+            out);
     // No probe can pass, and a replica can be rebuilt only from a primary that stays.
     if (facts.spec.needs_two && primary_->is_blocked(facts))
         operations_.answer(Operation::kStart, kOk, "", out);
@@ -308,7 +309,7 @@ void DatabaseSet::act(const DataFacts& facts, DataOutput& out) {
         copy_.begin(*action, facts.spec, facts.now, out);
         if (copy_.runs(Verb::kRejoin) && is_first_try)
             say_of_data(facts, Level::kInfo, "data-role",
-                        fmt::format("the copy of {} here is being rewound or rebuilt from {}",
+                        fmt::format("the local copy of {} is being resynchronized from {}",
                                     facts.spec.name, action->host),
                         out);
         replica_.judge(facts, copy_);
@@ -332,8 +333,9 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
                       .needs_admin = replica_.needs_admin(facts, copy_),
                       .problem = copy_.problem().substr(0, limits::kDataProblemBytes)};
     if (!facts.spec.link.empty() && copy_.is_known() && !IpAddress::parse(copy_.host()))
-        report.problem = fmt::format("link={} is missing or down, or has no address of its own",
-                                     facts.spec.link);
+        report.problem = fmt::format(
+            "the replication interface (link={}) is missing, is down, or has no address of its own",
+            facts.spec.link);
     if (own.state == CopyState::kRebuilding) report.progress = status.progress;
     if (serves()) {
         report.token = primary_->token();

@@ -126,12 +126,16 @@ Result<DriverStatus> parse_driver_status(std::string_view text) {
         read_mirror_line(key, line, status);
     }
     if (status.role == DataRole::kUnknown)
-        return failure("the driver printed none of role=stopped, role=replica and role=primary");
+        return failure(
+            "the driver's status output must include role=stopped, role=replica or role=primary");
     if (status.data == CopyState::kUnknown)
-        return failure("the driver printed none of data=good, data=none and data=broken");
+        return failure(
+            "the driver's status output must include data=good, data=none or data=broken");
     if (status.data == CopyState::kGood && status.lineage.empty())
-        return failure(fmt::format("the driver printed no lineage=WORD of at most {} characters",
-                                   limits::kDataWordBytes));
+        return failure(
+            fmt::format("the driver's status output must include lineage=WORD, where WORD has at "
+                        "most {} characters",
+                        limits::kDataWordBytes));
     return status;
 }
 

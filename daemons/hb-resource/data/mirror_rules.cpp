@@ -117,9 +117,9 @@ std::string MirrorRules::unfit() const {
     if (state() != CopyState::kGood) return fmt::format("its copy {}", describe(state()));
     if (goes_by_record() && !facts_.is_member() && !facts_.dropped.d16_fit)
         return facts_.entry.is_relearned && facts_.record().names(facts_.self)
-                   ? "the node has lost its records, so its copy may be older or newer than the "
-                     "other one"
-                   : "its copy is not recorded as in sync";
+                   ? "the node has lost its saved replication state and cannot tell whether its "
+                     "data is up to date"
+                   : "its copy is not known to be in sync";
     if (is_owner_ || is_sole_member() || memory_.is_forced || !facts_.has_view) return {};
     const DataReport* const said = peer_.report;
     if (!mirror_.is_connected() && said != nullptr && said->role == DataRole::kPrimary &&
@@ -134,7 +134,8 @@ std::string MirrorRules::unfit_alone() const {
     if (facts_.spec.is_risky && !facts_.has_arbiter) {
         if (is_current()) return {};
     } else if (facts_.has_yielded(facts_.self)) {
-        return fmt::format("{} may have continued alone and may have newer data", peer_.name);
+        return fmt::format("{} may have kept running on its own and may have newer data",
+                           peer_.name);
     } else if (facts_.has_yielded(peer_.node) || facts_.witness_counts || is_current()) {
         return {};
     }

@@ -110,12 +110,12 @@ std::string promotion_waits(const DataFacts& facts) {
     if (other == nullptr) return {};
     if (facts.has_yielded(facts.self) && !facts.dropped.d3_own)
         return other->is_absent
-                   ? fmt::format("{} may have continued alone and may have newer data", other->name)
+                   ? fmt::format("{} may have kept running on its own and may have newer data",
+                                 other->name)
                    : fmt::format("waiting for {} to record which copies are in sync", other->name);
     if (facts.has_yielded(other->node) || facts.dropped.d3_yield) return {};
     if (other->is_absent)
-        return fmt::format("{} may have newer data, and this node cannot rule that out",
-                           other->name);
+        return fmt::format("{} may have newer data and cannot be reached to check", other->name);
     return facts.agreeing(*other) != nullptr
                ? std::string()
                : fmt::format("waiting for {} to confirm which copies are in sync", other->name);
@@ -126,8 +126,8 @@ std::string first_record_waits(const DataFacts& facts, const OwnStanding& own) {
         const DataReport* const report = peer.report;
         if (report == nullptr || report->state == CopyState::kUnknown)
             return fmt::format(
-                "this node does not know which copies are in sync, and {} has not reported what it "
-                "knows",
+                "this node does not know which copies are in sync, and {} has not reported its "
+                "replication state",
                 peer.name);
         if (report->entry.record.exists())
             return "the node is finding out which copies are in sync";
@@ -137,7 +137,7 @@ std::string first_record_waits(const DataFacts& facts, const OwnStanding& own) {
                                peer.name);
     }
     if (!facts.is_preferred)
-        return "the copy on the group's preferred node becomes the first primary";
+        return "the database must be started on the group's preferred node the first time";
     return own.state == CopyState::kGood ? "" : fmt::format("its copy {}", describe(own.state));
 }
 

@@ -235,13 +235,14 @@ void CopyWatch::asked(const GroupName& name, Group& group, std::size_t index,
         r.stops = 0;
         r.can_say_stopped = false;
         r.trouble = word + " reports that it is running, although it was stopped";
-        out.emplace_back(copy_event(
-            "copy-stays", Level::kWarn,
-            r.trouble + ": it is left alone until its status says otherwise", name, word));
+        out.emplace_back(
+            copy_event("copy-stays", Level::kWarn,
+                       r.trouble + "; no further stop will be attempted until its status changes",
+                       name, word));
     }
     if ((is_only_asked && !r.can_say_stopped) || is_needed(name, r, out)) return;
     if (group.left_alone) {  // C2
-        const std::string how = word + " runs outside its group";
+        const std::string how = word + " is running outside the cluster's control";
         if (std::exchange(r.trouble, how) != how)
             out.emplace_back(copy_event("copy-left-alone", Level::kWarn,
                                         how + ", and is left alone until the maintenance ends",
@@ -249,7 +250,7 @@ void CopyWatch::asked(const GroupName& name, Group& group, std::size_t index,
         return;
     }
     MonoTime not_before = r.pause.ends();
-    if (now < not_before) r.trouble = word + " runs outside its group";
+    if (now < not_before) r.trouble = word + " is running outside the cluster's control";
     if (is_stopping({}, r.settings.identity)) not_before = std::max(not_before, now + kSoon);
     if (r.changing_since) not_before = std::max(not_before, *r.changing_since + kJobPatience);
     if (now < not_before) return r.look_by(not_before);
@@ -271,12 +272,13 @@ bool CopyWatch::is_needed(const GroupName& name, Resource& r, Out& out) {
         if (group.started_at != kNever && group.started_at >= r.stopped_at)
             r.needed_by.insert(other);
     if (r.needed_by.empty()) return false;
-    out.emplace_back(
-        copy_event("copy-left-alone", Level::kWarn,
-                   fmt::format("{} runs outside its group. It was started along with {}, which may "
-                               "need it, so it is left alone while that group runs here",
-                               r.settings.word, *r.needed_by.begin()),
-                   name, r.settings.word));
+    out.emplace_back(copy_event(
+        "copy-left-alone", Level::kWarn,
+        fmt::format(
+            "{0} is running although its own group is stopped on this node. It was started along "
+            "with group {1}, which may depend on it, so it will not be stopped while {1} runs here",
+            r.settings.word, *r.needed_by.begin()),
+        name, r.settings.word));
     return true;
 }
 
@@ -296,9 +298,10 @@ void CopyWatch::stop_what_was_found(const GroupName& name, Group& group, MonoTim
             }
             out.emplace_back(copy_event(
                 "copy-found", Level::kWarn,
-                fmt::format("{} runs on this node, where its group is stopped: another program has "
-                            "started it. Stopping it; 'hactl maintenance on' would prevent that",
-                            r.settings.word),
+                fmt::format(
+                    "Stopping {}: another program started it, although its group is stopped on "
+                    "this node. To run a resource by hand, use 'hactl maintenance on' first",
+                    r.settings.word),
                 name, r.settings.word));
             r.pause.begin(now);
             call(name, group, i, Operation::kStop, out);
@@ -316,12 +319,14 @@ void CopyWatch::stopped(const GroupName& name, Resource& r, const OperationDone&
         r.due = now;
         return;
     }
-    r.trouble = fmt::format("{} runs outside its group and does not stop ({})", r.settings.word,
-                            done.detail.empty() ? to_string(done.outcome) : done.detail);
+    r.trouble =
+        fmt::format("{} is running outside the cluster's control and could not be stopped ({})",
+                    r.settings.word, done.detail.empty() ? to_string(done.outcome) : done.detail);
     r.step = Step::kStuck;
     r.due = r.next_look(now);
-    out.emplace_back(copy_event("copy-stays", Level::kCrit, r.trouble + ": it may run on two nodes",
-                                name, r.settings.word));
+    out.emplace_back(copy_event("copy-stays", Level::kCrit,
+                                r.trouble + "; the resource may now be running on two nodes", name,
+                                r.settings.word));
 }
 
 bool CopyWatch::is_stopping(const GroupName& name, const std::string& identity) const {

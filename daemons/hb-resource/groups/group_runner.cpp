@@ -313,9 +313,10 @@ void GroupRunner::stop_wave_ended(MonoTime now, std::vector<RunnerAction>& out) 
             out.emplace_back(Event{
                 "resource-stop-failed",
                 Level::kCrit,
-                fmt::format("Resource STOP failure: {} does not stop. Group {} stays blocked on "
-                            "this node, and starts nowhere else, until it is cleaned up",
-                            word(resource), settings_.group),
+                fmt::format(
+                    "Resource STOP failure: {} could not be stopped. Group {} stays blocked on "
+                    "this node, and no other node will start it until you run 'hactl cleanup'",
+                    word(resource), settings_.group),
                 {{"HB_GROUP", settings_.group}, {"HB_REASON", stop_problem_}}});
         return finish(GroupAnswer::kFailed, phase_ == Phase::kUndoing, now, out);
     }
@@ -457,7 +458,7 @@ void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoT
         Level::kError,
         again ? fmt::format("{} has failed ({}): restarting it in place ({} of {})", word(resource),
                             problem, count, settings_.restarts)
-              : fmt::format("{} has failed ({}) and was restarted {}: releasing its group",
+              : fmt::format("{} has failed ({}) after being restarted {}: releasing its group",
                             word(resource), problem, times(count)),
         {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
     if (again) {

@@ -101,13 +101,15 @@ std::string KnownGroups::conflict(const Report& peer, const config::Settings& fr
     const std::optional<config::Layout> there =
         known != had_.end() ? known->second : reported_layout(peer);
     if (!there)
-        return "this node does not know that node's haresources: make the file the same on all "
-               "nodes before you add resources";
+        return "that node has a different haresources; make the file the same on all nodes before "
+               "you add resources";
     const config::Layout wanted = config::layout_of(fresh);
     for (const config::Group& group : fresh.groups)
         if (const auto moved = config::moved_into(group, *there, wanted))
-            return fmt::format("that node may still run {} in group {}: reload it first",
-                               moved->word, moved->from);
+            return fmt::format(
+                "that node may still run {} in group {}; reload the configuration on that node "
+                "first",
+                moved->word, moved->from);
     return {};
 }
 

@@ -21,7 +21,7 @@ constexpr int kExitNotConfigured = 6;  // LSB
 
 int cannot_tell(log::Logger& log) {
     log.log(Level::kCrit, "release-impossible",
-            "cannot tell what to release: the configuration is not readable");
+            "cannot release any resources, because the configuration is not readable");
     return kExitNotConfigured;
 }
 
@@ -30,7 +30,8 @@ bool in_maintenance(const Memory& memory, const GroupName& group, log::Logger& l
     const auto it = memory.find(group);
     if (it == memory.end() || !it->second.maintenance.on) return false;
     log.log(Level::kInfo, "release-not-wanted",
-            fmt::format("{} is in maintenance: left as it is", group), {{"HB_GROUP", group}});
+            fmt::format("{} is in maintenance, so its resources were not stopped", group),
+            {{"HB_GROUP", group}});
     return true;
 }
 
@@ -129,9 +130,9 @@ int release_all(const ReleaseOptions& options, log::Logger& log) {
     if (cgroups) runtime::tidy_cgroup_tree(*cgroups);
     for (const GroupName& name : failed)
         log.log(Level::kCrit, "release-failed",
-                fmt::format(
-                    "{} is not released: a resource failed to stop, so the group keeps its address",
-                    name),
+                fmt::format("{} could not be released: a resource failed to stop, so the group "
+                            "keeps its address",
+                            name),
                 {{"HB_GROUP", name}});
     if (failed.empty()) log.log(Level::kInfo, "release-done", "All HA resources relinquished.");
     if (failed.empty() && !some_stay)

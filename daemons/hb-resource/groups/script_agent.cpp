@@ -320,7 +320,7 @@ void ScriptAgent::hangs(Call& call) {
     say(call, Level::kCrit, "call-hangs",
         fmt::format("{} was killed but does not exit: it hangs in the kernel{}",
                     call.command(call.verb),
-                    is_status ? "" : ". Its group stays as it is until the process exits"));
+                    is_status ? "" : ". Its group is blocked until the process exits"));
     if (!is_status) return;
     call.given_up = true;
     const std::uint64_t id = call.operation.id;
@@ -417,8 +417,8 @@ void ScriptAgent::ocf_stop_judged(Call& call, const runtime::ExitStatus& status,
     if (status.timed_out || status.signalled || !(means_stopped(status.code) || as_before))
         return finish(call, Outcome::kFailed, std::move(call.stop_problem));
     say(call, Level::kWarn, "resource-cannot-tell",
-        fmt::format("{} failed to stop: {}. It counts as stopped, because it never started "
-                    "successfully on this node and its status is {}",
+        fmt::format("{} failed to stop: {}. The resource is assumed to be stopped, because it "
+                    "never started successfully on this node and its status is {}",
                     call.operation.word, call.stop_problem, config::ocf_code_text(status.code)));
     finish(call, Outcome::kNotRunning, "");
 }

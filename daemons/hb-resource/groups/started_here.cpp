@@ -108,7 +108,7 @@ void StartedHere::judge(const std::string& word, const GroupName& group, Operati
     if (!is_error || may_run(word)) return;
     on_event_({"resource-cannot-tell",
                Level::kWarn,
-               fmt::format("{}: the {} action returned: {}. The resource counts as stopped, "
+               fmt::format("{}: the {} action returned: {}. The resource is assumed to be stopped, "
                            "because it was not started on this node",
                            word, to_string(operation),
                            done.detail.empty() ? to_string(done.outcome) : done.detail),

@@ -30,7 +30,7 @@ class AddressKind final : public ResourceKind {
     void run(std::uint64_t id, const RunOperation& operation, const GroupName&) override {
         if (operation.of_copy && is_hosts_own())
             return host_.answer({id, OperationDone::Outcome::kUnknown,
-                                 "the address is one of the host's own addresses"});
+                                 "the address belongs to the host itself, not to the cluster"});
         host_.addresses().run({id, operation.operation, spec_, runtime::now() + operation.timeout});
     }
 

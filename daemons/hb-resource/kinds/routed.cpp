@@ -85,7 +85,7 @@ class RoutedKind final : public ResourceKind, public std::enable_shared_from_thi
         if (const auto found = host_.routes().find(address_); !found)
             done = {done.id, kUnknown, found.error().text};
         else if (found->has_value())
-            done = {done.id, kRunning, "only its route is there"};
+            done = {done.id, kRunning, "the route exists, but the address is missing"};
     }
 
     [[nodiscard]] Result<void> restore() {

@@ -40,7 +40,7 @@ std::string AdminWishes::doubt_on(NodeId node, const Group& g) const {
     const GroupReport* const said = is_self ? nullptr : known_.said_by(node, g.settings.name);
     if (!is_self && said == nullptr) return {};
     if (is_self ? connectivity_.has_no_session(g) : said->no_session)
-        return "no BGP session can announce one of its addresses";
+        return "there is no BGP session for one of the group's addresses";
     if (const std::string ill = is_self ? connectivity_.illness(g) : said->ill; !ill.empty())
         return fmt::format("a check fails ({})", ill);
     return (is_self ? connectivity_.is_unchecked(g) : said->unchecked) ? "a check has no result yet"
@@ -104,15 +104,16 @@ void AdminWishes::standby(const ipc::AdminRequest& r) {
     }
     if (n.asked == 0 && n.maintained > 0) return outbox_.answer(r, false, kInMaintenance);
     if (n.asked == 0 && n.refused > 0)
-        return outbox_.answer(r, false, "no other node can take the resources: standby refused");
+        return outbox_.answer(r, false,
+                              "standby refused, because no other node can take the resources");
     if (n.asked == 0 && not_stopped > 0)
-        return outbox_.answer(r, true, "waiting for the stop of " + number_of_groups(not_stopped));
+        return outbox_.answer(r, true, "still stopping " + number_of_groups(not_stopped));
     if (n.asked == 0) return outbox_.answer(r, true, fmt::format("no {} run here", resources(r)));
     outbox_.say(
         Level::kInfo, "standby",
         fmt::format("{} wants to go standby [{}]", known_.name_of(known_.s.self), word(r.scope)));
     std::string text = "releasing " + number_of_groups(n.asked);
-    if (n.refused > 0) text += fmt::format("; {} stay: no other node can run them", n.refused);
+    if (n.refused > 0) text += fmt::format("; keeping {} that no other node can run", n.refused);
     outbox_.answer(r, true, std::move(text));
 }
 
@@ -169,7 +170,7 @@ std::string AdminWishes::refusal_of(const Group& g, const Report& there) const {
     if (there.isolated) return "the node is isolated";
     if (has_group && it->second.start_failed) return "the start failed on that node";
     if (has_group && !it->second.no_data.empty()) return it->second.no_data;
-    return has_group ? "" : "its haresources does not have the group";
+    return has_group ? "" : "the group is not in that node's haresources";
 }
 
 // An explicit move pins the group where it goes (T4).
@@ -229,7 +230,8 @@ void AdminWishes::move_back(const ipc::AdminRequest& r, MonoTime now) {
     if (n.asked == 0 && n.maintained > 0) return outbox_.answer(r, false, kInMaintenance);
     if (n.asked == 0 && n.refused > 0)
         return outbox_.answer(r, false, "the preferred node is not available, so nothing moves");
-    if (n.asked == 0) return outbox_.answer(r, true, "no group is away from its preferred node");
+    if (n.asked == 0)
+        return outbox_.answer(r, true, "no group needs to move back to its preferred node");
     outbox_.answer(r, true,
                    fmt::format("sending {} back to {}", number_of_groups(n.asked),
                                n.asked == 1 ? "its preferred node" : "their preferred nodes"));
@@ -311,7 +313,8 @@ void AdminWishes::drop_standby(const Group& g, MonoTime now) {
     if (!has_waited_for_another(g, now)) return;
     w.move_away = false;
     outbox_.say_group(Level::kWarn, "standby-cancelled", g,
-                      fmt::format("standby of {} cancelled: no other node can run the group",
+                      fmt::format("{} stays on this node despite the standby request, because no "
+                                  "other node can run the group",
                                   g.settings.shown()));
 }
 

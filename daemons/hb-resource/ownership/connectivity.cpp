@@ -183,11 +183,11 @@ void Connectivity::tell_of_silent_ports(MonoTime now) {
             if (port_is_silent(g, place, now) && ports_.is_news(place.interface, now))
                 outbox_.say_group(
                     Level::kWarn, "port-silent", g,
-                    fmt::format(
-                        "{} does not answer on {} although the link is up; the switch may not be "
-                        "forwarding yet. {} moves back here at the first answer, or after {}",
-                        known_.name_of(g.row()->owner), place.interface, name,
-                        hb::to_string(PortWatch::kPatience)),
+                    fmt::format("{} does not answer on {} although the link is up; the switch may "
+                                "not be forwarding yet. {} will move back to this node as soon as "
+                                "a reply arrives, or after {} at the latest",
+                                known_.name_of(g.row()->owner), place.interface, name,
+                                hb::to_string(PortWatch::kPatience)),
                     {{"HB_LINK", place.interface}});
     }
 }
@@ -229,11 +229,12 @@ void Connectivity::note_no_pings(const Group& g, const Connection& owner_has) {
     if (!owner_has.opinion || !known_.s.has_ping_nodes() || has_ping_nodes(g)) return;
     if (g.reach.no_pings_is_told()) return;
     reach_[g].tell_no_pings();
-    outbox_.say_group(Level::kInfo, "no-ping-node-there", g,
-                      fmt::format("no ping node is reached through {}, which {} uses: only a loss "
-                                  "of carrier can be detected on that network",
-                                  *g.addresses.interfaces.begin(), g.settings.shown()),
-                      {{"HB_LINK", *g.addresses.interfaces.begin()}});
+    outbox_.say_group(
+        Level::kInfo, "no-ping-node-there", g,
+        fmt::format("no ping node is reached through {}, the interface of group {}. A network "
+                    "failure there will be detected only if the interface loses its carrier",
+                    *g.addresses.interfaces.begin(), g.settings.shown()),
+        {{"HB_LINK", *g.addresses.interfaces.begin()}});
 }
 
 void Connectivity::note_preferred(const Group& g, bool worse_now, MonoTime now) {
@@ -241,10 +242,10 @@ void Connectivity::note_preferred(const Group& g, bool worse_now, MonoTime now) 
     if (!is_news || !known_.s.auto_failback() || g.row()->owner == g.settings.preferred) return;
     outbox_.say_group(
         Level::kInfo, "failback-waits", g,
-        fmt::format(
-            "{} is now as well connected as {}: {} may move back once this has lasted {} ms",
-            known_.name_of(g.settings.preferred), known_.name_of(g.row()->owner),
-            g.settings.shown(), to_ms(g.reach.hold(shortest_hold()))),
+        fmt::format("{} is now as well connected as {}; {} may move back if connectivity stays "
+                    "stable for {} ms",
+                    known_.name_of(g.settings.preferred), known_.name_of(g.row()->owner),
+                    g.settings.shown(), to_ms(g.reach.hold(shortest_hold()))),
         {{"HB_NODE", known_.name_of(g.settings.preferred)}});
 }
 
@@ -257,12 +258,13 @@ void Connectivity::note_held(const Group& g, NodeId owner, const Connection& own
             !better(m.connection, owner_has, g, now))
             continue;
         reach_[g].tell_waiting();
-        outbox_.say_group(Level::kInfo, "reach-held", g,
-                          fmt::format("{} stays on {} although {} is better connected: the group "
-                                      "has just moved for the same reason, and waits {} ms",
-                                      g.settings.shown(), known_.name_of(owner),
-                                      known_.name_of(m.node), to_ms(waits)),
-                          {{"HB_NODE", known_.name_of(owner)}});
+        outbox_.say_group(
+            Level::kInfo, "reach-held", g,
+            fmt::format("{} stays on {} although {} is better connected. The group was recently "
+                        "moved because of connectivity and must wait {} ms before moving again",
+                        g.settings.shown(), known_.name_of(owner), known_.name_of(m.node),
+                        to_ms(waits)),
+            {{"HB_NODE", known_.name_of(owner)}});
         return;
     }
 }

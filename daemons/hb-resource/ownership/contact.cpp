@@ -99,7 +99,7 @@ void Contact::tell_of_majority(bool lost, bool holds_anything) {
     const bool by_witness = !known_.s.config.has_quorum();
     if (lost && holds_anything)
         outbox_.say(Level::kWarn, "majority-lost",
-                    by_witness ? "this node has neither contact with its peer nor the witness's "
+                    by_witness ? "this node cannot reach its peer and does not have the witness's "
                                  "vote: stopping all resources"
                                : "this node has lost contact with the majority of the nodes: "
                                  "stopping all resources");
@@ -118,9 +118,10 @@ void Contact::tell_of_mute_pings(MonoTime now) {
     if (!known_.s.has_ping_nodes() || pings_count() || now < pings_expected() ||
         !pings_.tell_mute())
         return;
-    outbox_.say(Level::kWarn, "pings-mute",
-                "no ping node has ever answered this host, so pings cannot show whether it is cut "
-                "off. Check the address, and whether ICMP is filtered");
+    outbox_.say(
+        Level::kWarn, "pings-mute",
+        "no ping node has ever answered this host, so pings cannot be used to detect a network "
+        "outage. Check the ping addresses in ha.cf, and make sure that ICMP is not blocked");
 }
 
 void Contact::judge(bool holds_anything, MonoTime now) {
@@ -139,7 +140,7 @@ void Contact::judge(bool holds_anything, MonoTime now) {
             !pings_.answers(now, ping_patience(known_.short_deadtime(now))) && !has_a_peer(now);
         if (alone && !isolated_ && holds_anything)
             outbox_.say(Level::kWarn, "isolated",
-                        "neither a ping node nor a peer answers this node: stopping all resources");
+                        "this node cannot reach any peer or ping node: stopping all resources");
         else if (!alone && isolated_)
             outbox_.say(Level::kInfo, "not-isolated", "this node is no longer isolated");
         isolated_ = alone;

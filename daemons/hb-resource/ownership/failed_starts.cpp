@@ -40,7 +40,7 @@ std::string FailedStarts::failed(const Group& g, const GroupDone& m, MonoTime no
     outbox_.say_group(
         Level::kCrit, "start-given-up", g,
         fmt::format(
-            "{} {} on this node: the next attempt is in {}, or at once after 'hactl cleanup'", name,
+            "{} {} on this node: the next attempt is in {}. Run 'hactl cleanup' to retry now", name,
             why, hb::to_string(pause)));
     return starts.last_failure;
 }

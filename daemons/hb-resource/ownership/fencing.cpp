@@ -202,7 +202,7 @@ void Fencing::heard(const ipc::FenceState& m, MonoTime now) {
     } else if (p.asked_by && m.failed >= kAskedTries) {
         outbox_.say(
             Level::kError, "fence-request-failed",
-            fmt::format("{} could not be fenced as {} requested: {}", node, *p.asked_by, m.text),
+            fmt::format("{} could not be fenced (requested by {}): {}", node, *p.asked_by, m.text),
             {{"HB_NODE", node}, {"HB_REASON", m.text}});
         p.asked_by.reset();
     }
@@ -289,10 +289,12 @@ void Fencing::confirm_without_device(const ipc::AdminRequest& r, MonoTime now) {
     p.groups_confirmed = std::max(peer.status.generation, peer.known_generation);
     outbox_.answer(
         r, true,
-        fmt::format("{} is off{}", node,
-                    kept ? ": the groups that it ran in maintenance may now start elsewhere"
-                    : other_groups ? ": its haresources no longer prevents adding groups"
-                                   : ""));
+        fmt::format(
+            "{} is off{}", node,
+            kept ? ": other nodes may now start the groups that it was running in maintenance mode"
+            : other_groups
+                ? ": you can now add groups, even though that node had a different haresources"
+                : ""));
 }
 
 void Fencing::request_history(const ipc::AdminRequest& r) {

@@ -108,7 +108,7 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
                 p.status.hears_us
                     ? fmt::format("{} is reachable, but has not joined this node's cluster", p.name)
                     : fmt::format(
-                          "{} is sending heartbeats, but does not receive those of this node",
+                          "{} is sending heartbeats, but does not receive this node's heartbeats",
                           p.name));
         }
         for (const GatePeer& y : in.peers) {
@@ -120,10 +120,9 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
     }
     // In maintenance no node has to let go, and an orderly stop stops nothing.
     if (p.keeps && p.fenced_generation != p.status.generation && !drop.m4_keepers)
-        return closed(
-            "G10",
-            fmt::format("{} left while running the group in maintenance and has not come back",
-                        p.name));
+        return closed("G10", fmt::format("{} left the cluster while running the group in "
+                                         "maintenance mode and has not come back",
+                                         p.name));
     const bool covered = p.fence_covered || in.watchdog;
     const bool off = p.fenced_generation == p.status.generation || watchdog_fired(p, in, drop);
     if (!left && !drop.g5 && covered && !off)
@@ -132,9 +131,9 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
                           ? fmt::format("fencing {}{}", p.name,
                                         p.fence_text.empty() ? std::string()
                                                              : fmt::format(" ({})", p.fence_text))
-                          : fmt::format("waiting for the watchdog of {}", p.name));
+                          : fmt::format("waiting for the watchdog to reset {}", p.name));
     if (!left && !off && is_still_stopping(p, in, drop))
-        return closed("L4", fmt::format("allowing {} up to {} to stop its groups (handover)",
+        return closed("L4", fmt::format("waiting for {} to stop its groups (handover timeout: {})",
                                         p.name, hb::to_string(in.handover)));
     return {};
 }
@@ -165,9 +164,11 @@ GateVerdict ask_majority(const GateInput& in, const TestOnlyRulesDropped& drop) 
 std::string asking_for(const GateInput& in) {
     const std::string first = in.probes.front().where.address.to_string();
     const std::size_t more = in.probes.size() - 1;
-    return more == 0
-               ? fmt::format("checking whether another host uses {}", first)
-               : fmt::format("checking whether another host uses {} and {} more", first, more);
+    return more == 0 ? fmt::format("checking whether another host uses {}", first)
+                     : fmt::format(
+                           "checking whether another host uses {} or any other address of the "
+                           "group ({} more)",
+                           first, more);
 }
 
 std::string holder_of(const ipc::ProbeStatus& probe, const GateInput& in) {
@@ -207,8 +208,10 @@ GateVerdict ask_strangers(const GateInput& in) {
         const std::string address = probe.where.address.to_string();
         if (probe.answered && in.now - *probe.answered < in.deadtime)
             return closed(
-                "G8", fmt::format("address {} is held by {}, although no node reports having it",
-                                  address, holder_of(probe, in)));
+                "G8",
+                fmt::format(
+                    "address {} is held by {}, although no cluster node reports using this address",
+                    address, holder_of(probe, in)));
         const bool enough = in.asked_since && in.now - *in.asked_since >= probe_window(in.deadtime);
         if (enough || !probe.carrier) continue;
         GateVerdict moment = closed("G8", asking_for(in));

@@ -205,11 +205,10 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
             break;
         case GroupAnswer::kFailed:
             g.enter(GroupState::kFailed, StateCause::kStopFailed, m.detail);
-            outbox.say_group(
-                Level::kCrit, "stop-failed", g,
-                fmt::format("Resource STOP failure in {}: {}. It stays blocked here until "
-                            "'hactl cleanup'.",
-                            g.settings.shown(), m.detail));
+            outbox.say_group(Level::kCrit, "stop-failed", g,
+                             fmt::format("Resource STOP failure in {}: {}. The group stays blocked "
+                                         "here until you run 'hactl cleanup'.",
+                                         g.settings.shown(), m.detail));
             break;
     }
 }
@@ -347,7 +346,7 @@ void Impl::clean_up(const ipc::AdminRequest& r) {
 
 void Impl::ignore_quorum(const ipc::AdminRequest& r) {
     if (!known.s.config.has_quorum() && !contact.witness().counts())
-        return outbox.answer(r, false, "no quorum applies to this cluster");
+        return outbox.answer(r, false, "this cluster does not use quorum");
     contact.ignore_quorum(true);
     outbox.say(
         Level::kWarn, "quorum-ignored",

@@ -12,7 +12,7 @@ namespace hb::resource {
 
 namespace {
 constexpr char kGone[] = "the group is no longer in haresources";
-constexpr char kWaiting[] = "waiting for the resources that were removed from the group to stop";
+constexpr char kWaiting[] = "some resources were removed from the group; waiting for them to stop";
 }  // namespace
 
 // ---- may it?
@@ -27,16 +27,19 @@ std::string Regrouping::may_change(const GroupName& name) const {
         const auto peer = known_.peers.find(node);
         const bool lacks_group = known_.in_view(node) && peer != known_.peers.end() &&
                                  peer->second.report && !peer->second.report->groups.contains(name);
-        return fmt::format("{} left while running {} in maintenance and {}", known_.name_of(node),
-                           name,
-                           lacks_group ? "came back without that group, which may still run: "
-                                         "restart it with the group in haresources"
-                                       : "has not come back");
+        return fmt::format(
+            "{} left the cluster while running {} in maintenance mode and {}", known_.name_of(node),
+            name,
+            lacks_group ? "came back without the group in its haresources. The group may still be "
+                          "running there; add it back and restart ha-suite on that node"
+                        : "has not come back");
     }
     if (known_.removed_part_of(g) != nullptr)
-        return fmt::format("the resources removed from {} earlier have not stopped yet", name);
+        return fmt::format(
+            "an earlier reload removed resources from {}, and they have not stopped yet", name);
     if (g.status().incomplete)
-        return fmt::format("the resources added to {} earlier have not started yet", name);
+        return fmt::format("an earlier reload added resources to {}, and they have not started yet",
+                           name);
     if (g.state() == GroupState::kRunning || g.state() == GroupState::kStopped) return {};
     return fmt::format("{} is {} here", name, to_string(g.state()));
 }
@@ -230,18 +233,19 @@ void Regrouping::blocked_by_part(const Group& g, const Group& part) {
     groups_.edit(g).enter(GroupState::kFailed, StateCause::kBlockedByPart, part.status().reason);
     outbox_.say_group(
         Level::kCrit, "stop-failed", g,
-        fmt::format("Resource STOP failure in {}: a resource that was removed from the group does "
-                    "not stop. The group stays blocked here until 'hactl cleanup'.",
+        fmt::format("Resource STOP failure in {}: a resource that was removed from the group could "
+                    "not be stopped. The group stays blocked here until you run 'hactl cleanup'.",
                     g.settings.shown()));
 }
 
 void Regrouping::part_failed(const Group& part, const std::string& why) {
     const Group* const g = known_.whole_of(part.settings.name);
     if (g == nullptr) return;
-    groups_.edit(*g).note_trouble(TroubleKind::kPartStays,
-                                  fmt::format("a removed resource does not stop ({}): the rest of "
-                                              "the group is not monitored until 'hactl cleanup'",
-                                              why));
+    groups_.edit(*g).note_trouble(
+        TroubleKind::kPartStays,
+        fmt::format("a removed resource could not be stopped ({}); the rest of the group is not "
+                    "monitored until you run 'hactl cleanup'",
+                    why));
     const bool is_down = std::exchange(lines_[*g].held_back, std::nullopt).has_value();
     if (g->status().stop_waits || is_down) blocked_by_part(*g, part);
 }
@@ -252,9 +256,9 @@ std::optional<GroupDone> Regrouping::retired_done(const GroupDone& m) {
     Group& g = groups_.edit(it->second);
     switch (m.answer) {
         case GroupAnswer::kStopped:
-            outbox_.say_group(
-                Level::kInfo, "group-released", g,
-                fmt::format("no resource of {} is left on this node", g.settings.shown()));
+            outbox_.say_group(Level::kInfo, "group-released", g,
+                              fmt::format("all resources of {} are now stopped on this node",
+                                          g.settings.shown()));
             outbox_.after_publish(GroupReleased{m.group});
             groups_.erase_retired(m.group);
             return part_released(m.group);

@@ -87,11 +87,11 @@ void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
         meant.push_back(&set);
     }
     if (meant.empty())
-        return outbox_.answer(r, false, "this node has no copy of replicated data of that group");
+        return outbox_.answer(r, false, "this node holds no replicated data for that group");
     if (is_force && contact_.has_no_majority())
         text +=
-            " Without a majority or the witness's vote the group starts only after 'hactl "
-            "quorum ignore'.";
+            " This node has neither a majority nor the witness's vote, so the group will not start "
+            "until you run 'hactl quorum ignore'.";
     if (!r.force) return outbox_.after_publish(ipc::AdminAnswer{r.id, true, std::move(text), {}});
     for (Set* const set : meant)
         is_force ? set->data->force(facts_of(*set, now)) : set->data->rebuild();
@@ -244,7 +244,8 @@ void Replicas::judge(MonoTime now) {
         judge_peers(spec, g->second, now);
         const auto set = sets_.find(spec.name);
         if (set == sets_.end()) {
-            copies.no_data = "this node is not listed in nodes=, so it has no copy";
+            copies.no_data =
+                "the node has no copy of the data, because it is not listed in the nodes= option";
             continue;
         }
         DataSet& data = *set->second.data;
@@ -259,7 +260,8 @@ void Replicas::judge(MonoTime now) {
                 spec.is_risky || data.report(facts).mirror.value_or(MirrorState{}).is_connected();
         if (data.is_owner() && data.goes_by_record(facts) && facts.record().exists() &&
             !facts.is_member() && !known_.s.dropped.data.d2_member)
-            copies.must_stop = fmt::format("its copy of {} is not recorded as in sync", spec.name);
+            copies.must_stop =
+                fmt::format("the local copy of {} is not known to be in sync", spec.name);
     }
 }
 
@@ -282,8 +284,9 @@ void Replicas::ask_for_fencing(const Set& set, const DataFacts& facts) {
     const DataPeer* const other = facts.partner();
     if (other != nullptr && other->is_silent && known_.s.config.nodes.size() == 2 &&
         !contact_.witness().counts() && !contact_.is_lost() && set.data->report(facts).asks_yield)
-        fencing_.gate_wants(other->node,
-                            fmt::format("writes to {} wait for that node", set.spec.name));
+        fencing_.gate_wants(
+            other->node,
+            fmt::format("writes to {} are blocked while waiting for that node", set.spec.name));
 }
 
 void Replicas::act(MonoTime now) {

@@ -68,11 +68,11 @@ std::string Starting::start_forbidden(const Group& g, MonoTime now) const {
     if (!s.dropped.l2_l3 && contact_.has_no_majority())
         return s.config.has_quorum()
                    ? "this node cannot reach a majority of the nodes"
-                   : "this node has neither contact with its peer nor the witness's vote";
+                   : "this node cannot reach its peer and does not have the witness's vote";
     if (!known_.s.dropped.l2_l3 && contact_.is_isolated()) return "this node is isolated";
     if (!g.copies.no_data.empty()) return g.copies.no_data;
     if (!claims_.can_claim(g))
-        return "waiting for hb-comm, which answers other nodes' probes for the group's addresses";
+        return "waiting for hb-comm to be ready to answer probes for the group's addresses";
     for (const Member& m : known_.view->members) {
         if (m.node == known_.s.self) continue;
         if (std::string why = forbidden_by(m.node, g, now); !why.empty()) return why;
@@ -87,7 +87,7 @@ std::string Starting::forbidden_by(NodeId member, const Group& g, MonoTime now) 
     if (report == nullptr) return fmt::format("waiting for a report from {}", name);
     const GroupReport* const said = known_.said_by(member, g.settings.name);
     if (said == nullptr)
-        return fmt::format("{} does not know this group: its haresources differs", name);
+        return fmt::format("{} does not have this group, because its haresources differs", name);
     const bool is_stopped = said->state == GroupState::kStopped ||
                             (drop.t92_failed && said->state == GroupState::kFailed);
     if (!is_stopped) return fmt::format("{} reports the group as {}", name, to_string(said->state));
@@ -218,8 +218,8 @@ void Starting::start(const Group& g, const GateVerdict& v) {
                               {{"HB_NODE", known_.name_of(id)}});
     if (v.weak)
         outbox_.say_group(Level::kWarn, "weak-evidence", g,
-                          fmt::format("starting {}, although its addresses could not be verified "
-                                      "as free: the network was completely silent",
+                          fmt::format("starting {} without confirming that its addresses are free, "
+                                      "because no network traffic was seen",
                                       g.settings.shown()));
     outbox_.say_group(Level::kInfo, "group-starting", g,
                       fmt::format("acquiring {}: {}{}", g.settings.shown(), g.status().reason,
@@ -257,8 +257,8 @@ void Starting::name_strangers() {
         if (stranger && g.gate.stranger != stranger)
             outbox_.say_group(
                 Level::kError, "haresources-differ", g,
-                fmt::format("{} does not know {}: its haresources differs from the one here. No "
-                            "node will start this group until the files match",
+                fmt::format("{} does not have the group {} in its haresources. No node will start "
+                            "this group until the file is the same on all nodes",
                             known_.name_of(*stranger), name),
                 {{"HB_NODE", known_.name_of(*stranger)}});
         if (stranger || all_reported) gates_[g].stranger = stranger;

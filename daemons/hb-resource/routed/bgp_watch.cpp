@@ -98,7 +98,7 @@ void BgpWatch::check_silence() noexcept {
     // The first silence may be that of hb-bgp alone, so its successor gets a chance.
     if (child_ && silent_seconds_ % kSilentSecondsOfBgp == 0) child_->signal_group(SIGKILL);
     if (silent_seconds_ == 2 * kSilentSecondsOfBgp)
-        tell({.trouble = "hb-bgp cannot ask the routing daemon: " + complaint_});
+        tell({.trouble = "hb-bgp cannot query the routing daemon: " + complaint_});
 }
 
 void BgpWatch::tell(const BgpState& state) {

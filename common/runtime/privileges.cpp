@@ -110,7 +110,8 @@ Result<void> drop_privileges(const PrivilegePlan& plan) {
             missing.push_back(capability_name(c));
     if (!missing.empty())
         return failure(
-            fmt::format("{} cannot be kept (does the container or the unit drop that capability?)",
+            fmt::format("{} cannot be kept: check whether the container or the systemd unit drops "
+                        "that capability",
                         fmt::join(missing, ", ")));
 
     // The bounding set goes first: to shrink it takes a capability that goes next.
@@ -143,7 +144,7 @@ Result<void> verify_privileges(const PrivilegePlan& plan) {
     if (::setuid(0) == 0 || ::setresuid(0, 0, 0) == 0 || ::seteuid(0) == 0)
         return failure("the process could still regain root");
     if (::setgid(0) == 0 || ::setresgid(0, 0, 0) == 0)
-        return failure("the process could still regain the group root");
+        return failure("the process could still regain group ID 0 (root)");
     return {};
 }
 

@@ -45,8 +45,9 @@ class DataSearch {
         warn("data-waits", text,
              data_.needs_two
                  ? "repair the other copy, or remove copies=2 from haresources and reload"
-                 : fmt::format("bring {} back; if it is off, on {}: hactl data force {}", whom,
-                               name(primary.node), shown_));
+                 : fmt::format(
+                       "bring {} back; if that node is powered off, run on {}: hactl data force {}",
+                       whom, name(primary.node), shown_));
         out_.back().is_outage = true;
         allow(text);
     }
@@ -74,11 +75,11 @@ class DataSearch {
                    copy.report->mirror->link == MirrorLink::kStandAlone;
         };
         warn("data-one-copy", text,
-             needs_admin ? "this ends when the other copy is rebuilt"
+             needs_admin ? "this warning clears when the other copy is rebuilt"
              : std::ranges::any_of(data_.copies, stands_alone)
-                 ? "this ends when DRBD is connected again on both nodes"
-                 : "bring back a node or link that is missing; the copy then catches up by itself, "
-                   "as 'hactl data' shows");
+                 ? "this warning clears when DRBD is connected again on both nodes"
+                 : "if a node or link is down, bring it back; the other copy then catches up "
+                   "automatically (see 'hactl data')");
     }
 
     void split_brain(const CopySummary& copy) {
@@ -91,8 +92,8 @@ class DataSearch {
                  ? fmt::format("on the node whose data you want to keep: hactl data force {0}; "
                                "then on the other one: hactl data rebuild {0}",
                                shown_)
-                 : fmt::format("to discard the writes of {0}, run on {0}: hactl data rebuild {1}; "
-                               "drbd.md says how to keep them",
+                 : fmt::format("to discard the changes made on {0}, run on {0}: hactl data rebuild "
+                               "{1}; to keep those changes, see drbd.md",
                                node, shown_));
     }
 
@@ -111,8 +112,9 @@ class DataSearch {
             std::tie(what, command) = std::pair("DRBD is not up", "up");
         if (what == nullptr) return;
         warn("data-trouble", fmt::format("{} on {}: {}", shown_, node, what),
-             fmt::format("the kernel log of that node says why; after the repair: drbdadm {} {}",
-                         command, data_.name.substr(data_.name.rfind(':') + 1)));
+             fmt::format(
+                 "find the cause in that node's kernel log and repair it, then run: drbdadm {} {}",
+                 command, data_.name.substr(data_.name.rfind(':') + 1)));
         allow(fmt::format("DRBD on {} is changing its state", node));
     }
 
@@ -130,35 +132,35 @@ class DataSearch {
                             node, shown_));
         if (report.entry.is_relearned && data_.record.names(copy.node) && report.mirror &&
             report.mirror->is_connected())
-            return warn(
-                "data-trouble",
-                fmt::format("{} has lost its records of {}, which return when DRBD is in sync",
-                            node, shown_),
-                "wait for the resync; 'hactl data' shows its progress");
+            return warn("data-trouble",
+                        fmt::format("{} has lost track of which copies of {} are up to date; it "
+                                    "will recover this information once DRBD is in sync",
+                                    node, shown_),
+                        "wait for the resync; 'hactl data' shows its progress");
         if (report.entry.is_relearned && data_.record.names(copy.node) &&
             !data_.record.yielded.contains(copy.node))
             return warn(
                 "data-needs-admin",
-                fmt::format("{} has lost its records of {}, so no node can tell which copy "
-                            "is the newer one",
+                fmt::format("{} has lost track of which copies of {} are up to date, so the "
+                            "cluster cannot choose the newer copy",
                             node, shown_),
                 fmt::format("on the node with the newer copy: hactl data force {}", shown_));
         if (report.problem.empty()) return;
         warn("data-trouble", fmt::format("{} on {}: {}", shown_, node, report.problem),
              "repair the cause on that node; the suite tries again by itself");
-        allow(
-            fmt::format("the last action on the copy of {} on {} is being retried", shown_, node));
+        allow(fmt::format("retrying the last replication operation for {} on {}", shown_, node));
     }
 
     void look_at_failover(const CopySummary* primary) {
         if (data_.failover == DataFailover::kByAdmin)
-            return warn("data-no-failover",
-                        fmt::format("if the primary of {} dies, only an admin can promote its "
-                                    "replica",
-                                    shown_),
-                        status_.nodes.size() == 2
-                            ? "hactl witness add HOST, or a fence device (stonith_host)"
-                            : "name a third node in nodes=");
+            return warn(
+                "data-no-failover",
+                fmt::format("if the primary of {} dies, only an admin can promote its "
+                            "replica",
+                            shown_),
+                status_.nodes.size() == 2
+                    ? "add a witness ('hactl witness add HOST') or a fence device (stonith_host)"
+                    : "name a third node in nodes=");
         const DataMember* const other =
             primary == nullptr ? nullptr : data_.record.beside(primary->node);
         if (other == nullptr || data_.failover == DataFailover::kRisky ||
@@ -175,8 +177,8 @@ class DataSearch {
         warn("data-no-failover",
              fmt::format("if {} died now, only an admin could promote the replica of {}",
                          name(primary->node), shown_),
-             "this ends when the witness can vote and all nodes have recorded which copies are in "
-             "sync");
+             "this warning clears when the witness can vote and all nodes have recorded which "
+             "copies are in sync");
         allow(fmt::format("the nodes are recording which copies of {} are in sync", shown_));
     }
 
@@ -213,7 +215,9 @@ std::string mirror_text(const DataSummary& data, const CopySummary& copy, const 
     if (mirror.is_in_sync()) return text + ", in sync";
     if (report.role == DataRole::kPrimary) return text;
     if (!data.is_in_sync(copy)) return text + lag_text(data, copy) + ", cannot take over";
-    return may_be_overtaken(data, copy) ? text + ", may lack writes of the unreachable node" : text;
+    return may_be_overtaken(data, copy)
+               ? text + ", may be missing data written on the unreachable node"
+               : text;
 }
 
 }  // namespace
@@ -237,10 +241,11 @@ std::string copy_text(const DataSummary& data, const CopySummary& copy) {
         return report.progress ? fmt::format("being rebuilt, {} %", *report.progress)
                                : "being rebuilt";
     if (report.state == CopyState::kForeign && !report.needs_admin)
-        return "its database is empty, and will be replaced by a copy";
+        return "its database is empty, and will be replaced by a copy of the primary";
     if (report.state != CopyState::kGood) return fmt::format("its copy {}", describe(report.state));
     if (is_in_sync && report.role != DataRole::kPrimary && may_be_overtaken(data, copy))
-        return fmt::format("{}, may lack writes of the unreachable node", to_string(report.role));
+        return fmt::format("{}, may be missing data written on the unreachable node",
+                           to_string(report.role));
     const bool catches_up = report.role == DataRole::kReplica && !report.token.empty();
     return fmt::format("{}, {}{}", to_string(report.role),
                        is_in_sync   ? "in sync"

@@ -28,12 +28,12 @@ class GroupSearch {
             warn("may-run-twice",
                  fmt::format("if the nodes lose contact, both may run {} (split brain)", shown_),
                  status_.nodes.size() == 2
-                     ? "hactl witness add HOST, or a fence device (stonith_host)"
+                     ? "add a witness ('hactl witness add HOST') or a fence device (stonith_host)"
                      : "turn quorum on, or add fence devices (stonith_host)");
         if (!group_.shares.empty())
             warn("shared-resource",
-                 fmt::format("{} is in several groups: when {} leaves a node, that resource stops "
-                             "for the other groups too",
+                 fmt::format("{} is in several groups: when group {} moves off a node, the shared "
+                             "resource stops for the other groups too",
                              group_.shares, shown_),
                  "put everything that needs this resource on one line of haresources");
     }
@@ -103,18 +103,20 @@ class GroupSearch {
             std::ranges::count(status_.data, group_.name, &DataSummary::group) > 0;
         if (lacks_vote && has_data && group_.cause.kind == CauseKind::kWaits)
             return fmt::format(
-                "bring the other node back, which may have newer data; if it is lost: 'hactl "
-                "quorum ignore', then 'hactl data force {}'",
+                "bring the other node back, because it may have newer data; if it is gone for "
+                "good, run 'hactl quorum ignore', then 'hactl data force {}'",
                 shown_);
         if (lacks_vote && group_.cause.kind == CauseKind::kWaits)
             return fmt::format(
-                "hactl why {}; 'hactl quorum ignore' only if you know that the other node is off",
+                "see 'hactl why {}'; run 'hactl quorum ignore' only if you know that the other "
+                "node is off",
                 shown_);
         if (group_.blocked_by == kDataRule ||
             (!group_.no_data.empty() && group_.no_data.size() == group_.by_node.size()))
             return fmt::format(
-                "bring the node with the newest data back; if it is lost, 'hactl data force {}' on "
-                "the node with the best copy shows which writes may be lost",
+                "bring back the node that has the newest data. If that node is gone for good, run "
+                "'hactl data force {}' on the node with the best copy; the command shows which "
+                "writes may be lost",
                 shown_);
         return "hactl why " + shown_;
     }
@@ -132,8 +134,8 @@ class GroupSearch {
         for (const GroupTroubleOn& trouble : group_.troubles)
             if (trouble.kind == TroubleKind::kSlow) text += ": " + trouble.text;
         outage("group-slow", text,
-               "'journalctl -u ha-suite' on that node shows which script is still running; it is "
-               "killed after agent_timeout");
+               "'journalctl -u ha-suite' on that node shows which script is still running; the "
+               "script will be killed after agent_timeout");
         allow(kLongCall, step);
     }
 
@@ -171,18 +173,19 @@ class GroupSearch {
                 obstacle(status_, group_, node_id(r)) == Obstacle::kNone)
                 spare = node_id(r);
         if (!spare)
-            return fails(", as on every node that could run the group", "repair the service");
+            return fails(", and no healthy node is available to take over", "repair the service");
         const std::string move = fmt::format("hactl move {} {}", shown_, name(*spare));
         const GroupCourse course = group_.course.value_or(GroupCourse{});
         if (course.stays_by_request)
-            return fails(", and stays there because an admin sent it there", move);
+            return fails("; the group stays on that node because an admin moved it there", move);
         if (course.hold > Duration::zero())
             return fails(
-                fmt::format(
-                    "; the group has just moved, and waits {} after that move before it goes to {}",
-                    to_string(std::chrono::ceil<std::chrono::seconds>(course.hold)), name(*spare)),
+                fmt::format("; the group has just moved, and must stay for {} in total before it "
+                            "can move to {}",
+                            to_string(std::chrono::ceil<std::chrono::seconds>(course.hold)),
+                            name(*spare)),
                 "to move it now: " + move);
-        fails(fmt::format(", and has not moved to {} yet", name(*spare)), move);
+        fails(fmt::format("; the group has not moved to {} yet", name(*spare)), move);
     }
 
     void is_unchecked(NodeId node) {
@@ -214,7 +217,7 @@ class GroupSearch {
             case TroubleKind::kNotMonitored:
                 return warn("not-monitored", text,
                             "repair the resource's status action, or set 'monitor off' for the "
-                            "resource if its failures need not be detected");
+                            "resource if you do not need it monitored");
             case TroubleKind::kCopyRuns:
                 return warn(
                     "copy-runs", text,
@@ -230,7 +233,8 @@ class GroupSearch {
                                         node, shown_));
             case TroubleKind::kConflict:
                 return outage("address-conflict", text,
-                              "find the host with that MAC address, and remove the address there");
+                              "find the host with that MAC address, and remove the conflicting IP "
+                              "address from it");
         }
     }
 
@@ -258,8 +262,8 @@ class GroupSearch {
                 return warn("health-fails",
                             fmt::format("{} will not go to {}, where its health check fails: {}",
                                         shown_, there, group_.ill.at(node)),
-                            "repair the service on that node; if the service runs only where the "
-                            "group runs, add on=owner to the check");
+                            "repair the service on that node; if the service is meant to run only "
+                            "on the group's active node, add on=owner to the health check");
             case Obstacle::kNoCarrier:
                 return warn("no-carrier", text,
                             fmt::format("check the cable of the group's network on {}", there));

@@ -33,13 +33,14 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
         case kBadFiles:
             return problem(
                 "files-broken",
-                fmt::format("ha-suite would not start again on {}, because of an error at {}", node,
+                fmt::format("ha-suite would fail to restart on {}, because of an error at {}", node,
                             about),
                 "hactl check");
         case kFilesUnread:
             return problem("files-unreadable",
                            fmt::format("{} cannot read its configuration in {}", node, about),
-                           "check whether that disk hangs, then: hactl check");
+                           "check whether the disk that holds the configuration is hung, then run: "
+                           "hactl check");
         case kRotationInterrupted:
             return problem(
                 "rotation-interrupted",
@@ -47,26 +48,28 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
                             node),
                 "hactl key rotate");
         case kDaemonSilent:
-            return problem(
-                "daemon-silent", fmt::format("{} does not answer on {}", about, node),
-                "hb-master restarts that daemon; if this lasts, look for a disk that hangs");
+            return problem("daemon-silent", fmt::format("{} does not answer on {}", about, node),
+                           "hb-master will restart the daemon; if the problem persists, check for "
+                           "a hung disk");
         case kDaemonCrashes:
             return problem("daemon-crashes", fmt::format("{} keeps crashing on {}", about, node),
                            "journalctl -u ha-suite");
         case kChangeUnreadable:
             return problem(
                 "change-unreadable",
-                fmt::format("ha-suite would not start again on {}, because it cannot read {}", node,
+                fmt::format("ha-suite would fail to restart on {}, because it cannot read {}", node,
                             about),
                 "remove that file if 'hactl diff' shows that all nodes have the same files");
         case kErrandFails:
             return problem("finish-fails", fmt::format("{} cannot finish {}", node, about),
                            "'journalctl -u ha-suite' says why; look for a full or read-only disk");
         case kUnknown:
-            return problem("host-trouble",
-                           fmt::format("{} reports a problem that this version does not know{}",
-                                       node, about.empty() ? "" : fmt::format(" ({})", about)),
-                           "hactl status");
+            return problem(
+                "host-trouble",
+                fmt::format(
+                    "{} reports a problem that this version of ha-suite does not recognise{}", node,
+                    about.empty() ? "" : fmt::format(" ({})", about)),
+                "hactl status");
     }
     HB_UNREACHABLE();
 }
@@ -78,8 +81,8 @@ Problem open_change_on(const std::string& node) {
                                 "no failover until it finishes",
                                 node),
             .remedy =
-                "bring the missing node back; if it is lost, run on each other node: hactl "
-                "apply --cancel",
+                "bring the missing node back; if it is gone for good, run on every remaining node: "
+                "hactl apply --cancel",
             .grace = kLongCall,
             .progress = fmt::format("{} is changing to a new configuration", node)};
 }

@@ -59,8 +59,9 @@ class NodeSearch {
     void look_at_membership() {
         const std::string& n = node_.name;
         if (node_.status == NodeStatus::kInit && !is_self_ && !refused().empty())
-            return warn("node-dead", fmt::format("{} is unreachable{}", n, refused()),
-                        "compare authkeys of both nodes: hactl net");
+            return warn(
+                "node-dead", fmt::format("{} is unreachable{}", n, refused()),
+                "check that authkeys is the same on both nodes; for details, run: hactl net");
         if (!status_.view || (node_.in_view && node_.status == NodeStatus::kActive)) return;
         warn("node-apart", fmt::format("{} has not joined this cluster yet", n),
              fmt::format("on {}: hactl status; here: hactl net", n));
@@ -77,11 +78,12 @@ class NodeSearch {
                                : fmt::format("on {}: hactl active", n));
         if (node_.isolated) {
             warn("node-isolated",
-                 fmt::format("{} reaches no other node, and has released its groups", n),
+                 fmt::format("{} cannot reach any other node, and has stopped its groups", n),
                  fmt::format("on {}: hactl net", n));
         } else if (node_.no_ping_answers) {
             warn("node-no-ping",
-                 fmt::format("{} reaches no ping node, so it would not take over any group", n),
+                 fmt::format("{} cannot reach any ping node, so it would not take over any group",
+                             n),
                  fmt::format("on {}: hactl net", n));
             allow(kStepTime, n + " is waiting for its ping nodes to answer");
         }
@@ -104,7 +106,8 @@ class NodeSearch {
         const std::string& n = node_.name;
         if (node_.config_differs.any()) {
             warn("files-differ",
-                 fmt::format("{1} and this node differ in {0}", to_string(node_.config_differs), n),
+                 fmt::format("the configuration ({0}) differs between {1} and this node",
+                             to_string(node_.config_differs), n),
                  fmt::format("hactl diff {}; then, on the node with the right files: hactl apply",
                              n));
             allow(kStepTime,

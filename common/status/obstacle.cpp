@@ -37,7 +37,7 @@ const char* to_string(Obstacle obstacle) {
                               {kIll, "has a failing health check"},
                               {kNoCarrier, "has no carrier on the group's network"},
                               {kNoSession, "has no BGP session"},
-                              {kNoData, "has no copy of the data that is in sync"},
+                              {kNoData, "has no up-to-date copy of the data"},
                               {kUnchecked, "has no health check result yet"},
                               {kNotReported, "has not reported that it is ready"}});
 }

@@ -14,7 +14,8 @@ constexpr Duration kExportTime = 5s;
 std::string why_no_session(const BgpState& bgp, const IpAddress& address) {
     if (!bgp.trouble.empty()) return bgp.trouble;
     if (bgp.sessions.empty())
-        return bgp.daemon + " has no BGP neighbour, or none that bgp_neighbors names";
+        return bgp.daemon +
+               " has no BGP neighbour, or none of its neighbours is listed in bgp_neighbors";
     std::vector<std::string> states;
     states.reserve(bgp.sessions.size());
     for (const BgpSession& session : bgp.sessions)
@@ -46,8 +47,8 @@ class RouteSearch {
                 out_.push_back({"bgp-session-down", node_.name,
                                 fmt::format("the BGP session of {} with {} is down (state {})",
                                             node_.name, session.neighbor, session.state),
-                                "repair the session; if clients do not need it, name the other "
-                                "neighbours with bgp_neighbors in ha.cf"});
+                                "repair the session; if clients do not depend on this neighbour, "
+                                "set bgp_neighbors in ha.cf to list only the other neighbours"});
     }
 
   private:
@@ -85,13 +86,14 @@ class RouteSearch {
         if (runs && route->med <= metric_of(node_.routing.serial + 1))
             return Problem{
                 .id = "route-metric",
-                .text = fmt::format("{} announces {} with {}, so if that node dies, routers will "
-                                    "prefer its route to the next owner's",
-                                    node_.name, text,
-                                    route->med == 0 ? "no MED" : fmt::format("MED {}", route->med)),
-                .remedy = fmt::format(
-                    "{}; if they agree, the metric has run out: move {} to another node once",
-                    compare, group.shown())};
+                .text =
+                    fmt::format("{} announces {} with {}. If that node dies, routers will prefer "
+                                "its stale route over the route from the node that takes over",
+                                node_.name, text,
+                                route->med == 0 ? "no MED" : fmt::format("MED {}", route->med)),
+                .remedy = fmt::format("{}; if they match, the route metric (MED) has reached its "
+                                      "lower limit, so move {} to another node to reset it",
+                                      compare, group.shown())};
         return std::nullopt;
     }
 

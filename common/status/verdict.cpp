@@ -25,9 +25,9 @@ class Search {
         // The other nodes have left this one behind, so it knows nothing about them.
         if (const NodeSummary& self = status_.nodes.at(rank(status_.self)); self.record.is_removed)
             return {{"node-removed", self.name,
-                     fmt::format(
-                         "{} is being removed from the cluster, and its suite will stop by itself",
-                         self.name),
+                     fmt::format("{} is being removed from the cluster, and ha-suite will stop "
+                                 "there automatically",
+                                 self.name),
                      "ask one of the remaining nodes for the status"}};
         look_at_view();
         for (const GroupSummary& group : status_.groups)
@@ -66,7 +66,7 @@ class Search {
                    unheard.empty() ? fmt::format("{} is starting", self)
                                    : fmt::format("{} is starting, and waits for {}", self,
                                                  fmt::join(unheard, ", ")),
-                   "this node continues alone when initdead has passed");
+                   "this node will continue alone once the initdead timeout expires");
             return;
         }
         if (!status_.quorum || status_.quorum->held()) return;
@@ -78,8 +78,8 @@ class Search {
                  "an admin ran 'hactl quorum ignore', which lasts until a node joins or leaves");
         else
             outage("no-quorum", "", count + ": no group runs here",
-                   "start the other nodes; 'hactl quorum ignore' only if you know that they are "
-                   "off");
+                   "start the other nodes; run 'hactl quorum ignore' only if you know that they "
+                   "are off");
     }
 
     // Also with all of its nodes, a cluster may be unable to lose one.
@@ -103,7 +103,7 @@ class Search {
         });
         if (maintained > 0 && !is_changing)
             warn("maintenance", "",
-                 fmt::format("{} in maintenance: nothing starts, stops or moves {}",
+                 fmt::format("{} in maintenance: the cluster will not start, stop or move {}",
                              counted(static_cast<std::size_t>(maintained), "group"),
                              maintained == 1 ? "it" : "them"),
                  "hactl maintenance off");
@@ -134,15 +134,15 @@ class Search {
                             "on this node: getent hosts " + witness.host +
                                 "; or write its address into ha.cf");
             case WitnessSilence::kNoRoute:
-                return lost(": this node cannot send to it",
+                return lost(": this node cannot send packets to it",
                             "look at the routes and the firewall of this node");
             case WitnessSilence::kNotListening:
                 return lost(": nothing listens at its port",
                             "on the witness: systemctl status hb-witness");
             case WitnessSilence::kNoAnswer:
                 return lost(
-                    ": its host is off, a firewall drops the packets, or it lacks the key of this "
-                    "cluster",
+                    ": its host is off, a firewall drops the packets, or the witness does not have "
+                    "this cluster's key",
                     "'hactl witness add " + witness.host +
                         "' prints the command that gives the witness the key");
         }
@@ -165,8 +165,8 @@ class Search {
                     std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
                     warn("witness-aside", witness.host,
                          fmt::format("the witness {} cannot vote yet", witness.host),
-                         "wait until both nodes have had steady contact with the witness, for five "
-                         "minutes at most");
+                         "wait until both nodes have had steady contact with the witness; this "
+                         "takes at most five minutes");
                 return;
             case WitnessDoubt::kTooFar:
                 return unfit(fmt::format("its answers take longer than {} ms",
@@ -175,9 +175,10 @@ class Search {
             case WitnessDoubt::kByGroup:
                 return warn(
                     "witness-behind-group", witness.host,
-                    fmt::format("this node's route to the witness {} goes through a floating "
-                                "address, so the route would fail when the other node fails",
-                                witness.host),
+                    fmt::format(
+                        "this node's route to the witness {} goes through a floating address, so a "
+                        "failure of the other node would also make the witness unreachable",
+                        witness.host),
                     "give this node a route to the witness that works without the other node");
             case WitnessDoubt::kOtherNode:
                 return unfit("the other node does not get the witness's answers in time",

@@ -124,7 +124,7 @@ std::expected<HeartbeatFrame, std::string> open_heartbeat_frame(std::string_view
     const auto refused = [](std::string_view why) {
         return std::unexpected(fmt::format("a frame from Heartbeat, {}", why));
     };
-    if (datagram.starts_with(kClassic)) return refused("in a form that is not understood");
+    if (datagram.starts_with(kClassic)) return refused("in an unsupported format");
     // A binary field may contain anything; what stands behind the last field may not.
     const std::size_t end = datagram.rfind(kEnd);
     if (!datagram.starts_with(kBegin) || end == std::string_view::npos) return refused("cut short");

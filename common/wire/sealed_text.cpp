@@ -159,9 +159,11 @@ Result<std::string> SealReader::open(std::string_view sealed, const config::Auth
                                   sealed.substr(sender_bytes + cover_bytes), *shared))
             return std::move(*text);
     }
-    return failure(sender.empty() ? "no key in this node's authkeys can decrypt these files"
-                                  : "these files were encrypted with a different key, or before "
-                                    "this node was reachable: try again");
+    return failure(
+        sender.empty()
+            ? "no key in this node's authkeys can decrypt these files"
+            : "this node cannot decrypt the files. Either the sender uses a different key, or this "
+              "node was unreachable when the files were encrypted: try again");
 }
 
 bool has_old_reader(const std::vector<std::string>& readers) {

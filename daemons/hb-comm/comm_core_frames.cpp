@@ -62,10 +62,12 @@ void CommCore::Impl::take(const ipc::SilenceLink& wanted, MonoTime now, Out& out
     silence.begin(wanted, now);
     if (wanted.lasts == Duration::zero()) return;
     const std::string& interface = settings.link_interfaces[wanted.link];
-    out.emplace_back(Event{"link-silenced",
-                           Level::kNotice,
-                           fmt::format("a rehearsal ignores the heartbeats on {}", interface),
-                           {{"HB_LINK", interface}}});
+    out.emplace_back(Event{
+        "link-silenced",
+        Level::kNotice,
+        fmt::format("ignoring heartbeats on {} to simulate a link failure for 'hactl rehearse'",
+                    interface),
+        {{"HB_LINK", interface}}});
 }
 
 void CommCore::Impl::complain_of_twin(MonoTime now, Out& out) {
@@ -101,13 +103,14 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
     ++stats.received;
     const bool is_of_twin = is_of_a_twin(arrived);
     if (is_of_twin && has_just_started(now)) {
-        out.emplace_back(Event{
-            "node-name-taken",
-            Level::kCrit,
-            fmt::format("another host already uses the name {}{}, so this host runs nothing. If it "
-                        "is a clone, give it a name of its own and add that to ha.cf on all nodes",
-                        name(settings.self), from_where(arrived)),
-            {{"HB_NODE", name(settings.self)}}});
+        out.emplace_back(
+            Event{"node-name-taken",
+                  Level::kCrit,
+                  fmt::format(
+                      "another host already uses the name {}{}, so this host runs nothing. If this "
+                      "host is a clone, rename it and add the new name to ha.cf on all nodes",
+                      name(settings.self), from_where(arrived)),
+                  {{"HB_NODE", name(settings.self)}}});
         out.emplace_back(NameTaken{});
         return;
     }
@@ -145,11 +148,12 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
     }
     if (judgement.verdict == PeerOrder::Verdict::kLostDisk)
         complain(node, "generation-fell",
-                 fmt::format("{0} reports generation (start count) {1}{2}, lower than its earlier "
-                             "{3}. The node is accepted because its frames are current; look for a "
-                             "lost disk, a clock set back, or two hosts with this name",
-                             name(node), arrived.header.generation, from_where(arrived),
-                             peer->order.highest_generation()),
+                 fmt::format(
+                     "the start counter of {0}{2} has gone backwards from {3} to {1}. Its "
+                     "heartbeats are not replays, so the node is accepted. Check whether its disk "
+                     "was replaced, its clock was set back, or two hosts have the same name",
+                     name(node), arrived.header.generation, from_where(arrived),
+                     peer->order.highest_generation()),
                  now, out);
     good_frame(node, arrived, echo, now, out);
 }
@@ -169,13 +173,14 @@ void CommCore::Impl::count_refused(const FrameArrived& arrived, PeerOrder::Verdi
                              interface, name(node), from_where(arrived)),
                  now, out);
     if (verdict == Verdict::kRefused)
-        complain(node, "generation-refused",
-                 fmt::format("{}: dropped a frame of {}{} with generation (start count) {}, lower "
-                             "than its earlier {}: either it is a replay, or that node has lost "
-                             "its disk and does not receive this node's heartbeats yet",
-                             interface, name(node), from_where(arrived), arrived.header.generation,
-                             peers.at(node).order.highest_generation()),
-                 now, out);
+        complain(
+            node, "generation-refused",
+            fmt::format("{0}: dropped a packet from {1}{2} because the sender's start counter has "
+                        "gone backwards from {4} to {3}. Either the packet is a replay, or {1} has "
+                        "lost its saved state and is not yet receiving this node's heartbeats",
+                        interface, name(node), from_where(arrived), arrived.header.generation,
+                        peers.at(node).order.highest_generation()),
+            now, out);
 }
 
 void CommCore::Impl::complain(NodeId of, const char* id, std::string text, MonoTime now, Out& out) {
@@ -239,8 +244,9 @@ void CommCore::Impl::good_frame(NodeId node, const FrameArrived& arrived, const 
     ++stats.unproven;
     complain(
         node, "frames-unproven",
-        fmt::format("{}: frames from {}{} do not acknowledge those of this node: a one-way link, "
-                    "or a replay; the node counts as unreachable",
+        fmt::format("{}: {}{} is treated as unreachable because it does not acknowledge this "
+                    "node's heartbeats. Either the link works in only one direction, or old "
+                    "packets are being replayed",
                     settings.link_interfaces[index(arrived.link)], name(node), from_where(arrived)),
         now, out);
 }

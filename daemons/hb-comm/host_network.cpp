@@ -131,8 +131,9 @@ std::string HostNetwork::prepare_settings(const ipc::Setup& fresh) {
         peer_ways_.cut_off(plans_, plan_links(by_kernel_names(fresh.settings.media)));
     if (lost.empty()) return {};
     return fmt::format(
-        "with these links this node would lose {} (split brain). Add the new link on all nodes "
-        "first, and remove the old one when 'hactl status' shows that the new one is up",
+        "with the new heartbeat links, this node would lose contact with {} (split brain). Add the "
+        "new link on all nodes first, and remove the old one when 'hactl status' shows that the "
+        "new one is up",
         node_names_.at(rank(lost.front())));
 }
 
@@ -145,8 +146,8 @@ std::string HostNetwork::keys_cut_off(const wire::KeyRing& fresh) const {
                             fresh.method(key) ? "defines differently" : "does not have");
     return text.empty() ? text
                         : text +
-                              ": this node would reject those heartbeats. Keep that key until "
-                              "every node signs with another one";
+                              ", so this node would reject heartbeats signed with that key. Keep "
+                              "the old key in authkeys until every node signs with a new key";
 }
 
 void HostNetwork::adopt_settings(const ipc::Setup& /*before*/) {
@@ -269,7 +270,7 @@ void HostNetwork::old_heartbeat(LinkId link, std::string_view bytes,
         return ::strcasecmp(name.c_str(), frame->node.c_str()) == 0;
     });
     if (named == node_names_.end())
-        return bad_frame(link, from, "a frame from Heartbeat on a node that is not in ha.cf");
+        return bad_frame(link, from, "a frame from Heartbeat, sent by a node that is not in ha.cf");
     on_input_(OldHeartbeatSeen{
         .frame = {.node = node_id(static_cast<std::size_t>(named - node_names_.begin())),
                   .generation = frame->generation,
@@ -297,7 +298,7 @@ void HostNetwork::part(LinkId link, std::optional<IpAddress> from, wire::OpenedP
     if (!body)
         return bad_frame(
             link, from,
-            fmt::format("correctly signed, but its body is refused: {}", body.error().text));
+            fmt::format("correctly signed, but its contents are invalid: {}", body.error().text));
     on_input_(FrameArrived{link, whole->header, std::move(*body), from});
 }
 

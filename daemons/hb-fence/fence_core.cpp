@@ -305,7 +305,8 @@ void FenceCore::on(const CallDone& in, MonoTime now, Out& out) {
         const bool good = in.outcome == Outcome::kDone;
         out.emplace_back(event(
             good ? Level::kInfo : Level::kError, good ? "switched-on" : "not-switched-on", node,
-            good ? fmt::format("{} is switched on again by [{}]", node, device(call.device).type)
+            good ? fmt::format("{} was switched back on by fence device [{}]", node,
+                               device(call.device).type)
                  : fmt::format("{} could not be switched on again: [{}] says: {}", node,
                                device(call.device).type, in.text)));
         return;

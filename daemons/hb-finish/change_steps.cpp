@@ -115,7 +115,7 @@ class ChangeRules {
         return {kReverted,
                 fmt::format("the change is being rolled back, because {} did not start with the "
                             "new configuration",
-                            missing.empty() ? "all nodes together"
+                            missing.empty() ? "the cluster as a whole"
                                             : fmt::format("{}", fmt::join(missing, " and ")))};
     }
 
@@ -130,8 +130,8 @@ class ChangeRules {
         if (facts_.dropped.n4_arrived) return {kReverted};
         if (notice_.joining == facts_.self || facts_.dropped.n5_look) return {};
         return {kLookingBack,
-                "a node is missing and may have rolled back; the suite restarts with the old "
-                "configuration to try to reach it"};
+                "a node is unreachable and may have rolled back the change; restarting ha-suite "
+                "with the old configuration to try to reach that node"};
     }
 
     // The look is shorter than the wait, so two nodes that both look meet with the new files.
@@ -155,7 +155,7 @@ class ChangeRules {
             status_.nodes,
             [this](const NodeSummary& node) { return node.in_view && node.name != facts_.self; });
         if (!has_waited(5) || has_company) return {};
-        return {kDone, "this node has been removed from the cluster, and its suite stops"};
+        return {kDone, "this node has been removed from the cluster, so ha-suite is stopping"};
     }
 
     [[nodiscard]] ChangeStep end_maintenance(ChangePhase end, const char* why) const {

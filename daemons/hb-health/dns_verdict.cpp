@@ -54,7 +54,7 @@ std::string dns_problem(Packet answer) {
         return code < kCodes.size() ? kCodes.at(code) : fmt::format("DNS error {}", code);
     // A name may exist without an IPv4 address. RFC 2308, 2.2, tells that from a referral.
     if (DNS_HEADER_ANCOUNT(head) > 0 || has_soa_in_authority(answer)) return {};
-    if (DNS_HEADER_NSCOUNT(head) > 0) return "the server only refers to other servers";
+    if (DNS_HEADER_NSCOUNT(head) > 0) return "the server returns only a referral to other servers";
     if (DNS_HEADER_AA(head) != 0 || DNS_HEADER_RA(head) != 0) return {};
     return "the server has no zone for the name, and does not recurse";
 }

@@ -208,9 +208,10 @@ void HealthCore::await(std::size_t check, const std::string& problem,
     out.emplace_back(Event{
         "health-awaited",
         Level::kInfo,
-        fmt::format("{} does not pass yet, which is tolerated for {} after the start of {}: {}",
-                    to_string(line), to_string(line.delay),
-                    line.on_owner ? "its group" : "the suite", problem),
+        fmt::format(
+            "{} does not pass yet (failures are ignored for the first {} after {} starts): {}",
+            to_string(line), to_string(line.delay), line.on_owner ? "its group" : "the suite",
+            problem),
         {{"HB_REASON", problem}}});
 }
 
@@ -305,8 +306,8 @@ void HealthCore::on_deadline(MonoTime now, std::vector<HealthAction>& out) {
     for (std::size_t i = 0; i < states_.size(); ++i) {
         State& state = states_[i];
         if (stale_at(i) <= now) {
-            state.kept.stale = state.hindrance.empty() ? "hb-health has had no result for too long"
-                                                       : state.hindrance;
+            state.kept.stale =
+                state.hindrance.empty() ? "the result of the check is overdue" : state.hindrance;
             has_news = true;
         }
         if (state.running || state.kept.idle || state.due > now) continue;

@@ -43,7 +43,9 @@ Result<void> DataStore::load() {
     if (!file) return std::unexpected(file.error());
     // This release writes a word here first. An earlier one takes steps without the records (D5).
     if (spec_.word > file->word)
-        return failure("an earlier release of ha-suite has run here since the file was written");
+        return failure(
+            "the file may be out of date, because an older release of ha-suite ran on this node "
+            "after it was written");
     spec_.word = file->word;
     memory_.kept = std::move(file->entries);
     return {};

@@ -155,7 +155,7 @@ Result<void> FileOrders::open_sealed() {
     config::wipe(*text);
     if (!offered) return failure("these files come from a different version of ha-suite");
     if (offered->in_force != order_.number)
-        return failure("these files belong to another 'hactl apply'");
+        return failure("the received files come from a different run of 'hactl apply'");
     auto on_disk = files_.read_files();
     if (!on_disk) return std::unexpected(on_disk.error());
     Result<void> done = plan(*offered, *on_disk);

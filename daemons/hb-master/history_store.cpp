@@ -17,7 +17,7 @@ std::string history_path(const std::string& state_dir) {
 void warn_of_history(log::Logger& log, const std::string& why) {
     log.log(Level::kWarn, "history-not-kept",
             fmt::format("the history of the configuration files is incomplete, so 'hactl apply' "
-                        "may mistake an older file for a conflict: {}",
+                        "may report a conflict for a file that is merely out of date: {}",
                         why));
 }
 

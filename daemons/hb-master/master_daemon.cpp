@@ -203,10 +203,12 @@ void MasterDaemon::act(const Connect& action) {
     }
     if (pair->largest < limits::kChannelBytes && !has_said_small_buffers_) {
         has_said_small_buffers_ = true;
-        suite_.log.log(Level::kWarn, "small-buffers",
-                       fmt::format("messages between daemons are limited to {} bytes here (raise "
-                                   "net.core.wmem_max): enough for a few hundred groups",
-                                   pair->largest));
+        suite_.log.log(
+            Level::kWarn, "small-buffers",
+            fmt::format(
+                "messages between daemons are limited to {} bytes on this host, which is enough "
+                "for a few hundred groups; if you have more, raise net.core.wmem_max",
+                pair->largest));
     }
     const auto give = [](DaemonProcess& to, Program neighbour, runtime::UniqueFd end) {
         std::vector<runtime::UniqueFd> fds;
@@ -470,16 +472,16 @@ void MasterDaemon::is_kept(const std::string& text) noexcept {
 // If hb-master ends before they are on disk, the next one learns them from the peers.
 void MasterDaemon::is_not_kept(const std::string& why) noexcept {
     suite_.log.log(Level::kError, "generation-not-kept",
-                   fmt::format("the peers' start counters (generations), which help to detect "
-                               "replayed heartbeats, cannot be saved to disk: {}",
+                   fmt::format("cannot save the other nodes' start counters (used to detect "
+                               "replayed heartbeats) to disk: {}",
                                why));
 }
 
 void MasterDaemon::keeps_slowly() noexcept {
     suite_.log.log(
         Level::kWarn, "disk-slow",
-        fmt::format("a small write to {} takes longer than {} s: the peers' start counters "
-                    "(generations) will be saved late",
+        fmt::format("a small write to {} takes longer than {} s, which delays saving the counters "
+                    "used to detect replayed heartbeats",
                     suite_.prepared.options.state_dir, runtime::BackgroundWriter::kSlow / 1s));
 }
 

@@ -71,8 +71,10 @@ std::string missing_capabilities(const config::Settings& settings) {
             missing.push_back(
                 fmt::format("{} ({})", runtime::capability_name(need.capability), need.purpose));
     if (missing.empty()) return {};
-    return fmt::format("this configuration needs {}: the container or the unit has to allow that",
-                       fmt::join(missing, ", "));
+    return fmt::format(
+        "this configuration needs {}: grant each listed capability in the container or systemd "
+        "unit",
+        fmt::join(missing, ", "));
 }
 
 }  // namespace hb::master

@@ -78,7 +78,7 @@ void Supervisor::handle(SupervisorInput input) {
 bool Supervisor::hear(Program from, const ipc::DaemonToMaster& message) {
     if (!may_say(from, message)) {
         handle(FaultFound{from, Program::kMaster,
-                          "the daemon sent a message that only another daemon may send"});
+                          "the daemon sent a type of message that it is not allowed to send"});
         return false;
     }
     std::visit(Overloaded{

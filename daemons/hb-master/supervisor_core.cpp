@@ -72,11 +72,11 @@ void SupervisorCore::on_deadline(MonoTime now, Out& out) {
     }
     if (calls_warning_ <= now) {
         calls_warning_ = now + 5 * kCallsTakeLong;
-        out.emplace_back(
-            event(Level::kError, "calls-do-not-die", Program::kResource,
-                  fmt::format("{} unfinished resource operation{} of the dead hb-resource cannot "
-                              "be killed yet; hb-resource restarts when they are gone",
-                              dying_calls_.size(), dying_calls_.size() == 1 ? "" : "s")));
+        out.emplace_back(event(
+            Level::kError, "calls-do-not-die", Program::kResource,
+            fmt::format("hb-resource died and left {} unfinished resource operation{} that cannot "
+                        "be killed yet; hb-resource will restart once no operation is left",
+                        dying_calls_.size(), dying_calls_.size() == 1 ? "" : "s")));
     }
     step(now, out);
 }
@@ -116,8 +116,8 @@ void SupervisorCore::on(const ProgramExited& in, MonoTime now, Out& out) {
     if (phase_ != Phase::kLeaving || left_) return;
     if (++deaths_while_leaving_ < kMostDeathsWhileLeaving) return;
     out.emplace_back(event(Level::kCrit, "leave-failed", Program::kResource,
-                           "hb-resource keeps crashing while it should stop its resources: "
-                           "shutting down without it; resources may still be running"));
+                           "hb-resource keeps crashing while stopping resources. The shutdown "
+                           "continues, but resources may still be running"));
     left_ = true;
     all_stopped_ = false;
 }
@@ -238,7 +238,7 @@ void SupervisorCore::on(const FaultFound& in, MonoTime now, Out& out) {
         on(FaultFound{.program = in.by,
                       .by = Program::kMaster,
                       .reason = fmt::format(
-                          "the daemon reported a fault of {}, which it is not connected to",
+                          "the daemon reported {0} as faulty, but has no connection to {0}",
                           to_string(in.program))},
            now, out);
         return;

@@ -56,8 +56,8 @@ void UpgradeWatch::look() noexcept {
     if (std::exchange(are_replaced_, are_replaced) == are_replaced) return;
     if (are_replaced)
         suite_.log.log(Level::kNotice, "restart-due",
-                       "the programs of ha-suite were replaced: the old ones run until 'systemctl "
-                       "restart ha-suite'");
+                       "the ha-suite binaries were replaced on disk; the old version keeps running "
+                       "until you run 'systemctl restart ha-suite'");
     tell();
 }
 

@@ -10,7 +10,7 @@ std::vector<std::string> problems_of(const DeviceFacts& device, Duration deadtim
     std::vector<std::string> problems;
     if (!device.stays_armed)
         problems.emplace_back(
-            "this driver disarms the watchdog when the process that holds it dies, so a crash of "
+            "this driver disarms the watchdog whenever the device is closed, so a crash of "
             "hb-master will not reset the host");
     const Duration wanted = watchdog_timeout(deadtime);
     if (!device.timeout)
@@ -22,9 +22,9 @@ std::vector<std::string> problems_of(const DeviceFacts& device, Duration deadtim
                                        to_string(wanted), to_string(*device.timeout),
                                        device.refusal.empty() ? "" : ": ", device.refusal));
     else if (*device.timeout < 2 * watchdog_report_interval(deadtime))
-        problems.push_back(
-            fmt::format("the watchdog's timeout is {}: too short for a device that is fed every {}",
-                        to_string(*device.timeout), to_string(watchdog_report_interval(deadtime))));
+        problems.push_back(fmt::format(
+            "the watchdog's timeout is {}: too short, because keepalives are sent only every {}",
+            to_string(*device.timeout), to_string(watchdog_report_interval(deadtime))));
     return problems;
 }
 
@@ -62,11 +62,12 @@ bool WatchdogCore::may_feed(MonoTime now, std::vector<Event>& events) {
     const std::string wrong = what_is_wrong(now);
     if (wrong.empty()) {
         if (starved_since_)
-            events.push_back({.id = "watchdog-fed-again",
-                              .level = Level::kWarn,
-                              .text = fmt::format("the watchdog is fed again, after {} ms",
-                                                  to_ms(now - *starved_since_)),
-                              .fields = {}});
+            events.push_back(
+                {.id = "watchdog-fed-again",
+                 .level = Level::kWarn,
+                 .text = fmt::format("watchdog keepalives have resumed after a pause of {} ms",
+                                     to_ms(now - *starved_since_)),
+                 .fields = {}});
         starved_since_.reset();
         return true;
     }

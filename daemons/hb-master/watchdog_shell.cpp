@@ -40,7 +40,8 @@ std::optional<ArmedWatchdog> arm_watchdog(const config::Settings& settings,
         }
         // Others would count on a reset that comes later than they think, or not at all.
         if (!after_a_death) (void)device->disarm();
-        return refuse(problem + ", and 'watchdog_evidence on' relies on the watchdog");
+        return refuse(problem +
+                      "; the setting 'watchdog_evidence on' requires a reliable watchdog");
     }
     return ArmedWatchdog{std::move(*device), mark, after_a_death};
 }

@@ -58,7 +58,8 @@ ControlDesk::ControlDesk(Identity us, Compose compose, Parameter parameter, Why 
 
 Result<void> ControlDesk::open(ClientId id, Caller caller, MonoTime now) {
     if (!may_look(caller, us_))
-        return failure("neither root nor a member of haclient, nor named by apiauth");
+        return failure(
+            "access is limited to root, members of haclient and users listed in apiauth");
     const std::size_t places = limits::kControlClients - (caller.uid == 0 ? 0 : kForRoot);
     if (clients_.size() >= places)
         return failure(fmt::format("{} clients are connected already", clients_.size()));
@@ -123,7 +124,7 @@ std::uint64_t ControlDesk::admit(ClientId id, Client& client, std::uint64_t want
                                  std::vector<DeskAction>& out) {
     const char* const why =
         is_reader(client.caller, us_)  ? "a process in the group hareader may only read the status"
-        : !may_ask(client.caller, us_) ? "only root and members of haclient may ask for that"
+        : !may_ask(client.caller, us_) ? "only root and members of haclient may make this request"
         : client.waiting >= kRequestsAtOnce ? "too many requests at once"
                                             : nullptr;
     if (why != nullptr) {

@@ -75,12 +75,13 @@ void Edge::complain(const ipc::FrameSeen& seen, Topic topic, const std::string& 
     if (last != kNever && now - last < kComplainAgain) return;
     last = now;
     const std::string& node = node_names_[rank(seen.peer)];
-    events.push_back({"topic-unreadable",
-                      Level::kError,
-                      fmt::format("node {} sent a {} that cannot be decoded ({}) and is ignored; "
-                                  "check that both nodes run the same version",
-                                  node, to_string(topic), why),
-                      {{"HB_NODE", node}, {"HB_REASON", why}}});
+    events.push_back(
+        {"topic-unreadable",
+         Level::kError,
+         fmt::format("node {} sent a message of type '{}' that cannot be decoded ({}). The message "
+                     "is ignored; check that both nodes run the same version",
+                     node, to_string(topic), why),
+         {{"HB_NODE", node}, {"HB_REASON", why}}});
 }
 
 ipc::PublishTopics Edge::encode(const PublishValues& values) {

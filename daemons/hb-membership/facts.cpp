@@ -108,8 +108,8 @@ Event view_installed(const View& view) {
 Event left_out(const std::string& node, const View& view, Duration hold) {
     return {"node-left-out",
             Level::kWarn,
-            fmt::format("node {} did not accept the new membership (view {}) within its deadtime: "
-                        "it is excluded until it has been connected for {}",
+            fmt::format("node {} did not confirm membership change {} within deadtime. The node is "
+                        "excluded from the cluster until it has stayed connected for {}",
                         node, view.id.number, to_string(hold)),
             {{"HB_NODE", node}, {"HB_VIEW", to_string(view.id)}}};
 }
@@ -136,7 +136,8 @@ Event config_differs(const std::string& node, const ConfigDifference& what) {
     const std::string files = to_string(what);
     return {"config-differs",
             Level::kWarn,
-            fmt::format("{1} and this node differ in {0}; 'hactl diff {2}' shows the differences",
+            fmt::format("the configuration ({0}) differs between {1} and this node; 'hactl diff "
+                        "{2}' shows the differences",
                         files, node, node),
             {{"HB_NODE", node}, {"HB_FILE", files}}};
 }
@@ -144,7 +145,7 @@ Event config_differs(const std::string& node, const ConfigDifference& what) {
 Event config_agrees(const std::string& node) {
     return {"config-agrees",
             Level::kInfo,
-            fmt::format("ha.cf and haresources of {} are the same as here", node),
+            fmt::format("{} has the same ha.cf and haresources as this node", node),
             {{"HB_NODE", node}}};
 }
 
@@ -159,7 +160,8 @@ Event witness_word(WitnessWord word, bool by_vote) {
     if (word.step() == Step::kWith)
         return {"witness-counts",
                 Level::kInfo,
-                "the witness is in use: a node now needs its vote to continue without the peer",
+                "the witness is in use: if the nodes lose contact, only the node that gets the "
+                "witness's vote continues",
                 {field}};
     if (word.step() == Step::kParting)
         return {"witness-lost",
@@ -181,8 +183,8 @@ Event data_record(const DataEntry& entry, const std::vector<std::string>& nodes)
                         record.yielded.contains(member.node) ? " (will not continue alone)" : "");
     return {"data-record",
             record.set.size() == 1 ? Level::kWarn : Level::kInfo,
-            fmt::format("the up-to-date copies of {} are on {}{} (record {})", entry.name, set,
-                        record.set.size() == 1 ? " only" : "", record.id.number),
+            fmt::format("the up-to-date copies of {} are on {}{} (revision {} of this list)",
+                        entry.name, set, record.set.size() == 1 ? " only" : "", record.id.number),
             {{"HB_DATA", entry.name}}};
 }
 

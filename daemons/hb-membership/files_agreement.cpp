@@ -139,10 +139,10 @@ void FilesAgreement::done(const ipc::FilesDone& done, MonoTime now, std::vector<
         case FilesTask::kGive:
             gift_ = {done.number, order_readers_, done.sealed};
             if (done.outcome.ok) return;
-            out.emplace_back(
-                event("files-not-given", Level::kError,
-                      "a node has older files, and this node cannot send it the current ones: " +
-                          done.outcome.text));
+            out.emplace_back(event(
+                "files-not-given", Level::kError,
+                "cannot send the current configuration files to a node that is out of date: " +
+                    done.outcome.text));
             return;
     }
 }
@@ -338,9 +338,10 @@ void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<File
     if (request_->kind == Kind::kShow) return;
     if (!judged) return refuse("the cluster is just starting, try again", out);
     if (in_force() != request_begun_with_ && !settings_.dropped.f2_one)
-        return refuse(fmt::format("{} has just applied its own files, including on this node",
-                                  author_of(in_force())),
-                      out);
+        return refuse(
+            fmt::format("{} has just applied its own files to the cluster, including this node",
+                        author_of(in_force())),
+            out);
     for (const Peer& p : peers_) {
         if (p.node == settings_.self || !p.heard()) continue;
         const std::string& name = settings_.node_names[rank(p.node)];
@@ -375,12 +376,11 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
     }
     const auto away = names_of([](const Peer& p) { return !p.heard(); });
     if (offer_->made.needs_all && !away.empty())
-        return refuse(
-            fmt::format("{} is unreachable, and would be locked out if it came back with different "
-                        "keys or heartbeat links. No key or link can be removed until it is back; "
-                        "'hactl apply haresources' applies only that file",
-                        fmt::join(away, " and ")),
-            out);
+        return refuse(fmt::format("{} is unreachable, and would be locked out if a key or "
+                                  "heartbeat link were removed now. Wait until all nodes are back. "
+                                  "To apply only haresources, run 'hactl apply haresources'",
+                                  fmt::join(away, " and ")),
+                      out);
     std::vector<std::string_view> silent;
     ReloadOutcome refused = refusal({});
     std::vector<std::string_view> refusing;
@@ -408,7 +408,7 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
     }
     if (request_->kind == Kind::kDryRun) {
         ReloadOutcome outcome = offer_->made.outcome;
-        outcome.text = "all nodes that are up could run with these files";
+        outcome.text = "these files are valid on all nodes that are up";
         return answer(std::move(outcome), out);
     }
     order({.task = FilesTask::kTake,
@@ -450,9 +450,11 @@ ReloadOutcome FilesAgreement::spread() const {
     ReloadOutcome outcome = offer_->made.outcome;
     outcome.text = fmt::format("in effect on {}", fmt::join(have, ", "));
     for (const std::string_view name : lack)
-        outcome.findings.push_back({.severity = Severity::kWarning,
-                                    .at = std::string(name),
-                                    .text = "does not run with these files yet: its log says why"});
+        outcome.findings.push_back(
+            {.severity = Severity::kWarning,
+             .at = std::string(name),
+             .text =
+                 "the new files are not in effect on that node yet; see its log for the reason"});
     for (const std::string_view name : away)
         outcome.findings.push_back(
             {.severity = Severity::kNote, .at = std::string(name), .text = "is unreachable"});

@@ -114,7 +114,9 @@ std::string why_not_delivered(const Delivery& how, std::vector<std::string> outp
     if (!failure.empty()) return how.is_http ? output.front() : output.back();
     if (!how.is_http || code / 100 == 2) return {};
     if (code / 100 == 3)
-        return fmt::format("the server answers {}, a redirect: use the URL that it leads to", code);
+        return fmt::format(
+            "the server answers {}, a redirect: configure the target URL of the redirect instead",
+            code);
     return fmt::format("the server answers {}", code);
 }
 

@@ -25,7 +25,7 @@ void HookRunner::run(HookCall call) {
     if (line.waiting.size() > kMostWaiting) {
         line.waiting.pop_front();
         say(Level::kWarn, "hook-lost",
-            fmt::format("{}/{} is too slow: the oldest of its events is dropped", directory_,
+            fmt::format("{}/{} is too slow: dropping the oldest event in its queue", directory_,
                         type));
     }
     if (!line.process) next(type);

@@ -151,7 +151,7 @@ void ProgramFeeder::ended(const runtime::ExitStatus& status) {
         const std::string how = ok ? text + " without having read anything" : text;
         record_.failed(how);
         say(Level::kError, "notify-failed",
-            fmt::format("{} {}: it is started again in {} s", command_.program(), how,
+            fmt::format("{} {}; restarting it in {} s", command_.program(), how,
                         std::chrono::duration_cast<std::chrono::seconds>(pause_.pause()).count()));
     }
     restart_.arm(pause_.not_before());

@@ -97,7 +97,7 @@ void WitnessCore::kept(const Ballot& ballot, MonoTime now, Out& out) {
         out.emplace_back(Event{
             "witness-votes",
             Level::kNotice,
-            fmt::format("the vote of round {} goes to node {}: the other node {}",
+            fmt::format("in round {}, the witness votes for node {} because the other node {}",
                         ballot.round.round(), rank(*ballot.vote) + 1,
                         hears(nodes_[1 - rank(*ballot.vote)]) ? "runs nothing" : "is unreachable"),
             {}});

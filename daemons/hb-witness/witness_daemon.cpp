@@ -216,11 +216,11 @@ void WitnessDaemon::send(Served& served, const SendToNode& action, const ReturnP
 // Other clusters wait for this disk, too: some milliseconds, at a loss or a return of a node.
 void WitnessDaemon::keep(Served& served, const Ballot& ballot) {
     pace_.hurry(runtime::now());
-    const Result<void> kept =
-        ballot.vote || served.rounds.take(runtime::now())
-            ? store_.keep(served.name, ballot)
-            : failure(
-                  "the nodes start voting rounds too often; the next one is delayed by a second");
+    const Result<void> kept = ballot.vote || served.rounds.take(runtime::now())
+                                  ? store_.keep(served.name, ballot)
+                                  : failure(
+                                        "the nodes are requesting new votes too often; the next "
+                                        "vote is delayed by a second");
     if (!kept) {
         if (const auto more = complaints_.allow(served.name, runtime::now()))
             log_.log(Level::kError, "witness-disk",

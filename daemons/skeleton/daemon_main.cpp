@@ -343,7 +343,7 @@ void Skeleton::report_health() {
 
 void Skeleton::carry_out(ipc::LogFiles& message, std::vector<UniqueFd>& fds) {
     if (fds.size() != std::size_t{message.logfile} + std::size_t{message.debugfile})
-        return give_up("hb-master sent different log files than it announced");
+        return give_up("hb-master passed the wrong number of log file descriptors");
     UniqueFd logfile = message.logfile ? std::move(fds.front()) : UniqueFd();
     UniqueFd debugfile = message.debugfile ? std::move(fds.back()) : UniqueFd();
     log_.set_files(std::move(logfile), std::move(debugfile));
@@ -465,8 +465,8 @@ void Skeleton::fault(Program program, std::string_view reason) {
     const auto at = neighbours_.find(program);
     if (at == neighbours_.end() || at->second.faulty) return;
     log_.log(Level::kError, "neighbour-fault",
-             fmt::format("invalid message from {} ({}): it will be respawned", to_string(program),
-                         reason),
+             fmt::format("invalid message from {} ({}): that daemon will be respawned",
+                         to_string(program), reason),
              {{"HB_REASON", std::string(reason)}});
     tell_master(ipc::Fault{.neighbour = program, .reason = std::string(reason)});
     at->second.faulty = true;
@@ -512,7 +512,7 @@ int daemon_main(int argc, char** argv, const DaemonSpec& spec) {
     if (::getsockopt(kMasterFd, SOL_SOCKET, SO_TYPE, &type, &length) != 0 ||
         type != SOCK_SEQPACKET) {
         fmt::print(stderr,
-                   "{}: no channel to hb-master on descriptor {}: it is started by "
+                   "{}: no channel to hb-master on descriptor {}. This daemon must be started by "
                    "hb-master, not by hand\n",
                    name, kMasterFd);
         return kExitFailed;

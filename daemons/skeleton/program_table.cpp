@@ -58,8 +58,9 @@ Result<Accounts> find_accounts() {
     const std::optional<gid_t> members = gid_of(kSuiteGroup);
     if (!user || !members)
         return failure(fmt::format(
-            "{0} {1} does not exist: systemd-sysusers creates it from ha-suite.conf, or: groupadd "
-            "-r {2} && useradd -r -g {2} -d /nonexistent -s /usr/sbin/nologin {3}",
+            "{0} {1} does not exist. To create it, run systemd-sysusers (which reads "
+            "ha-suite.conf) or: groupadd -r {2} && useradd -r -g {2} -d /nonexistent -s "
+            "/usr/sbin/nologin {3}",
             user ? "group" : "user", user ? kSuiteGroup : kSuiteUser, kSuiteGroup, kSuiteUser));
     return Accounts{.hacluster = *user,
                     .haclient = *members,

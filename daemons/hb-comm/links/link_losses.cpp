@@ -29,11 +29,11 @@ std::optional<Event> LinkLosses::see(NodeId peer, LinkId link, const std::string
             fields};
     }
     const bool one_direction = least <= kGood;
-    l.detail =
-        fmt::format("{} % of what {} sends on {} is lost, and {} % of what this node sends: {}",
-                    here, peer_name, interface, there,
-                    one_direction ? "one direction is bad (a cable, a port, a duplex setting?)"
-                                  : "check for a bad cable or a congested network");
+    l.detail = fmt::format(
+        "packet loss is {} % from {} on {}, and {} % in the opposite direction: {}", here,
+        peer_name, interface, there,
+        one_direction ? "one direction is bad, so check the cable, switch port and duplex setting"
+                      : "check for a bad cable or a congested network");
     if (l.named || (l.said != kNever && now - l.said < kSayAgain)) return std::nullopt;
     l.said = now;
     l.named = true;

@@ -109,9 +109,9 @@ ipc::LinkChanged LinkWatch::change(NodeId peer, std::size_t link) const {
             break;
         case LinkFault::kNoCarrier:
             c.state.detail =
-                port == 0 ? fmt::format("{} could not be opened, or was lost", interface)
+                port == 0 ? fmt::format("{} could not be opened, or has disappeared", interface)
                 : missing_[link]
-                    ? fmt::format("there is no {} on this host", interface)
+                    ? fmt::format("there is no interface {} on this host", interface)
                     : fmt::format("{} has no carrier: is its cable unplugged?", interface);
             break;
         case LinkFault::kOneWayOut:
@@ -140,10 +140,11 @@ LinkNews LinkWatch::news(NodeId peer, Turn turn, bool begins_to_flap, MonoTime n
     if (begins_to_flap) {
         n.events.push_back(
             {"link-flaps", Level::kWarn,
-             fmt::format("Link {}:{} flaps: dead for the {}rd time in {} minutes. Its changes are "
-                         "not logged until it has been steady for {} minutes.",
-                         name, interface, ipc::kLinkFlaps, LinkFlaps::kWindow / 1min,
-                         LinkFlaps::kSteady / 1min),
+             fmt::format(
+                 "Link {}:{} flaps: dead for the {}rd time in {} minutes. Further state changes "
+                 "will not be logged until the link has been steady for {} minutes.",
+                 name, interface, ipc::kLinkFlaps, LinkFlaps::kWindow / 1min,
+                 LinkFlaps::kSteady / 1min),
              fields});
         return n;
     }

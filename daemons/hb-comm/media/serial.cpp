@@ -243,9 +243,9 @@ void Serial::count_faults() {
     const wire::LineCounts counts = decoder_.counts();
     if (counts.garbled != told_.garbled) {
         complain(Level::kWarn, "serial-garbled", "garbled",
-                 fmt::format("serial {}: the input is garbled ({} good and {} bad pieces so far): "
-                             "noise, a bad cable, a getty at the other end, or a different baud "
-                             "rate there (this node has {} baud)",
+                 fmt::format("serial {}: the input is garbled ({} good and {} bad blocks so far). "
+                             "Check for line noise or a bad cable, and check the other end for a "
+                             "getty or a different baud rate (this node has {} baud)",
                              plan().interface, counts.good, counts.garbled, plan().baud));
         if (fd_) check_settings();
     } else if (counts.lost != told_.lost) {
@@ -258,8 +258,8 @@ void Serial::count_faults() {
 
 void Serial::echoed() {
     complain(Level::kWarn, "serial-echo", "echo",
-             fmt::format("serial {}: our own frames come back: a loopback plug, or a terminal that "
-                         "echoes (a getty at the other end?)",
+             fmt::format("serial {}: this node is receiving its own heartbeats. Check for a "
+                         "loopback plug, or for a getty at the other end that echoes them",
                          plan().interface));
 }
 

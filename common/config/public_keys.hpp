@@ -18,6 +18,6 @@ namespace hb::config {
 [[nodiscard]] std::string why_no_files_travel(const AuthKeys& keys);
 
 inline constexpr const char* kHowToGetAKey =
-    "copy a key of 'hactl keygen' to all nodes by ssh, as authkeys(5) describes";
+    "create a key with 'hactl keygen' and copy it to all nodes by ssh, as authkeys(5) describes";
 
 }  // namespace hb::config

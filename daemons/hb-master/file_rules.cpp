@@ -115,8 +115,8 @@ std::string why_keys_do_not_fit(const SharedFile& authkeys, const config::AuthKe
         const auto known = in_effect.keys.find(signing->first);
         if (known == in_effect.keys.end() || known->second != signing->second)
             why = fmt::format(
-                "authkeys signs with key {}, which this node does not know yet: add the key first "
-                "and sign with it afterwards, as 'hactl key rotate' does",
+                "the new authkeys signs with key {}, which this node does not know yet. Add the "
+                "key on all nodes before you make it the signing key, or use 'hactl key rotate'",
                 signing->first);
     }
     config::wipe(parsed.keys);
@@ -169,10 +169,11 @@ Result<FilesPlan> plan_files(FileSet offered, const OwnFiles& own, bool is_trial
     for (SharedFile& file : offered.files) {
         const Fate fate = fate_of(file, offered, own, is_trial);
         if (fate == Fate::kConflict)
-            return failure(fmt::format(
-                "{0} was changed on this node, and the change would be lost: see 'hactl diff'; "
-                "'hactl apply --force {1}' on the node with the right file overwrites it",
-                file.name, file.name == config::kWitnessKeyFile ? "ha.cf" : file.name));
+            return failure(
+                fmt::format("{0} was changed on this node, and the change would be lost: see "
+                            "'hactl diff'. To overwrite the change, run 'hactl apply --force {1}' "
+                            "on the node with the right file",
+                            file.name, file.name == config::kWitnessKeyFile ? "ha.cf" : file.name));
         file.is_pending = fate == Fate::kWritten;
         if (file.is_pending && !own.accepts_files)
             return failure(
@@ -247,12 +248,12 @@ bool shuts_out_others(const FileSet& offered, const config::AuthKeys& before) {
 Result<std::string> seal_files(FileSet set, const config::AuthKeys& keys,
                                const ReaderKeys& readers) {
     if (wire::has_old_reader(readers)) {
-        if (set.change) return failure("a node runs ha-suite 0.1.0 and needs the upgrade first");
+        if (set.change) return failure("a node runs ha-suite 0.1.0 and must be upgraded first");
         const SharedFile* const authkeys = set.find(config::kAuthkeysFile);
         if (authkeys != nullptr && authkeys->text.contains(config::kRotationMark))
             return failure(
-                "a node runs ha-suite 0.1.0 and needs the upgrade first: an eavesdropper who knows "
-                "the old key could read the new one");
+                "a node runs ha-suite 0.1.0 and must be upgraded first: otherwise an eavesdropper "
+                "who knows the old key could read the new one");
         // Such a seal opens for ever, so it must not be one that overwrites anything.
         set.is_forced = false;
         std::erase_if(set.files,

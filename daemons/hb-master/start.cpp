@@ -46,9 +46,9 @@ void fail(log::Logger& log, const char* id, const std::string& text) {
 void warn_of_missing_reader(const skeleton::Accounts& accounts, log::Logger& log) {
     if (accounts.reader != skeleton::kNobody && accounts.readers != skeleton::kNobody) return;
     log.log(Level::kWarn, "no-reader",
-            fmt::format("user and group {0} do not exist, so nobody and nogroup stand in for them: "
-                        "run systemd-sysusers, or: useradd -r -U -d /nonexistent -s "
-                        "/usr/sbin/nologin {0}",
+            fmt::format("user and group {0} do not exist, so user 'nobody' and group 'nogroup' are "
+                        "used instead. To create the account, run systemd-sysusers or: useradd -r "
+                        "-U -d /nonexistent -s /usr/sbin/nologin {0}",
                         skeleton::kReaderAccount));
 }
 
@@ -126,9 +126,10 @@ void wait_for_last_run(RunLock& lock, log::Logger& log) {
     MonoTime warn_at = runtime::now();
     while (!lock.try_suite()) {
         if (runtime::now() >= warn_at) {
-            log.log(Level::kWarn, "waiting-for-last-run",
-                    fmt::format("waiting for processes of the last run to end: {}",
-                                fmt::join(lock.holders(), ", ")));
+            log.log(
+                Level::kWarn, "waiting-for-last-run",
+                fmt::format("waiting for processes from the previous run of ha-suite to exit: {}",
+                            fmt::join(lock.holders(), ", ")));
             warn_at = runtime::now() + kLockWarning;
         }
         ::poll(nullptr, 0, kLockPollMs);
@@ -163,8 +164,11 @@ void end_left_over_calls(const std::string& run_dir, const std::string& tree, lo
     for (const RecordedCall& call : left_over_calls(calls, tree)) {
         const std::string name = call.group != 0 ? fmt::format("process group {}", call.group)
                                                  : fmt::format("control group {}", call.cgroup);
-        log.log(Level::kWarn, "left-over-call",
-                fmt::format("killing an unfinished resource operation of the last run ({})", name));
+        log.log(
+            Level::kWarn, "left-over-call",
+            fmt::format(
+                "killing an unfinished resource operation from the previous run of ha-suite ({})",
+                name));
         MonoTime warn_at = runtime::now() + kLockWarning;
         while (is_left(call)) {
             ::poll(nullptr, 0, kLockPollMs);

@@ -48,7 +48,7 @@ TEST_F(Apply, gives_the_files_of_one_node_to_all) {
     const std::string before = node(2).read_file(kHaresources);
     edit(1, kHaresources, fmt::format("node2 second = {}/24\n", kSecond));
     EXPECT_THAT(hactl(1, {"diff"}, 7), HasSubstr("-node2 second"));
-    EXPECT_THAT(hactl(1, {"apply", "--dry-run"}), HasSubstr("all nodes that are up could run"));
+    EXPECT_THAT(hactl(1, {"apply", "--dry-run"}), HasSubstr("valid on all nodes that are up"));
     EXPECT_EQ(node(2).read_file(kHaresources), before);
     const std::string said = hactl(1, {"apply"});
     EXPECT_THAT(said, HasSubstr("second"));
@@ -100,7 +100,8 @@ TEST_F(Apply, rotates_the_key_in_one_command) {
     run_cluster();
     const std::string before = node(1).read_file("/etc/ha.d/authkeys");
     node(1).write_file("/etc/ha.d/authkeys", "# Ask Ann before you change this.\n" + before, 0600);
-    EXPECT_THAT(hactl(1, {"key", "rotate"}), HasSubstr("the old key is removed from all nodes"));
+    EXPECT_THAT(hactl(1, {"key", "rotate"}),
+                HasSubstr("the old key has been removed from all nodes"));
     EXPECT_THAT(node(2).read_file("/etc/ha.d/authkeys"),
                 testing::MatchesRegex("# Ask Ann before you change this.\nauth 2\n2 [^\n]*\n"));
     expect_same_files();
@@ -109,7 +110,7 @@ TEST_F(Apply, rotates_the_key_in_one_command) {
     nothing_moved();
     cluster().stop(2);
     EXPECT_THAT(hactl(1, {"key", "rotate"}, 3),
-                HasSubstr("node2 is unreachable, and would be locked out"));
+                HasSubstr("node2 is unreachable, so it would miss the new key and be locked out"));
 }
 
 TEST_F(Apply, leaves_the_old_key_in_no_file_and_in_no_daemon) {

@@ -223,7 +223,7 @@ void records_lost(FaultPlay& p) {
     std::optional<AcknowledgedCommit> commit;
     p.db.wait("the other member goes on, or the status tells the loss", [&] {
         commit = p.db.writers().begun_after(since);
-        return commit || p.db.complaints(other).contains("has lost its records of");
+        return commit || p.db.complaints(other).contains("has lost track of which copies");
     });
     if (commit && commit->node != other) throw LabError("a node without records has served");
     if (commit) return p.note("the other member was first");

@@ -97,7 +97,7 @@ void FaultPlay::force(unsigned n) {
         node(n).run({"hactl", "data", "force", ReplicatedPostgresql::kGroup, "--yes"},
                     ReplicatedPostgresql::kGenerous);
     // On a busy machine the command may end before the group runs.
-    if (result.exit_code != 0 && !result.err.contains("does not run yet"))
+    if (result.exit_code != 0 && !result.err.contains("is not running yet"))
         throw LabError("hactl data force: " + result.out + result.err);
     has_forced_ = true;
 }

@@ -40,8 +40,8 @@ TEST_P(Firewall, gives_a_reason_and_never_a_second_owner) {
             const nlohmann::json group = cluster().group(2, name);
             return group.is_object() && group.at("owner") == "node1" &&
                    group.at("reason").get<std::string>().find(
-                       "node1 is sending heartbeats, but does not receive those of this node") !=
-                       std::string::npos;
+                       "node1 is sending heartbeats, but does not receive this node's "
+                       "heartbeats") != std::string::npos;
         });
     }
     // The side that still hears names the likely cause.

@@ -223,7 +223,7 @@ TEST_F(ForgedFrames, a_recording_does_not_disturb_a_restarted_receiver) {
     const std::size_t log = lab().log().mark();
     cluster().start(2);
     cluster().wait_settled();
-    cluster().wait_log(2, "a frame of node1 (from 10.77.1.66) with generation", log);
+    cluster().wait_log(2, "a packet from node1 (from 10.77.1.66) because the sender's start", log);
     expect_no_effect([] {});
     EXPECT_TRUE(lab().addresses().events_of(kVip, addresses).empty());
 }
@@ -258,7 +258,7 @@ TEST_F(ForgedFrames, a_recording_prevents_no_takeover_after_a_restart) {
     lab().wakeup().wait(kInitdead - 200ms, [] { return false; });
     const Player player(stranger(), recording, 40ms);
     cluster().wait_owner(2);
-    cluster().wait_log(2, "do not acknowledge those of this node", log);
+    cluster().wait_log(2, "does not acknowledge this node's heartbeats", log);
 }
 
 }  // namespace

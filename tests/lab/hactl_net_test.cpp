@@ -27,7 +27,7 @@ TEST_F(HactlNet, shows_who_answers_and_who_sends) {
     expect(cluster().hactl(1, {"net"}), 0,
            {fmt::format("  {}: group {}/24/eth0, running on node1\n"
                         "    here, on eth0:0\n"
-                        "    on eth0 no other host answers for the address\n",
+                        "    on eth0, no other host answers for the address\n",
                         kVip, kVip),
             fmt::format("running on node2\n    not here\n    on eth0, {} answers for the address\n",
                         node(2).mac(Cable::kService)),
@@ -46,7 +46,8 @@ TEST_F(HactlNet, finds_the_firewall) {
     node(1).block_heartbeats(Direction::kIn);
     cluster().wait_log(1, "node node2: is dead");
     expect(cluster().hactl(1, {"net"}), 7,
-           {"  ! packets reach eth1, but hb-comm receives none from node2: something on this host "
+           {"  ! packets arrive on eth1 from node2, but do not reach the hb-comm daemon. Something "
+            "on this host, probably a firewall, "
             "drops incoming udp/694\n",
             "udp dport 694 drop\n"});
     // The other side sees that it is not heard.
@@ -68,7 +69,7 @@ TEST_F(HactlNet, over_ipv6) {
     expect(cluster().hactl(1, {"net"}), 0,
            {fmt::format("  {0}: group IPv6addr::{0}/64/eth0, running on node1\n"
                         "    here, on eth0\n"
-                        "    on eth0 no other host answers for the address\n",
+                        "    on eth0, no other host answers for the address\n",
                         vip),
             fmt::format("running on node2\n    not here\n    on eth0, {} answers for the address\n",
                         node(2).mac(Cable::kService)),
@@ -77,7 +78,8 @@ TEST_F(HactlNet, over_ipv6) {
     node(1).block_heartbeats(Direction::kIn);
     cluster().wait_log(1, "node node2: is dead");
     expect(cluster().hactl(1, {"net"}), 7,
-           {"  ! packets reach eth1, but hb-comm receives none from node2: something on this host "
+           {"  ! packets arrive on eth1 from node2, but do not reach the hb-comm daemon. Something "
+            "on this host, probably a firewall, "
             "drops incoming udp/694\n"});
     node(1).open_firewall();
     cluster().wait_settled();

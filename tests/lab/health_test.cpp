@@ -231,7 +231,8 @@ TEST_F(Health, within_its_delay_a_failure_says_nothing) {
     prepare_cluster(config);
     cluster().run();
     for (const unsigned n : {1U, 2U})
-        says(n, "does not pass yet, which is tolerated for 30s after the start of the suite");
+        says(n,
+             "does not pass yet (failures are ignored for the first 30s after the suite starts)");
     EXPECT_TRUE(stays_on(1)) << "its owner gives nothing up";
     node(2).write_file(kReady, "yes");
     says(2, "file /run/ready passes");

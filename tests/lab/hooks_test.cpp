@@ -99,7 +99,7 @@ TEST_F(Hooks, that_never_end_hold_nothing_up) {
     node(2).write_file("/etc/ha.d/rc.d/ip-request-resp",
                        "#!/bin/sh\n$HA_BIN/ResourceManager takegroup $HA_ipaddr\n", 0755);
     start_cluster();
-    cluster().wait_log(2, "/bin/false exited with return code 1: it is started again in 1 s");
+    cluster().wait_log(2, "/bin/false exited with return code 1; restarting it in 1 s");
     node(1).power_off();
     cluster().wait_owner(2);
     cluster().wait_log(2, "ip-request-resp is not run: it calls 'ResourceManager'");

@@ -122,7 +122,7 @@ TEST_F(HostNetwork, is_not_cut_by_the_ucast_line_of_the_other_node) {
     const std::string for_node1 = node(1).read_file("/etc/ha.d/ha.cf");
     shell(2, "sed -i s/10.77.1.2/10.77.1.1/ /etc/ha.d/ha.cf");
     start_cluster();
-    const auto refusal = HasSubstr("10.77.1.2 is this host itself");
+    const auto refusal = HasSubstr("10.77.1.2 is this host's own address");
     EXPECT_THAT(hactl(1, {"apply", "--force"}, 6), refusal);
     node(2).write_file("/etc/ha.d/ha.cf", for_node1);
     EXPECT_THAT(hactl(2, {"check"}, 6), refusal);
@@ -140,7 +140,7 @@ TEST_F(HostNetwork, is_not_cut_by_a_change_of_the_medium) {
         shell(1, fmt::format("sed -i 's/^bcast .*/bcast {}/' /etc/ha.d/ha.cf", to));
     };
     change("eth0");
-    EXPECT_THAT(hactl(1, {"apply"}, 3), HasSubstr("this node would lose node2"));
+    EXPECT_THAT(hactl(1, {"apply"}, 3), HasSubstr("this node would lose contact with node2"));
     change("eth1 eth0");
     hactl(1, {"apply"});
     for (const unsigned n : {1U, 2U})

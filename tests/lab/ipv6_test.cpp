@@ -91,7 +91,7 @@ INSTANTIATE_TEST_SUITE_P(Each, Thousand, ::testing::Bool(),
 TEST_F(Ipv6, TheAddressComesBackWithItsInterface) {
     run_cluster(both_families());
     node(1).network().ip("link set eth0 down\n");
-    cluster().wait_log(1, "eth0 was set down, which removed its IPv6 addresses");
+    cluster().wait_log(1, "eth0 was brought down and lost its IPv6 addresses");
     node(1).network().ip("link set eth0 up\n");
     cluster().wait("somebody has it again",
                    [&] { return lab().addresses().holders(kVipV6).size() == 1; });

@@ -239,7 +239,7 @@ INSTANTIATE_TEST_SUITE_P(
              Fault::kPowerCut,
              "haproxy",
              first_has({"200.16", "200.19", "201.19"}),
-             {"virtual_server stays with keepalived"}},
+             {"virtual_server is not converted: keep running keepalived"}},
         Pair{"vrrp.scripts", Fault::kPowerCut, "haproxy",
              first_has({"200.16", "200.100", "200.101"})}),
     [](const auto& each) {

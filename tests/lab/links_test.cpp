@@ -73,7 +73,7 @@ TEST_F(Links, one_of_two_is_a_warning_and_nothing_more) {
     for (unsigned n = 1; n <= 2; ++n)
         says(n, n == 1 ? "Link node2:eth1 up." : "Link node1:eth1 up.");
     cluster().wait("it is good again", [&] { return clean("eth1"); });
-    unsaid({"is lost, and"});  // the cut was no loss
+    unsaid({"packet loss is"});  // the cut was no loss
     nothing_happened();
 }
 
@@ -103,10 +103,10 @@ TEST_F(Links, one_that_loses_in_one_direction_is_named_on_both_sides) {
     log_ = lab().log().mark();
     node(1).lose_packets(Cable::kHeartbeat, 45);
     says(1,
-         "% of what node2 sends on eth1 is lost, and 0 % of what this node sends: one direction is "
+         "% from node2 on eth1, and 0 % in the opposite direction: one direction is "
          "bad");
-    const LogLine other = says(2, " of what node1 sends on eth1 is lost, and ");
-    EXPECT_TRUE(other.text.contains(" 0 % of what node1 sends")) << other.text;
+    const LogLine other = says(2, " % from node1 on eth1, and ");
+    EXPECT_TRUE(other.text.contains(" 0 % from node1")) << other.text;
     cluster().wait("both say how much", [&] {
         return link(1, "eth1").value("lost", 0) > 20 &&
                link(2, "eth1").value("lost_there_percent", 0) > 20;

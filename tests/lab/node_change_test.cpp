@@ -137,7 +137,7 @@ TEST_F(NodeChange, a_dead_node_is_removed_and_replaced) {
     node(3).power_off();
     cluster().wait("node3 is dead", [&] { return cluster().node_status(1, 3) == "dead"; });
     EXPECT_THAT(hactl(1, {"node", "add", "node4"}, 3),
-                HasSubstr("node3 is unreachable or leaving"));
+                HasSubstr("node3 is unreachable or shutting down"));
     EXPECT_THAT(hactl(1, {"node", "remove", "node3", "--yes"}),
                 HasSubstr("node3 is unreachable, and will not learn"));
     wait_well(2);
@@ -178,7 +178,8 @@ TEST_F(NodeChange, a_setting_that_needs_a_restart_comes_into_effect) {
     run_members(2);
     edit(2, kChangedHaCf, "auto_failback on\n", "auto_failback on\nrtprio 5\nudpport 695\n");
     EXPECT_THAT(hactl(2, {"apply"}, 3), HasSubstr("hactl apply --restart"));
-    EXPECT_THAT(hactl(2, {"apply", "--restart", "--dry-run"}), HasSubstr("could run"));
+    EXPECT_THAT(hactl(2, {"apply", "--restart", "--dry-run"}),
+                HasSubstr("would accept these files"));
     EXPECT_THAT(hactl(2, {"apply", "--restart", "--json"}), HasSubstr(R"("changed": true)"));
     wait_well(1);
     EXPECT_THAT(node(1).read_file(kChangedHaCf), HasSubstr("udpport 695"));

@@ -183,8 +183,8 @@ TEST_F(OcfAgents, that_are_wrong_are_named_with_their_place) {
                      {.preferred = 1, .resources = "ocf::heartbeat:Dummy ocf::heartbeat:Stateful"}};
     prepare_cluster(config);
     const std::string refusal =
-        "haresources:2:28: error: OCF agent heartbeat:Stateful runs on several nodes and is "
-        "promoted on one: such agents are not supported, a group runs on one node";
+        "haresources:2:28: error: OCF agent heartbeat:Stateful needs a promotable (master/slave) "
+        "resource. Such resources are not supported, because a group runs on only one node";
     const CommandResult check = cluster().hactl(1, {"check"});
     EXPECT_EQ(check.exit_code, 6);
     EXPECT_THAT(check.out, HasSubstr(refusal));
@@ -249,8 +249,9 @@ TEST_F(OcfAgents, that_never_came_up_and_fail_to_stop_run_elsewhere) {
     node(2).write_file("/run/thing-code", "1");
     node(2).write_file("/run/thing-code-monitor", "7");
     cluster().start_all();
-    cluster().wait_log(
-        2, picky("b") + " failed to stop: generic error (1): no thing here. It counts as stopped");
+    cluster().wait_log(2, picky("b") +
+                              " failed to stop: generic error (1): no thing here. The resource is "
+                              "assumed to be stopped");
     wait_picky("a", 1, "running");
     wait_picky("b", 1, "running");
 }
@@ -261,9 +262,10 @@ TEST_F(OcfAgents, that_fail_at_every_call_run_elsewhere) {
     install(1);
     node(2).write_file("/run/thing-code", "1");
     cluster().start_all();
-    cluster().wait_log(2,
-                       "It counts as stopped, because it never started successfully on this node "
-                       "and its status is generic error (1)");
+    cluster().wait_log(
+        2,
+        "The resource is assumed to be stopped, because it never started successfully on this node "
+        "and its status is generic error (1)");
     wait_picky("b", 1, "running");
 }
 

@@ -318,7 +318,7 @@ TEST_F(OldCommands, whom_apiauth_names_may_look) {
     EXPECT_EQ(result.exit_code, 0) << result.err;
     result = as_nobody("hactl", {"standby"});
     EXPECT_NE(result.exit_code, 0);
-    EXPECT_THAT(result.err, HasSubstr("only root and members of haclient may ask for that"));
+    EXPECT_THAT(result.err, HasSubstr("only root and members of haclient may make this request"));
     wait_word(1, "local");
 }
 

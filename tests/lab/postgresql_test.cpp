@@ -172,7 +172,7 @@ TEST_F(Postgresql, only_an_admin_replaces_a_dead_primary_without_a_witness) {
 
     node(1).power_off();
     db().wait_complaint(2, "hactl data force db");
-    EXPECT_THAT(hactl(2, {"data", "force", "db"}, 3), HasSubstr("since then are lost"));
+    EXPECT_THAT(hactl(2, {"data", "force", "db"}, 3), HasSubstr("stopped, all data written on"));
     expect_no_writes();
     hactl(2, {"data", "force", "db", "--yes"});
     EXPECT_EQ(db().wait_writes(), 2U);
@@ -200,7 +200,8 @@ TEST_F(Postgresql, a_risky_failover_needs_no_admin) {
 
 TEST_F(Postgresql, a_primary_that_needs_two_copies_never_acknowledges_alone) {
     run(Arbiter::kWitness, "::copies=2");
-    EXPECT_THAT(hactl(2, {"data", "rebuild", "db", "--dry-run"}), HasSubstr("writes wait"));
+    EXPECT_THAT(hactl(2, {"data", "rebuild", "db", "--dry-run"}),
+                HasSubstr("writes will be blocked"));
     node(2).power_off();
     db().wait_complaint(1, "writes to db wait for node2");
     expect_no_writes();
@@ -232,7 +233,7 @@ TEST_F(Postgresql, a_link_that_is_not_there_is_named) {
     run(Arbiter::kWitness, "::link=eth1");
     db().shell(2, "sed -i s/link=eth1/link=eth7/ /etc/ha.d/haresources");
     hactl(2, {"reload"});
-    db().wait_complaint(1, "link=eth7 is missing or down");
+    db().wait_complaint(1, "(link=eth7) is missing, is down");
     db().shell(2, "sed -i s/link=eth7/link=eth1/ /etc/ha.d/haresources");
     hactl(2, {"reload"});
     db().judge_whole();
@@ -268,7 +269,7 @@ TEST_F(Postgresql, a_setting_that_ends_the_wait_is_logged_and_undone) {
     run(Arbiter::kWitness);
     db().sql(1, "ALTER SYSTEM SET synchronous_standby_names = ''");
     db().sql(1, "SELECT pg_reload_conf()");
-    wait_logged(1, "acknowledge writes without its replica");
+    wait_logged(1, "acknowledging writes without waiting for its replica");
     db().wait("the primary waits again", [&] {
         return !db().sql(1, "SELECT 1 FROM pg_stat_replication WHERE sync_state = 'sync'").empty();
     });
@@ -310,8 +311,8 @@ TEST_F(Postgresql, a_replica_whose_wal_is_gone_is_rebuilt) {
     db().sql(1, "SELECT pg_logical_emit_message(true, '', repeat('x', 24000000))");
     db().sql(1, "CHECKPOINT");
     cluster().start(2);
-    wait_logged(2, "this copy is too far behind");
-    wait_logged(2, "is being rewound or rebuilt from");
+    wait_logged(2, "the local replica is too far behind");
+    wait_logged(2, "is being resynchronized from");
     db().judge_whole();
 }
 

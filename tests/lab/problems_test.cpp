@@ -139,7 +139,7 @@ TEST_F(Problems, of_a_standby_where_a_check_fails) {
         EXPECT_THAT(hactl(1, words, 3), HasSubstr("--force to move it anyway"));
     hactl(2, {"takeover"}, 3);
     hactl(1, {"move", kVip, "node2", "--force"});
-    EXPECT_THAT(hactl(1, {"status", "--json"}), HasSubstr("because an admin sent it there"));
+    EXPECT_THAT(hactl(1, {"status", "--json"}), HasSubstr("because an admin moved it there"));
     hactl(2, {"failback"});
 }
 

@@ -52,7 +52,7 @@ class Rehearsal : public ClusterTest {
     void expect_found(unsigned n, const std::string& text) {
         EXPECT_THAT(rehearse(n, 7), HasSubstr(text));
         cluster().wait_owner(1);
-        EXPECT_THAT(hactl(1, {"status"}), Not(HasSubstr("last rehearsal")));
+        EXPECT_THAT(hactl(1, {"status"}), Not(HasSubstr("last successful rehearsal")));
     }
 };
 
@@ -66,7 +66,7 @@ TEST_F(Rehearsal, passes_on_a_sound_pair) {
          {"silence the link eth1", "kill hb-resource on node1", "passed (tcp/80)", "has passed"})
         EXPECT_THAT(said, HasSubstr(text));
     cluster().wait("node2 knows",
-                   [&] { return hactl(2, {"status"}).contains("last rehearsal that passed"); });
+                   [&] { return hactl(2, {"status"}).contains("last successful rehearsal"); });
     const nlohmann::json report = nlohmann::json::parse(rehearse(2, 0, {"--json"}));
     EXPECT_EQ(report.at("passed"), true);
     EXPECT_EQ(report.at("steps").back().at("asked"), "tcp/80");

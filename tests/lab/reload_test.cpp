@@ -347,11 +347,11 @@ TEST_F(ReloadResources, blocks_the_group_when_what_is_gone_does_not_stop) {
     reload_line(1, vip + " one three");
     const auto status = [&] { return cluster().hactl(1, {"status"}).out; };
     cluster().wait("it is said", [&] {
-        return status().find("a removed resource does not stop") != std::string::npos;
+        return status().find("a removed resource could not be stopped") != std::string::npos;
     });
     EXPECT_TRUE(node(1).holds(kVip));
     EXPECT_EQ(done(1), "") << "three waits, one is not touched";
-    EXPECT_THAT(reload_line(1, vip + " one", 3), HasSubstr("earlier have not stopped yet"));
+    EXPECT_THAT(reload_line(1, vip + " one", 3), HasSubstr("and they have not stopped yet"));
     // Nor does the group go elsewhere: the other node's line has what is still here.
     hactl(1, {"standby", "--no-wait"});
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }, 1s));

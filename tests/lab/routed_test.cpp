@@ -210,7 +210,9 @@ TEST_F(RoutedFiles, the_address_of_the_gateway_is_refused) {
 
 TEST_F(RoutedFiles, a_pair_without_witness_or_daemon_is_told_so) {
     run_cluster({.groups = {{1, "web = RoutedAddress::192.0.2.10"}}});
-    EXPECT_THAT(hactl(1, {"check"}), HasSubstr("warning: ARP cannot show"));
+    EXPECT_THAT(
+        hactl(1, {"check"}),
+        HasSubstr("warning: if the nodes lose contact, they may both run web, because ARP"));
     cluster().wait_log(1, "no routing daemon answers");
     cluster().wait("the status names both problems", [&] {
         const std::string status = hactl(1, {"status", "--json"});
@@ -224,7 +226,8 @@ TEST_F(RoutedFiles, a_pair_without_witness_or_daemon_is_told_so) {
         HasSubstr("192.0.2.10 needs a --neighbor with an IPv4 address"));
     node(1).write_file("/etc/ha.d/ha.cf",
                        node(1).read_file("/etc/ha.d/ha.cf") + "ucast eth0 192.0.2.10\n");
-    EXPECT_THAT(hactl(1, {"check"}, 6), HasSubstr("192.0.2.10 is the address of a host (ha.cf:"));
+    EXPECT_THAT(hactl(1, {"check"}, 6),
+                HasSubstr("192.0.2.10 already belongs to a host (see ha.cf:"));
 }
 
 }  // namespace

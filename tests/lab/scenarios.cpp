@@ -329,7 +329,7 @@ void all_cables(Narrator& n) {
     n.node(1).pull(Cable::kHeartbeat, Carrier::kKept);
     n.node(1).pull(Cable::kService, Carrier::kKept);
     n.wait_owner(2);
-    n.says(1, "neither a ping node nor a peer answers this node: stopping all resources");
+    n.says(1, "this node cannot reach any peer or ping node: stopping all resources");
     n.says(2, "node node1: is dead");
     n.says(2, "Resources being acquired from node1.");
     n.measure_outage(n.settings().deadtime + kBeyondDeadtime);
@@ -360,7 +360,7 @@ void cables_in_turn(Narrator& n) {
     n.step("Then its public cable: node1 is alone, lets go of everything, and node2 takes over.");
     n.node(1).pull(Cable::kService, Carrier::kLost);
     n.wait_owner(2);
-    n.says(1, "neither a ping node nor a peer answers this node: stopping all resources");
+    n.says(1, "this node cannot reach any peer or ping node: stopping all resources");
     n.says(2, "Resources being acquired from node1.");
     n.measure_outage(after_last_answer(n.settings()));
     n.show_status(1);

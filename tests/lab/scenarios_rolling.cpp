@@ -85,7 +85,7 @@ void change_on_both(Narrator& n, Apply apply) {
     more.write(n, 2);
     apply(n, 2);
     n.cluster().wait_all_active();
-    n.says(2, fmt::format("node1 does not know {}/24/eth0: its haresources differs", kSecond));
+    n.says(2, fmt::format("node1 does not have the group {}/24/eth0 in its haresources", kSecond));
     n.nothing_moved();
     n.show_status(2);
     n.step("node1, the same: what it ran is handed over. Now both know the new group.");
@@ -103,7 +103,7 @@ void change_on_both(Narrator& n, Apply apply) {
     apply(n, 2);
     n.cluster().wait_all_active();
     wait_holder(n, 1, kSecond);  // it knows no other
-    n.says(2, fmt::format("node1 does not know {}/24/eth0: its haresources differs", kThird));
+    n.says(2, fmt::format("node1 does not have the group {}/24/eth0 in its haresources", kThird));
     n.nothing_moved();
     n.step(fmt::format("node1, the same: {} is gone, {} there.", kSecond, kThird));
     other.write(n, 1);

@@ -174,7 +174,7 @@ TEST_F(Scripts, come_to_the_end_that_the_manual_says) {
     }
     wait_group(
         "worn", 0, "failed",
-        "the start is retried every few minutes, or at once after 'hactl cleanup thing::worn'");
+        "the start is retried every few minutes (run 'hactl cleanup thing::worn' to retry now)");
     hactl(1, {"cleanup", "thing::worn"});
     wait_group("worn", 1, "running");
 

@@ -81,7 +81,8 @@ TEST_F(Serial, cut_is_a_warning_and_nothing_more) {
     expect_quiet();
     cable().cut(false);
     wait_line("up");
-    EXPECT_FALSE(lab().log().find("node", "is lost, and", log_)) << "a slow line leaves frames out";
+    EXPECT_FALSE(lab().log().find("node", "packet loss is", log_))
+        << "a slow line leaves frames out";
 }
 
 TEST_F(Serial, cut_with_the_network_is_a_refusal) {
@@ -147,10 +148,10 @@ TEST_F(Serial, an_echo_is_named_and_no_peer) {
     run(38400, true);
     cable().loop_back(true);
     for (unsigned n = 1; n <= 2; ++n)
-        says(n, "serial /run/ttyS0: our own frames come back");
+        says(n, "serial /run/ttyS0: this node is receiving its own heartbeats");
     wait_line("dead");
     expect_quiet();
-    EXPECT_EQ(lab().log().count("node1", "our own frames come back", log_), 1U);
+    EXPECT_EQ(lab().log().count("node1", "this node is receiving its own heartbeats", log_), 1U);
     EXPECT_FALSE(lab().log().find("node", "another host claims to be", log_));
     cable().loop_back(false);
     wait_line("up");

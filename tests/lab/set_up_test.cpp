@@ -117,7 +117,7 @@ TEST_F(FreshHosts, init_names_all_that_is_wrong_in_one_run) {
                "10.99.0.5/24", "nothing.service", "--heartbeat", "eht0"},
               6);
     for (const char* problem :
-         {"10.77.0.1 is an address of node1 itself", "10.77.0.2 is in use", "fd77::2 is in use",
+         {"10.77.0.1 is node1's own address", "10.77.0.2 is in use", "fd77::2 is in use",
           "10.99.0.5 is not in any network of node1", "nothing.service", "--heartbeat eht0"})
         EXPECT_THAT(said, HasSubstr(problem));
     EXPECT_THAT(hactl(1, {"init", "--address", "nginx"}, 6),
@@ -128,7 +128,7 @@ TEST_F(FreshHosts, init_names_all_that_is_wrong_in_one_run) {
 TEST_F(FreshHosts, the_address_has_to_fit_the_second_host_too) {
     const Argv words = invite("--address 10.77.0.100/24");
     shell(2, "ip addr add 10.77.0.100/24 dev eth0");
-    EXPECT_THAT(hactl(2, words, 3), HasSubstr("10.77.0.100 is an address of node2 itself"));
+    EXPECT_THAT(hactl(2, words, 3), HasSubstr("10.77.0.100 is node2's own address"));
     nothing_was_written();
 }
 
@@ -162,7 +162,8 @@ TEST_F(SetUpFiles, a_host_joins_one_whose_suite_runs_but_not_under_its_own) {
     start_cluster();
     shell(2, "echo '# other' >>ha.cf");
     const Argv words = invite();
-    EXPECT_THAT(hactl(2, words, 6), HasSubstr("runs on this host with a different configuration"));
+    EXPECT_THAT(hactl(2, words, 6),
+                HasSubstr("is already running on this host with a different configuration"));
     cluster().stop(2);
     EXPECT_THAT(hactl(2, words), HasSubstr("both ways: udp/694 on eth1"));
     nothing_moved();

@@ -97,7 +97,7 @@ TEST_F(StandbyOfAService, is_not_done_after_its_stop_has_failed) {
     hactl(1, {"standby", "held", "--no-wait"});
     wait_until_it_is("failed");
     EXPECT_THAT(hactl(1, {"standby", "held", "--timeout", "1"}, 4),
-                HasSubstr("waiting for the stop of 1 group"));
+                HasSubstr("still stopping 1 group"));
     node(1).remove_file("/run/fail");
 }
 

@@ -90,10 +90,10 @@ TEST_F(StateDisk, that_is_full_is_said_and_refuses_a_start) {
     const std::string before = kept(1);
     const std::size_t mark = lab().log().mark();
     node2_returns();
-    cluster().wait_log(1,
-                       "the peers' start counters (generations), which help to detect replayed "
-                       "heartbeats, cannot be saved to disk",
-                       mark);
+    cluster().wait_log(
+        1,
+        "cannot save the other nodes' start counters (used to detect replayed heartbeats) to disk",
+        mark);
     EXPECT_EQ(kept(1), before);
     cluster().wait_settled();
     EXPECT_FALSE(dog(1).expired());

@@ -128,7 +128,7 @@ TEST_F(Troubles, a_key_rotation_that_was_interrupted_and_none_that_runs) {
     over("rotation-interrupted");
     begin();
     EXPECT_TRUE(stays([&] { return cluster().hactl(2, {"key", "rotate"}).exit_code == 0; }, 15s));
-    unsaid({"was interrupted", "would not start"});
+    unsaid({"was interrupted", "would fail to restart"});
 }
 
 TEST_F(Troubles, messages_count_only_when_they_arrive) {

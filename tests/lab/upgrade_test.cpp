@@ -70,7 +70,7 @@ TEST_F(Upgrade, every_node_says_where_a_restart_is_due) {
     wait_release(1, 2, kVersion, false);
 
     replace_programs(2);
-    says(2, "the programs of ha-suite were replaced");
+    says(2, "the ha-suite binaries were replaced");
     for (const unsigned asked : {1U, 2U}) {
         wait_release(asked, 2, kVersion, true);
         wait_release(asked, 1, kVersion, false);
@@ -149,7 +149,7 @@ class BesideRelease : public Upgrade {
 TEST_F(BesideRelease, apply_is_refused_while_a_node_does_not_know_it) {
     run_with_release(kReleaseBeforeApply, {2});
     EXPECT_THAT(hactl(1, {"apply"}, 3), HasSubstr("runs an older ha-suite"));
-    EXPECT_THAT(hactl(2, {"apply"}, 5), HasSubstr("older than this program"));
+    EXPECT_THAT(hactl(2, {"apply"}, 5), HasSubstr("too old to understand the request"));
 }
 
 TEST_F(BesideRelease, daemons_that_tell_no_version_are_shown_as_the_first) {
@@ -183,9 +183,10 @@ TEST_F(BesideRelease, files_travel_both_ways_and_no_new_key_does) {
             in_node(asked, old_hactl + " diff | grep 'are the same'");
     }
     const std::string keys = node(1).read_file("/etc/ha.d/authkeys");
-    EXPECT_THAT(hactl(1, {"key", "rotate"}, 3), HasSubstr("node2 runs ha-suite 0.1.0 and needs"));
-    EXPECT_THAT(hactl(2, {"key", "rotate"}, 3), HasSubstr("restart ha-suite"));
-    EXPECT_THAT(node(1).run({old_hactl, "key", "rotate"}).err, HasSubstr("needs the upgrade"));
+    EXPECT_THAT(hactl(1, {"key", "rotate"}, 3),
+                HasSubstr("node2 runs ha-suite 0.1.0 and must be upgraded"));
+    EXPECT_THAT(hactl(2, {"key", "rotate"}, 3), HasSubstr("Restart ha-suite"));
+    EXPECT_THAT(node(1).run({old_hactl, "key", "rotate"}).err, HasSubstr("must be upgraded"));
     for (const unsigned n : {1U, 2U})
         EXPECT_EQ(node(n).read_file("/etc/ha.d/authkeys"), keys);
     nothing_moved();

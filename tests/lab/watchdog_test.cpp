@@ -132,7 +132,7 @@ TEST_F(Watchdog, is_evidence_where_a_lost_node_has_to_let_go) {
         return cluster()
                    .group(2, "thing")
                    .value("reason", "")
-                   .find("waiting for the watchdog of") != std::string::npos;
+                   .find("waiting for the watchdog to reset") != std::string::npos;
     });
     cluster().wait_log(
         1, "the watchdog is no longer fed: hb-resource could not release its resources in time");

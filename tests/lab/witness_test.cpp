@@ -225,7 +225,7 @@ TEST_P(WitnessCuts, never_give_a_group_two_owners) {
         return both_groups_stayed();
     }
     says(1,
-         "this node has neither contact with its peer nor the witness's vote: stopping all "
+         "this node cannot reach its peer and does not have the witness's vote: stopping all "
          "resources");
     cluster().wait("node1 has let go", [&] { return !has_thing(1) && !node(1).holds(kVip); });
     if (GetParam().owner == 0) {

@@ -331,10 +331,11 @@ TEST_F(AddressServiceTest, AnIpv6AddressComesBackWithItsLink) {
     for (int i = 0; i < 3; i++) {
         events_.clear();
         must("ip link set eth0 down");
-        until([&] { return log().find("eth0 was set down") != std::string::npos; });
+        until([&] { return log().find("eth0 was brought down") != std::string::npos; });
         EXPECT_THAT(addresses_v6(), Not(HasSubstr("2001:db8::5/")));
         must("ip link set eth0 up");
-        until([&] { return log().find("its interface had been set down") != std::string::npos; });
+        until(
+            [&] { return log().find("the interface had been brought down") != std::string::npos; });
         until([] { return addresses_v6().find("2001:db8::5/64") != std::string::npos; });
         EXPECT_THAT(addresses_v6(), HasSubstr("nodad deprecated"));
     }

@@ -216,15 +216,16 @@ TEST_F(Filesystem, RefusesAnOccupiedDirectoryAndADeviceThatIsElsewhere) {
 
     must("mount " + device + " " + at("other"));
     const std::string where = at("other") + " on this host";
-    expect("start", kFailed, "it is mounted at " + where);
-    expect("monitor", kFailed, "but at " + where);
-    expect("stop", kFailed, "but at " + where);
+    expect("start", kFailed, "the device is already mounted at " + where);
+    expect("monitor", kFailed, "but is still mounted at " + where);
+    expect("stop", kFailed, "but is still mounted at " + where);
     must("umount " + at("other"));
     expect("stop", kSuccess);
 
     must("mkdir -p " + at("mnt/in"));
     must("mount -t tmpfs inner " + at("mnt/in"));
-    expect("start", kFailed, "it would hide inner (tmpfs), which is mounted at " + at("mnt/in"));
+    expect("start", kFailed,
+           "the new mount would hide inner (tmpfs), which is mounted at " + at("mnt/in"));
     must("umount " + at("mnt/in"));
 }
 
@@ -295,7 +296,7 @@ TEST_F(Filesystem, AnErrorThatMadeItReadOnlyIsAFailure) {
     const ShellResult broken = shell("echo broken > /sys/fs/ext4/" + name + "/trigger_fs_error");
     if (broken.code != 0) must("mount -o remount,ro " + at("mnt"));  // looks the same from outside
     expect("monitor", kFailed, "read-only after an error");
-    expect("start", kFailed, "stop it first");
+    expect("start", kFailed, "Stop the resource before starting it again");
     expect("stop", kSuccess);
     must("e2fsck -fy " + parameters_["device"] + " >/dev/null || test $? -lt 4");
     parameters_["options"] = "ro";
@@ -505,8 +506,8 @@ TEST_F(Btrfs, OfSeveralDevicesIsKnownByEachOfThem) {
         expect("monitor", kSuccess);
         expect("start", kSuccess);
         parameters_["directory"] = at("other");
-        expect("start", kFailed, "it is mounted at " + at("mnt"));
-        expect("stop", kFailed, "but at " + at("mnt"));
+        expect("start", kFailed, "the device is already mounted at " + at("mnt"));
+        expect("stop", kFailed, "but is still mounted at " + at("mnt"));
         parameters_["directory"] = at("mnt");
         expect("stop", kSuccess, "unmounted " + at("mnt"));
         EXPECT_EQ(mounts(at("mnt")), "");

@@ -233,7 +233,9 @@ TEST_F(GroupAgentsTest, WhatAnotherProgramStartsIsStoppedAndWhatIsTheHostsStays)
         dir_.write("up", "");
         until([&] { return !has("10.0.0.5") && !std::filesystem::exists(dir_ / "up"); });
     }
-    EXPECT_THAT(log_, HasSubstr("svc::a::b runs on this node, where its group is stopped"));
+    EXPECT_THAT(
+        log_,
+        HasSubstr("Stopping svc::a::b: another program started it, although its group is stopped"));
     EXPECT_TRUE(has("10.0.0.6"));
     EXPECT_THAT(must("ip addr show dev lo"), HasSubstr("10.0.0.5"));
     EXPECT_THAT(done_, IsEmpty()) << "the state of the group is not touched";

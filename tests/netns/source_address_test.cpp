@@ -164,9 +164,10 @@ TEST_F(SourceAddress, WithoutADefaultRouteThereItIsRefused) {
         "ip addr add 10.1.0.1/24 dev eth1; ip route add default via 10.1.0.254");
     const ShellResult refused = source("start");
     EXPECT_EQ(refused.code, 1);
-    EXPECT_THAT(refused.output,
-                HasSubstr("there is no default route over eth0, which has the address 10.0.0.5 "
-                          "(but default via 10.1.0.254 dev eth1)"));
+    EXPECT_THAT(
+        refused.output,
+        HasSubstr("there is no default route on eth0, the interface with the address 10.0.0.5 "
+                  "(but default via 10.1.0.254 dev eth1)"));
     EXPECT_EQ(source("monitor").code, 7);
     EXPECT_EQ(source("stop").code, 0);
 }
@@ -194,8 +195,9 @@ TEST_F(SourceAddress, TwoDoNotTakeTheRouteFromEachOther) {
     const std::string other = "ipaddress=10.0.0.6";
     const ShellResult refused = call("IPsrcaddr start", other, "other");
     EXPECT_EQ(refused.code, 1);
-    EXPECT_THAT(refused.output,
-                HasSubstr("another IPsrcaddr has given this route source 10.0.0.5"));
+    EXPECT_THAT(
+        refused.output,
+        HasSubstr("another IPsrcaddr resource already manages the route (it has source 10.0.0.5)"));
     EXPECT_EQ(call("IPsrcaddr monitor", other, "other").code, 7);
     EXPECT_EQ(call("IPsrcaddr stop", other, "other").code, 0);
     EXPECT_EQ(routes("route"), kSet);

@@ -116,7 +116,7 @@ def first_use_and_planned_moves():
     for n, (old, new) in enumerate([(a, b), (b, a), (a, b)], 2):
         move(old, new, f't{n}')
         new.sql(f'insert into t values ({n})')
-    until(lambda: 'slot backup was left behind on the replica' in a.status().get('problem', ''))
+    until(lambda: 'slot backup on the replica is unused' in a.status().get('problem', ''))
     same(b.sql(ROWS), '1 2 3 4')
     same(b.sql("select count(*), bool_or(rolsuper) from pg_roles where rolname ~ '^ha_suite'"), '2|f')
     for host in a, b:
@@ -132,7 +132,7 @@ def diverged_copy_confirms_nothing_and_is_rewound():
     append(a.file('postgresql.conf'), "cluster_name = 'only a'\n")
     diverge()
     commit = b.waiting_commit('insert into t values (2)')
-    has(a.refuses('follow', b.address, 'a_t2', code=20), 'has writes that')
+    has(a.refuses('follow', b.address, 'a_t2', code=20), 'contains writes that')
     same(commit.poll(), None)
     a.shows(role='replica', receiving=None, replicas=None)
     a.power_off()
@@ -284,7 +284,7 @@ def a_copy_that_was_used_without_the_suite_is_kept():
     a.do('stop')
     b.do('promote', 't2', 'none')
     a.refuses('follow', b.address, 'a_t2', code=20)
-    has(a.refuses('rejoin', b.address), 'was used without the suite')
+    has(a.refuses('rejoin', b.address), 'was used outside ha-suite')
     same(a.sql(ROWS), '1 2')
     add(b, a, 'a_t2', ['full'])
     same(a.sql(ROWS), '1')
@@ -426,7 +426,7 @@ def clear_messages():
     for action in ('follow', a.address, 'b_t1'), ('rejoin', a.address, 'full'):
         has(b.refuses(*action, password='0' * 64), 'refuses the password', 'authkeys')
     has(b.refuses('follow', '10.77.0.9', 'b_t1'), '10.77.0.9 port 5432')
-    has(a.refuses('rejoin', a.address, 'full'), "is this database itself")
+    has(a.refuses('rejoin', a.address, 'full'), "cannot copy the database from itself")
     has(b.refuses('follow', a.address, 'B'), 'usage')
     a.do('wait', 'b_t1', password='0' * 64)
     b.do('follow', a.address, 'b_t1', password='0' * 64)
@@ -484,7 +484,7 @@ def links_of_the_user_give_no_rights():
     b.sh('mkdir /srv/roots')
     b.sh('ln -s /srv/roots /var/lib/postgresql/link', as_postgres=True)
     b.instance = '/var/lib/postgresql/link/db'
-    has(b.refuses('follow'), 'a link that root does not control')
+    has(b.refuses('follow'), 'link that a non-root user could change')
     same(list(b.path('/srv/roots').iterdir()), [])
 
 

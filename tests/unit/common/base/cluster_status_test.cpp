@@ -78,8 +78,8 @@ TEST(GroupStory, RunsOnWeakEvidence) {
     s.alone(kB).state(kB, GroupState::kRunning).row(kB, "node1 is gone");
     s.group(kB).weak_evidence = true;
     expect(s, {kB, GroupState::kRunning,
-               "node1 is gone (decided by node2); the address could not be verified as free at the "
-               "start, because the network was completely silent"});
+               "node1 is gone (decided by node2); the group was started without confirming that "
+               "its address was free, because no network traffic was seen"});
 }
 
 TEST(GroupStory, RunsBeforeAnyTable) {
@@ -121,11 +121,11 @@ TEST(GroupStory, RunsOnANodeThatIsHeardButOutsideTheView) {
     s.alone(kB).state(kA, GroupState::kRunning).row(kB, "the preferred node cannot run the group");
     s.node(kA).status = NodeStatus::kActive;
     expect(s, {kA, GroupState::kRunning,
-               "node1 is reachable, but node2 does not count it as a cluster member; node2 will "
+               "node1 is reachable, but node2 does not consider it a cluster member; node2 will "
                "start the group: the preferred node cannot run the group (decided by node2)"});
     s.group(kB).gate_reason = "node1 is heard, but does not hear us";
     expect(s, {kA, GroupState::kRunning,
-               "node1 is reachable, but node2 does not count it as a cluster member; node2 may not "
+               "node1 is reachable, but node2 does not consider it a cluster member; node2 may not "
                "start the group: node1 is heard, but does not hear us"});
 }
 
@@ -349,9 +349,10 @@ TEST(GroupStory, InMaintenanceWhereverItRuns) {
 TEST(GroupStory, NobodyHasItInMaintenance) {
     Scene s;
     s.group(kA).maintenance = s.group(kB).maintenance = kOn;
-    expect(s, {std::nullopt, GroupState::kStopped,
-               "no node starts a group that is in maintenance; in maintenance: left alone until "
-               "'hactl maintenance off'"});
+    expect(s,
+           {std::nullopt, GroupState::kStopped,
+            "a group is not started while it is in maintenance; in maintenance: left alone until "
+            "'hactl maintenance off'"});
 }
 
 TEST(GroupStory, WhoLeftItRunningInMaintenance) {
@@ -360,7 +361,8 @@ TEST(GroupStory, WhoLeftItRunningInMaintenance) {
     s.group(kB).maintenance = kOn;
     s.group(kB).keepers[kA] = {.generation = 10, .step = 1, .released = false};
     expect(s, {std::nullopt, GroupState::kUnknown,
-               "node1 left while running the group in maintenance and has not come back; in "
+               "node1 left the cluster while running the group in maintenance mode and has not "
+               "come back; in "
                "maintenance: left alone until 'hactl maintenance off'"});
     s.group(kB).keepers[kA].released = true;
     EXPECT_EQ(s.look().reason.find("node1"), std::string::npos);

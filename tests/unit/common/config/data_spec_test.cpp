@@ -42,8 +42,9 @@ TEST(DataSpec, OptionsAreNoPartOfTheName) {
 TEST(DataSpec, EveryWrongOptionIsNamedInOneRun) {
     EXPECT_THAT(
         findings_on(with_data({"postgresql", "main", "copies=3", "patiense=1s", "nodes=node1,x"})),
-        AllOf(HasSubstr("error"), HasSubstr("'main' is neither"), HasSubstr("'copies=3'"),
-              HasSubstr("'patiense=1s': the options are"), HasSubstr("no node 'x'")));
+        AllOf(HasSubstr("error"), HasSubstr("'main' must be a PostgreSQL cluster"),
+              HasSubstr("'copies=3'"), HasSubstr("'patiense=1s': the options are"),
+              HasSubstr("no node 'x'")));
 }
 
 TEST(DataSpec, ALargeClusterHasToNameTheCopies) {

@@ -34,7 +34,8 @@ TEST(Encoding, Utf16IsReadInBothOrdersWithAndWithoutItsMark) {
             const std::string bytes = utf16(marked ? u"\ufeff" : u"", big) + utf16(kText, big);
             const auto text = decode(bytes, "ha.cf", Comments::kAnywhere, diagnostics);
             EXPECT_EQ(text, "node n\xc3\xb6 \xf0\x9f\x98\x80\r\n") << big << marked;
-            EXPECT_TRUE(listing(diagnostics).starts_with("ha.cf: warning: this file is UTF-16"));
+            EXPECT_TRUE(
+                listing(diagnostics).starts_with("ha.cf: warning: this file is encoded in UTF-16"));
         }
 }
 
@@ -61,7 +62,8 @@ TEST(Encoding, ALineOfLatin1IsReadAsThatAndOthersAreNot) {
         decode("a \xfc\nb \xc3\xbc # \xfc\nc \xdf\n", "ha.cf", Comments::kAnywhere, diagnostics);
     EXPECT_EQ(text, "a \xc3\xbc\nb \xc3\xbc # \xfc\nc \xc3\x9f\n");
     EXPECT_EQ(listing(diagnostics),
-              "ha.cf:1:3: warning: this is not UTF-8: it is read as Latin-1, '\xc3\xbc'. Save the "
+              "ha.cf:1:3: warning: this text is not valid UTF-8, so it is read as Latin-1 "
+              "('\xc3\xbc'). Save the "
               "file as UTF-8\n")
         << "once for the file";
 }

@@ -202,10 +202,11 @@ TEST_F(FindAgent, KnowsWhatIsBuiltInByItsOtherName) {
     EXPECT_EQ(find("ocf::ha-suite:IPaddr2::ip=10.0.0.300"),
               "error: '10.0.0.300' is not an IP address");
     write("ocf/resource.d/heartbeat/IPaddr2");
-    EXPECT_EQ(find("ocf::heartbeat:IPaddr2::ip=10.0.0.5"),
-              "ocf/resource.d/heartbeat/IPaddr2 heartbeat:IPaddr2 ip=10.0.0.5, warning: "
-              "ocf::heartbeat:IPaddr2::ip=10.0.0.5: this agent is started without checking that "
-              "its address is free; IPaddr2::... makes that check");
+    EXPECT_EQ(
+        find("ocf::heartbeat:IPaddr2::ip=10.0.0.5"),
+        "ocf/resource.d/heartbeat/IPaddr2 heartbeat:IPaddr2 ip=10.0.0.5, warning: "
+        "ocf::heartbeat:IPaddr2::ip=10.0.0.5: this agent is started without checking whether "
+        "another host already uses the address. To enable the check, write IPaddr2::... instead");
     write("hb-agent");
     EXPECT_EQ(find("SendArp::10.0.0.5/eth1"),
               "hb-agent SendArp ha-suite:SendArp ip=10.0.0.5 "
@@ -217,21 +218,23 @@ TEST_F(FindAgent, KnowsWhatIsBuiltInByItsOtherName) {
 
 TEST_F(FindAgent, RefusesWhatItCannotRun) {
     write("ocf/resource.d/heartbeat/Stateful");
-    EXPECT_THAT(find("ocf::heartbeat:Stateful"), HasSubstr("promoted on one: such agents are not"));
+    EXPECT_THAT(find("ocf::heartbeat:Stateful"),
+                HasSubstr("(master/slave) resource. Such resources are not"));
     write("ocf/resource.d/heartbeat/LVM");
     EXPECT_THAT(find("LVM::vg::more"), HasSubstr("LVM has no argument 2: 'more'"));
     write("ocf/resource.d/heartbeat/redis");
-    EXPECT_THAT(find("ocf::redis"), HasSubstr("promoted on one: such agents are not"));
+    EXPECT_THAT(find("ocf::redis"), HasSubstr("(master/slave) resource. Such resources are not"));
     write("ocf/resource.d/heartbeat/ethmonitor");
     EXPECT_THAT(find("ocf::heartbeat:ethmonitor::interface=eth0"),
-                HasSubstr("heartbeat:ethmonitor works with Pacemaker only"));
+                HasSubstr("heartbeat:ethmonitor requires Pacemaker"));
     write("ocf/resource.d/heartbeat/pgsql");
-    EXPECT_THAT(find("ocf::pgsql::rep_mode=sync"), HasSubstr("promoted on one: that is not"));
+    EXPECT_THAT(find("ocf::pgsql::rep_mode=sync"),
+                HasSubstr("(master/slave) resource, which is not"));
     EXPECT_THAT(find("ocf::pgsql::rep_mode=none"), HasSubstr("rep_mode=none"));
     write("lib-units/masked.service", 0644);
     fs::create_directories(dir_ / "etc-units");
     fs::create_symlink("/dev/null", dir_ / "etc-units/masked.service");
-    EXPECT_THAT(find("masked"), HasSubstr("is masked: 'systemctl unmask masked.service'"));
+    EXPECT_THAT(find("masked"), HasSubstr("is masked: run 'systemctl unmask masked.service'"));
     write("lib-units/nats-server.service", 0644);
     EXPECT_THAT(find("nats-server::arg"), HasSubstr("takes no arguments"));
 }
@@ -250,7 +253,7 @@ TEST_F(FindAgent, KnowsUnits) {
                        dir_ / "etc-units/multi-user.target.wants/nats-server.service");
     EXPECT_THAT(
         find("nats-server"),
-        HasSubstr("warning: unit nats-server.service is enabled: systemd starts it at boot"));
+        HasSubstr("warning: unit nats-server.service is enabled, so systemd starts it at boot"));
 }
 
 }  // namespace

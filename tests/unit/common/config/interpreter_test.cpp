@@ -32,7 +32,7 @@ const Row kRows[] = {
     {"#!\n", "", true},
     {"#!/usr/bin/python-of-old\n", "its interpreter /usr/bin/python-of-old is missing"},
     {"#!/usr/bin/env python-of-old\n", "its interpreter python-of-old is missing"},
-    {"#!/bin/sh\r\nexit 0\r\n", "its lines end with CR and LF"},
+    {"#!/bin/sh\r\nexit 0\r\n", "it has Windows (CRLF) line endings"},
 };
 
 TEST(Interpreter, IsThereOrNot) {

@@ -168,7 +168,7 @@ class DrbdWords : public Directory {
 TEST_F(DrbdWords, AreBuiltInAlsoBesideTheScriptOfDrbdUtils) {
     EXPECT_EQ(built_in("node1 drbddisk::r0 datadisk::drbd1\n"), "drbd::r0 drbd::drbd1 ");
     EXPECT_FALSE(said_.contains("dopd")) << said_;
-    EXPECT_TRUE(said_.contains("drbd::r0 fails over without proof")) << said_;
+    EXPECT_TRUE(said_.contains("drbd::r0 fails over even if the peer's copy")) << said_;
     write("resource.d/drbddisk",
           "#!/bin/bash\n# This script is inteded to be used as resource script by heartbeat\n"
           "# Copright 2003-2008 LINBIT Information Technologies\n",
@@ -187,7 +187,7 @@ TEST_F(DrbdWords, MustNotNameAResourceTwice) {
     built_in("node1 drbddisk::r0\nnode2 Replicated::drbd::r0\n");
     EXPECT_TRUE(said_.contains("haresources:2:7: error: drbd::r0 is replicated already")) << said_;
     built_in("node1 drbddisk\nnode2 drbddisk::r1\n");
-    EXPECT_TRUE(said_.contains("haresources:2:7: error: a DRBD entry without")) << said_;
+    EXPECT_TRUE(said_.contains("haresources:2:7: error: two DRBD entries overlap")) << said_;
 }
 
 TEST_F(DrbdWords, NeedNoSecretKey) {
@@ -250,9 +250,9 @@ TEST_F(Directory, LinesOfMessagesThatCannotArriveAreNamed) {
              {"webhook htps://h/MARKER", "its URL is not of the form"},
              {"ntfy https:/h/MARKER", "its URL is not of the form"},
              {"mail https://h/MARKER", "its address is not of the form"},
-             {"webhook https://h/MARKER || true", "hides the result of hb-message"},
+             {"webhook https://h/MARKER || true", "hides the exit status of hb-message"},
              {"nagios h 'a;b' /nowhere/cmd", "allows no ';'"},
-             {"nagios h s /nowhere/cmd", "there is no [/nowhere/cmd]"},
+             {"nagios h s /nowhere/cmd", "[/nowhere/cmd] does not exist"},
              {"nagios h s " + dir_ + "/plain", "is not a pipe"}}) {
         write("ha.cf", "notify " + dir_ + "/hb-message " + words + "\n");
         Diagnostics found;

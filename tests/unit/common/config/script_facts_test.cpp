@@ -105,8 +105,9 @@ TEST_F(ScriptOnHost, WarningsSayWhatItsUserShouldKnow) {
                             HasSubstr("gw reads /no/hto-mapfuncs, which is missing")));
     write("units/web.service", "x");
     write("units/multi-user.target.wants/web.service", "x");
-    EXPECT_THAT(script_warnings(write("init.d/web", "#!/bin/sh\nx status\n"), directories_),
-                ElementsAre(HasSubstr("unit web.service is enabled: systemd starts it at boot")));
+    EXPECT_THAT(
+        script_warnings(write("init.d/web", "#!/bin/sh\nx status\n"), directories_),
+        ElementsAre(HasSubstr("unit web.service is enabled, so systemd starts it at boot")));
 }
 
 }  // namespace

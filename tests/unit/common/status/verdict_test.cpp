@@ -80,7 +80,7 @@ TEST_F(VerdictOverTime, AStopThatTakesLongIsAProblemWithTheLastLineOfItsScript) 
 TEST_F(VerdictOverTime, FilesMayDifferForAMoment) {
     status_.nodes[1].config_differs.ha_cf = true;
     EXPECT_THAT(at(1s), HasSubstr("In progress"));
-    EXPECT_EQ(at(1s + kStepTime), "node2 and this node differ in ha.cf");
+    EXPECT_EQ(at(1s + kStepTime), "the configuration (ha.cf) differs between node2 and this node");
 }
 
 TEST_F(VerdictOverTime, AGroupThatIsDownAfterAFaultHasNoGrace) {
@@ -145,13 +145,13 @@ TEST(Verdict, NamesEachProblem) {
              s.groups[0].ill[kA] = "refused";
              s.groups[0].course = {.destination = kA, .hold = 32s};
          },
-         "waits 32s after that move before it goes to node2"},
+         "must stay for 32s in total before it can move to node2"},
         {"health-fails",
          [](auto& s) {
              s.groups[0].ill[kA] = "refused";
              s.groups[0].course = {.destination = kA, .stays_by_request = true};
          },
-         "because an admin sent it there"},
+         "because an admin moved it there"},
         {"health-unknown", [](auto& s) { s.groups[0].unchecked = {kB}; }, "no result on node2"},
         {"group-retrying",
          [](auto& s) {
@@ -184,7 +184,7 @@ TEST(Verdict, NamesEachProblem) {
          "node2 may still run resources that were removed"},
         {"node-apart", [](auto& s) { s.nodes[1].in_view = false; }, "node2 has not joined"},
         {"node-no-ping", [](auto& s) { s.nodes[1].no_ping_answers = true; },
-         "node2 reaches no ping node"},
+         "node2 cannot reach any ping node"},
         {"node-standby", [](auto& s) { s.nodes[1].leaving = true; }, "node2 is being stopped"},
         {"no-spare", [](auto& s) { s.quorum = {.present = 2, .needed = 2}; }, "loses quorum"},
         {"witness-aside",
@@ -208,7 +208,7 @@ TEST(Verdict, NamesEachProblem) {
         {"shared-resource", [](auto& s) { s.groups[0].shares = "nginx.service"; },
          "nginx.service is in several groups"},
         {"maintenance", [](auto& s) { s.groups[0].maintenance = true; },
-         "1 group in maintenance: nothing starts, stops or moves it"},
+         "1 group in maintenance: the cluster will not start, stop or move it"},
         {"node-dead", [](auto& s) { s.nodes[1].status = NodeStatus::kDead; },
          "node2 is unreachable"},
         {"node-dead",
@@ -224,10 +224,11 @@ TEST(Verdict, NamesEachProblem) {
          },
          "ha-suite was stopped on node2"},
         {"node-standby", [](auto& s) { s.nodes[0].standby = true; }, "node1 is on standby"},
-        {"node-isolated", [](auto& s) { s.nodes[1].isolated = true; }, "reaches no other node"},
+        {"node-isolated", [](auto& s) { s.nodes[1].isolated = true; },
+         "cannot reach any other node"},
         {"fence-trouble", [](auto& s) { s.nodes[0].fence_trouble = "no answer"; }, "no answer"},
         {"files-differ", [](auto& s) { s.nodes[1].config_differs.ha_cf = true; },
-         "node2 and this node differ in ha.cf"},
+         "the configuration (ha.cf) differs between node2 and this node"},
         {"link-dead",
          [](auto& s) {
              s.nodes[1].links[0].state = {.up = false, .detail = "eth0 has no carrier"};

@@ -98,7 +98,7 @@ TEST(HeartbeatFrame, NotSignedWithOurKeyIsRefused) {
     EXPECT_THAT(why(kSha1Status, ring(AuthMethod::kHmacSha256, 1, "a-key-of-the-lab")),
                 HasSubstr("wrong key 1 (hmac-sha256)"));
     EXPECT_THAT(why(kSha1Status, ring(AuthMethod::kCrc, 1, "")), HasSubstr("wrong key 1 (crc)"));
-    EXPECT_THAT(why(">>>\nt=status\n<<<\n", sha1()), HasSubstr("not understood"));
+    EXPECT_THAT(why(">>>\nt=status\n<<<\n", sha1()), HasSubstr("unsupported format"));
 }
 
 TEST(HeartbeatFrame, WithAnyByteChangedOrMissingIsRefused) {

@@ -25,7 +25,7 @@ TEST_F(Losses, AFifthIsNamedATwentiethIsGood) {
     EXPECT_EQ(see(20, 6), "link-loses");
     EXPECT_EQ(see(100, 6), "") << "once";
     EXPECT_EQ(losses_.detail(kB, kEth1),
-              "100 % of what node2 sends on eth1 is lost, and 6 % of what this node sends: check "
+              "packet loss is 100 % from node2 on eth1, and 6 % in the opposite direction: check "
               "for a bad cable or a congested network");
     EXPECT_EQ(see(6, 0), "");
     EXPECT_EQ(see(5, 5), "link-good");
@@ -35,8 +35,8 @@ TEST_F(Losses, AFifthIsNamedATwentiethIsGood) {
 TEST_F(Losses, OneDirectionIsSaid) {
     EXPECT_EQ(see(0, 35), "link-asymmetric");
     EXPECT_EQ(losses_.detail(kB, kEth1),
-              "0 % of what node2 sends on eth1 is lost, and 35 % of what this node sends: one "
-              "direction is bad (a cable, a port, a duplex setting?)");
+              "packet loss is 0 % from node2 on eth1, and 35 % in the opposite direction: one "
+              "direction is bad, so check the cable, switch port and duplex setting");
 }
 
 TEST_F(Losses, AtMostOnceAMinute) {

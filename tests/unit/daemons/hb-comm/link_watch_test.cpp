@@ -218,10 +218,11 @@ TEST_F(Links, ALinkThatFlapsIsNamedAndNoMoreIsSaidUntilItIsSteady) {
     EXPECT_EQ(up_and_down(),
               (Said{"eth0 up [Link node2:eth0 up.]", "eth0 silent [Link node2:eth0 dead.]"}));
     EXPECT_EQ(watch.next_deadline(), kForever);
-    EXPECT_EQ(up_and_down(),
-              (Said{"eth0 up [Link node2:eth0 up.]",
-                    "eth0 silent [Link node2:eth0 flaps: dead for the 3rd time in 10 minutes. Its "
-                    "changes are not logged until it has been steady for 5 minutes.]"}));
+    EXPECT_EQ(
+        up_and_down(),
+        (Said{"eth0 up [Link node2:eth0 up.]",
+              "eth0 silent [Link node2:eth0 flaps: dead for the 3rd time in 10 minutes. Further "
+              "state changes will not be logged until the link has been steady for 5 minutes.]"}));
     for (int i = 0; i < 200; ++i)
         EXPECT_EQ(up_and_down(), (Said{"eth0 up", "eth0 silent"})) << "the state is told, always";
     both(kEth0, 1, now);

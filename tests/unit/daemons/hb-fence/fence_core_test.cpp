@@ -309,7 +309,7 @@ TEST(FenceCore, a_reboot_switches_on_after_the_confirmation) {
     s.wish({});
     EXPECT_THAT(s.calls(), IsEmpty()) << "it goes on";
     s.answers(Outcome::kDone);
-    EXPECT_THAT(s.events(), testing::Contains(HasSubstr("switched on again")));
+    EXPECT_THAT(s.events(), testing::Contains(HasSubstr("switched back on")));
 }
 
 TEST(FenceCore, a_test_asks_every_device_for_its_status) {

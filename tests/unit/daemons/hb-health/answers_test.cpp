@@ -50,8 +50,9 @@ TEST(HealthAnswers, ADnsServerHasToKnowTheName) {
     EXPECT_EQ(verdict_of("\x81\x80", 1, 0), "");
     EXPECT_EQ(verdict_of("\x81\x80", 0, kSoa), "") << "a name without an IPv4 address";
     EXPECT_EQ(verdict_of("\x85\0"s, 0, 0), "") << "the same from its authority";
-    EXPECT_EQ(verdict_of("\x81\0"s, 0, kNs), "the server only refers to other servers");
-    EXPECT_EQ(verdict_of("\x81\x80", 0, kNs), "the server only refers to other servers");
+    EXPECT_EQ(verdict_of("\x81\0"s, 0, kNs), "the server returns only a referral to other servers");
+    EXPECT_EQ(verdict_of("\x81\x80", 0, kNs),
+              "the server returns only a referral to other servers");
     EXPECT_NE(verdict_of("\x81\0"s, 0, 0), "");
     EXPECT_EQ(verdict_of("\x81\x83", 0, kSoa), "the server does not know the name");
     EXPECT_EQ(verdict_of("\x81\x85", 0, 0), "refused");

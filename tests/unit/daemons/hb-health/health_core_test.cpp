@@ -133,8 +133,8 @@ TEST(HealthDelay, AFailureSaysNothingUntilItIsOverOrTheCheckHasPassed) {
     };
     HealthCore waits(settings, kBegin);
     EXPECT_EQ(says(waits, "inactive", 1s),
-              "unit a.service does not pass yet, which is tolerated for 10s after the start of the "
-              "suite: inactive");
+              "unit a.service does not pass yet (failures are ignored for the first 10s after the "
+              "suite starts): inactive");
     EXPECT_EQ(says(waits, "inactive", 5900ms), "");
     EXPECT_EQ(says(waits, "inactive", 6s), "unit a.service fails: inactive");
     HealthCore passed(settings, kBegin);

@@ -205,7 +205,7 @@ TEST_F(FileOrdersTest, ARepeatedOrderToTakeWritesNothing) {
 TEST_F(FileOrdersTest, TheWordOfHbMembershipIsNotEnough) {
     ipc::FilesOrder order = from_peer(FilesTask::kTake);
     order.number.count++;
-    EXPECT_THAT(refusal_of(order), HasSubstr("belong to another 'hactl apply'"));
+    EXPECT_THAT(refusal_of(order), HasSubstr("come from a different run of 'hactl apply'"));
     order.sealed = "rubbish";
     EXPECT_THAT(refusal_of(order), HasSubstr("a different version"));
     order.sealed.clear();

@@ -176,7 +176,7 @@ TEST_F(FileRules, ANewKeyNeverTravelsUnderTheOldOneAlone) {
     EXPECT_TRUE(seal_files(offer(marked.c_str(), {}), keys_, {node.public_key()}));
     const auto beside_old = seal_files(offer(marked.c_str(), {}), keys_, {node.public_key(), ""});
     ASSERT_FALSE(beside_old);
-    EXPECT_THAT(beside_old.error().text, HasSubstr("needs the upgrade"));
+    EXPECT_THAT(beside_old.error().text, HasSubstr("must be upgraded"));
 }
 
 TEST_F(FileRules, ASealThatOpensForEverIsNeverForced) {

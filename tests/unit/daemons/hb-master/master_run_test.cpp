@@ -245,8 +245,8 @@ TEST_F(MasterRun, WhoBreaksTheRulesIsRespawnedNotWhoFoundIt) {
     ASSERT_TRUE(sees("hb-membership\\[.*invalid message from hb-ipfail \\(reachable: one twice"));
     ASSERT_TRUE(sees("started hb-ipfail \\(pid \\d+, start 2\\)"));
     ::kill(pid_of("hb-comm"), SIGUSR1);
-    ASSERT_TRUE(
-        sees("hb-master reported: the daemon sent a message that only another daemon may send"));
+    ASSERT_TRUE(sees(
+        "hb-master reported: the daemon sent a type of message that it is not allowed to send"));
     ASSERT_TRUE(sees("started hb-comm \\(pid \\d+, start 2\\)"));
     EXPECT_EQ(pid_of("hb-membership"), membership);
 }
@@ -275,8 +275,9 @@ TEST_F(MasterRun, AfterTheMastersDeathItsDaemonsEndAndTheNextOneWaitsForThem) {
     ::kill(master_->pid(), SIGKILL);
     ASSERT_TRUE(pump([&] { return exit_.has_value(); }));
     start_master();
-    ASSERT_TRUE(sees("waiting for processes of the last run to end: .*hb-resource \\(pid " +
-                     std::to_string(slow)));
+    ASSERT_TRUE(sees(
+        "waiting for processes from the previous run of ha-suite to exit: .*hb-resource \\(pid " +
+        std::to_string(slow)));
     EXPECT_EQ(count("all daemons are ready"), 1u);
     ::kill(slow, SIGUSR1);
     ASSERT_TRUE(sees("Heartbeat generation: (\\d+)"));
@@ -296,8 +297,10 @@ TEST_F(MasterRun, AfterTheDeathOfAllUnfinishedCallsAreEndedFirst) {
     EXPECT_TRUE(runtime::group_exists(call));
     mark_ = lines_.size();
     start_master();
-    ASSERT_TRUE(sees("killing an unfinished resource operation of the last run \\(process group " +
-                     std::to_string(call)));
+    ASSERT_TRUE(
+        sees("killing an unfinished resource operation from the previous run of ha-suite "
+             "\\(process group " +
+             std::to_string(call)));
     ASSERT_TRUE(sees("started hb-comm"));
     EXPECT_FALSE(runtime::group_exists(call));
     ASSERT_TRUE(sees("all daemons are ready"));

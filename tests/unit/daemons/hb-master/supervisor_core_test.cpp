@@ -206,7 +206,7 @@ TEST_F(Supervisor, NoNewResourceBeforeUnfinishedCallsAreGone) {
               (Lines{"kill-group 500", "kill-group 700"}));
     EXPECT_EQ(feed(GroupGone{700}), Lines{});
     EXPECT_EQ(wait(30s), Lines{});
-    EXPECT_NE(said_.back().find("1 unfinished resource operation of the dead"), std::string::npos);
+    EXPECT_NE(said_.back().find("left 1 unfinished resource operation that"), std::string::npos);
     EXPECT_EQ(feed(GroupGone{500}), (Lines{"start hb-resource 2", "connect hb-resource hb-comm",
                                            "connect hb-resource hb-membership"}));
 }

@@ -71,7 +71,7 @@ TEST_F(WatchdogTest, says_it_once_and_says_when_it_is_over) {
     now_ += 250ms;
     all_report();
     EXPECT_TRUE(fed());
-    EXPECT_EQ(said(), "the watchdog is fed again, after 250 ms");
+    EXPECT_EQ(said(), "watchdog keepalives have resumed after a pause of 250 ms");
     EXPECT_TRUE(fed());
     EXPECT_TRUE(events_.empty());
 }

@@ -321,9 +321,10 @@ TEST_F(AddressAgentTest, SecondariesThatGoWithTheirPrimaryComeBack) {
     settle();
     EXPECT_EQ(outcome(stop), "ok");
     EXPECT_THAT(kernel_.names(), ElementsAre("10.0.0.6", "10.0.0.77"));
-    EXPECT_THAT(texts(),
-                testing::Contains("Put 10.0.0.77 back on eth0: the kernel removed it together with "
-                                  "10.0.0.5 (net.ipv4.conf.eth0.promote_secondaries is off)"));
+    EXPECT_THAT(
+        texts(),
+        testing::Contains("Put 10.0.0.77 back on eth0: the kernel removed the address when "
+                          "10.0.0.5 was deleted (net.ipv4.conf.eth0.promote_secondaries is off)"));
     // That was not a fight: the next one is put back at once.
     somebody_removes("10.0.0.6");
     EXPECT_THAT(kernel_.names(), testing::Contains("10.0.0.6"));
@@ -340,7 +341,8 @@ TEST_F(AddressAgentTest, PutsTheHostsOwnAddressFirstWhenItComesLate) {
         somebody_adds("10.0.0.1");
         EXPECT_THAT(kernel_.in_order(), ElementsAre("10.0.0.1/24", "10.0.0.6/24", "10.0.0.5/24"));
         EXPECT_EQ(texts().back(),
-                  "10.0.0.1 was added to eth0 later than 10.0.0.5; this host keeps 10.0.0.1 as its "
+                  "10.0.0.1 was added to eth0 after the floating address 10.0.0.5; reordering the "
+                  "addresses so that 10.0.0.1 remains this host's "
                   "source address");
         EXPECT_EQ(batches_.size(), 1U) << "and nothing had to be put back";
         somebody_adds("10.0.0.2");  // behind the host's, as it wants it

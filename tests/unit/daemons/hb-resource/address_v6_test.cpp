@@ -106,13 +106,14 @@ TEST_F(AddressV6Test, ComesBackWithItsLink) {
         link(false);
         EXPECT_THAT(kernel_.names(), ElementsAre("10.0.0.5"));
         EXPECT_THAT(texts(),
-                    ElementsAre("eth0 was set down, which removed its IPv6 addresses, including "
-                                "2001:db8::5; they are restored when the interface is up"));
+                    ElementsAre("eth0 was brought down and lost its IPv6 addresses, including "
+                                "2001:db8::5. The floating addresses will be restored when the "
+                                "interface is up again"));
         link(true);
         EXPECT_EQ(wait(), 0s);
         EXPECT_THAT(kernel_.names(), ElementsAre("10.0.0.5", "2001:db8::5", "2001:db8::6"));
         EXPECT_THAT(texts(),
-                    Contains("Put 2001:db8::6 back on eth0: its interface had been set down"));
+                    Contains("Put 2001:db8::6 back on eth0: the interface had been brought down"));
         EXPECT_THAT(announced_,
                     testing::UnorderedElementsAre("10.0.0.5", "2001:db8::5", "2001:db8::6"));
     }

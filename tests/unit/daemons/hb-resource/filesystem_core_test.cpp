@@ -138,17 +138,19 @@ TEST(FilesystemStart, RefusesAndSaysWhy) {
     EXPECT_EQ(start({kRoot, mount("/srv", "/dev/sdc1", kOtherDisk, "xfs")}),
               "1 cannot mount /dev/sdb1 at /srv: /dev/sdc1 (xfs) is mounted there");
     EXPECT_EQ(start({kRoot, mount("/srv/in", "tmpfs", 0x31, "tmpfs")}),
-              "1 cannot mount /dev/sdb1 at /srv: it would hide tmpfs (tmpfs), which is mounted at "
+              "1 cannot mount /dev/sdb1 at /srv: the new mount would hide tmpfs (tmpfs), which is "
+              "mounted at "
               "/srv/in");
-    EXPECT_EQ(start({kRoot, mount("/mnt", "/dev/sdb1", kDisk)}),
-              "1 cannot mount /dev/sdb1 at /srv: it is mounted at /mnt on this host");
+    EXPECT_EQ(
+        start({kRoot, mount("/mnt", "/dev/sdb1", kDisk)}),
+        "1 cannot mount /dev/sdb1 at /srv: the device is already mounted at /mnt on this host");
     EXPECT_THAT(start({kRoot, mount("/srv", "/dev/sdb1", kDisk, "ext4", "ro")}),
-                HasSubstr("stop it first"));
+                HasSubstr("Stop the resource before starting it again"));
     EXPECT_EQ(start({kRoot}, kGone), "5 no device /dev/sdb1");
     Request clone = request();
     clone.is_clone = true;
     EXPECT_THAT(start({kRoot}, kOurs, clone),
-                HasSubstr("6 /dev/sdb1 (ext4) can be mounted by one"));
+                HasSubstr("6 /dev/sdb1 (ext4) can be mounted by only one"));
     clone.fstype = "gfs2";
     EXPECT_EQ(start({kRoot}, kOurs, clone), "mount");
 }
@@ -158,7 +160,7 @@ TEST(FilesystemStart, SeveralMountsOfOneDiskWhereThatIsMeant) {
     EXPECT_EQ(start(gfs, kOurs, request("", "gfs2")), "mount") << "made for several";
     const MountTable btrfs = {kRoot, mount("/mnt", "/dev/sdb1", kDisk, "btrfs")};
     EXPECT_EQ(start(btrfs, kOurs, request("subvol=b", "btrfs")), "mount") << "another part of it";
-    EXPECT_THAT(start(btrfs, kOurs, request("", "btrfs")), HasSubstr("is mounted at /mnt"));
+    EXPECT_THAT(start(btrfs, kOurs, request("", "btrfs")), HasSubstr("is already mounted at /mnt"));
 }
 
 TEST(FilesystemMonitor, RunsOnlyWhenItIsOursAndSound) {
@@ -179,8 +181,8 @@ TEST(FilesystemMonitor, RunsOnlyWhenItIsOursAndSound) {
 
 TEST(FilesystemMonitor, ADiskMountedElsewhereIsNotCalledStopped) {
     EXPECT_EQ(watch({kRoot, mount("/mnt", "/dev/sdb1", kDisk)}),
-              "1 /dev/sdb1 is not mounted at /srv, but at /mnt on this host: no other host may "
-              "mount it; unmount it there");
+              "1 /dev/sdb1 is not mounted at /srv, but is still mounted at /mnt on this host. "
+              "Unmount the device before another host mounts it");
 }
 
 TEST(FilesystemMonitor, KnowsImagesBoundAndNetworkOnes) {
@@ -263,7 +265,7 @@ TEST(FilesystemStop, IsNotOverWhileTheDiskIsMountedSomewhere) {
     EXPECT_EQ(after_stop(request(), kOurs, {kRoot}).code, Code::kSuccess);
     EXPECT_THAT(
         after_stop(request(), kOurs, numbered({kRoot, mount("/mnt", "/dev/sdb1", kDisk)})).reason,
-        HasSubstr("but at /mnt on this host"));
+        HasSubstr("but is still mounted at /mnt on this host"));
 }
 
 TEST(FilesystemFsck, LooksAtTypesWithoutAJournal) {
@@ -291,8 +293,9 @@ TEST(FilesystemDevices, SeveralOfOneFileSystemAreKnownByItsUuid) {
     EXPECT_EQ(stop({kRoot, shown}, second), "/srv ");
     MountEntry there = shown;
     there.target = "/mnt";
-    EXPECT_THAT(watch({kRoot, there}, second), HasSubstr("but at /mnt on this host"));
-    EXPECT_THAT(start({kRoot, there}, second), HasSubstr("it is mounted at /mnt"));
+    EXPECT_THAT(watch({kRoot, there}, second),
+                HasSubstr("but is still mounted at /mnt on this host"));
+    EXPECT_THAT(start({kRoot, there}, second), HasSubstr("the device is already mounted at /mnt"));
     shown.uuid = "u2";
     EXPECT_EQ(watch({kRoot, shown}, second), "7 ") << "another btrfs";
     EXPECT_EQ(stop({kRoot, shown}, second), "");

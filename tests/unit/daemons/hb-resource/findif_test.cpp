@@ -112,7 +112,7 @@ const Row kRows[] = {
     {"IPv6: the most specific", kUsual, spec("2001:db8:0:0:f000::5"), "eth1 68 -"},
     {"IPv6: link-local, named", kUsual, spec("fe80::1", {}, "eth0"), "eth0 64 -"},
     {"IPv6: link-local, not named", kUsual, spec("fe80::1", 64),
-     "fe80::1 is a link-local address: its interface has to be named"},
+     "fe80::1 is a link-local address, so you must specify its interface"},
     {"IPv6: interface and prefix need no route", {}, spec("2001:db8::5", 64, "eth2"), "eth2 64 -"},
     {"IPv6: an interface that is down", kUsual, spec("2001:db8::5", 64, "eth3"), "eth3 is down"},
 };

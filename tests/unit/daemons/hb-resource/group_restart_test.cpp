@@ -519,7 +519,7 @@ TEST(GroupRestart, SaysWhatFailedAndHowOften) {
         lines.push_back(event.text);
     EXPECT_THAT(lines, Contains("a has failed (not running): restarting it in place (1 of 1)"));
     EXPECT_THAT(lines,
-                Contains("a has failed (failed) and was restarted once: releasing its group"));
+                Contains("a has failed (failed) after being restarted once: releasing its group"));
     EXPECT_EQ(story.say("a ok"), "= stopped after start, worn out");
     EXPECT_THAT(story.detail, HasSubstr("a: failed, after 1 restart"));
 }

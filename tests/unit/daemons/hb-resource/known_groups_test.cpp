@@ -161,7 +161,7 @@ TEST_F(KnownGroupsTest, WhatANodeMayRunInAnotherGroupIsAConflict) {
     EXPECT_EQ(conflict(second), "");
     EXPECT_THAT(conflict(first), HasSubstr("may still run one in group 10.0.0.5"));
     EXPECT_THAT(conflict(groups("a 10.0.0.9\n")),
-                HasSubstr("does not know that node's haresources"));
+                HasSubstr("that node has a different haresources"));
     // This node has never had these files, but the peer says what is in them.
     EXPECT_EQ(conflict(groups("a 10.0.0.9\n"), true), "");
     EXPECT_THAT(conflict(groups("a 10.0.0.9 one\n"), true),

@@ -194,7 +194,8 @@ TEST(OwnershipMoves, BackEndsThePin) {
 TEST(OwnershipMoves, BackAtHomeItSaysSo) {
     Scene a = starting();
     a.ask(ipc::RequestKind::kMoveBack);
-    EXPECT_EQ(a.newest<ipc::AdminAnswer>().text, "no group is away from its preferred node");
+    EXPECT_EQ(a.newest<ipc::AdminAnswer>().text,
+              "no group needs to move back to its preferred node");
 }
 
 // The coordinator does not fail back by itself while its failback_window is closed.

@@ -266,8 +266,9 @@ bool starts(Scene& b) {
 TEST(Maintenance, WhatAKeeperLeftRunningStartsNowhere) {
     Scene b = alone_after_a_left();
     EXPECT_FALSE(starts(b));
-    EXPECT_EQ(b.mine().gate_reason,
-              "a left while running the group in maintenance and has not come back");
+    EXPECT_EQ(
+        b.mine().gate_reason,
+        "a left the cluster while running the group in maintenance mode and has not come back");
 }
 
 TEST(Maintenance, AGroupFoundRunningAfterAPauseStaysOnlyInMaintenance) {
@@ -287,11 +288,11 @@ TEST(Maintenance, AGroupFoundRunningAfterAPauseStaysOnlyInMaintenance) {
 TEST(Maintenance, ARefusedReloadSaysThatTheKeeperCameBackWithoutTheGroup) {
     Scene b = alone_after_a_left();
     EXPECT_EQ(b.core().may_change("g"),
-              "a left while running g in maintenance and has not come back");
+              "a left the cluster while running g in maintenance mode and has not come back");
     b.peer_is(ipc::Hearing::kHeard, true);
     b.enter(b.view_of(3, kB, {kA, kB}));
     b.peer_reports(GroupState::kStopped, 0, [](Report& r) { r.groups.clear(); });
-    EXPECT_TRUE(b.core().may_change("g").contains("came back without that group"));
+    EXPECT_TRUE(b.core().may_change("g").contains("came back without the group"));
 }
 
 TEST(Maintenance, AKeeperThatIsKnownToBeOffKeepsNothing) {

@@ -85,7 +85,7 @@ TEST_F(OwnershipRegroup, WhatIsTakenOutIsInNoReportAndClaimedUntilItIsGone) {
 TEST_F(OwnershipRegroup, ASecondChangeWaitsUntilTheAddedResourceIsStarted) {
     reload(before().groups, {{"g", {.gains = true}}});  // its addresses are not known yet
     EXPECT_EQ(scene.core().may_change("g"),
-              "the resources added to g earlier have not started yet");
+              "an earlier reload added resources to g, and they have not started yet");
 }
 
 TEST_F(OwnershipRegroup, WhatComesBackIsStartedUnderALaterRowOnly) {
@@ -154,14 +154,14 @@ TEST_F(OwnershipRegroup, APartThatDoesNotStopBlocksTheGroupWhereItIs) {
     change(true, true);
     done(kPart, GroupAnswer::kFailed);
     EXPECT_EQ(scene.mine().state, GroupState::kRunning);
-    EXPECT_THAT(scene.mine().trouble, HasSubstr("does not stop"));
+    EXPECT_THAT(scene.mine().trouble, HasSubstr("could not be stopped"));
     EXPECT_EQ(scene.core().report().haresources, 0U);
     scene.forget();
     scene.tell(StopRequested{});
     EXPECT_EQ(scene.mine().state, GroupState::kFailed);
     EXPECT_FALSE(scene.did<StopGroup>());
     EXPECT_EQ(scene.core().may_change("g"),
-              "the resources removed from g earlier have not stopped yet");
+              "an earlier reload removed resources from g, and they have not stopped yet");
 }
 
 TEST_F(OwnershipRegroup, AGroupThatGivesItselfUpIsNotStoppedBeforeItsPartIs) {

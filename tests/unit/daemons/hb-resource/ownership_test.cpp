@@ -184,7 +184,7 @@ TEST(Ownership, APeerThatDoesNotKnowTheGroupIsNamedOnce) {
     s.acknowledged();
     s.run(500ms);
     EXPECT_FALSE(s.did<StartGroup>());
-    EXPECT_EQ(s.mine().gate_reason, "b does not know this group: its haresources differs");
+    EXPECT_EQ(s.mine().gate_reason, "b does not have this group, because its haresources differs");
     const auto events = s.took<Event>();
     EXPECT_EQ(
         std::ranges::count_if(events, [](const Event& e) { return e.id == "haresources-differ"; }),

@@ -109,9 +109,10 @@ TEST(SourceStart, TakesEveryDefaultRouteOverTheInterfaceOfTheAddress) {
 
 // The kernel would replace the first.
 TEST(SourceStart, TakesOnlyTheFirstOfThoseThatTheKernelTakesForOne) {
-    EXPECT_THAT(started(question(), routes({over(kDefault, kEth1), kDefault})),
-                ElementsAre("there is no default route over eth0, which has the address 10.0.0.5 "
-                            "(but 0.0.0.0/0 0)"));
+    EXPECT_THAT(
+        started(question(), routes({over(kDefault, kEth1), kDefault})),
+        ElementsAre("there is no default route on eth0, the interface with the address 10.0.0.5 "
+                    "(but 0.0.0.0/0 0)"));
 }
 
 TEST(SourceStart, SaysWhatIsMissing) {
@@ -119,8 +120,9 @@ TEST(SourceStart, SaysWhatIsMissing) {
     nowhere.links.clear();
     EXPECT_THAT(started(nowhere, routes({kDefault})),
                 ElementsAre("10.0.0.5 is not an address of this host"));
-    EXPECT_THAT(started(question(), routes({kNetwork})),
-                ElementsAre("there is no default route over eth0, which has the address 10.0.0.5"));
+    EXPECT_THAT(
+        started(question(), routes({kNetwork})),
+        ElementsAre("there is no default route on eth0, the interface with the address 10.0.0.5"));
 }
 
 TEST(SourceStart, RemembersWhatWasThere) {
@@ -146,7 +148,8 @@ TEST(SourceStart, RemembersWhatWasThere) {
 TEST(SourceStart, LeavesWhatIsAnothersOrTheKernels) {
     EXPECT_THAT(
         started(question(), routes({with_source(kDefault, "10.0.0.6")}), {}, routes({kDefault})),
-        ElementsAre("0.0.0.0/0 0: another IPsrcaddr has given this route source 10.0.0.6"));
+        ElementsAre("0.0.0.0/0 0: another IPsrcaddr resource already manages the route (it has "
+                    "source 10.0.0.6)"));
     EXPECT_THAT(started(question(), routes({kDefault, with_source(kNetwork, "10.0.0.6")}), {},
                         routes({kNetwork})),
                 ElementsAre("0.0.0.0/0 0: 10.0.0.5"));
@@ -159,7 +162,7 @@ TEST(SourceStart, LeavesWhatIsAnothersOrTheKernels) {
     Written advertised = kDefault;
     advertised.is_advertised = true;
     EXPECT_THAT(started(question(), routes({advertised})),
-                ElementsAre(testing::HasSubstr("this route comes from router advertisements")));
+                ElementsAre(testing::HasSubstr("the route comes from router advertisements")));
 }
 
 TEST(SourceStart, ADestinationOfItsOwnIsAllItTouches) {
@@ -180,9 +183,10 @@ TEST(SourceStart, ADestinationOfItsOwnIsAllItTouches) {
     q.protocol = 3;
     EXPECT_THAT(started(q, present), ElementsAre("192.0.2.0/24 6: 10.0.0.5"));
     q.metric = 7;
-    EXPECT_THAT(started(q, present),
-                ElementsAre("there is no route to 192.0.2.0/24 over eth0, which has the address "
-                            "10.0.0.5 (but 192.0.2.0/24 5)"));
+    EXPECT_THAT(
+        started(q, present),
+        ElementsAre("there is no route to 192.0.2.0/24 on eth0, the interface with the address "
+                    "10.0.0.5 (but 192.0.2.0/24 5)"));
 }
 
 TEST(SourceStop, PutsBackWhatWasThere) {
@@ -234,8 +238,9 @@ TEST(SourceStop, WhatCouldNotBePutBackIsLeftForTheNextTime) {
         IsEmpty());
     SourceQuestion elsewhere = question();
     elsewhere.links = {kEth1};
-    EXPECT_THAT(started(elsewhere, routes({kNetwork}), then),
-                ElementsAre("there is no default route over eth0, which has the address 10.0.0.5"));
+    EXPECT_THAT(
+        started(elsewhere, routes({kNetwork}), then),
+        ElementsAre("there is no default route on eth0, the interface with the address 10.0.0.5"));
 }
 
 TEST(SourceStop, HasFailedWhileAnyRouteHasOurSource) {
@@ -271,7 +276,7 @@ TEST(SourceState, IsWhatTheKernelSays) {
     EXPECT_EQ(state(question(), routes({with_source(kDefault, "10.0.0.9")}), was),
               "0.0.0.0/0 0 has source 10.0.0.9, not 10.0.0.5");
     EXPECT_EQ(state(question(), routes({kNetwork}), was),
-              "there is no default route over eth0, which has the address 10.0.0.5");
+              "there is no default route on eth0, the interface with the address 10.0.0.5");
     EXPECT_EQ(state(question(),
                     routes({with_source(kDefault, "10.0.0.5"),
                             {.destination = "0.0.0.0/0", .metric = 9}}),

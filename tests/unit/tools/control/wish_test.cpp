@@ -112,7 +112,7 @@ TEST(Wish, ALaterRequestEndsTheWaitDuringASlowStop) {
     EXPECT_EQ(move.failed(now), "");
     now.groups[0].course = {.destination = kA, .pinned = true};
     EXPECT_THAT(move.failed(now), HasSubstr("cancelled, and 10.0.0.5 is stopping on node1"));
-    EXPECT_THAT(lasting.failed(now), HasSubstr("'hactl active' has ended the standby"));
+    EXPECT_THAT(lasting.failed(now), HasSubstr("'hactl active' has taken this node off standby"));
 }
 
 TEST(Wish, MaintenanceIsTrueWhenAllKnow) {
@@ -204,7 +204,7 @@ TEST(Wish, ForAGroupThatIsRemovedFails) {
         const Wish wish = wish_of(kind, Scope::kGroup, "10.0.0.5", now, kB);
         now.groups.erase(now.groups.begin());
         EXPECT_EQ(wish.missing(now).size(), 1U);
-        EXPECT_EQ(wish.failed(now), "10.0.0.5 was removed from haresources meanwhile");
+        EXPECT_EQ(wish.failed(now), "10.0.0.5 was removed from haresources in the meantime");
     }
 }
 
@@ -235,9 +235,10 @@ TEST(Wish, ATakeoverAndAStandbyAreCancelledToo) {
     now.groups[0].course = {.destination = kA};
     now.groups[1].course = {.destination = kB};
     now.nodes[1].in_view = false;
-    EXPECT_THAT(takeover.failed(now), HasSubstr("cancelled, and 10.0.0.6 runs nowhere"));
+    EXPECT_THAT(takeover.failed(now),
+                HasSubstr("cancelled, and 10.0.0.6 is not running on any node"));
     EXPECT_THAT(standby.failed(now), HasSubstr("runs on node1: node2 is not available"));
-    EXPECT_THAT(lasting.failed(now), HasSubstr("'hactl active' has ended the standby"));
+    EXPECT_THAT(lasting.failed(now), HasSubstr("'hactl active' has taken this node off standby"));
     now.nodes[0].standby = true;
     EXPECT_EQ(lasting.failed(now), "");
 }

@@ -19,8 +19,8 @@ TEST(LinkVerdict, NamesTheHostThatDoesNotHear) {
     const LinkVerdict verdict =
         verdict_of("bcast eth0 eth1 eth2\n", {{true, false, false}, {false, true, false}});
     EXPECT_THAT(verdict.faults,
-                ElementsAre(HasSubstr("eth0 of one: two receives nothing from one"),
-                            HasSubstr("eth1 of one: one receives nothing from two"),
+                ElementsAre(HasSubstr("eth0 (one): two receives nothing from one"),
+                            HasSubstr("eth1 (one): one receives nothing from two"),
                             HasSubstr("one and two receive nothing from each other")));
     EXPECT_TRUE(verdict.is_hopeless);
 }

@@ -113,7 +113,7 @@ NetFacts well() {
                         "10.0.0.6",
                         {},
                         "",
-                        "no interface of this host is in the address's network",
+                        "this host has no interface in the same subnet as the address",
                         {}}};
     facts.nodes_at = {{kMac, "node2"}};
     facts.media = {{.name = "eth0",
@@ -133,13 +133,13 @@ TEST(NetReport, AllIsWell) {
               "Addresses\n"
               "  10.0.0.5: group 10.0.0.5, running on node1\n"
               "    here, on eth0:0\n"
-              "    on eth0 no other host answers for the address\n"
+              "    on eth0, no other host answers for the address\n"
               "  10.0.0.6: group 10.0.0.6, running on node2\n"
               "    not here\n"
               "    on eth0, 52:54:00:00:00:02 (node2) answers for the address\n"
               "  192.0.2.1: group 10.0.0.6, running on node2\n"
               "    not here\n"
-              "    not probed: no interface of this host is in the address's network\n"
+              "    not probed: this host has no interface in the same subnet as the address\n"
               "\n"
               "Heartbeat packets captured in 2.0 s\n"
               "  eth0, udp/694\n"
@@ -147,8 +147,9 @@ TEST(NetReport, AllIsWell) {
               "    2 from 10.0.0.2 (node2), key 1\n"
               "\n"
               "Packet filter of this host\n"
-              "    no nftables rule names the port or drops all packets\n"
-              "    jumps to other chains, sets and maps are not examined\n");
+              "    found no nftables rule that mentions the heartbeat port, and no rule that drops "
+              "all packets\n"
+              "    this check does not examine nftables sets, maps, or jumps to other chains\n");
 }
 
 TEST(NetReport, NamesEachTrouble) {
@@ -159,9 +160,9 @@ TEST(NetReport, NamesEachTrouble) {
     };
     for (const auto& [what, spoil, line] : {
              Case{"the address was taken away", [](NetFacts& f) { f.addresses[0].here.clear(); },
-                  "not here, though the group runs here"},
+                  "the address is missing from this node, although its group is running here"},
              Case{"the peer has ours, too", [](NetFacts& f) { f.addresses[0].answered = {kMac}; },
-                  "on eth0 another host answers for the address: 52:54:00:00:00:02 (node2)"},
+                  "on eth0, another host answers for the address: 52:54:00:00:00:02 (node2)"},
              Case{"we have the peer's",
                   [](NetFacts& f) {
                       f.addresses[1].here = {"eth0"};
@@ -170,20 +171,22 @@ TEST(NetReport, NamesEachTrouble) {
                   "here, on eth0, though the group runs elsewhere"},
              Case{"two others have it",
                   [](NetFacts& f) { f.addresses[1].answered = {kMac, kStranger}; },
-                  "on eth0 more than one host answers for the address: 52:54:00:00:00:02 (node2), "
+                  "on eth0, more than one host answers for the address: 52:54:00:00:00:02 (node2), "
                   "52:54:00:00:00:99"},
              Case{"nobody has it", [](NetFacts& f) { f.addresses[1].answered.clear(); },
-                  "on eth0 no host answers for the address, though the group runs"},
+                  "on eth0, no host answers for the address, although its group is running"},
              Case{"filtered here",
                   [](NetFacts& f) { f.status->nodes[1].links[0].state.up = false; },
-                  "packets reach eth0, but hb-comm receives none from node2: something on this "
-                  "host drops incoming udp/694"},
+                  "packets arrive on eth0 from node2, but do not reach the hb-comm daemon. "
+                  "Something on this "
+                  "host, probably a firewall, drops incoming udp/694"},
              Case{"filtered elsewhere",
                   [](NetFacts& f) {
                       f.status->nodes[1].links[0].state.up = false;
                       f.media[0].senders.clear();
                   },
-                  "no valid heartbeat from node2: that node does not send, or the network drops "
+                  "no valid heartbeat from node2: either the node is not sending, or the network "
+                  "drops "
                   "its packets"},
              Case{"it does not hear us",
                   [](NetFacts& f) {
@@ -226,11 +229,11 @@ TEST(NetReport, SaysWhatItCannotKnow) {
     facts.no_filters = "nft list ruleset: not permitted";
     const NetReport found = report(facts);
     EXPECT_EQ(found.troubles, 0U) << found.text;
-    for (const char* line :
-         {"no valid heartbeat from node2 while listening, though the link is up: listen for longer "
-          "(--seconds)",
-          "serial lines are not examined", "7 packets were missed because there were too many",
-          "not known: nft list ruleset: not permitted"})
+    for (const char* line : {"no valid heartbeat from node2 was captured, although the link is up. "
+                             "Use --seconds to listen for longer",
+                             "serial lines are not examined",
+                             "7 packets were not captured, because they arrived too fast",
+                             "not known: nft list ruleset: not permitted"})
         EXPECT_NE(found.text.find(line), std::string::npos) << line << "\n" << found.text;
 }
 

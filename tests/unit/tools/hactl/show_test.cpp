@@ -57,7 +57,7 @@ TEST(Show, VersionsAndWhereARestartIsDue) {
     EXPECT_TRUE(
         text.contains("\n"
                       "A restart is due on node2: the installed programs differ from the running "
-                      "ones. There: systemctl restart ha-suite\n"))
+                      "ones. Run on that node: systemctl restart ha-suite\n"))
         << text;
     EXPECT_EQ(find_problems(status).size(), problems);
 }
@@ -77,12 +77,11 @@ TEST(Show, DaemonsThatTellNoVersionAreOlderThanTheTool) {
 TEST(Show, ANodeWithOtherFiles) {
     ClusterStatus status = two_nodes();
     status.nodes[1].config_differs = {.ha_cf = true, .haresources = true};
-    EXPECT_NE(
-        show(status).find(
-            "  node2       active\n"
-            "              differs from this node in ha.cf and haresources (hactl diff node2)\n"
-            "              link eth0 up"),
-        std::string::npos)
+    EXPECT_NE(show(status).find("  node2       active\n"
+                                "              its configuration differs from this node's in ha.cf "
+                                "and haresources (see 'hactl diff node2')\n"
+                                "              link eth0 up"),
+              std::string::npos)
         << show(status);
 }
 
@@ -109,13 +108,14 @@ TEST(Show, WhatHealthChecksSayOnEachNode) {
               "  node2  fails for 1 s, takes 1.0 ms: Connection refused\n"
               "nagios /bin/check_load\n"
               "  node1  no answer yet\n"
-              "  node2  the node does not report this check\n");
+              "  node2  the node has reported no result for this check\n");
     status.nodes[0].checks = {{.check = "unit a", .answered = true, .stale = "systemd is away"}};
     status.nodes[1].checks = {{.check = "unit a", .idle = true}};
-    EXPECT_EQ(show_health(status, 1000),
-              "unit a\n"
-              "  node1  no recent result (the last run passed): systemd is away\n"
-              "  node2  not run: the group does not run on this node, or is in maintenance\n");
+    EXPECT_EQ(
+        show_health(status, 1000),
+        "unit a\n"
+        "  node1  no recent result (the last run passed): systemd is away\n"
+        "  node2  skipped, because the group is in maintenance or is not running on this node\n");
 }
 
 TEST(Show, ALonelyNode) {
@@ -131,7 +131,7 @@ TEST(Show, ALonelyNode) {
     EXPECT_EQ(show(status),
               "2 problems:\n"
               "  node1 is starting, and waits for node2\n"
-              "    this node continues alone when initdead has passed\n"
+              "    this node will continue alone once the initdead timeout expires\n"
               "  node1 is on standby and takes no group\n"
               "    on node1: hactl active\n"
               "\n"
@@ -156,7 +156,8 @@ TEST(Show, AGroupElsewhereAndADeadNode) {
     status.groups.pop_back();
     status.groups[0].preferred = kB;
     const std::string text = show(status);
-    EXPECT_NE(text.find("Members: node1 (view 3), coordinator node1, not yet accepted by all.\n"),
+    EXPECT_NE(text.find("Members: node1 (view 3), coordinator node1, membership not yet accepted "
+                        "by all nodes.\n"),
               std::string::npos);
     EXPECT_NE(text.find("node2       dead, last seen 3 h ago\n"), std::string::npos);
     status.nodes[1].standby = status.nodes[1].leaving = true;
@@ -176,7 +177,7 @@ TEST(Show, WhetherThereIsAMajority) {
     EXPECT_EQ(second_line(), "Quorum: 2 of 2 nodes, 2 needed.");
     status.quorum->present = 1;
     EXPECT_EQ(second_line(),
-              "Quorum: 1 of 2 nodes, 2 needed: no majority, nothing is started here.");
+              "Quorum: 1 of 2 nodes, 2 needed: no majority, so this node starts no groups.");
     status.quorum->ignored = true;
     EXPECT_EQ(
         second_line(),
@@ -252,7 +253,7 @@ TEST(Show, TheHistoryOfFencingIsOneLineATry) {
     EXPECT_EQ(show_fence_history(two_nodes(), history),
               "3 s ago  node2  off  fence_apc: off\n3 min ago  node2  FAILED  ipmi: no answer\n");
     EXPECT_EQ(show_fence_history(two_nodes(), {}),
-              "nothing was fenced from here since hb-fence started\n");
+              "this node has not fenced any node since hb-fence started\n");
 }
 
 }  // namespace

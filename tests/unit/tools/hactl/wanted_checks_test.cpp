@@ -37,15 +37,15 @@ TEST(WantedAddress, Fits) {
 
 TEST(WantedAddress, IsRefusedWithTheReason) {
     for (const auto& [address, reason] :
-         {std::pair("10.0.0.1/24", "10.0.0.1 is an address of one itself (on eth0)"),
-          std::pair("fd00::1/64", "fd00::1 is an address of one itself"),
+         {std::pair("10.0.0.1/24", "10.0.0.1 is one's own address (on eth0)"),
+          std::pair("fd00::1/64", "fd00::1 is one's own address"),
           std::pair("10.9.0.5/24",
                     "is not in any network of one (eth0 has 10.0.0.1/24, eth0 has fd00"),
           std::pair("10.0.0.5/24/eth7", "one has no interface eth7"),
-          std::pair("192.0.2.1/24/eth1", "eth1 of one is down"),
+          std::pair("192.0.2.1/24/eth1", "eth1 on one is down"),
           std::pair("10.0.0.0", "the network address or the broadcast address"),
           std::pair("10.0.0.255", "the network address or the broadcast address"),
-          std::pair("10.0.0.5/8", "write 10.0.0.5/24")})
+          std::pair("10.0.0.5/8", "Use 10.0.0.5/24")})
         EXPECT_THAT(problems_of(address), ElementsAre(HasSubstr(reason))) << address;
 }
 

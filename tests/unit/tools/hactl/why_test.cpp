@@ -52,7 +52,8 @@ TEST_F(Why, AGroupThatMoved) {
         shown(0, 72),
         "10.0.0.5 runs on node2, since 2025-11-24 16:01:02.000, for 10 s.\n"
         "Why: node1 is on standby (decided by node1).\n"
-        "Transition 3.2-def012 (this ID is the same on every node).\n"
+        "Transition 3.2-def012 (the ID of the latest decision about this group; it is the same on "
+        "every node).\n"
         "\n"
         "What each node reports\n"
         "  node1  stopped: standby was asked for [3.2-def012]\n"
@@ -65,9 +66,10 @@ TEST_F(Why, AGroupThatMoved) {
         "  2025-11-24 16:01:01.000  node2  starts the group: node1 is on standby [3.2-def012]\n"
         "  2025-11-24 16:01:02.000  node2  runs the group [3.2-def012]\n"
         "\n"
-        "node1 has kept this history since 2025-11-24 16:00:00.000. Full log: journalctl "
+        "The history on node1 goes back to 2025-11-24 16:00:00.000. Full log: journalctl "
         "HB_GROUP=10.0.0.5\n"
-        "Log of this transition, on any node: journalctl HB_TRANSITION=3.2-def012\n");
+        "To see the log of the latest decision, run on any node: journalctl "
+        "HB_TRANSITION=3.2-def012\n");
 }
 
 TEST_F(Why, AGroupThatIsNowhereAndWaits) {
@@ -79,11 +81,11 @@ TEST_F(Why, AGroupThatIsNowhereAndWaits) {
     at(5, MomentKind::kState, kA, GroupState::kStopped, kFirst);
     at(7, MomentKind::kWaits, kB, GroupState::kStopped, kMove, "address held by 52:54:00:00:00:01");
     const std::string text = shown(1, 67);
-    EXPECT_TRUE(
-        text.starts_with("10.0.0.6 runs on no reachable node, and is assigned to node2, since "
-                         "2025-11-24 16:00:05.000, for 62 s.\n"
-                         "Why: node2 may not start the group: address held by 52:54:00:00:00:01.\n"
-                         "The group has been waiting since 2025-11-24 16:00:07.000, for 60 s.\n"))
+    EXPECT_TRUE(text.starts_with(
+        "10.0.0.6 is not running on any reachable node, but is assigned to node2, since "
+        "2025-11-24 16:00:05.000, for 62 s.\n"
+        "Why: node2 may not start the group: address held by 52:54:00:00:00:01.\n"
+        "The group has been waiting since 2025-11-24 16:00:07.000 (60 s ago).\n"))
         << text;
     EXPECT_NE(text.find("  node2  stopped; may not start the group: address held by "
                         "52:54:00:00:00:01 [3.2-def012]\n"),
@@ -121,9 +123,9 @@ TEST_F(Why, ANodeThatIsSilentAndOneThatNeverSpoke) {
 TEST_F(Why, WhoFellSilentHadItLast) {
     at(5, MomentKind::kState, kA, GroupState::kRunning, kFirst);
     at(20, MomentKind::kSilent, kA, GroupState::kRunning, kFirst);
-    EXPECT_TRUE(
-        shown(1, 30).starts_with("10.0.0.6 runs on no reachable node, and is assigned to node2, "
-                                 "since 2025-11-24 16:00:20.000, for 10 s.\n"))
+    EXPECT_TRUE(shown(1, 30).starts_with(
+        "10.0.0.6 is not running on any reachable node, but is assigned to node2, "
+        "since 2025-11-24 16:00:20.000, for 10 s.\n"))
         << shown(1, 30);
 }
 

@@ -23,7 +23,7 @@ struct Scenario {
 
 [[nodiscard]] const std::vector<Scenario>& scenarios();
 
-// What docs/verification.md promises for a move that somebody asked for.
+// What docs/testing.md promises for a move that somebody asked for.
 inline constexpr Duration kPlanned = 10ms;
 
 // One node after the other (scenarios_rolling.cpp).

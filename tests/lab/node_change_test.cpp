@@ -289,6 +289,16 @@ TEST_F(NodeChange, a_join_keeps_a_pin_and_what_was_applied_meanwhile) {
     nothing_moved();
 }
 
+TEST_F(NodeChange, a_host_that_joins_after_a_rotation_gets_the_new_key) {
+    run_members(2);
+    const Argv words = invite_node3();
+    hactl(2, {"key", "rotate"});
+    hactl(3, words);
+    cluster().start(3);
+    EXPECT_THAT(answer(), HasSubstr("exit 0"));
+    wait_well(3);
+}
+
 TEST_F(NodeChange, a_damaged_record_is_named_and_prevents_a_start) {
     run_members(2);
     node(2).write_file(kChangeFile, "ha-suite change 1\nswitch");

@@ -75,7 +75,10 @@ bool Invitation::wait(const FilesFor& files_for, const Agreed& agreed) {
     std::fflush(stdout);
     const MonoTime until = runtime::now() + kOpenFor;
     const auto complain = [this](const IpAddress& host, const Error& why) {
-        fmt::print(stderr, "hactl {}: {}: {}\n", command_, host.to_string(), why.text);
+        // The socket takes both families, so an IPv4 caller has a mapped address.
+        std::string name = host.to_string();
+        if (name.contains('.')) name.erase(0, name.rfind(':') + 1);
+        fmt::print(stderr, "hactl {}: {}: {}\n", command_, name, why.text);
     };
     unsigned strangers = 0;
     control::LineDoor door(std::move(listener_), secret_,

@@ -63,16 +63,13 @@ class NodeCommand {
             return node_refusal(opened.error().text);
         std::optional<ChangeRun> run;
         const auto files_for = [this](const Joiner& other) -> Result<std::pair<Files, Files>> {
-            // Another admin may have applied a change while this command waited.
-            if (const Files now = read_files(options_.config_dir);
-                proposal_of(now, {}) != proposal_of(files_, {})) {
-                if (!drafts().empty())
-                    return failure(fmt::format(
-                        "the files on {} have been edited: run 'hactl apply' there first",
-                        here_.name));
-                files_ = now;
-                settings_ = check_files(files_, options_.config_dir).settings;
-            }
+            // Another admin may have applied a change or rotated the key while this command waited.
+            const Files now = read_files(options_.config_dir);
+            if (proposal_of(now, {}) != proposal_of(files_, {}) && !drafts().empty())
+                return failure(fmt::format(
+                    "the files on {} have been edited: run 'hactl apply' there first", here_.name));
+            files_ = now;
+            settings_ = check_files(files_, options_.config_dir).settings;
             if (other.facts.name != name_)
                 return failure(fmt::format("this 'hactl join' command is for {}, but was run on {}",
                                            name_, other.facts.name));

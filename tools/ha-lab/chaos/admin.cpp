@@ -58,14 +58,19 @@ void Admin::tidy_up(const Scene& scene) {
     // The nodes have to find each other by themselves.
     const bool are_together = std::ranges::all_of(
         scene.looks, [&](const Look& look) { return look.members == scene.looks.size(); });
-    if (!are_together || !running_.empty() || clock_.now() < next_tidying_) return;
+    // `hactl node add` waits for its join, and may ask the admin to apply an edit meanwhile.
+    const bool is_busy = std::ranges::any_of(running_, [this](const auto& one) {
+        return !commands_[one.first].step.kind->has(kAddsGuest);
+    });
+    const bool is_inviting = !running_.empty();
+    if (!are_together || is_busy || clock_.now() < next_tidying_) return;
     next_tidying_ = clock_.now() + kDeadtime;
     const std::size_t before = commands_.size();
     for (const Look& look : scene.looks) {
         std::map<std::string, const Step*> due;
         for (const auto& [name, step] : remedied_)
             for (const Remedy& remedy : step.kind->remedies)
-                if (look.problems.contains(std::string(remedy.problem)))
+                if (!is_inviting && look.problems.contains(std::string(remedy.problem)))
                     due[std::string(remedy.command)] = &step;
         for (const auto& [words, step] : due)
             give(*step, look.node, words, true);
@@ -75,8 +80,9 @@ void Admin::tidy_up(const Scene& scene) {
         const auto turn = static_cast<std::ptrdiff_t>(repetitions_++ % debts_.size());
         const auto& [words, debt] = *std::next(debts_.begin(), turn);
         const std::string narrower(debt.step.kind->narrower_command);
-        give(debt.step, debt.step.node, debts_.size() > 1 && !narrower.empty() ? narrower : words,
-             false);
+        if (!is_inviting || !debt.step.kind->has(kAddsGuest))
+            give(debt.step, debt.step.node,
+                 debts_.size() > 1 && !narrower.empty() ? narrower : words, false);
     }
     for (std::size_t place = before; place < commands_.size(); ++place)
         commands_[place].is_tidying = true;

@@ -18,16 +18,19 @@ struct Figure {
     std::string_view unit;
     std::int64_t least;  // what a leak adds up to in that many rises
     std::int64_t most;   // what is too much, however it came
+    bool survives_exec;  // hb-master keeps its pid when it executes itself for a restart
 };
 
-constexpr std::array kFigures = {Figure{&Sighting::descriptors, "descriptors", 4, 16},
-                                 Figure{&Sighting::kilobytes, "kB", 1536, 8192}};
+constexpr std::array kFigures = {Figure{&Sighting::descriptors, "descriptors", 4, 16, true},
+                                 Figure{&Sighting::kilobytes, "kB", 1536, 8192, false}};
 
 bool has_grown(const std::vector<Sighting>& life, const Figure& figure) {
     std::size_t rises = 0;
     for (std::size_t n = 1; n < life.size(); ++n) {
         const std::int64_t value = life[n].*figure.value;
-        rises = value > life[n - 1].*figure.value ? rises + 1 : 0;
+        const bool is_carried_over =
+            figure.survives_exec || life[n].generation == life[n - 1].generation;
+        rises = is_carried_over && value > life[n - 1].*figure.value ? rises + 1 : 0;
         if (value - life[0].*figure.value > figure.most) return true;
         if (rises >= kRisesOfLeak && value - life[n - rises].*figure.value >= figure.least)
             return true;

@@ -42,6 +42,19 @@ void measure(const std::string& directory, Sighting& seen) {
         if (word == "RssAnon:") status >> seen.kilobytes;
 }
 
+// A child has the name of its parent until it executes a program. hb-master adopts such a child
+// when the daemon ends first.
+bool has_executed(const std::string& directory) {
+    constexpr unsigned kForkedWithoutExec = 0x40;  // PF_FORKNOEXEC
+    constexpr int kFieldsBeforeFlags = 8;
+    std::ifstream stat(directory + "/stat");
+    std::string field;
+    for (int n = 0; n < kFieldsBeforeFlags; ++n)
+        stat >> field;
+    unsigned flags = 0;
+    return stat >> flags && (flags & kForkedWithoutExec) == 0;
+}
+
 std::uint64_t generation_of(const lab::Node& node) {
     const std::string path = "/var/lib/ha-suite/generations";
     const auto stored = master::parse_generations(node.has_file(path) ? node.read_file(path) : "");
@@ -74,19 +87,22 @@ std::vector<Sighting> Observer::processes(unsigned node) {
     const std::optional<int> master = stage_.master(node);
     if (!master) return {};
     const std::uint64_t generation = generation_of(stage_.node(node));
+    const auto directory_of = [&](int pid) {
+        return fmt::format("/proc/{}/root/proc/{}", stage_.node(node).init_pid(), pid);
+    };
     // hb-master may run a second process of a daemon's name for a moment, to try new files.
     std::map<std::string, int> oldest = {{"hb-master", *master}};
     for (const lab::RunningProcess& p : stage_.node(node).processes())
         if (p.parent == *master && p.state != 'Z' &&
-            (p.name == "hb-comm" || p.name == "hb-membership" || p.name == "hb-resource"))
+            (p.name == "hb-comm" || p.name == "hb-membership" || p.name == "hb-resource") &&
+            has_executed(directory_of(p.pid)))
             oldest.try_emplace(p.name, p.pid);
     if (generation != generation_of(stage_.node(node))) return {};
     std::vector<Sighting> all;
     for (const auto& [name, pid] : oldest) {
         all.push_back({clock_.now(), node, stage_.starts(node), name, pid});
         all.back().generation = generation;
-        measure(fmt::format("/proc/{}/root/proc/{}", stage_.node(node).init_pid(), pid),
-                all.back());
+        measure(directory_of(pid), all.back());
     }
     return all;
 }

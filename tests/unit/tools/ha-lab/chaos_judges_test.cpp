@@ -280,12 +280,13 @@ TEST(ChaosJudges, a_command_excuses_only_the_restarts_that_it_causes) {
 }
 
 TEST(ChaosJudges, a_leak_rises_round_after_round) {
-    const auto grows = [](std::int64_t Sighting::* figure,
-                          const std::vector<std::int64_t>& values) {
+    const auto grows = [](std::int64_t Sighting::* figure, const std::vector<std::int64_t>& values,
+                          bool restarts = false) {
         Record record;
         for (const std::int64_t value : values) {
             Sighting seen{1s, 1, 1, "hb-comm", 5};
             seen.*figure = value;
+            if (restarts) seen.generation = record.rounds.size();
             record.rounds.push_back({.at_rest = {seen}});
         }
         return !judge_growth(record).empty();
@@ -295,6 +296,8 @@ TEST(ChaosJudges, a_leak_rises_round_after_round) {
     EXPECT_FALSE(grows(&Sighting::descriptors, {10, 14, 14, 15}));
     EXPECT_TRUE(grows(&Sighting::kilobytes, {2000, 2600, 3200, 3800}));
     EXPECT_FALSE(grows(&Sighting::kilobytes, {2000, 3000, 3004, 3008}));
+    EXPECT_FALSE(grows(&Sighting::kilobytes, {2000, 2600, 3200, 3800}, true));
+    EXPECT_TRUE(grows(&Sighting::descriptors, {10, 11, 13, 14}, true));
 }
 
 TEST(ChaosStory, tells_faults_runs_and_violations_in_the_order_of_time) {

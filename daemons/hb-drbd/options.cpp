@@ -72,7 +72,7 @@ std::vector<std::string> weaknesses(const Options& options, bool is_drbd_9) {
     expect(is_drbd_9 ? "net" : "disk", "fencing", "dont-care", "resource-and-stonith",
            "writes made just after the link fails can be lost");
     expect("net", "on-congestion", "block", "block",
-           "a busy primary acknowledges writes without waiting for its peer");
+           "under heavy load, the primary acknowledges writes without waiting for its peer");
     if (is_drbd_9)
         expect("options", "auto-promote", "yes", "no",
                "mounting the device makes any node primary");

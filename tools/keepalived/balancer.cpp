@@ -36,7 +36,7 @@ std::string balancer_conf(const Block& top, const Block& globals, Ledger& ledger
     const Block servers = ledger.all(top, "virtual_server");
     if (servers.empty()) return {};
     std::string text =
-        "# Load balancing alone: ha-suite moves the addresses. Made by 'hactl import'.\n"
+        "# This file only balances load; ha-suite moves the addresses. Made by 'hactl import'.\n"
         "global_defs {\n";
     for (const Statement* global : globals) {
         // The synchronization follows the state of an instance, and there is none.

@@ -134,7 +134,7 @@ class Reader {
         if (left.starts_with(config::kByteOrderMark))
             left.remove_prefix(config::kByteOrderMark.size());
         if (!left.contains('\n') && trimmed(left).contains('\r'))
-            return refuse(at, "its lines end with CR alone: save it with LF");
+            return refuse(at, "the file has CR line endings: save it with LF line endings");
         const std::string directory = file.path.substr(0, file.path.find_last_of('/'));
         while (!left.empty() && !is_refused_) {
             ++at.line;
@@ -287,7 +287,8 @@ class Reader {
     // Braces open and close blocks, wherever they stand.
     void take_words(std::string_view line, const config::Position& at) {
         if (line.contains(kNoBreakSpace))
-            tree_.diagnostics.warning(at, "a no-break space does not separate words");
+            tree_.diagnostics.warning(
+                at, "this line contains a no-break space, which does not separate words");
         const Statement empty{.words = {}, .written = {}, .at = at, .block = {}};
         Statement statement = empty;
         const auto end_statement = [&] {

@@ -104,7 +104,7 @@ class Joiner {
         for (unsigned number = 2; !labels_.insert(label).second; ++number)
             label = fmt::format("{}-{}", name, number);
         if (label != line.name)
-            remarks_.note(line.at, fmt::format("the group of '{}' is called {}", line.name, label));
+            remarks_.note(line.at, fmt::format("'{}' becomes a group named {}", line.name, label));
         return label;
     }
 
@@ -113,8 +113,8 @@ class Joiner {
         const Line* const theirs = group.lines[node];
         if (theirs == nullptr)
             return remarks_.warning(
-                ours.at, fmt::format("the file of {0} has no instance with the virtual_router_id "
-                                     "and group of {1}, but {0} can now run that group",
+                ours.at, fmt::format("{0} can now run {1}, although its keepalived.conf has no "
+                                     "matching instance (same virtual_router_id and sync group)",
                                      name_of(node), ours.name));
         for (const Instance& instance : ours.instances)
             if (const Instance* const other = same_router(instance, theirs);
@@ -130,17 +130,17 @@ class Joiner {
                 fmt::format("{} uses a different check, '{}': add that check to ha.cf on that node",
                             name_of(node), check->text));
         for (const Check* check : missing(ours.checks, theirs->checks, &Check::text))
-            remarks_.warning(
-                check->at,
-                fmt::format(
-                    "the file of {} lacks this check, but the new ha.cf runs it on that node too",
-                    name_of(node)));
+            remarks_.warning(check->at, fmt::format("the keepalived.conf of {} lacks this check, "
+                                                    "but the new ha.cf runs it on that node too",
+                                                    name_of(node)));
         for (const auto& [from, other] : {std::pair(&ours, theirs), std::pair(theirs, &ours)})
             for (const Resource* one :
                  missing(from->resources, other->resources, &Resource::identity))
-                remarks_.warning(one->at, fmt::format("not every file has {} in {}, but it now "
-                                                      "moves with that group to every node",
-                                                      one->identity, group.label));
+                remarks_.warning(
+                    one->at,
+                    fmt::format(
+                        "only some nodes had {} in {}; it is now part of that group on all nodes",
+                        one->identity, group.label));
     }
 
     template <class Item>
@@ -205,8 +205,8 @@ class Joiner {
             if (const auto own = ranking(group, instance).front();
                 own.first != group.preferred || own.second->preempts != best.preempts)
                 remarks_.warning(instance.at,
-                                 fmt::format("{} prefers a different node than {}, whose "
-                                             "preference applies to the whole group",
+                                 fmt::format("{0} and {1} prefer different nodes; the whole group "
+                                             "follows the preference of {1}",
                                              instance.name, leader.name));
         const auto unknown = std::ranges::find(site_.nodes, nullptr, &Node::conf);
         if (unknown == site_.nodes.end() || best.is_master) return;

@@ -27,8 +27,8 @@ void add_unicast(const Group& group, const Instance& instance, const Site& site,
                 named.try_emplace(peer.text, peer.at);
             if (same->peers.empty())
                 remarks.warning(same->at,
-                                "this file uses multicast, but heartbeats go by unicast, "
-                                "as in the file of another node");
+                                "this file uses multicast, but another node's file uses unicast, "
+                                "so all heartbeats will use unicast");
         }
     std::set<std::string> hosts = of_nodes;
     for (const auto& [host, at] : named)
@@ -211,11 +211,11 @@ std::string mail_lines(const Routers& routers, const Site& site, Remarks& remark
             fmt::format("{}notify {}\n", alerts.empty() ? "#" : "",
                         quoted_command({site.libexec_dir + "/hb-message", "mail", address})));
         if (alerts.empty())
-            remarks.note(at,
-                         "without smtp_alert keepalived sends no mail about instances, so the "
-                         "line for this address is a comment in ha.cf");
+            remarks.note(
+                at,
+                "mail to this address is commented out in ha.cf, because smtp_alert is not set");
         else
-            remarks.note(at, "this address gets the mail of all nodes");
+            remarks.note(at, "all nodes will send their alerts to this address");
     }
     for (const config::Position& at : alerts)
         if (lines.empty())

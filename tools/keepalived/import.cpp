@@ -47,10 +47,11 @@ void report_shared_includes(const Site& site, Remarks& remarks) {
         for (const auto& [path, at] : node.conf->included)
             if (own.included.contains(path))
                 remarks.warning(
-                    at, fmt::format(
-                            "this host's {0} was read for {1}, too. If {1} has a different version "
-                            "of the file, copy that version here and point this line at the copy",
-                            path, node.name));
+                    at,
+                    fmt::format(
+                        "the import assumes that {0} is the same on {1}. If it differs, copy the "
+                        "file from {1} to this host, and change this line to include the copy",
+                        path, node.name));
     }
 }
 

@@ -74,11 +74,14 @@ void Scripts::add_notify(const Statement& conf, const char* type, double priorit
         std::string_view why = why_unwritable(command);
         if (is_misread)
             why =
-                "hb-role would mistake an argument for one of its own. Put the command into a "
+                "hb-role would interpret one of the script's arguments instead of passing it on. "
+                "Put the command into a "
                 "script";
         if (!words.front().starts_with('/')) why = "there is no such program here";
         if (!user)
-            why = "the word after the program is not a user. Put the whole command in quotes";
+            why =
+                "the word after the program is not a known user name. Put the whole command in "
+                "quotes";
         if (!why.empty() || !user) {
             ledger_.leave_out(*script, Severity::kWarning, fmt::format("is left out: {}", why));
             continue;
@@ -87,9 +90,10 @@ void Scripts::add_notify(const Statement& conf, const char* type, double priorit
         const bool knows_all =
             std::ranges::all_of(site_.nodes, [](const Node& node) { return node.conf != nullptr; });
         if (is_any && priority > 0 && !knows_all)
-            ledger_.remarks().note(script->at,
-                                   "the script gets this node's priority even when it runs on a "
-                                   "peer, unless --peer-file names the file of that peer");
+            ledger_.remarks().note(
+                script->at,
+                "the script receives this node's priority on all nodes. To give each peer its own "
+                "priority, pass its keepalived.conf with --peer-file");
     }
 }
 

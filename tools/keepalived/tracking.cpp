@@ -50,7 +50,7 @@ Tracking::Tracking(const Block& top, Scripts& scripts, const Site& site, Ledger&
         for (const Statement* conf : ledger.all(top, keyword))
             if (!definitions_.try_emplace({kind, ledger.word(*conf, 1)}, Definition{conf}).second)
                 ledger.leave_out(*conf, Severity::kWarning,
-                                 "is left out: the first one of that name is used");
+                                 "is left out: an earlier definition has the same name");
 }
 
 void Tracking::report_unused() {
@@ -118,7 +118,7 @@ void Tracking::add_tracked(Kind kind, const Statement& entry, const Statement& p
     std::string_view ignored = weight.value == 0 ? "" : why_weight_is_ignored(place, places);
     // Both are statements at the top of one tree, in the order in which keepalived reads them.
     if (kind == Kind::kScript && definition.conf > &place)
-        ignored = "that is defined below its use";
+        ignored = "that is used before it is defined";
     if (!ignored.empty())
         ledger_.remarks().warning(entry.at,
                                   fmt::format("keepalived 2 ignores a check {}, but {} now takes "
@@ -239,7 +239,10 @@ Check Tracking::process_check(const Statement& conf) {
     const std::string name = path.substr(path.find_last_of('/') + 1);
     if (name != path)
         ledger_.remarks().warning(
-            conf.at, fmt::format("of '{}' only the name '{}' is compared", path, name));
+            conf.at,
+            fmt::format(
+                "the check ignores the directory in '{}', and looks for a process named '{}'", path,
+                name));
     return {"interval=1s fall=1 rise=1 process " + (name.empty() ? name : quoted_command({name})),
             conf.at};
 }

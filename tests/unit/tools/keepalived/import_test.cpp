@@ -58,7 +58,7 @@ constexpr const char* kTracksScript = " track_script {\n c\n }\n";
 TEST(ImportedChecks, ThoseThatKeepalivedIgnoresGetAWarning) {
     const std::string script = script_of_weight(-20), instance = instance_with(kTracksScript);
     for (const auto& [text, why] : std::vector<std::pair<std::string, std::string>>{
-             {instance + script, "that is defined below its use"},
+             {instance + script, "that is used before it is defined"},
              {script + instance_with(std::string(" priority 255\n") + kTracksScript),
               "with a weight at priority 255"},
              {script + instance + "vrrp_sync_group g {\n group {\n a\n }\n}\n",

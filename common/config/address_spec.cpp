@@ -71,7 +71,7 @@ std::optional<Error> take_label(std::string_view text, AddressSpec& spec) {
     spec.label = text;
     if (text.empty() || spec.interface.size() + 1 + text.size() > limits::kInterfaceNameBytes ||
         text.find_first_of(":%/") != std::string_view::npos)
-        return Error{fmt::format("'{}:{}' is not a valid interface with a label",
+        return Error{fmt::format("'{}:{}' is not a valid interface label",
                                  printable(spec.interface), printable(text))};
     return std::nullopt;
 }
@@ -117,7 +117,7 @@ Result<AddressSpec> address_of_fields(const AddressFields& fields) {
     if (!address)
         return failure(fmt::format("'{}' is not an IP address", printable(fields.address)));
     if (!is_usable(*address))
-        return failure(fmt::format("{} is not the address of a host", fields.address));
+        return failure(fmt::format("{} is not a usable host address", fields.address));
     spec.address = *address;
     if (fields.mask) {
         const Result<unsigned> prefix = parse_mask(*fields.mask, spec.address);

@@ -48,7 +48,7 @@ void check_message_url(const std::string& url, Reasons& reasons) {
 
 void check_nagios_words(std::span<const std::string> words, bool has_user, Reasons& reasons) {
     if (words[1].contains(';') || words[2].contains(';'))
-        reasons.emplace_back("Nagios allows no ';' in the name of a host or a service");
+        reasons.emplace_back("Nagios does not allow ';' in host or service names");
     const std::string& path = words[3];
     struct stat pipe{};
     if (!path.starts_with('/')) {
@@ -63,8 +63,8 @@ void check_nagios_words(std::span<const std::string> words, bool has_user, Reaso
         reasons.push_back(fmt::format("[{}] is not a pipe: remove it, and restart Nagios", path));
     } else if (!has_user && (pipe.st_mode & S_IWOTH) == 0) {
         reasons.push_back(
-            fmt::format("it has no permission to write to [{}]. Name the file's owner as the user "
-                        "on this line, as in 'notify nagios ...'",
+            fmt::format("it has no permission to write to [{}]. Run it as the user who owns that "
+                        "file, as in 'notify nagios ...'",
                         path));
     }
 }

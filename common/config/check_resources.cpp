@@ -161,8 +161,9 @@ void check_shared_resources(const Settings& settings, Diagnostics& diagnostics) 
                       ": if this is a shared disk, two nodes would mount it, which destroys the "
                       "file system. Put everything that needs the disk on one line"
                 : what +
-                      ": when one group leaves a node, it stops the resource that the other groups "
-                      "still need. Put everything that needs the resource on one line");
+                      ": when one group leaves a node, the resource is stopped there even if the "
+                      "other groups still need it. Put everything that needs the resource on one "
+                      "line");
     }
 }
 

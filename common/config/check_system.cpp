@@ -369,8 +369,8 @@ void check_any_medium(const Settings& settings, Diagnostics& diagnostics) {
     });
     for (const Medium* line : futile) {
         const std::string text = fmt::format(
-            "{} is this host's own address, so heartbeats {}. Add one such line for each node, so "
-            "that the same ha.cf works on all nodes",
+            "{} is this host's own address, so heartbeats {}. Add a line like this for each node's "
+            "address, so that the same ha.cf works on all nodes",
             printable(line->peer),
             reaches_a_peer ? fmt::format("on {} would reach no other node", line->interface)
                            : "would reach no other node, and groups would run on two nodes");

@@ -125,8 +125,10 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
     std::vector<std::string> wrong;
     if (spec.name.size() > limits::kGroupNameBytes || !is_plain_text(spec.name) ||
         spec.name.find(' ') != std::string::npos)
-        wrong.push_back(fmt::format("driver and instance must be one word of at most {} bytes",
-                                    limits::kGroupNameBytes));
+        wrong.push_back(
+            fmt::format("the driver and instance names must not contain spaces or control "
+                        "characters, and together must fit in {} bytes",
+                        limits::kGroupNameBytes));
     else if (is_postgresql && !is_postgresql_instance(spec.instance))
         wrong.push_back(
             fmt::format("'{}' must be a PostgreSQL cluster name such as 15/main (see "
@@ -153,7 +155,9 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
         if (!read) wrong.push_back(fmt::format("'{}': {}", printable(args[i]), read.error().text));
     }
     if (!given.contains("nodes") && settings.nodes.size() > kMostCopies)
-        wrong.emplace_back("name the two or three nodes that get a copy: ::nodes=NODE,NODE,NODE");
+        wrong.emplace_back(
+            "list the two or three nodes that should hold a copy of the data: "
+            "::nodes=NODE,NODE,NODE");
     if (!wrong.empty()) return failure(fmt::to_string(fmt::join(wrong, "; ")));
     for (std::size_t r = 0; !given.contains("nodes") && r < settings.nodes.size(); ++r)
         spec.nodes.insert(node_id(r));

@@ -18,9 +18,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .on_reload =
          needs_restart("nodes with different lists do not talk to each other; 'hactl node add' "
-                       "and 'hactl node remove' change all nodes together"),
+                       "and 'hactl node remove' update the list on all nodes at once"),
      .help = "The nodes of the cluster. Each name is what `uname -n` prints on that node (or the "
-             "first line of its file nodeinfo), in any letter case. The order must be the same on "
+             "first line of its nodeinfo file), in any letter case. The order must be the same on "
              "all nodes: the first node is the coordinator."},
     {.name = "keepalive",
      .syntax = "TIME",
@@ -135,9 +135,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .on_reload = kMediaAnew,
      .per_node = true,
-     .help = "Heartbeats over serial lines. Each line is a separate link: a null-modem cable to "
-             "one other node. The line must have the same position in the list of links on both "
-             "nodes. Heartbeats are not forwarded to other nodes."},
+     .help = "Heartbeats over serial lines. Each device is a separate link: a null-modem cable to "
+             "one other node. Both nodes must list this link at the same position among their "
+             "links in ha.cf. Heartbeats are not forwarded to other nodes."},
     {.name = "baud",
      .syntax = "RATE",
      .form = lines(&HaCfParser::take_baud, printed_by_another, kChoice),
@@ -159,8 +159,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .prints_default = always,
      .on_reload = takes_effect(),
      .help = "Whether a group moves back to its preferred node (the one that haresources names) "
-             "when that node returns. The value `legacy`, or a missing directive, means `on` and "
-             "causes a warning."},
+             "when that node returns. If the directive is missing or set to `legacy`, ha-suite "
+             "uses `on` and gives a warning."},
     {.name = "nice_failback",
      .syntax = "on|off",
      .form = lines(&HaCfParser::take_nice_failback, printed_by_another, kChoice),
@@ -270,9 +270,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = value<&Settings::handover>(),
      .on_reload = needs_restart("all nodes need the same value, because it tells each node how "
                                 "long the others may take to release their groups"),
-     .help = "Extra time, beyond a quarter of deadtime, for a node to stop its groups after it has "
-             "lost the majority or its ping nodes. Takeovers wait this much longer. This directive "
-             "is new in ha-suite."},
+     .help =
+         "A node that loses quorum or its ping nodes has a quarter of deadtime to stop its groups. "
+         "This setting adds to that time, and delays takeovers by the same amount. This directive "
+         "is new in ha-suite."},
     {.name = "watchdog",
      .syntax = "DEVICE",
      .form = value<&Settings::watchdog>(),
@@ -286,10 +287,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .syntax = "on|off",
      .form = value<&Settings::watchdog_evidence>(),
      .on_reload =
-         needs_restart("the watchdog must be armed on every node before this setting is safe"),
-     .help = "`on` declares that every node has a watchdog. If a node is unreachable and has lost "
-             "quorum, the other nodes then assume that it has been reset once its watchdog timeout "
-             "has passed. This requires quorum. This directive is new in ha-suite."},
+         needs_restart("this setting is safe only after the watchdog has been armed on every node"),
+     .help = "`on` declares that every node has a watchdog. When a node is unreachable and has "
+             "lost quorum, the other nodes wait for its watchdog timeout, and then assume that the "
+             "node has been reset. This requires quorum. This directive is new in ha-suite."},
     {.name = "gate_ignore",
      .syntax = "MAC...",
      .form = lines(&HaCfParser::take_gate_ignore, print_gate_ignore),

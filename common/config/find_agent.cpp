@@ -131,9 +131,10 @@ Result<void> named_parameters(const std::vector<std::string>& args, std::size_t 
         } else if (!found.parameters.empty()) {
             found.parameters.back().second += "::" + arg;
         } else {
-            return failure(fmt::format(
-                "'{}' is not a parameter of an OCF agent: write ocf::{}:{}::name=value::...",
-                printable(arg), found.provider, found.type));
+            return failure(
+                fmt::format("'{}' is not in the name=value form that OCF agents need: write "
+                            "ocf::{}:{}::name=value::...",
+                            printable(arg), found.provider, found.type));
         }
     }
     return {};
@@ -172,7 +173,7 @@ Result<FoundAgent> ocf_instance(const Resource& resource, const AgentDirectories
     if (!found) return found;
     const std::string path = fmt::format("{}/{}/{}", in.ocf_instances, type, resource.args[1]);
     std::ifstream file(path);
-    if (!file) return failure(fmt::format("no parameters for this resource in {}", path));
+    if (!file) return failure(fmt::format("cannot read this resource's parameter file {}", path));
     for (std::string line; std::getline(file, line);) {
         if (line.starts_with("export ")) line.erase(0, 7);
         const std::size_t equals = line.find('=');

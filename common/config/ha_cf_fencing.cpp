@@ -243,9 +243,10 @@ bool FenceReader::finish(const FenceType* known) {
                 device_.type, kOwnSyntax));
     if (!device_.is_human() && !check_plugs()) return false;
     if (device_.from && device_.targets.size() == 1 && device_.targets[0].node == *device_.from)
-        diagnostics_.warning(type_->at, fmt::format("this fence device is never used: only {} may "
-                                                    "use it, and its only target is that same node",
-                                                    settings_.node_name(*device_.from)));
+        diagnostics_.warning(type_->at,
+                             fmt::format("this fence device is never used: it can fence only {}, "
+                                         "but no other node is allowed to use it",
+                                         settings_.node_name(*device_.from)));
     if (settings_.fencing.devices.size() == limits::kFenceDevices) {
         diagnostics_.error_once(type_->at,
                                 fmt::format("more than {} fence devices", limits::kFenceDevices));

@@ -371,7 +371,7 @@ void HaCfParser::take_status_page(const Statement& s) {
     if (!is_endpoint(word->text))
         return bad_value(
             s, word->at,
-            fmt::format("'{}' is not a valid ADDRESS:PORT, such as 127.0.0.1:9694 or [::]:9694",
+            fmt::format("'{}' is not a valid ADDRESS:PORT (examples: 127.0.0.1:9694, [::]:9694)",
                         printable(word->text)));
     out_.settings.status_pages.push_back({std::string(word->text), word->at});
 }

@@ -154,10 +154,10 @@ void HaCfParser::take_gate_ignore(const Statement& s) {
         const std::optional<MacAddress> mac = MacAddress::parse(word.text);
         // The lowest bit of the first byte: a group of hosts, which answers nothing.
         if (!mac || (mac->bytes[0] & 1U) != 0 || *mac == MacAddress{}) {
-            bad_value(s, word.at,
-                      fmt::format(
-                          "'{}' is not a valid MAC address of a device, such as 52:54:00:12:34:56",
-                          printable(word.text)));
+            bad_value(
+                s, word.at,
+                fmt::format("'{}' is not a valid unicast MAC address (example: 52:54:00:12:34:56)",
+                            printable(word.text)));
             continue;
         }
         out_.settings.gate_ignore.push_back(*mac);

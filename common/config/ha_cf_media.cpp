@@ -129,7 +129,8 @@ void HaCfParser::add_medium(Medium medium) {
         if (first->ttl == medium.ttl && first->loop == medium.loop)
             diagnostics_.warning(medium.position, twice + ": it is opened once");
         else
-            diagnostics_.error(medium.position, twice + ", with different values after the port");
+            diagnostics_.error(medium.position,
+                               twice + ", with a different ttl, hops or loop value");
         return;
     }
     if (media.size() == limits::kMedia) {

@@ -191,10 +191,10 @@ bool HaresourcesParser::is_cut_off(const LogicalLine& line) {
     }
     diagnostics_.error(
         {line.open->file, line.open->line + 1, 1},
-        fmt::format(
-            "a comment or an empty line interrupts a group. Line {} ends with a backslash, but "
-            "'{}' on line {} is not read as its continuation. Remove the lines in between",
-            line.open->line, printable(line.words[0].text), line.words[0].at.line));
+        fmt::format("a comment or an empty line splits a group definition. Line {} ends with a "
+                    "backslash, but "
+                    "'{}' on line {} is not read as its continuation. Remove the lines in between",
+                    line.open->line, printable(line.words[0].text), line.words[0].at.line));
     return true;
 }
 
@@ -223,8 +223,9 @@ std::optional<NodeId> HaresourcesParser::node_of(const Word& word) {
     if (node) return node;
     const std::vector<std::string_view> names(settings_.nodes.begin(), settings_.nodes.end());
     diagnostics_.error(
-        word.at, fmt::format("Bad nodename in {} [{}]: a line must begin with a node of ha.cf{}",
-                             word.at.file, printable(word.text), did_you_mean(word.text, names)));
+        word.at,
+        fmt::format("Bad nodename in {} [{}]: each line must begin with a node name from ha.cf{}",
+                    word.at.file, printable(word.text), did_you_mean(word.text, names)));
     return std::nullopt;
 }
 
@@ -451,7 +452,7 @@ void HaresourcesParser::check_labels() {
             if (group != other &&
                 (other->name == group->label || (other < group && other->label == group->label)))
                 diagnostics_.error(labels_.at(group->name),
-                                   fmt::format("two groups are named '{}', the other at {}",
+                                   fmt::format("two groups are named '{}'; the other one is at {}",
                                                group->label, to_string(other->position)));
     }
 }

@@ -287,9 +287,9 @@ Loaded load_directory(const std::string& dir, std::string_view own_node, const s
         result.places = std::move(parsed.places);
         result.self = result.settings.find_node(result.own_node);
     } else {
-        diagnostics.error({"ha.cf", 0, 0}, text.error().text +
-                                               "; a commented sample comes with the "
-                                               "suite, in config/");
+        diagnostics.error(
+            {"ha.cf", 0, 0},
+            text.error().text + "; see the sample file in ha-suite's config/ directory");
     }
     if (const Result<std::string> text = source.read("haresources")) {
         result.texts.put({.name = "haresources", .text = *text});

@@ -78,7 +78,7 @@ void name_look_alikes(const std::vector<Line>& lines, Comments comments, Diagnos
             continue;
         if (found.kind->is_blank && !has_keys)
             diagnostics.warning(at,
-                                fmt::format("found {}, which is read as a part of the word", what));
+                                fmt::format("found {}, which is treated as part of a word", what));
     }
 }
 

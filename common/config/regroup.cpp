@@ -166,8 +166,8 @@ std::string why_not_by_restart(Settings before, const Settings& after) {
         if (find(after, group.name) == nullptr)
             return fmt::format(
                 "the group {} would be removed while still running. To remove it, run 'hactl apply "
-                "haresources' with no other changes. To replace its first resource, name the group "
-                "in a separate 'hactl apply' beforehand",
+                "haresources' with no other changes. To replace its first resource, give the group "
+                "a name and run 'hactl apply' before you make that change",
                 group.shown());
     const Layout layout_before = layout_of(before);
     const Layout layout_after = layout_of(after);

@@ -158,7 +158,8 @@ class Planner {
             s.fencing.is_used_by(*running_.self) !=
                 fresh_.settings.fencing.is_used_by(*fresh_.self))
             change.refused =
-                "hb-fence runs only if this node has a fence device when the suite starts";
+                "this node's first fence device cannot be added, or its last one removed, while "
+                "ha-suite is running";
         if (name == "health" && s.health.empty() != fresh_.settings.health.empty())
             change.note = s.health.empty() ? "hb-health is started" : "hb-health is stopped";
         if (name == "deadtime" && (!s.watchdog.empty() || s.watchdog_evidence))
@@ -232,7 +233,7 @@ class Planner {
                           "the group starts once all nodes have it in haresources");
             else if (same_resources(*old, group) && old->preferred == group.preferred)
                 add_group(group.name, group.position, was, is,
-                          old->label == group.label ? "the options of the replicated data change"
+                          old->label == group.label ? "the replication options change"
                                                     : "only the displayed name changes");
             else if (same_resources(*old, group))
                 add_group(group.name, group.position, was, is,

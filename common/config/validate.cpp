@@ -242,8 +242,8 @@ void Validator::check_ping_pace() {
     const Duration least = kPingsInDeadping * ping_pace();
     if (s.deadping < least && s.deadping > 2 * s.keepalive)
         diagnostics_.error(place("deadping", "deadtime"),
-                           fmt::format("Ping dead time [{}] is too small for {} hosts to ping, at "
-                                       "one request every {}: the minimum is {}",
+                           fmt::format("Ping dead time [{}] is too small for {} hosts: pings are "
+                                       "sent {} apart, so the minimum is {}",
                                        hb::to_string(s.deadping), hosts, hb::to_string(kPingPace),
                                        hb::to_string(least)));
 }

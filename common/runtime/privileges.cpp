@@ -109,10 +109,9 @@ Result<void> drop_privileges(const PrivilegePlan& plan) {
         if (!capng_have_capability(CAPNG_PERMITTED, static_cast<unsigned>(c)))
             missing.push_back(capability_name(c));
     if (!missing.empty())
-        return failure(
-            fmt::format("{} cannot be kept: check whether the container or the systemd unit drops "
-                        "that capability",
-                        fmt::join(missing, ", ")));
+        return failure(fmt::format(
+            "cannot keep {}: check whether the container or the systemd unit drops that capability",
+            fmt::join(missing, ", ")));
 
     // The bounding set goes first: to shrink it takes a capability that goes next.
     if (!plan.keep_bounding_set) {

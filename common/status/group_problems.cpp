@@ -180,8 +180,8 @@ class GroupSearch {
             return fails("; the group stays on that node because an admin moved it there", move);
         if (course.hold > Duration::zero())
             return fails(
-                fmt::format("; the group has just moved, and must stay for {} in total before it "
-                            "can move to {}",
+                fmt::format("; the group has just moved, and must wait {} between moves, so it "
+                            "cannot move to {} yet",
                             to_string(std::chrono::ceil<std::chrono::seconds>(course.hold)),
                             name(*spare)),
                 "to move it now: " + move);
@@ -260,7 +260,7 @@ class GroupSearch {
                 return could_not_start(node);
             case Obstacle::kIll:
                 return warn("health-fails",
-                            fmt::format("{} will not go to {}, where its health check fails: {}",
+                            fmt::format("{} will not move to {}, where its health check fails: {}",
                                         shown_, there, group_.ill.at(node)),
                             "repair the service on that node; if the service is meant to run only "
                             "on the group's active node, add on=owner to the health check");

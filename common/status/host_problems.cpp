@@ -23,7 +23,8 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
         case kNotDelivered:
             return problem("messages-undelivered",
                            fmt::format("{} on {} cannot deliver its messages", about, node),
-                           "repair the receiver or the notify line, then: hactl notify test");
+                           "check the message destination and the notify line in ha.cf, then: "
+                           "hactl notify test");
         case kProgramFails:
             return problem("program-fails", fmt::format("{} keeps failing on {}", about, node),
                            "'journalctl -u ha-suite' says why; repair that, then: hactl reload");

@@ -45,7 +45,7 @@ class RouteSearch {
         for (const BgpSession& session : bgp_.sessions)
             if (is_fit && session.state != kEstablished)
                 out_.push_back({"bgp-session-down", node_.name,
-                                fmt::format("the BGP session of {} with {} is down (state {})",
+                                fmt::format("the BGP session between {} and {} is down (state {})",
                                             node_.name, session.neighbor, session.state),
                                 "repair the session; if clients do not depend on this neighbour, "
                                 "set bgp_neighbors in ha.cf to list only the other neighbours"});

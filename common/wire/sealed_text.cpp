@@ -178,7 +178,8 @@ Result<std::string> seal_text(std::string_view text, const config::AuthKeys& key
     const auto signing = keys.keys.find(keys.sign_with);
     if (signing == keys.keys.end()) return failure("authkeys has no signing key");
     if (readers.empty() || readers.size() > kMostCovers)
-        return failure("files can be encrypted for 1 to 255 nodes");
+        return failure(
+            "cannot encrypt the files: the number of receiving nodes must be between 1 and 255");
     Key own{};
     ::randombytes_buf(own.data(), own.size());
     std::string key_text(own.begin(), own.end());

@@ -75,7 +75,7 @@ int hb::bgp_main(int argc, char** argv) {
     std::vector<std::string> words;
     const runtime::CommandLine line = {
         .program = "hb-bgp",
-        .about = "hb-bgp of ha-suite: only hb-resource starts it.",
+        .about = "hb-bgp is an internal program of ha-suite, started by hb-resource.",
         .options = {{"socket", "as bgp_socket in ha.cf", &socket},
                     {"neighbors", "as bgp_neighbors in ha.cf", &named}},
         .rest = &words};

@@ -353,9 +353,10 @@ void HostNetwork::link_changed(const ipc::LinkChanged& link) {
 }
 
 void HostNetwork::say_short_way() {
-    process_.logger().log(Level::kWarn, "long-frames-lost",
-                          "only short heartbeats get through: the path to another node has a "
-                          "smaller MTU than the interface. Heartbeats now stay below 1280 bytes");
+    process_.logger().log(
+        Level::kWarn, "long-frames-lost",
+        "only small heartbeat packets get through: the path to another node has a "
+        "smaller MTU than the interface. Heartbeats now stay below 1280 bytes");
 }
 
 }  // namespace hb::comm

@@ -75,7 +75,7 @@ std::vector<std::string> weaknesses(const Options& options, bool is_drbd_9) {
            "under heavy load, the primary acknowledges writes without waiting for its peer");
     if (is_drbd_9)
         expect("options", "auto-promote", "yes", "no",
-               "mounting the device makes any node primary");
+               "any node that mounts the device becomes primary");
     for (const char* key : {"after-sb-0pri", "after-sb-1pri", "after-sb-2pri"})
         if (option_or(options, key, "") != "discard-zero-changes" &&
             option_or(options, key, "") != "consensus")

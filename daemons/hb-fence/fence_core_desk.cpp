@@ -42,9 +42,9 @@ void FenceCore::on(const ipc::FenceRequest& in, MonoTime now, Out& out) {
             test.devices.push_back(d);
     if (test.devices.empty() || tests_.size() >= kTestsAtOnce) {
         const std::string why =
-            test.devices.empty() ? fmt::format("there is no fence device for {} that can be tested",
-                                               name_of(*in.peer))
-                                 : std::string("too many tests at once");
+            test.devices.empty()
+                ? fmt::format("{} has no fence device that can be tested", name_of(*in.peer))
+                : std::string("too many tests at once");
         out.emplace_back(ipc::AdminAnswer{in.id, false, why, {}});
         return;
     }

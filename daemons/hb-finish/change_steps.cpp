@@ -95,7 +95,7 @@ class ChangeRules {
         });
         if (all_groups_have(true) && is_leaver_ready() && is_at_rest)
             return {kSwitched,
-                    "the suite restarts with the new configuration; the groups keep running"};
+                    "restarting ha-suite with the new configuration; the groups keep running"};
         if (has_waited(2))
             return {
                 kReverted,
@@ -137,7 +137,8 @@ class ChangeRules {
     // The look is shorter than the wait, so two nodes that both look meet with the new files.
     [[nodiscard]] ChangeStep when_looking_back() const {
         if (!any_stays(goes_on) && !has_waited(1)) return {};
-        return {kArrived, "no node has rolled back; the suite restarts with the new configuration"};
+        return {kArrived,
+                "no node has rolled back; restarting ha-suite with the new configuration"};
     }
 
     [[nodiscard]] ChangeStep when_reverted() const {

@@ -116,7 +116,7 @@ int hb::finish_main(int argc, char** argv) {
     bool is_rehearsal = false;
     const runtime::CommandLine line = {
         .program = "hb-finish",
-        .about = "hb-finish of ha-suite: only hb-master starts it.",
+        .about = "hb-finish is an internal program of ha-suite, started by hb-master.",
         .options = {
             {"change", "continue the unfinished configuration change", &is_change},
             {"rehearsal", "wait for the end of the rehearsal, and clean up", &is_rehearsal},

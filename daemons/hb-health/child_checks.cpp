@@ -88,8 +88,8 @@ class ChildChecks::Child final : public RunningCheck {
 
     [[nodiscard]] CheckResult overdue() const override {
         if (process_) return {.problem = with_output(kNoAnswerInTime)};
-        return {.problem = fmt::format("{}: the process of an earlier check still hangs",
-                                       kNoAnswerInTime)};
+        return {.problem =
+                    fmt::format("{}: an earlier run of this check is still hung", kNoAnswerInTime)};
     }
 
   private:

@@ -67,7 +67,7 @@ class HttpChecks::Transfer final : public RunningCheck {
     [[nodiscard]] CheckResult overdue() const override {
         if (easy_ == nullptr || status() < kLeastFinalStatus) return RunningCheck::overdue();
         const std::string problem = answer_problem();
-        return {.problem = problem.empty() ? "the response was not complete in time" : problem};
+        return {.problem = problem.empty() ? "timed out while reading the response" : problem};
     }
 
   private:

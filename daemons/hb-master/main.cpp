@@ -54,7 +54,9 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
     bool no_realtime = false;
     const runtime::CommandLine line = {
         .program = "hb-master",
-        .about = "hb-master of ha-suite: runs in the foreground, for systemd or by hand.",
+        .about =
+            "hb-master is the main daemon of ha-suite. It runs in the foreground; start it from "
+            "systemd or by hand.",
         .options = {
             {"config-dir", "the directory of ha.cf, haresources and authkeys", &options.config_dir},
             {"state-dir", "the directory for state that is kept across restarts",
@@ -62,7 +64,8 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             {"run-dir", "the directory for locks and the control socket", &options.run_dir},
             {"libexec-dir", "the directory of the daemons' programs", &options.libexec_dir},
             {"log", "stderr or journal", &target, false, {"stderr", "journal"}},
-            {"node", "name of this node (else nodeinfo, or uname -n)", &options.node},
+            {"node", "name of this node (default: from the nodeinfo file, or uname -n)",
+             &options.node},
             {"no-realtime", "no real-time priority, no locked memory", &no_realtime},
             // Only for hb-master itself.
             {"keep-generations", "", &keep.generations},
@@ -90,7 +93,7 @@ bool take_change_back(const Options& options, log::Logger& log) {
     if (!change || change->phase != ChangePhase::kSwitched) return false;
     change->phase = ChangePhase::kReverted;
     log.log(Level::kNotice, "errand",
-            "the suite cannot run with the new configuration, and goes back to the old one");
+            "ha-suite cannot run with the new configuration; rolling back to the old one");
     return host_disk()
         .replace(config::change_path(options.state_dir), to_text(*change))
         .has_value();

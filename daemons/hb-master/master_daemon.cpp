@@ -67,8 +67,8 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
     // What hb-resource's agents leave behind becomes our child, so that we can tell what it is.
     if (::prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0)
         suite_.log.log(Level::kWarn, "no-subreaper",
-                       "cannot become the subreaper for processes that agents leave behind; "
-                       "continuing anyway");
+                       "cannot adopt orphaned processes of resource agents (PR_SET_CHILD_SUBREAPER "
+                       "failed); continuing anyway");
     suite_.data.when_kept([this](const ipc::DataFile& file) noexcept { is_kept(file); });
     logs_.look_at_files();
     open_control_socket();
@@ -291,8 +291,7 @@ void MasterDaemon::replace_checker(const std::string& user) {
             continue;
         suite_.log.log(
             Level::kError, "checker-silent",
-            fmt::format("the process for the health checks of {} does not answer: killing it",
-                        user));
+            fmt::format("the health check process for user {} does not answer: killing it", user));
         process->second->signal_group(SIGKILL);
     }
 }
@@ -480,8 +479,8 @@ void MasterDaemon::is_not_kept(const std::string& why) noexcept {
 void MasterDaemon::keeps_slowly() noexcept {
     suite_.log.log(
         Level::kWarn, "disk-slow",
-        fmt::format("a small write to {} takes longer than {} s, which delays saving the counters "
-                    "used to detect replayed heartbeats",
+        fmt::format("slow disk: a small write to {} takes longer than {} s, so the counters for "
+                    "replay protection are saved late",
                     suite_.prepared.options.state_dir, runtime::BackgroundWriter::kSlow / 1s));
 }
 

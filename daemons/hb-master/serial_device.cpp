@@ -143,7 +143,7 @@ OpenedLine open_line(const config::Settings& settings, const std::string& device
             opened.answer.problem = fd.error().text;
         return opened;
     }
-    return {{device, "ha.cf names no such serial line"}, {}};
+    return {{device, "this serial line is not listed in ha.cf"}, {}};
 }
 
 }  // namespace hb::master

@@ -140,7 +140,7 @@ void SupervisorCore::bury_daemon(Daemon& dead, const ProgramExited& in, MonoTime
         dead.start_at = now;
         out.emplace_back(
             event(Level::kInfo, "daemon-replaced", in.program,
-                  fmt::format("{} is restarted with the new settings", to_string(in.program))));
+                  fmt::format("restarting {} with the new settings", to_string(in.program))));
         return;
     }
     if (expected && in.exit.code == 0 && !in.exit.signalled) {

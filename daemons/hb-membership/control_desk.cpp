@@ -267,7 +267,7 @@ MonoTime ControlDesk::look_due() const {
 }
 
 void ControlDesk::on_deadline(MonoTime now, std::vector<DeskAction>& out) {
-    if (now >= held_until_) refuse_waiting("hb-resource does not start: see its log", out);
+    if (now >= held_until_) refuse_waiting("hb-resource has not started: see its log", out);
     if (now >= look_due()) {
         changed_at_.reset();
         last_told_ = now;

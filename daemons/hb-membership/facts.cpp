@@ -166,7 +166,7 @@ Event witness_word(WitnessWord word, bool by_vote) {
     if (word.step() == Step::kParting)
         return {"witness-lost",
                 Level::kWarn,
-                "the witness is lost: both nodes continue without it",
+                "lost contact with the witness: both nodes continue without it",
                 {field}};
     return {"witness-set-aside",
             Level::kInfo,

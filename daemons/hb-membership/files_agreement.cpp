@@ -339,7 +339,7 @@ void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<File
     if (!judged) return refuse("the cluster is just starting, try again", out);
     if (in_force() != request_begun_with_ && !settings_.dropped.f2_one)
         return refuse(
-            fmt::format("{} has just applied its own files to the cluster, including this node",
+            fmt::format("{} has just applied its configuration files to the whole cluster",
                         author_of(in_force())),
             out);
     for (const Peer& p : peers_) {
@@ -436,9 +436,9 @@ std::vector<std::string> FilesAgreement::reloads_that_failed() const {
 
 ReloadOutcome FilesAgreement::spread() const {
     if (const auto failed = reloads_that_failed(); !failed.empty())
-        return refusal(
-            fmt::format("the files are written, but are not in effect on {}: apply them again",
-                        fmt::join(failed, ", ")));
+        return refusal(fmt::format(
+            "the files were saved, but are not in effect on {}: run 'hactl apply' again",
+            fmt::join(failed, ", ")));
     std::vector<std::string_view> have, lack, away;
     for (const Peer& p : peers_) {
         const std::string& name = settings_.node_names[rank(p.node)];

@@ -115,7 +115,7 @@ std::string why_not_delivered(const Delivery& how, std::vector<std::string> outp
     if (!how.is_http || code / 100 == 2) return {};
     if (code / 100 == 3)
         return fmt::format(
-            "the server answers {}, a redirect: configure the target URL of the redirect instead",
+            "the server replied with a redirect (HTTP {}): configure the URL that it redirects to",
             code);
     return fmt::format("the server answers {}", code);
 }

@@ -236,8 +236,8 @@ int hb::notify_main(int argc, char** argv) {
     const runtime::CommandLine line = {
         .program = "hb-notify",
         .about =
-            "Passes cluster events to a program or to Heartbeat's hooks. The arguments are the "
-            "program's command line; it gets the events on its standard input.",
+            "Passes cluster events to a program or to Heartbeat's hooks. Give the program and its "
+            "arguments on the command line. The program receives the events on standard input.",
         .options =
             {
                 {"run-dir", "the runtime directory of ha-suite", &options.run_dir},

@@ -62,7 +62,8 @@ void prove_and_finish(const Instance& instance, const Upstream& primary) {
     const Server server(instance);
     restore_node_files(instance);
     server.restart(Purpose::kTrial, {.upstream = primary.for_streaming("ha-suite rejoin")});
-    if (!server.await_open()) fail("the new copy does not start: {}", server.complaint());
+    if (!server.await_open())
+        fail("PostgreSQL failed to start on the new copy of the database: {}", server.complaint());
     const auto end = end_of_local_wal(instance);
     if (!end)
         fail("the new copy of the database cannot start without a connection to {}",

@@ -38,7 +38,8 @@ Lsn segment_bytes(Connection& primary) {
     const auto text = primary.value("SHOW wal_segment_size");
     Lsn number = 0;
     std::from_chars(text.data(), text.data() + text.size(), number);
-    if (number == 0 || number > 1024) fail("the primary has a wal_segment_size of {}", text);
+    if (number == 0 || number > 1024)
+        fail("the primary reported an invalid wal_segment_size: {}", text);
     return number << (text.ends_with("GB") ? 30U : 20U);
 }
 

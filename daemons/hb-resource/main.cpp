@@ -21,14 +21,13 @@ int release_main(int argc, char** argv) {
         .about = "Releases the resources that were left running on this host when ha-suite died.",
         .options = {
             {"release-all",
-             "stop all groups in haresources, each from its last resource to its first", &release,
-             true},
+             "stop all groups in haresources, releasing each group's resources in reverse order",
+             &release, true},
             {"config-dir", "the directory of ha.cf, haresources and authkeys", &options.config_dir},
             {"node", "this node's name (default: the name that ha-suite would use)",
              &options.own_node},
             {"run-dir",
-             "the runtime directory that ha-suite was using (read for maintenance state and "
-             "cgroups)",
+             "the runtime directory in which ha-suite recorded its maintenance state and cgroups",
              &options.run_dir},
             {"log", "journal or stderr", &target, false, {"journal", "stderr"}},
         }};

@@ -106,7 +106,8 @@ int hb::role_main(int argc, char** argv) {
     const runtime::CommandLine line = {
         .program = "hb-role",
         .about =
-            "Calls programs as keepalived does when a node becomes MASTER, BACKUP, FAULT or STOP. "
+            "Runs keepalived-style notify programs when a node becomes MASTER, BACKUP, FAULT or "
+            "STOP. "
             "Use it in a 'notify' line of ha.cf, with the arguments: @GROUP:STATE[@NODE] PROGRAM "
             "[ARGUMENT...], which may be repeated",
         .options = {{runtime::kWordsOption, "", &are_private}},

@@ -125,9 +125,8 @@ void write_groups(const ClusterStatus& status, Exposition& out) {
         for (const GroupSummary& g : status.groups)
             out.value(of(g) ? 1 : 0, {{"group", g.shown()}});
     };
-    out.metric(
-        "group_state", "gauge",
-        "The group's state as reported by the node, in the state label. The value is always 1.");
+    out.metric("group_state", "gauge",
+               "Always 1. The state label shows the state of the group on the node.");
     for (const GroupSummary& g : status.groups)
         for (const auto& [node, state] : g.by_node)
             out.value(1, {{"group", g.shown()},
@@ -204,7 +203,7 @@ void write_counters(const ClusterStatus& status, const Incidents& incidents, Exp
     for (const auto& [group, starts] : starts_of)
         out.value(static_cast<double>(starts.count), {{"group", shown(group)}});
     out.metric("group_outage_seconds_total", "counter",
-               "Total downtime of the group before this node started it.");
+               "Total length of the outages that ended when this node started the group.");
     for (const auto& [group, starts] : starts_of)
         out.value(starts.seconds_without, {{"group", shown(group)}});
     out.metric("group_moves_total", "counter",

@@ -285,7 +285,7 @@ class Cards {
             checks += signed_line(check_reading(check));
         std::string version = as_markup(node.release.version);
         if (node.release.restart_due.value_or(false))
-            version += signed_line({"odd", "A restart is due after an upgrade"});
+            version += signed_line({"odd", "ha-suite was upgraded and needs a restart"});
         return card(node.name, node_reading(node),
                     groups + "<dl class=\"facts\">\n" + card_fact("Links", links_of(id)) +
                         card_fact("Ping", id == status_.self ? pings() : "") +

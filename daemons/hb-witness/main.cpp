@@ -32,7 +32,8 @@ int refuse(const std::string& why) {
 int add(const WitnessStore& store, const std::vector<std::string>& words) {
     if (words.size() != 4 || !config::is_witness_key(words[3]))
         return refuse(
-            "add HOST NODES KEY: run 'hactl witness add' on a node to get the full command");
+            "usage: hb-witness add HOST NODES KEY. Run 'hactl witness add' on a node to get the "
+            "full command");
     const auto added = store.add(words[2], words[3]);
     if (!added) return refuse(added.error().text);
     fmt::print("{}\n", *added ? fmt::format("this host is now the witness of {}", words[2])
@@ -50,7 +51,7 @@ int list(const WitnessStore& store) {
         const auto ballot = store.ballot(cluster.name);
         fmt::print("{}  {}\n", cluster.name,
                    !ballot                     ? ballot.error().text
-                   : ballot->round.number == 0 ? "not used by its nodes yet"
+                   : ballot->round.number == 0 ? "this cluster has not used the witness yet"
                    : ballot->vote ? fmt::format("votes for node {}", rank(*ballot->vote) + 1)
                                   : "votes for neither node");
     }

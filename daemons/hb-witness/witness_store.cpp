@@ -99,7 +99,8 @@ Result<bool> WitnessStore::add(const std::string& nodes, const std::string& key)
         if (one.key == key) return false;
         if (wire::witness_cluster(one.key) == cluster)
             return failure(
-                "this key gives the same cluster id as another cluster's key: create a new key");
+                "the cluster id derived from this key is already used by another cluster: create a "
+                "new key");
     }
     std::string name = nodes;
     std::ranges::replace(name, ',', '+');

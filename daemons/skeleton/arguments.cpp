@@ -41,11 +41,13 @@ Arguments parse_arguments(int argc, char** argv, const std::string& program) {
     runtime::CommandLine line = {
         .program = program,
         .about = program +
-                 " of ha-suite. Started by hb-master, not by hand: it needs the channel to the "
-                 "master on descriptor 3.",
+                 " is part of ha-suite. Do not start it by hand: it needs a connection to "
+                 "hb-master on file descriptor 3.",
         .options = {
             {"log", "stderr or journal", &target, false, {"stderr", "journal"}},
-            {"debug", "log debug messages, and name any refused system call", &a.debug},
+            {"debug",
+             "log debug messages, and report any system call that the seccomp filter blocks",
+             &a.debug},
             {"realtime",
              "lock memory and use real-time scheduling, with this base priority (1 to 99)",
              &realtime},

@@ -169,7 +169,7 @@ TEST_F(HealthKinds, a_frozen_checker_is_replaced_and_a_check_without_results_goe
     start_cluster();
     shows(1, "node1  fails");
     shell(1, "pkill -STOP -u daemon -x hb-health");
-    says(1, "the process for the health checks of daemon does not answer: killing it");
+    says(1, "the health check process for user daemon does not answer: killing it");
     says(1, "Respawning client");
     shows(2, "node1  no recent result: cannot query systemd");
     shows(2, "node1  fails");

@@ -65,7 +65,7 @@ TEST_F(Health, the_address_goes_where_the_service_answers) {
     }
     EXPECT_TRUE(stays_on(2)) << "no failback to a node where it does not work";
     EXPECT_THAT(hactl(2, {"status", "--check"}, 7),
-                HasSubstr("will not go to node1, where its health check fails"));
+                HasSubstr("will not move to node1, where its health check fails"));
     const auto other = node(1).spawn({"python3", "-m", "http.server", "80"}, "another server");
     cluster().wait("node2 shows the present reason", [&] {
         return cluster().hactl(2, {"status", "--check"}).out.contains("HTTP status 404");

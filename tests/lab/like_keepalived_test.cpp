@@ -200,7 +200,8 @@ Owners first_has(std::initializer_list<const char*> addresses) {
 INSTANTIATE_TEST_SUITE_P(
     Each, LikeKeepalived,
     testing::Values(
-        Pair{"haproxy", Fault::kServiceDead, "haproxy", kOne, {"checks have no weight"}},
+        Pair{
+            "haproxy", Fault::kServiceDead, "haproxy", kOne, {"ha-suite does not support weights"}},
         Pair{"nginx", Fault::kServiceDead, "nginx", kOne, {"check_nginx.sh stops keepalived"}},
         Pair{"active-active",
              Fault::kServiceDead,
@@ -210,7 +211,7 @@ INSTANTIATE_TEST_SUITE_P(
              Fault::kInsideDown,
              "haproxy",
              {{kVip, 1}, {"10.77.1.100", 1}, {"10.77.1.101", 1}},
-             {"a group runs without a route or rule that cannot be added"}},
+             {"a group starts even if a route or rule cannot be added"}},
         Pair{"cloud", Fault::kPowerCut, "haproxy", kOne},
         Pair{"ipv6", Fault::kPowerCut, "haproxy", {{kVip, 1}, {kVipV6, 1}}},
         // In a network namespace the kernel tells keepalived nothing of processes.
@@ -220,7 +221,7 @@ INSTANTIATE_TEST_SUITE_P(
              Fault::kInsideDown,
              "haproxy",
              {{kVip, 1}, {kVipV6, 1}},
-             {"preempt_delay: a group returns as soon as"}},
+             {"preempt_delay: this delay is ignored. A group fails back as soon as"}},
         Pair{"many-checks", Fault::kServiceDead, "haproxy", kOne},
         Pair{"vrrp", Fault::kPowerCut, "haproxy",
              first_has({"200.16", "200.13", "201.13", "201.16"})},

@@ -59,7 +59,7 @@ TEST_F(Links, one_of_two_is_a_warning_and_nothing_more) {
     EXPECT_TRUE(before.at("round_trip_us").is_number());
     node(1).pull(Cable::kHeartbeat, Carrier::kKept);
     for (unsigned n = 1; n <= 2; ++n) {
-        says(n, "is reached over eth0 only: eth1 does not work");
+        says(n, "is reachable only over eth0: eth1 does not work");
         cluster().wait("what came last on it is said", [&] {
             const nlohmann::json seen = link(n, "eth1");
             return seen.is_object() && seen.at("status") == "dead" &&

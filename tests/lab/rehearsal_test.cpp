@@ -84,7 +84,7 @@ TEST_F(Rehearsal, finds_a_service_that_does_not_start_on_the_standby) {
 TEST_F(Rehearsal, finds_a_service_on_another_port) {
     run_pair();
     configure_site(2, 81, 200);
-    expect_found(2, "web answers on port 80 on node1, but not on node2");
+    expect_found(2, "web answers on port 80 when it runs on node1, but not when it runs on node2");
 }
 
 TEST_F(Rehearsal, finds_a_service_that_answers_with_an_error) {

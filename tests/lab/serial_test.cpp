@@ -59,8 +59,8 @@ TEST_F(Serial, holds_the_cluster_together_when_the_network_is_cut) {
     for (unsigned n = 1; n <= 2; ++n)
         cluster().wait_log(n, "Starting serial heartbeat on tty /run/ttyS0 (38400 baud)");
     node(1).pull(Cable::kHeartbeat, Carrier::kKept);
-    says(1, "node2 is reached over /run/ttyS0 only: eth1 does not work");
-    says(2, "node1 is reached over /run/ttyS0 only: eth1 does not work");
+    says(1, "node2 is reachable only over /run/ttyS0: eth1 does not work");
+    says(2, "node1 is reachable only over /run/ttyS0: eth1 does not work");
     expect_quiet();
     cluster().wait("the line's round trip is shown", [&] {
         const nlohmann::json seen = cluster().link(1, kLine);
@@ -76,7 +76,7 @@ TEST_F(Serial, holds_the_cluster_together_when_the_network_is_cut) {
 TEST_F(Serial, cut_is_a_warning_and_nothing_more) {
     run(38400, true);
     cable().cut(true);
-    says(1, "node2 is reached over eth1 only: /run/ttyS0 does not work");
+    says(1, "node2 is reachable only over eth1: /run/ttyS0 does not work");
     wait_line("dead");
     expect_quiet();
     cable().cut(false);

@@ -155,7 +155,7 @@ TEST_F(FreshHosts, the_files_suit_three_nodes_and_a_second_init_ignores_nothing)
     shell(1, "sed -i 's/^node .*/& node3/' ha.cf");
     hactl(1, {"check"});
     EXPECT_THAT(hactl(1, {"init", "--address", "10.77.0.101/24"}, 6),
-                HasSubstr("does not have --address 10.77.0.101/24"));
+                HasSubstr("does not match --address 10.77.0.101/24"));
 }
 
 TEST_F(SetUpFiles, a_host_joins_one_whose_suite_runs_but_not_under_its_own) {

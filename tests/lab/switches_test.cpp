@@ -84,7 +84,7 @@ TEST_F(Switches, that_lose_long_packets_pass_short_ones) {
     for (unsigned n : {1U, 2U})
         lab().switch_network().ip("link set " + node(n).port(Cable::kHeartbeat) + " mtu 1300\n");
     cluster().start_all();
-    cluster().wait_log(1, "only short heartbeats get through");
+    cluster().wait_log(1, "only small heartbeat packets get through");
     cluster().wait_settled();
     node2_takes_over();
 }

@@ -135,7 +135,7 @@ TEST_F(Troubles, messages_count_only_when_they_arrive) {
     prepare({"notify /media/libexec/hb-message webhook http://127.0.0.1:8000/"});
     listen_on_node1();
     const Argv test = {"notify", "test", "--libexec-dir", "/media/libexec"};
-    EXPECT_THAT(hactl(1, test, 7), HasSubstr("301, a redirect"));
+    EXPECT_THAT(hactl(1, test, 7), HasSubstr("a redirect (HTTP 301)"));
     start_cluster();
     node(2).power_off();
     cluster().wait("it is named", [&] { return said(1, "messages-undelivered").contains("301"); });

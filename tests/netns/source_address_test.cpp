@@ -195,9 +195,8 @@ TEST_F(SourceAddress, TwoDoNotTakeTheRouteFromEachOther) {
     const std::string other = "ipaddress=10.0.0.6";
     const ShellResult refused = call("IPsrcaddr start", other, "other");
     EXPECT_EQ(refused.code, 1);
-    EXPECT_THAT(
-        refused.output,
-        HasSubstr("another IPsrcaddr resource already manages the route (it has source 10.0.0.5)"));
+    EXPECT_THAT(refused.output, HasSubstr("another IPsrcaddr resource already manages the route "
+                                          "(the route has source 10.0.0.5)"));
     EXPECT_EQ(call("IPsrcaddr monitor", other, "other").code, 7);
     EXPECT_EQ(call("IPsrcaddr stop", other, "other").code, 0);
     EXPECT_EQ(routes("route"), kSet);

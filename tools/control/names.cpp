@@ -19,7 +19,7 @@ std::string unknown(const char* what, const std::string& text,
     if (text.empty() && known.empty()) return fmt::format("there is no {}", what);
     if (text.empty())
         return fmt::format("name a {}; choose from: {}", what, fmt::join(known, ", "));
-    if (known.empty()) return fmt::format("no {} is named {}; there is none", what, text);
+    if (known.empty()) return fmt::format("no {} is named {}; none are configured", what, text);
     return fmt::format("no {} is named {}; choose from: {}{}", what, text, fmt::join(known, ", "),
                        config::did_you_mean(text, known));
 }

@@ -155,7 +155,7 @@ std::string Wish::failed_start(const GroupSummary& group, const ClusterStatus& n
     if (wanted.empty() ||
         !std::ranges::all_of(wanted, [&](NodeId node) { return group.cannot_run.contains(node); }))
         return {};
-    return fmt::format("{} could not start {}, which runs on {}: {}",
+    return fmt::format("{} could not start {} (now running on {}): {}",
                        now.nodes.at(rank(wanted[0])).name, group.shown(),
                        now.nodes.at(rank(*group.owner)).name, group.cannot_run.at(wanted[0]));
 }

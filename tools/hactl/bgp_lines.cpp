@@ -54,7 +54,8 @@ std::string frr_router(const BgpWishes& wishes) {
 // A table of BIRD can have only one kernel protocol, and the master tables usually have theirs.
 // The preference keeps a route that was learned from the last owner from hiding this node's own.
 std::string bird_lines(const BgpWishes& wishes) {
-    std::string text = "# The routed addresses of ha-suite. Their metric becomes the MED.\n";
+    std::string text =
+        "# Announce ha-suite's routed addresses, using the route metric as the BGP MED.\n";
     for (const int version : {4, 6}) {
         text += fmt::format(
             "ipv{0} table ha_suite{0};\n"
@@ -106,7 +107,8 @@ std::string bird_lines(const BgpWishes& wishes) {
 }
 
 std::string frr_lines(const BgpWishes& wishes) {
-    std::string text = "! The routed addresses of ha-suite. Their metric becomes the MED.\n";
+    std::string text =
+        "! Announce ha-suite's routed addresses, using the route metric as the BGP MED.\n";
     for (const int version : ip_versions(wishes)) {
         const char* const ip = version == 4 ? "ip" : "ipv6";
         for (const IpAddress& address : wishes.addresses)

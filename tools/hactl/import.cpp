@@ -144,8 +144,8 @@ ExitCode write_imported(const keepalived::Imported& imported, const ImportOption
         fmt::join(options.peers, ", "));
     for (const auto& [name, text] : imported.balancers)
         fmt::print(
-            "{}/{} contains the virtual servers. Use this file to keep running keepalived for load "
-            "balancing only\n",
+            "{}/{} contains the virtual servers. Run keepalived with this file, so that it does "
+            "only load balancing\n",
             options.config_dir, name);
     return ExitCode::kDone;
 }

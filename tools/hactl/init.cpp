@@ -112,7 +112,7 @@ class FirstHost {
         settings_ = std::move(checked.settings);
         if (const auto ignored = not_configured(options_.wanted, settings_); !ignored.empty())
             checked.problems.push_back(
-                fmt::format("the existing configuration in {0} does not have {1}. Edit the "
+                fmt::format("the existing configuration in {0} does not match {1}. Edit the "
                             "configuration and run 'hactl apply'. To start over instead, stop "
                             "ha-suite on both hosts and remove {0}/ha.cf",
                             options_.config_dir, fmt::join(ignored, ", ")));

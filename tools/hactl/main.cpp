@@ -147,7 +147,7 @@ void add_set_up(CLI::App& app, Arguments& arguments) {
         "join even if this host's database already contains user data; the data is left untouched");
     j.state_dir = kStateDir;
     join->add_option("--state-dir", j.state_dir,
-                     "the directory to use; see the hb-master option of the same name")
+                     "the directory where ha-suite saves its state (as for hb-master --state-dir)")
         ->capture_default_str();
     for (auto [command, directory, no_start] : {std::tuple(init, &o.config_dir, &o.no_start),
                                                 std::tuple(join, &j.config_dir, &j.no_start)}) {

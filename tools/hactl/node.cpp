@@ -169,7 +169,8 @@ class NodeCommand {
         const Checked checked = check_files(files, options_.config_dir);
         if (!checked.problems.empty())
             return node_refusal(
-                fmt::format("the new files would have errors. Edit these lines in {}, and run "
+                fmt::format("this change would make the configuration invalid. Fix the following "
+                            "errors in {}, and run "
                             "the same command again:\n  {}",
                             options_.config_dir, fmt::join(checked.problems, "\n  ")),
                 ExitCode::kBadConfig);

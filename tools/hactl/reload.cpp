@@ -73,7 +73,8 @@ std::optional<ReloadOutcome> refuse_addresses(control::Client& client,
         options.names.empty() || std::ranges::count(options.names, "haresources") > 0;
     if (options.force || !is_sent) return std::nullopt;
     ReloadOutcome refusal{.text =
-                              "a new address in haresources does not fit this host's networks; use "
+                              "a new address in haresources is already in use, or is not valid on "
+                              "this host's networks; use "
                               "--force to apply the configuration anyway"};
     for (std::string& problem : problems_of_gained(
              client.reload(true).value_or(ReloadOutcome{}).changes, options.config_dir))

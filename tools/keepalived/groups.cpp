@@ -239,23 +239,25 @@ class Joiner {
                 else if (weighted.size() > 1)
                     remarks_.warning(
                         check.at,
-                        fmt::format("{} adds up several weights, but checks have no weight: the "
-                                    "group moves only to a node that passes all checks. Remove any "
+                        fmt::format("keepalived adds up several check weights for {}, but ha-suite "
+                                    "does not support weights: the group moves only to a node that "
+                                    "passes all checks. Remove any "
                                     "check that can fail on a healthy node",
                                     group.label));
                 else if (std::abs(check.weight) <= lead || !is_taken_away)
                     remarks_.warning(
                         check.at,
-                        fmt::format("checks have no weight: {} now leaves a node where this check "
-                                    "fails, though keepalived may not have moved it ({})",
-                                    group.label,
-                                    is_taken_away
-                                        ? fmt::format("weight {}, and priorities {} apart",
-                                                      check.weight, lead)
-                                        : "nopreempt"));
+                        fmt::format(
+                            "ha-suite does not support weights: {} now fails over when this check "
+                            "fails, whereas keepalived might have left it in place ({})",
+                            group.label,
+                            is_taken_away ? fmt::format("weight {}, and priorities {} apart",
+                                                        check.weight, lead)
+                                          : "nopreempt"));
                 else
                     remarks_.note(check.at,
-                                  "checks have no weight: when a check fails, the group moves to a "
+                                  "ha-suite does not support weights: when a check fails, the "
+                                  "group moves to a "
                                   "node that passes all checks");
             }
         }

@@ -54,17 +54,20 @@ void add_unicast(const Group& group, const Instance& instance, const Site& site,
                                                  "add 'ucast {} ADDRESS' with the address of {}",
                                                  instance.interface, site.nodes.front().name));
     if (count < site.nodes.size())
-        remarks.warning(instance.at, fmt::format("the instance names {} of the {} nodes: add "
-                                                 "'ucast {} ADDRESS' for each of the others",
-                                                 count, site.nodes.size(), instance.interface));
+        remarks.warning(
+            instance.at,
+            fmt::format("the instance has unicast addresses for only {} of the {} nodes: add "
+                        "'ucast {} ADDRESS' for each of the others",
+                        count, site.nodes.size(), instance.interface));
     if (count <= site.nodes.size()) return;
     for (const auto& [host, at] : named)
         if (!of_nodes.contains(host))
             remarks.warning(
-                at, fmt::format("{} may be missing from the cluster: {} hosts share the addresses, "
-                                "but there are {} nodes. A host that keeps running keepalived "
-                                "takes the addresses, too. Name each host with --peer",
-                                host, count, site.nodes.size()));
+                at,
+                fmt::format("{} may be missing from the cluster: keepalived runs on {} hosts, but "
+                            "the cluster has only {} nodes. Any host that still runs keepalived "
+                            "will also claim the floating addresses. Name each host with --peer",
+                            host, count, site.nodes.size()));
 }
 
 }  // namespace
@@ -83,8 +86,8 @@ std::string media_lines(const Groups& groups, const Site& site, Remarks& remarks
             }
             media.insert(fmt::format("bcast {}\n", instance.interface));
             remarks.note(instance.at,
-                         "with multicast the file does not show which hosts share the "
-                         "addresses: --peer has to name each of them");
+                         "this instance uses multicast, so the file does not list the other hosts: "
+                         "be sure to name each one with --peer");
         }
     return fmt::format("{}", fmt::join(media, ""));
 }
@@ -102,11 +105,9 @@ std::string timing_lines(const Groups& groups, Remarks& remarks) {
     const bool returns = std::ranges::any_of(groups, &Group::returns);
     for (const auto& [group, instance] : all) {
         if (time_of(instance->deadtime) != time_of(deadtime))
-            remarks.note(
-                instance->at,
-                fmt::format(
-                    "one deadtime applies to all groups: it is {}, although this instance had {}",
-                    time_of(deadtime), time_of(instance->deadtime)));
+            remarks.note(instance->at, fmt::format("all groups share a deadtime of {}; in "
+                                                   "keepalived, this instance timed out after {}",
+                                                   time_of(deadtime), time_of(instance->deadtime)));
         if (returns && !group->returns)
             remarks.warning(instance->at,
                             fmt::format("{} now returns to its preferred node: auto_failback "
@@ -116,8 +117,9 @@ std::string timing_lines(const Groups& groups, Remarks& remarks) {
         if (returns)
             remarks.warning(
                 *instance->preempt_delay,
-                fmt::format("preempt_delay: a group returns as soon as its node is back, or after "
-                            "{} if a check or a cable had failed there. To choose the time "
+                fmt::format("preempt_delay: this delay is ignored. A group fails back as soon as "
+                            "its preferred node is up again, or {} after a failed check or network "
+                            "link recovers. To choose the time "
                             "yourself, set 'auto_failback off' and run 'hactl failback'",
                             time_of(2 * deadtime)));
         else
@@ -224,7 +226,8 @@ std::string mail_lines(const Routers& routers, const Site& site, Remarks& remark
             remarks.warning(
                 at, "smtp_alert: hb-message needs sendmail, which is not installed on this host");
         else
-            remarks.note(at, "smtp_alert: hb-message reports the moves and problems of all groups");
+            remarks.note(
+                at, "smtp_alert: hb-message sends mail whenever any group moves or has a problem");
     return fmt::format("{}", fmt::join(lines, ""));
 }
 

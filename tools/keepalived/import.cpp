@@ -32,8 +32,9 @@ void report_host_lines(const Site& site, Remarks& remarks) {
             if (!in_effect.contains(line.text))
                 remarks.warning(
                     line.at,
-                    fmt::format("'{}' is left out: the files were read for {}. Name each host with "
-                                "--peer, and keepalived's -i with --instance",
+                    fmt::format("'{}' is left out: it applies to none of the imported hosts ({}). "
+                                "Name each host with --peer. If you run keepalived with -i, pass "
+                                "the same ID with --instance",
                                 line.text.contains("auth_pass") ? "@" + line.host : line.text,
                                 fmt::join(instances, ", ")));
     }
@@ -66,8 +67,9 @@ std::string ha_cf_of(const Groups& groups, const Routers& routers, const Site& s
         if (!part.empty()) text += "\n" + part;
     if (site.nodes.size() > 2)
         remarks.note(groups.front().first->at,
-                     "with three or more nodes, only a majority runs groups ('quorum off' lets the "
-                     "last node continue, as keepalived does), and priorities decide only which "
+                     "with three or more nodes, groups run only while a majority of the nodes can "
+                     "reach each other ('quorum off' lets the last node continue, as keepalived "
+                     "does). Priorities decide only which "
                      "node is preferred");
     return text;
 }
@@ -82,7 +84,8 @@ std::string haresources_of(const Groups& groups, const Site& site, Remarks& rema
             resources = without_address == 0 ? " Delay::0::0"
                                              : fmt::format(" Delay::0::0.{:06}", without_address);
             ++without_address;
-            text += "# A group needs a resource, and this Delay does nothing.\n";
+            text +=
+                "# This Delay is only a placeholder: every group needs at least one resource.\n";
             remarks.note(
                 group.first->at,
                 fmt::format("{} has no address that can be probed. As with keepalived, two nodes "

@@ -46,29 +46,33 @@ constexpr auto kNote = Severity::kNote;
 constexpr auto kWarning = Severity::kWarning;
 constexpr auto kReasons = std::to_array<Reason>({
     {"garp_master_refresh* vrrp_garp_master_refresh* garp_extra_if vrrp_garp_extra_if", kWarning,
-     "an address is announced several times after it has moved, and not periodically"},
+     "ha-suite announces an address several times after a move, but does not repeat this "
+     "periodically"},
     {"garp_* vrrp_garp_* gna_interval vrrp_gna_interval vrrp_min_garp", kNote,
      "ha-suite sends gratuitous ARP on a fixed schedule after an address has moved"},
     {"use_vmac* use_ipvlan vmac_prefix vmac_addr_prefix", kWarning,
-     "addresses are on the interface itself, so their MAC address changes when they move"},
+     "ha-suite uses no virtual interface, so the MAC address changes when a floating address "
+     "moves"},
     {"accept", kNote, "the node that holds a floating address always accepts packets for it"},
     {"no_accept", kWarning, "the node that holds a floating address always accepts packets for it"},
     {"vrrp_strict strict_mode", kNote,
      "VRRP's rules do not apply, and the node that holds a floating address always accepts packets "
      "for it"},
     {"promote_secondaries", kNote,
-     "the sysctl net.ipv4.conf.all.promote_secondaries does the same for the host"},
+     "the sysctl net.ipv4.conf.all.promote_secondaries has the same effect, on all interfaces"},
     {"notification_email_from smtp_server smtp_helo_name smtp_connect_timeout", kNote,
      "ha-suite sends mail with this host's sendmail command"},
     {"no_email_faults", kWarning, "mail is sent for all problems"},
     {"enable_script_security", kNote,
      "if a script runs as root, make sure that no other user can edit it"},
     {"init_fail", kNote, "a group moves to a node only after its checks have passed there"},
-    {"sync_group_tracking_weight", kNote, "checks have no weight"},
+    {"sync_group_tracking_weight", kNote, "ha-suite does not support weights"},
     {"vrrp_startup_delay", kNote, "see initdead in ha.cf"},
-    {"linkbeat_*", kWarning, "a change of carrier takes effect as soon as the kernel reports it"},
+    {"linkbeat_*", kWarning,
+     "ha-suite does not poll interfaces; it reacts as soon as the kernel reports a link going up "
+     "or down"},
     {"notify_fifo* vrrp_notify_fifo* fifo_write_vrrp_states_on_reload", kWarning,
-     "the program of a 'notify' line in ha.cf receives every event, as JSON"},
+     "use a 'notify' line in ha.cf to pass every event to a program as JSON"},
     {"notify_priority_changes vrrp_notify_priority_changes", kWarning, "nodes have no priorities"},
     {"enable_snmp* enable_traps snmp_socket enable_dbus dbus_service_name", kWarning,
      "see status_page in ha.cf"},
@@ -84,7 +88,7 @@ constexpr auto kReasons = std::to_array<Reason>({
     {"track_src_ip", kWarning, "write a health check instead"},
     {"quorum quorum_max", kWarning, "the check passes if at least one matching process is running"},
     {"delay fork_delay terminate_delay", kWarning,
-     "each check uses the current state of the process; see 'fall'"},
+     "to tolerate a brief absence of the process, set 'fall' on the health line"},
     {"full_command param_match", kWarning, "only the name of the process is compared"},
     {"init_file", kWarning, "ha-suite does not create the file, and a missing file counts as 0"},
     {"lvs_sync_daemon*", kWarning,
@@ -115,8 +119,9 @@ void report_block(const std::vector<Statement>& block, Ledger& ledger) {
             if (has_value) ledger.word(statement, 1);
             ledger.remarks().note(
                 statement.at,
-                fmt::format("'{}' is not needed: it is about keepalived's own process or packets",
-                            statement.written));
+                fmt::format(
+                    "'{}' is not needed: it affects only keepalived's own process or packets",
+                    statement.written));
         }
         std::vector<std::string> rest;
         for (std::size_t i = 1; i < statement.words.size(); ++i)

@@ -140,8 +140,8 @@ class RouterReader {
         const Statement* const untracked = ledger_.setting(block, "dont_track_primary");
         if (untracked != nullptr)
             remarks().warning(untracked->at,
-                              "dont_track_primary: a group always leaves a node where "
-                              "the interface of its address has no carrier");
+                              "dont_track_primary: this option is ignored. A group always fails "
+                              "over when the interface that holds its address loses carrier");
         if (instance.interface.empty()) {
             instance.interface = has_address ? line.resources[first].interface : default_interface_;
             remarks().warning(conf.at, fmt::format("no interface is named: heartbeats use {}",
@@ -233,7 +233,8 @@ class RouterReader {
             if (!broadcast) broadcast = ledger_.option(entry, "broadcast");
             // "+" asks for the usual one, which is the default here.
             if (broadcast == "-")
-                remarks().warning(entry.at, "'brd -' is left out: name the broadcast address");
+                remarks().warning(entry.at,
+                                  "'brd -' is left out: specify the broadcast address explicitly");
             else if (broadcast && broadcast != "+")
                 word += "/" + *broadcast;
         }

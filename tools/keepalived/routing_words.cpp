@@ -78,8 +78,8 @@ std::string RoutingWords::word_of(config::RoutingKind kind, const Statement& ent
                             "host's own route to that destination, unless it has a higher metric",
                             order));
     ledger_.remarks().note(entry.at,
-                           "as with keepalived, a group runs without a route or rule that cannot "
-                           "be added; remove '::optional=yes' from those that the group needs");
+                           "as with keepalived, a group starts even if a route or rule cannot be "
+                           "added. To make a route or rule mandatory, remove its '::optional=yes'");
     return word;
 }
 

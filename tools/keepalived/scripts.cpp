@@ -44,10 +44,10 @@ std::optional<std::string> Scripts::user_at(const Statement* statement, std::siz
     if (!can_be_user(user)) return std::nullopt;
     if (const std::string group = ledger_.word(*statement, index + 1);
         !group.empty() && group != user)
-        ledger_.remarks().warning(
-            statement->at,
-            fmt::format("the group '{}' is left out: scripts run with the groups of user {}", group,
-                        user));
+        ledger_.remarks().warning(statement->at,
+                                  fmt::format("the Unix group '{}' is left out: scripts run with "
+                                              "the group memberships of user {}",
+                                              group, user));
     return user;
 }
 
@@ -75,8 +75,7 @@ void Scripts::add_notify(const Statement& conf, const char* type, double priorit
         if (is_misread)
             why =
                 "hb-role would interpret one of the script's arguments instead of passing it on. "
-                "Put the command into a "
-                "script";
+                "Put the command into a wrapper script";
         if (!words.front().starts_with('/')) why = "there is no such program here";
         if (!user)
             why =

@@ -120,10 +120,10 @@ void Tracking::add_tracked(Kind kind, const Statement& entry, const Statement& p
     if (kind == Kind::kScript && definition.conf > &place)
         ignored = "that is used before it is defined";
     if (!ignored.empty())
-        ledger_.remarks().warning(entry.at,
-                                  fmt::format("keepalived 2 ignores a check {}, but {} now takes "
-                                              "effect: remove its health line if it is not wanted",
-                                              ignored, name));
+        ledger_.remarks().warning(
+            entry.at, fmt::format("keepalived 2 ignores a check {}, but ha-suite will act on {}. "
+                                  "If you do not want this check, remove its health line",
+                                  ignored, name));
     check.adds_weight =
         kind != Kind::kFile && weight.value > 0 && !weight.is_reversed && ignored.empty();
     checks.push_back(kind == Kind::kFile ? check : usable(check, name, weight.is_reversed));
@@ -260,11 +260,12 @@ Check Tracking::file_check(const std::string& path, const Statement& entry, Weig
     const char* is_bad = weight.is_reversed ? "==0" : "!=0";
     if (weight.value != 0) is_bad = (weight.value < 0) != weight.is_reversed ? ">0" : "<0";
     ledger_.remarks().note(
-        entry.at, fmt::format("a group leaves a node where the number in {} {}; other numbers "
-                              "have no effect",
-                              path,
-                              weight.value != 0 ? "would lower its priority"
-                                                : (weight.is_reversed ? "is 0" : "is not 0")));
+        entry.at,
+        fmt::format("a group moves off a node when the number in {} {}; other values "
+                    "have no effect",
+                    path,
+                    weight.value != 0 ? "would have lowered the node's priority in keepalived"
+                                      : (weight.is_reversed ? "is 0" : "is not 0")));
     const std::string program =
         fmt::format("BEGIN{{getline<\"{}\";if($1+0{}){{print;exit(1)}}}}", path, is_bad);
     return {"user=root fall=1 rise=1 script " + quoted_command({awk, program}), entry.at};

@@ -67,11 +67,11 @@ class Planner {
                 add({StepKind::kMove, fmt::format("move {} to {}", group.shown(), name(node)),
                      "the service answers there", node, group.name});
         }
-        plan_.remarks.push_back(
-            fmt::format("Expect {}. Each outage lasts while one group stops and starts again, and "
-                        "disconnects that group's clients. If a group fails on a node, it stays "
-                        "down until another node has started it.",
-                        counted(plan_.steps.size() - before, "outage")));
+        plan_.remarks.push_back(fmt::format(
+            "Expect {}. In each outage, one group is stopped and then started on another node, and "
+            "its clients are disconnected. If the start fails, the group stays "
+            "down until another node has started it.",
+            counted(plan_.steps.size() - before, "outage")));
         plan_.remarks.push_back(
             fmt::format("To test the firewall of {}, run a rehearsal on another node as well.",
                         name(status_.self)));

@@ -177,7 +177,8 @@ Player::Found Player::ask_witness() {
     };
     if (!watch(settings_.deadtime + settings_.keepalive, is_lost)) return std::nullopt;
     return Finding{
-        fmt::format("the witness does not answer {}, or would not vote", name(status_.self)),
+        fmt::format("the witness does not answer {}, or cannot currently break a tie",
+                    name(status_.self)),
         "check that hb-witness is running on the witness host, and that the firewall there allows "
         "incoming UDP; see also 'hactl net'"};
 }
@@ -198,7 +199,7 @@ Player::Found Player::send_message() const {
     if (!messages) return finding_of(messages.error());
     for (const hactl::TestMessage& message : *messages)
         if (!message.has_arrived)
-            return Finding{fmt::format("the test message of {} was not delivered", message.line),
+            return Finding{fmt::format("the test message for {} was not delivered", message.line),
                            "fix the notify line or the service that receives the message; 'hactl "
                            "notify test' shows the error"};
     return std::nullopt;
@@ -313,9 +314,10 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
             if (!is_alike()) std::this_thread::sleep_for(kPortsRest);
         }
         if (!answer)
-            return Finding{fmt::format("{} answers on port {} on {}, but not on {}", shown, port,
-                                       name(first.node), name(node)),
-                           repair};
+            return Finding{
+                fmt::format("{} answers on port {} when it runs on {}, but not when it runs on {}",
+                            shown, port, name(first.node), name(node)),
+                repair};
         if (!is_alike())
             return Finding{
                 fmt::format("{} answers with HTTP status {} on {}, but with {} on {}", shown,
@@ -340,7 +342,7 @@ Player::Found Player::by_hand(const Step& step) {
         fmt::print("\n  {}\n\n", text);
         std::fflush(stdout);
     };
-    const std::string undo = is_cable ? fmt::format("Plug the cable of {} in again.", peer)
+    const std::string undo = is_cable ? fmt::format("Plug the cable back into {}.", peer)
                                       : fmt::format("Switch {} on again.", peer);
     tell(is_cable ? fmt::format("Pull the cable that connects {} to its clients now.", peer)
                   : fmt::format("Cut the power of {} now. Do not shut it down.", peer));
@@ -348,7 +350,9 @@ Player::Found Player::by_hand(const Step& step) {
     if (!watch(kForHands, [this] { return !all_findings(status_).empty(); }))
         return Finding{
             fmt::format("the cluster did not detect a failure within {}", people_time(kForHands)),
-            "if the cable was pulled, add a ping node to ha.cf. " + undo};
+            "if you did pull the cable, add a ping node to ha.cf so that the cluster can detect "
+            "this failure. " +
+                undo};
     const bool has_failed_over = watch(patience_, [&] {
         return std::ranges::all_of(status_.groups, [&](const GroupSummary& group) {
             const Service& service = services_[group.name];

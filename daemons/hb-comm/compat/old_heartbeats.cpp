@@ -33,13 +33,12 @@ std::optional<ipc::OldHeartbeatHeard> OldHeartbeats::heard(const OldHeartbeat& f
             .peer = frame.node, .when = now, .gone = true, .hold = hold(seen)};
     }
     if (!seen.heard)
-        events.push_back(
-            Event{"old-heartbeat",
-                  Level::kWarn,
-                  fmt::format(
-                      "{} still runs Heartbeat ({}): nothing is started here until Heartbeat stops",
-                      name(frame.node), where),
-                  {{"HB_NODE", name(frame.node)}}});
+        events.push_back(Event{"old-heartbeat",
+                               Level::kWarn,
+                               fmt::format("{} still runs Heartbeat ({}): this node will not start "
+                                           "any resources until Heartbeat stops",
+                                           name(frame.node), where),
+                               {{"HB_NODE", name(frame.node)}}});
     seen.heard = now;
     if (frame.deadtime > Duration::zero()) seen.deadtime = frame.deadtime;
     return ipc::OldHeartbeatHeard{

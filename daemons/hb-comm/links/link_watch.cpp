@@ -194,7 +194,7 @@ std::optional<Event> LinkWatch::fewer_links(NodeId peer, std::size_t link, MonoT
     const std::string& name = settings_.node_names[rank(peer)];
     return Event{"links-fewer",
                  Level::kWarn,
-                 fmt::format("{} is reached over {} only: {} does not work", name,
+                 fmt::format("{} is reachable only over {}: {} does not work", name,
                              fmt::join(working, ", "), settings_.interfaces[link]),
                  {{"HB_NODE", name}, {"HB_LINK", settings_.interfaces[link]}}};
 }

@@ -38,7 +38,7 @@ Result<std::unique_ptr<AddressService>> AddressService::open(runtime::EventLoop&
         self->callbacks_.on_event(
             {"announcement-failed",
              Level::kWarn,
-             fmt::format("Cannot announce {}: {} (packets failed so far: {}); retrying soon",
+             fmt::format("Cannot announce {}: {} (send failures so far: {}); retrying soon",
                          first.address.to_string(), std::strerror(error),
                          self->announcer_->failed()),
              {{"HB_ADDRESS", first.address.to_string()}}});

@@ -93,9 +93,9 @@ class Stop {
 
     Answer given_up(const MountEntry& entry, Unmounted result) {
         if (result == Unmounted::kHangs)
-            return {Code::kGenericError,
-                    fmt::format("cannot unmount {}: the kernel has not finished in time",
-                                entry.target)};
+            return {
+                Code::kGenericError,
+                fmt::format("cannot unmount {}: timed out waiting for the kernel", entry.target)};
         std::vector<std::string> who = find_kernel_holders(entry);
         if (const std::vector<Holder> holders = find_holders(entry, kRetryPause * 10);
             !holders.empty())

@@ -136,9 +136,9 @@ Result<SourcePlan> plan_source_start(const SourceQuestion& question, const Sourc
         return failure(missing_text(question, present));
     for (const SourceRoute& route : found.to_destination) {
         if (find_key(others, route) != nullptr && route.source != question.address)
-            return failure(
-                fmt::format("{}: another IPsrcaddr resource already manages the route (it has {})",
-                            route.text, source_text(route.source)));
+            return failure(fmt::format(
+                "{}: another IPsrcaddr resource already manages the route (the route has {})",
+                route.text, source_text(route.source)));
         if (route.is_advertised)
             return failure(
                 fmt::format("{}: the route comes from router advertisements, so the kernel may "

@@ -137,7 +137,7 @@ std::string first_record_waits(const DataFacts& facts, const OwnStanding& own) {
                                peer.name);
     }
     if (!facts.is_preferred)
-        return "the database must be started on the group's preferred node the first time";
+        return "only the group's preferred node may start the database for the first time";
     return own.state == CopyState::kGood ? "" : fmt::format("its copy {}", describe(own.state));
 }
 

@@ -29,7 +29,7 @@ void CallCgroups::complain(const std::string& problem) {
         {"cgroup-failed",
          Level::kWarn,
          fmt::format(
-             "cannot create a cgroup for a resource operation ({}): using only process groups",
+             "cannot create a cgroup for a resource operation ({}): falling back to process groups",
              problem),
          {}});
 }

@@ -235,10 +235,10 @@ void CopyWatch::asked(const GroupName& name, Group& group, std::size_t index,
         r.stops = 0;
         r.can_say_stopped = false;
         r.trouble = word + " reports that it is running, although it was stopped";
-        out.emplace_back(
-            copy_event("copy-stays", Level::kWarn,
-                       r.trouble + "; no further stop will be attempted until its status changes",
-                       name, word));
+        out.emplace_back(copy_event(
+            "copy-stays", Level::kWarn,
+            r.trouble + "; ha-suite will not try to stop it again until its status changes", name,
+            word));
     }
     if ((is_only_asked && !r.can_say_stopped) || is_needed(name, r, out)) return;
     if (group.left_alone) {  // C2

@@ -707,11 +707,11 @@ void GroupRunner::complete(MonoTime now, std::vector<RunnerAction>& out) {
     std::string words;
     for (const std::size_t resource : change_.fresh)
         words += ' ' + word(resource);
-    out.emplace_back(Event{
-        "group-completing",
-        Level::kInfo,
-        fmt::format("Acquiring the new resources of resource group {}:{}", settings_.group, words),
-        {{"HB_GROUP", settings_.group}}});
+    out.emplace_back(Event{"group-completing",
+                           Level::kInfo,
+                           fmt::format("Starting the resources that were added to group {}:{}",
+                                       settings_.group, words),
+                           {{"HB_GROUP", settings_.group}}});
     phase_ = Phase::kStarting;
     change_.is_starting = true;
     problem_.clear();

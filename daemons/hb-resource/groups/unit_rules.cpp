@@ -39,7 +39,7 @@ UnitAnswer unit_answer(UnitQuestion question, const std::string& unit, const Uni
     const std::string active = facts.active.value_or("");
     const std::string state =
         waits_for_restart(facts)
-            ? fmt::format("unit {} has exited, and waits to be restarted by systemd", unit)
+            ? fmt::format("unit {} has exited and is waiting for systemd to restart it", unit)
             : fmt::format("unit {} is {}", unit, active);
     switch (question) {
         case UnitQuestion::kProbe:
@@ -60,8 +60,8 @@ UnitAnswer unit_answer(UnitQuestion question, const std::string& unit, const Uni
             if (facts.has_job.value_or(false)) return {Outcome::kOk, ""};  // a restart, already
             if (!facts.condition.value_or(true))
                 return {Outcome::kFailed,
-                        fmt::format("systemd skipped the start: a condition of unit {} is not met "
-                                    "here ('systemctl status {}')",
+                        fmt::format("systemd skipped the start of unit {} because a condition "
+                                    "check failed (see 'systemctl status {}')",
                                     unit, unit)};
             // One that has done its work and ended is inactive, and well.
             if (active == "failed" || waits_for_restart(facts)) return {Outcome::kFailed, state};

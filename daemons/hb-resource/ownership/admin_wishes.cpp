@@ -229,7 +229,8 @@ void AdminWishes::move_back(const ipc::AdminRequest& r, MonoTime now) {
     }
     if (n.asked == 0 && n.maintained > 0) return outbox_.answer(r, false, kInMaintenance);
     if (n.asked == 0 && n.refused > 0)
-        return outbox_.answer(r, false, "the preferred node is not available, so nothing moves");
+        return outbox_.answer(r, false,
+                              "the preferred node is not available, so no group was moved");
     if (n.asked == 0)
         return outbox_.answer(r, true, "no group needs to move back to its preferred node");
     outbox_.answer(r, true,

@@ -72,7 +72,7 @@ std::string Starting::start_forbidden(const Group& g, MonoTime now) const {
     if (!known_.s.dropped.l2_l3 && contact_.is_isolated()) return "this node is isolated";
     if (!g.copies.no_data.empty()) return g.copies.no_data;
     if (!claims_.can_claim(g))
-        return "waiting for hb-comm to be ready to answer probes for the group's addresses";
+        return "waiting until hb-comm can tell other nodes that the group's addresses are in use";
     for (const Member& m : known_.view->members) {
         if (m.node == known_.s.self) continue;
         if (std::string why = forbidden_by(m.node, g, now); !why.empty()) return why;

@@ -159,7 +159,7 @@ TEST_F(FindAgent, NamesTheParametersOfOcfAgents) {
     EXPECT_EQ(find("ocf::nginx"), "ocf/resource.d/heartbeat/nginx heartbeat:nginx");
     EXPECT_EQ(find("ocf::mine:thing::address=2001:db8::1::n=2"),
               "ocf/resource.d/mine/thing mine:thing address=2001:db8::1 n=2");
-    EXPECT_THAT(find("ocf::mine:thing::oops"), HasSubstr("'oops' is not a parameter"));
+    EXPECT_THAT(find("ocf::mine:thing::oops"), HasSubstr("'oops' is not in the name=value form"));
     EXPECT_THAT(find("ocf::mine:nothing"), HasSubstr("resource.d/mine/nothing"));
     EXPECT_THAT(find("ocf::a:b:c"), HasSubstr("names no OCF agent"));
     EXPECT_THAT(find("ocf::../../x:thing"), HasSubstr("names no OCF agent")) << "no paths";
@@ -167,7 +167,7 @@ TEST_F(FindAgent, NamesTheParametersOfOcfAgents) {
 
 TEST_F(FindAgent, ReadsParametersOfAnOcfInstanceFromItsFile) {
     write("ocf/resource.d/heartbeat/pgsql");
-    EXPECT_THAT(find("OCF::pgsql::db1"), HasSubstr("no parameters for this resource in "));
+    EXPECT_THAT(find("OCF::pgsql::db1"), HasSubstr("cannot read this resource's parameter file "));
     write("conf/OCF/pgsql/db1", 0644,
           "# a database\nOCF_RESKEY_pgdata=\"/var/lib/pg\"\nexport pgport=5433\n");
     EXPECT_EQ(find("OCF::pgsql::db1"),

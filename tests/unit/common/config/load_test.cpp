@@ -73,8 +73,8 @@ TEST_F(Directory, AllErrorsOfAllFilesInOneRun) {
     write("authkeys", "auth 2\n1 blake2b secret\n", 0600);
     EXPECT_EQ(load(),
               "ha.cf:3:15: error: auto_failback: 'maybe' is not one of on, off, legacy\n"
-              "haresources:1:1: error: Bad nodename in haresources [node7]: a line must begin with "
-              "a node of ha.cf; did you mean 'node1'?\n"
+              "haresources:1:1: error: Bad nodename in haresources [node7]: each line must begin "
+              "with a node name from ha.cf; did you mean 'node1'?\n"
               "authkeys:1:6: error: Auth Key [2] not found in keyfile\n");
 }
 
@@ -251,7 +251,7 @@ TEST_F(Directory, LinesOfMessagesThatCannotArriveAreNamed) {
              {"ntfy https:/h/MARKER", "its URL is not of the form"},
              {"mail https://h/MARKER", "its address is not of the form"},
              {"webhook https://h/MARKER || true", "hides the exit status of hb-message"},
-             {"nagios h 'a;b' /nowhere/cmd", "allows no ';'"},
+             {"nagios h 'a;b' /nowhere/cmd", "does not allow ';'"},
              {"nagios h s /nowhere/cmd", "[/nowhere/cmd] does not exist"},
              {"nagios h s " + dir_ + "/plain", "is not a pipe"}}) {
         write("ha.cf", "notify " + dir_ + "/hb-message " + words + "\n");

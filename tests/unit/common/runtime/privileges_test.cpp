@@ -74,7 +74,7 @@ TEST(Privileges, AskedForMoreThanThereIs) {
         PrivilegePlan plan = somebody(SyscallProfile::kNone);
         plan.capabilities = {CAP_NET_ADMIN};
         const auto done = drop_privileges(plan);
-        return !done && done.error().text.find("CAP_NET_ADMIN cannot be kept") == 0 ? 0 : 2;
+        return !done && done.error().text.find("cannot keep CAP_NET_ADMIN") == 0 ? 0 : 2;
     });
     EXPECT_EQ(status, 0);
 }

@@ -137,7 +137,8 @@ TEST(Verdict, NamesEachProblem) {
         {"no-takeover", [](auto& s) { s.groups[0].cannot_run[kB] = "start failed: nginx"; },
          "node2 could not start 10.0.0.5 and will not take it over: start failed: nginx"},
         {"health-fails", [](auto& s) { s.groups[0].ill[kB] = "tcp 127.0.0.1:80: refused"; },
-         "10.0.0.5 will not go to node2, where its health check fails: tcp 127.0.0.1:80: refused"},
+         "10.0.0.5 will not move to node2, where its health check fails: tcp 127.0.0.1:80: "
+         "refused"},
         {"health-fails", [](auto& s) { s.groups[0].ill[kA] = "refused"; },
          "10.0.0.5 runs on node1, where its health check fails"},
         {"health-fails",
@@ -145,7 +146,7 @@ TEST(Verdict, NamesEachProblem) {
              s.groups[0].ill[kA] = "refused";
              s.groups[0].course = {.destination = kA, .hold = 32s};
          },
-         "must stay for 32s in total before it can move to node2"},
+         "must wait 32s between moves, so it cannot move to node2 yet"},
         {"health-fails",
          [](auto& s) {
              s.groups[0].ill[kA] = "refused";

@@ -86,7 +86,7 @@ TEST_F(Links, CarrierLostIsDeadAtOnceAndTheHeadSaysSo) {
     EXPECT_EQ(watch.heard_links(kB, t0), 1U);
     EXPECT_EQ(said(t0 + 1ms, false),
               (Said{"eth1 no carrier [Link node2:eth1 dead.] [eth1 has no carrier: is its cable "
-                    "unplugged?] [node2 is reached over eth0 only: eth1 does not work]"}));
+                    "unplugged?] [node2 is reachable only over eth0: eth1 does not work]"}));
     both(kEth1, 3, t0 + 2ms);  // was in the socket buffer
     EXPECT_EQ(watch.heard_links(kB, t0 + 2ms), 1U);
     EXPECT_EQ(said(t0 + 2ms), Said{});
@@ -148,7 +148,7 @@ TEST_F(Links, OneWayIsAFaultWithItsLikelyCause) {
         } else if (t == 1s) {
             EXPECT_EQ(s, (Said{"eth1 one-way [Link node2:eth1 dead.] [node2 does not receive this "
                                "node's heartbeats on eth1: is udp/1694 open in node2's firewall?] "
-                               "[node2 is reached over eth0 only: eth1 does not work]"}));
+                               "[node2 is reachable only over eth0: eth1 does not work]"}));
         } else {
             EXPECT_EQ(s, Said{});
         }
@@ -314,9 +314,8 @@ TEST_F(Links, OneOfTwoIsAWarning) {
     both(kEth1, 3, t0);
     static_cast<void>(said(t0));
     both(kEth0, 3, t0 + 900ms);
-    EXPECT_EQ(said(t0 + 1s),
-              (Said{"eth1 silent [Link node2:eth1 dead.] [node2 is reached over eth0 "
-                    "only: eth1 does not work]"}));
+    EXPECT_EQ(said(t0 + 1s), (Said{"eth1 silent [Link node2:eth1 dead.] [node2 is reachable only "
+                                   "over eth0: eth1 does not work]"}));
     EXPECT_EQ(said(t0 + 1900ms), (Said{"eth0 silent [Link node2:eth0 dead.]"}));
 }
 
@@ -349,7 +348,7 @@ TEST_F(Links, BothOneWayAreNoWarning) {
             all.push_back(std::move(s));
     }
     for (const std::string& s : all)
-        EXPECT_FALSE(s.contains("is reached over")) << s;
+        EXPECT_FALSE(s.contains("is reachable only over")) << s;
     EXPECT_EQ(all.size(), 4U);
 }
 
@@ -379,7 +378,7 @@ TEST(LinksOfSharedInterfaces, EachIsNamedOnce) {
         for (const Event& e : n.events)
             if (e.id == "links-fewer") fewer.push_back(e.text);
     EXPECT_EQ(fewer,
-              std::vector<std::string>{"node2 is reached over eth0 only: eth1 does not work"});
+              std::vector<std::string>{"node2 is reachable only over eth0: eth1 does not work"});
 }
 
 }  // namespace

@@ -287,7 +287,7 @@ TEST_F(FileOrdersTest, AnOrderWaitsForTheOneBeforeIt) {
     ASSERT_EQ(answers_.size(), 2U);
     EXPECT_EQ(config::parse_file_set(answers_[1].sealed).value().find("haresources")->text, "new");
     EXPECT_THAT(refusal_of({.task = FilesTask::kGive, .number = {4, node_id(1)}}),
-                HasSubstr("other configuration files have just been applied"));
+                HasSubstr("a different configuration has just been applied"));
 }
 
 TEST_F(FileOrdersTest, AnOfferHasTheNamedFilesAndTheKeyOfTheWitnessGoesWithHaCf) {

@@ -453,7 +453,7 @@ TEST_F(Supervisor, ADaemonThatIsReplacedHasNotFailed) {
     core_.expect_replacement(Program::kComm);
     EXPECT_EQ(feed(ProgramExited{Program::kComm, kKilled}).front(), "start hb-comm 2");
     ASSERT_FALSE(said_.empty());
-    EXPECT_EQ(said_.front(), "hb-comm is restarted with the new settings");
+    EXPECT_EQ(said_.front(), "restarting hb-comm with the new settings");
     // The next death is one.
     feed(ProgramReady{Program::kComm});
     feed(ProgramExited{Program::kComm, kKilled});

@@ -274,7 +274,7 @@ TEST(Delivery, ToNagiosHasNoPerformanceData) {
 TEST(Delivery, ByHttpCountsOnlyWithASuccess) {
     const Delivery how = *delivery({"webhook", "https://example.org/a"}, kMessage, 7);
     EXPECT_EQ(why_not_delivered(how, {"", "204"}, ""), "");
-    EXPECT_THAT(why_not_delivered(how, {"", "301"}, ""), HasSubstr("301, a redirect"));
+    EXPECT_THAT(why_not_delivered(how, {"", "301"}, ""), HasSubstr("a redirect (HTTP 301)"));
     EXPECT_EQ(why_not_delivered(how, {"", "500"}, ""), "the server answers 500");
     EXPECT_NE(why_not_delivered(how, {}, ""), "");
     EXPECT_EQ(why_not_delivered(how, {"curl: (60) no trust", "advice", "", "000"}, "exited"),

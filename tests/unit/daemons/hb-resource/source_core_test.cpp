@@ -148,8 +148,9 @@ TEST(SourceStart, RemembersWhatWasThere) {
 TEST(SourceStart, LeavesWhatIsAnothersOrTheKernels) {
     EXPECT_THAT(
         started(question(), routes({with_source(kDefault, "10.0.0.6")}), {}, routes({kDefault})),
-        ElementsAre("0.0.0.0/0 0: another IPsrcaddr resource already manages the route (it has "
-                    "source 10.0.0.6)"));
+        ElementsAre(
+            "0.0.0.0/0 0: another IPsrcaddr resource already manages the route (the route has "
+            "source 10.0.0.6)"));
     EXPECT_THAT(started(question(), routes({kDefault, with_source(kNetwork, "10.0.0.6")}), {},
                         routes({kNetwork})),
                 ElementsAre("0.0.0.0/0 0: 10.0.0.5"));

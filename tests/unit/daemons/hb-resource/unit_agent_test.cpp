@@ -282,7 +282,7 @@ TEST_F(UnitAgentTest, AStartThatIsCancelledDoesNotWaitForItsJob) {
 TEST_F(UnitAgentTest, AStartThatWasSkippedHasFailed) {
     const OperationDone skipped = call(Operation::kStart, "skipped.service");
     EXPECT_EQ(skipped.outcome, Outcome::kFailed);
-    EXPECT_THAT(skipped.detail, HasSubstr("a condition of unit skipped.service is not met here"));
+    EXPECT_THAT(skipped.detail, HasSubstr("unit skipped.service because a condition check failed"));
 }
 
 TEST_F(UnitAgentTest, CountsWhatSystemdRestarts) {

@@ -46,7 +46,7 @@ TEST(UnitRules, ASkippedStartHasFailedAndSaysWhy) {
         unit_answer(UnitQuestion::kAfterStart, "x.service",
                     {.active = "inactive", .condition = false, .restarts = {}});
     EXPECT_EQ(answer.outcome, Outcome::kFailed);
-    EXPECT_THAT(answer.detail, HasSubstr("a condition of unit x.service is not met here"));
+    EXPECT_THAT(answer.detail, HasSubstr("unit x.service because a condition check failed"));
 }
 
 TEST(UnitRules, AUnitThatWaitsForItsJobHasNotFailed) {

@@ -30,7 +30,7 @@ TEST(Names, OfGroups) {
     EXPECT_EQ(found(status, ""), "? name a group; choose from: web, IPaddr2::10.0.0.50/24");
     status.groups.clear();
     EXPECT_EQ(found(status, ""), "? there is no group");
-    EXPECT_EQ(found(status, "web"), "? no group is named web; there is none");
+    EXPECT_EQ(found(status, "web"), "? no group is named web; none are configured");
 }
 
 TEST(Names, OfNodes) {

@@ -148,7 +148,7 @@ TEST(Wish, IsOverWhenTheOtherNodeCouldNotStartIt) {
     place(now, 0, kA, kOn, kOff);
     for (const Wish* wish : {&standby, &move})
         EXPECT_EQ(wish->failed(now),
-                  "node2 could not start 10.0.0.5, which runs on node1: start failed: "
+                  "node2 could not start 10.0.0.5 (now running on node1): start failed: "
                   "nginx.service");
 }
 

@@ -144,10 +144,10 @@ TEST(Import, APairOfProxies) {
     EXPECT_THAT(got.ha_cf, Not(HasSubstr("net/eth0/carrier"))) << "followed without a line";
     const std::string remarks = said(got.remarks);
     EXPECT_THAT(remarks, HasSubstr(":10:1: warning: load runs in a shell"));
-    EXPECT_THAT(remarks, HasSubstr("note: as with keepalived, a group runs without a route"));
+    EXPECT_THAT(remarks, HasSubstr("note: as with keepalived, a group starts even if a route"));
     EXPECT_THAT(got.ha_cf, HasSubstr("\nnotify root /usr/lib/ha-suite/hb-role @VI_1:MASTER "
                                      "/usr/local/bin/tell master\n"));
-    EXPECT_THAT(remarks, HasSubstr("warning: VI_1 adds up several weights"));
+    EXPECT_THAT(remarks, HasSubstr("warning: keepalived adds up several check weights for VI_1"));
 }
 
 TEST(Import, AScriptKeepsItsUser) {
@@ -246,7 +246,7 @@ TEST(Import, NotifyScriptsAreCalledWithTheSameArguments) {
     const Imported alone = import_text(fmt::format(kNotified, 150, "A"));
     EXPECT_THAT(alone.ha_cf, HasSubstr(" @G:any /all.sh -v INSTANCE a STATE 150 "));
     EXPECT_THAT(said(alone.remarks),
-                HasSubstr("the script gets this node's priority even when it runs on a peer"));
+                HasSubstr("the script receives this node's priority on all nodes"));
 }
 
 TEST(Import, ASyncGroupIsOneGroup) {
@@ -312,8 +312,10 @@ TEST(Import, APreemptDelayIsExplained) {
         return said(
             import_pair("preempt_delay 300\npriority 101\n" + more, "priority 100\n").remarks);
     };
-    EXPECT_THAT(remarks(""),
-                HasSubstr("returns as soon as its node is back, or after 6s if a check"));
+    EXPECT_THAT(
+        remarks(""),
+        HasSubstr(
+            "fails back as soon as its preferred node is up again, or 6s after a failed check"));
     EXPECT_THAT(remarks("nopreempt\n"), HasSubstr("this delay is not needed"));
 }
 
@@ -352,7 +354,7 @@ TEST(Import, AWordThatIsNotCarriedOverIsReported) {
         {"virtual_ipaddress { 10.0.0.5/24 dev eth1 }\n", "10.0.0.5/24/eth1 is left out"},
         {"notify /a.sh ; /b.sh\n", "'notify /a.sh ; /b.sh' is left out: the word after"},
         {"notify \"/a.sh STATE\"\n", "'notify \"/a.sh STATE\"' is left out: hb-role"},
-        {"notify /a.sh nobody adm\n", "the group 'adm' is left out"},
+        {"notify /a.sh nobody adm\n", "the Unix group 'adm' is left out"},
         {"notify \"/a.sh\n", "a quote is not closed"},
         {"track_interface { eth1 weight 5 reverse }\n", "eth1 is left out: 'reverse'"},
         {"@node3 priority 50\n", "'@node3 priority 50' is left out"},
@@ -398,7 +400,7 @@ TEST(Import, AWeightThatCannotBeExpressedIsAWarning) {
     };
     EXPECT_THAT(remarks("weight -20\n", ""), Not(HasSubstr("warning")));
     EXPECT_THAT(remarks("weight 2\n", ""), HasSubstr("(weight 2, and priorities 10 apart)"));
-    EXPECT_THAT(remarks("weight -20\n", "nopreempt\n"), HasSubstr("moved it (nopreempt)"));
+    EXPECT_THAT(remarks("weight -20\n", "nopreempt\n"), HasSubstr("left it in place (nopreempt)"));
     EXPECT_THAT(remarks("weight 20 reverse\n", ""), HasSubstr("warning: c is left out: 'reverse'"));
     EXPECT_THAT(import_text(with_script("weight 20 reverse\n")).ha_cf, HasSubstr("\n#health a "));
 }
@@ -410,10 +412,9 @@ TEST(Import, TheFileOfAPeerCountsToo) {
                                          "virtual_ipaddress { 10.0.0.7/24 }\n}\n");
     EXPECT_THAT(got.haresources, HasSubstr(" a = 10.0.0.5/24/eth0 10.0.0.6/24/eth0\n"
                                            "node2 b = 10.0.0.7/24/eth0\n"));
-    for (const char* remark :
-         {"node2.conf:7:1: warning: not every file has 10.0.0.6",
-          "node2.conf:8:1: warning: 'odd' is unknown",
-          "node2.conf:10:1: warning: the file of node1 has no instance with the"})
+    for (const char* remark : {"node2.conf:7:1: warning: only some nodes had 10.0.0.6",
+                               "node2.conf:8:1: warning: 'odd' is unknown",
+                               "node2.conf:10:1: warning: node1 can now run "})
         EXPECT_THAT(said(got.remarks), HasSubstr(remark));
     std::string renamed = instance_with("");
     renamed.replace(renamed.find("eth0"), 4, "ens18");

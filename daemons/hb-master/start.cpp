@@ -8,6 +8,7 @@
 #include <pwd.h>
 #include <signal.h>
 #include <sys/stat.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -138,6 +139,10 @@ void wait_for_last_run(RunLock& lock, log::Logger& log) {
 
 // Kills what is there of it; false: nothing is any more.
 bool is_left(const RecordedCall& call) {
+    // After a restart by exec, the call is still a child of this process. Its process group exists
+    // until the zombie is reaped.
+    while (call.group != 0 && ::waitpid(-call.group, nullptr, WNOHANG) > 0) {
+    }
     const bool group = call.group != 0 && runtime::group_exists(call.group);
     if (group) runtime::signal_group(call.group, SIGKILL);
     const auto cgroup = runtime::Cgroup::open(call.cgroup);

@@ -299,6 +299,20 @@ TEST_F(NodeChange, a_host_that_joins_after_a_rotation_gets_the_new_key) {
     wait_well(3);
 }
 
+// Without systemd, hb-master restarts by exec and keeps the children that it has adopted.
+TEST_F(NodeChange, an_unfinished_call_of_the_same_process_does_not_block_the_start) {
+    run_members(2);
+    ASSERT_EQ(cluster().stop(2), 0);
+    node(2).spawn({"sh", "-c", R"sh(
+        setsid sleep 600 &
+        until pgrep -g $!; do :; done
+        echo "$! $(cut -d ' ' -f 22 /proc/$!/stat)" >/run/ha-suite/calls
+        exec /media/libexec/hb-master --libexec-dir /media/libexec --log stderr)sh"},
+                  "hb-master");
+    cluster().wait_log(2, "killing an unfinished resource operation");
+    wait_well(2);
+}
+
 TEST_F(NodeChange, a_damaged_record_is_named_and_prevents_a_start) {
     run_members(2);
     node(2).write_file(kChangeFile, "ha-suite change 1\nswitch");

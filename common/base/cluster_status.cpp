@@ -10,7 +10,8 @@ namespace hb {
 namespace {
 
 std::string lacks_network(const GroupReport& report) {
-    return report.no_session ? "has no BGP session" : "has no carrier on the group's network";
+    return report.no_session ? "has no BGP session"
+                             : "has no carrier on the group's network interface";
 }
 
 // What is said of one group by those who know something of it.
@@ -194,8 +195,9 @@ class Story {
                             group_.shown()));
         } else if (row_ != nullptr && !by_table && !view_.accepted->contains(holder.node->node)) {
             say(summary, CauseKind::kOutsideView,
-                fmt::format("{} is reachable, but {} does not consider it a cluster member; {}",
-                            holder.node->name, author_->name, owner_says()));
+                fmt::format(
+                    "{} is reachable, but {} does not list that node as a cluster member; {}",
+                    holder.node->name, author_->name, owner_says()));
         } else if (row_ != nullptr && !by_table) {
             summary.cause = cause_of_row();
             summary.reason = fmt::format("{} is releasing the group to {}: {}", holder.node->name,
@@ -209,9 +211,9 @@ class Story {
             summary.reason = table_says();
         } else {
             say(summary, CauseKind::kUndecided,
-                fmt::format(
-                    "{}; the coordinator has not assigned the groups since the membership changed",
-                    r.reason.empty() ? "the group already runs there" : r.reason));
+                fmt::format("{}; the membership changed, and the coordinator has not reassigned "
+                            "the groups yet",
+                            r.reason.empty() ? "the group already runs there" : r.reason));
         }
         if (!r.trouble.empty()) remark(summary, r.trouble);
         if (!r.last_failure.empty())
@@ -222,8 +224,8 @@ class Story {
         if (!r.ill.empty()) remark(summary, "the health check fails on the owner: " + r.ill);
         if (r.weak_evidence)
             remark(summary,
-                   "the group was started without confirming that its address was free, because no "
-                   "network traffic was seen");
+                   "the group was started, but its address may be in use elsewhere: the address "
+                   "check saw no network traffic at all");
         for (const Word& other : heard_)
             if (other.node != holder.node && holds(other.report->state))
                 remark(summary, fmt::format("also {} on {}", to_string(other.report->state),
@@ -235,8 +237,8 @@ class Story {
         for (const Word& word : heard_) {
             const GroupReport& r = *word.report;
             if (r.port_silent && !r.no_carrier && r.state == GroupState::kStopped)
-                remark(summary, fmt::format("the group will move back to {} once the switch starts "
-                                            "forwarding packets to that node",
+                remark(summary, fmt::format("the group will move back to {} when that node's "
+                                            "switch port starts forwarding packets",
                                             word.node->name));
             if (r.state == GroupState::kStopped && !r.trouble.empty())
                 remark(summary, fmt::format("on {}, {}", word.node->name, r.trouble));
@@ -266,7 +268,7 @@ class Story {
             const NodeView* n = node(id);
             if (n == nullptr || keeper.released || is_heard(*n)) continue;
             kept += fmt::format(
-                "{}{} left the cluster while running the group in maintenance mode and has not "
+                "{}{} was running the group in maintenance mode, then left the cluster and has not "
                 "come back",
                 kept.empty() ? "" : "; ", n->name);
         }
@@ -371,7 +373,7 @@ class Story {
             name_unfit_nodes(summary);
         } else {
             summary.reason =
-                "the coordinator has not assigned the groups since the membership changed" +
+                "the membership changed, and the coordinator has not reassigned the groups yet" +
                 waiting_for_reports();
         }
     }
@@ -536,7 +538,7 @@ std::string_view fault(const ClusterStatus& status) {
     if (status.view && is_stranger(status.view->coordinator))
         return "coordinator: names an unknown node";
     if (status.quorum && (status.quorum->present > known || status.quorum->needed > known))
-        return "quorum: reports more nodes than the cluster has";
+        return "quorum: the node count exceeds the cluster size";
     if (status.witness && status.witness->vote && is_stranger(*status.witness->vote))
         return "witness: votes for an unknown node";
     return "";

@@ -27,15 +27,16 @@ struct Method {
 };
 constexpr std::array kMethods = {
     Method{"crc", AuthMethod::kCrc,
-           "crc only detects corruption: any host on the network can forge frames; use "
-           "hmac-sha256, or xchacha20-poly1305, which encrypts as well",
+           "crc only detects corruption: any host on the network can forge frames; use hmac-sha256 "
+           "(signs) or xchacha20-poly1305 (signs and encrypts)",
            true},
     Method{"md5", AuthMethod::kMd5,
-           "md5 is out of date; use hmac-sha256, or xchacha20-poly1305, which encrypts as well",
+           "md5 is out of date; use hmac-sha256 (signs) or xchacha20-poly1305 (signs and encrypts)",
            true},
-    Method{"sha1", AuthMethod::kSha1,
-           "sha1 is out of date; use hmac-sha256, or xchacha20-poly1305, which encrypts as well",
-           true},
+    Method{
+        "sha1", AuthMethod::kSha1,
+        "sha1 is out of date; use hmac-sha256 (signs) or xchacha20-poly1305 (signs and encrypts)",
+        true},
     Method{"hmac-sha256", AuthMethod::kHmacSha256, ""},
     Method{"blake2b", AuthMethod::kBlake2b, ""},
     Method{"xchacha20-poly1305", AuthMethod::kXchacha20Poly1305, ""},
@@ -209,8 +210,8 @@ void AuthkeysParser::take_key(const std::vector<Word>& words, std::uint8_t id) {
             words[3].at,
             words[2].text.ends_with(kOpenssl)
                 ? "the key is not secret. As in Heartbeat, only the first word after the method is "
-                  "used as the key, and here that word ends with '(stdin)=', the prefix that "
-                  "openssl prints before every hash. Keep this line until all nodes run ha-suite, "
+                  "used as the key. Here that word is openssl's '(stdin)=' label, not the hash. "
+                  "Keep this line until all nodes run ha-suite, "
                   "then change the key on all of them"
                 : "only the first word after the method is used as the key, as in Heartbeat; the "
                   "rest of the line is ignored");

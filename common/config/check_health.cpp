@@ -157,8 +157,8 @@ std::string virtual_address_warning(const Settings& settings, const HealthCheck&
     local.target = target_at(check, *server);
     const bool is_managed = has_service(*group) && is_checked_by(settings, *group, check);
     return fmt::format(
-        "health: {} is a virtual address, so all nodes would check the same server, and the group "
-        "would never move. Write: {}",
+        "health: {} is a virtual address. All nodes would check the same server, so a failed check "
+        "would never move the group. Write: {}",
         address, is_managed ? line_on_owner(check, *group) : suggested_line(local));
 }
 
@@ -179,8 +179,8 @@ std::string program_address_warning(const Settings& settings, const HealthCheck&
         };
         if (std::ranges::any_of(words, asks_it))
             return fmt::format(
-                "health: {} is a virtual address, so all nodes would check the same server, and "
-                "the group would never move. Check 127.0.0.1, or add on=owner",
+                "health: {} is a virtual address. All nodes would check the same server, so a "
+                "failed check would never move the group. Check 127.0.0.1, or add on=owner",
                 address);
     }
     return {};
@@ -242,8 +242,8 @@ std::string misused_program_warning(const HealthCheck& check) {
     if (check.user.empty() &&
         is_one_of({"ping", "ping6", "fping", "arping", "check_icmp", "sudo", "su"}))
         return fmt::format(
-            "health: {} needs privileges, but a check can gain privileges only if it has a user= "
-            "option. Add user=root or user=hacluster",
+            "health: {} needs privileges, which it cannot gain without a user= option. Add "
+            "user=root or user=hacluster",
             name);
     if (check.user.empty() && name == "killall")
         return "health: without user=root, killall fails for the processes of other users: write "
@@ -297,11 +297,10 @@ void check_managed_service(const Settings& settings, const HealthCheck& check,
                            Diagnostics& diagnostics) {
     if (const Group* const group = asked_resource(settings, check).group)
         return diagnostics.warning(
-            check.position,
-            fmt::format("health: {} is in haresources and runs on one node only, so this check "
-                        "fails on all others. Write: {}",
-                        printable(managed_resource_of(settings, check)),
-                        line_on_owner(check, *group)));
+            check.position, fmt::format("health: {} is in haresources and runs on one node only. "
+                                        "This check will fail on all other nodes. Write: {}",
+                                        printable(managed_resource_of(settings, check)),
+                                        line_on_owner(check, *group)));
     // The files do not say on which port a service listens, so this is no more than a note.
     const auto server = server_of(check);
     if (check.on_owner || !server || !is_loopback_server(*server)) return;

@@ -63,8 +63,8 @@ void check_nagios_words(std::span<const std::string> words, bool has_user, Reaso
         reasons.push_back(fmt::format("[{}] is not a pipe: remove it, and restart Nagios", path));
     } else if (!has_user && (pipe.st_mode & S_IWOTH) == 0) {
         reasons.push_back(
-            fmt::format("it has no permission to write to [{}]. Run it as the user who owns that "
-                        "file, as in 'notify nagios ...'",
+            fmt::format("it has no permission to write to [{}]. Name the file's owner in the "
+                        "notify line; for the user nagios, write 'notify nagios ...'",
                         path));
     }
 }

@@ -126,11 +126,10 @@ void check_source_addresses(const Settings& settings, Diagnostics& diagnostics) 
             if (std::none_of(group.resources.begin(), at, [&](const Resource& other) {
                     return provides(other, source->address);
                 }))
-                diagnostics.warning(
-                    at->position,
-                    fmt::format(
-                        "{}: the address {} is not added by any earlier resource in this group",
-                        word, source->address.to_string()));
+                diagnostics.warning(at->position,
+                                    fmt::format("{}: the address {} must be added first, but no "
+                                                "earlier resource in this group adds it",
+                                                word, source->address.to_string()));
             const Routes routes = {source->table.empty() ? "main" : source->table,
                                    source->destination, source->destination_prefix, source->metric};
             const auto [first, is_new] = of_this.emplace(routes, at->position);
@@ -161,8 +160,8 @@ void check_shared_resources(const Settings& settings, Diagnostics& diagnostics) 
                       ": if this is a shared disk, two nodes would mount it, which destroys the "
                       "file system. Put everything that needs the disk on one line"
                 : what +
-                      ": when one group leaves a node, the resource is stopped there even if the "
-                      "other groups still need it. Put everything that needs the resource on one "
+                      ": moving one group stops the resource on the old node, even if other groups "
+                      "there still need it. Put everything that needs the resource on one "
                       "line");
     }
 }

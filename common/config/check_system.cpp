@@ -361,16 +361,16 @@ void check_any_medium(const Settings& settings, Diagnostics& diagnostics) {
     if (std::ranges::none_of(settings.media, may_work))
         return diagnostics.error(
             settings.media[0].position,
-            "none of the heartbeat links in ha.cf exists on this host. This node could not reach "
-            "its peers, and would start groups that already run elsewhere");
+            "none of the heartbeat links in ha.cf exists on this host. Without a link to its "
+            "peers, this node would start groups that already run elsewhere");
     const std::vector<const Medium*> futile = lines_to_itself(settings, look_at_this_host());
     const bool reaches_a_peer = std::ranges::any_of(settings.media, [&](const Medium& medium) {
         return may_work(medium) && std::ranges::find(futile, &medium) == futile.end();
     });
     for (const Medium* line : futile) {
         const std::string text = fmt::format(
-            "{} is this host's own address, so heartbeats {}. Add a line like this for each node's "
-            "address, so that the same ha.cf works on all nodes",
+            "{} is this host's own address, so heartbeats {}. Add one such line for every node. "
+            "The same ha.cf then works on all nodes",
             printable(line->peer),
             reaches_a_peer ? fmt::format("on {} would reach no other node", line->interface)
                            : "would reach no other node, and groups would run on two nodes");

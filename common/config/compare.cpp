@@ -120,12 +120,12 @@ class Comparison {
             const auto known = to.keys.keys.find(key->first);
             if (known != to.keys.keys.end() && known->second == key->second) return;
             say(Severity::kError, "authkeys",
-                fmt::format(
-                    "{} signs with key {}, which {}, so {} rejects everything that {} sends",
-                    from.node, key->first,
-                    known == to.keys.keys.end() ? to.node + " does not have"
-                                                : "is different on " + to.node,
-                    to.node, from.node));
+                fmt::format("{} signs with key {}, but {}. As a result, {} rejects everything that "
+                            "{} sends",
+                            from.node, key->first,
+                            known == to.keys.keys.end() ? to.node + " does not have that key"
+                                                        : "that key is different on " + to.node,
+                            to.node, from.node));
         };
         signs(here_, there_);
         signs(there_, here_);

@@ -218,8 +218,8 @@ void check_data_failover(const DataSpec& spec, const Resource& resource, const S
         diagnostics.warning(
             resource.position,
             fmt::format(
-                "{} fails over even if the peer's copy may be out of date, so a failure of all "
-                "links between the nodes causes a split brain. To prevent a split brain, add {}",
+                "{} fails over even if the peer's copy may be out of date. If the nodes lose "
+                "contact, the result is a split brain. To prevent a split brain, add {}",
                 spec.name, better));
     else if (spec.is_risky)
         diagnostics.warning(

@@ -40,17 +40,17 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .derive = derive_warntime,
      .prints_default = always,
      .on_reload = takes_effect(),
-     .help = "A heartbeat is logged as late if it takes longer than this to arrive. While a peer's "
-             "heartbeat is late, this node prepares for a takeover by probing whether the peer's "
-             "floating addresses are still in use."},
+     .help = "A heartbeat is logged as late if it takes longer than this to arrive. This node then "
+             "prepares for a takeover: it checks whether the peer's floating addresses are still "
+             "in use."},
     {.name = "deadtime",
      .syntax = "TIME",
      .form = value<&Settings::deadtime>(),
      .repeat = kLastCounts,
      .shortest = 1ms,
      .prints_default = always,
-     .on_reload = takes_effect("until the peers have learned the new value, this node uses "
-                               "whichever of the old and new values is safer"),
+     .on_reload = takes_effect(
+         "this node uses the safer value (old or new) until its peers know about the change"),
      .help = "A node that sends no heartbeat for this long is declared dead. The time must be more "
              "than twice keepalive (with three or more nodes, at least five times keepalive), and "
              "at least 20 ms."},
@@ -63,7 +63,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
                  "the same as deadtime",
      .derive = derive_initdead,
      .prints_default = always,
-     .on_reload = takes_effect("the new value applies to nodes that have not been seen yet"),
+     .on_reload = takes_effect(
+         "the new value applies only to peers whose first heartbeat has not arrived yet"),
      .help = "The deadtime that applies just after a start, when switches and peers may need more "
              "time. It must not be less than deadtime."},
     {.name = "deadping",
@@ -136,8 +137,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = kMediaAnew,
      .per_node = true,
      .help = "Heartbeats over serial lines. Each device is a separate link: a null-modem cable to "
-             "one other node. Both nodes must list this link at the same position among their "
-             "links in ha.cf. Heartbeats are not forwarded to other nodes."},
+             "one other node. The order of links in ha.cf matters: if this is the second link on "
+             "one node, it must also be the second on the other. Heartbeats are not forwarded to "
+             "other nodes."},
     {.name = "baud",
      .syntax = "RATE",
      .form = lines(&HaCfParser::take_baud, printed_by_another, kChoice),
@@ -217,9 +219,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = lines(&HaCfParser::take_ping, print_pings),
      .repeat = kOften,
      .on_reload = kPingsAnew,
-     .help = "Hosts outside the cluster that answer pings, such as the router, given as IPv4 "
-             "addresses or names. A node that reaches none of them considers itself cut off, and "
-             "does not take over the groups of an unreachable node."},
+     .help = "The IPv4 addresses or names of hosts to ping. Choose hosts outside the cluster, such "
+             "as the router. If none of them answers, a node assumes that its own network has "
+             "failed. It then does not take over from an unreachable peer."},
     {.name = "ping_group",
      .syntax = "NAME HOST...",
      .form = lines(&HaCfParser::take_ping_group, printed_by_another),
@@ -252,9 +254,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload =
          needs_restart("quorum is safe only if all nodes follow the same rule. Stop ha-suite on "
                        "all nodes, change ha.cf, and then start ha-suite again"),
-     .help = "With `majority`, a node takes over from an unreachable node only if it is connected "
-             "to more than half of the configured nodes, counting itself; a node without that "
-             "majority stops its groups. With `off`, a takeover needs no majority. This directive "
+     .help = "With `majority`, a node must be connected to more than half of the configured nodes, "
+             "counting itself. Otherwise, it stops its groups and does not take over from "
+             "unreachable nodes. With `off`, a takeover needs no majority. This directive "
              "is new in ha-suite."},
     {.name = "witness",
      .syntax = "HOST [PORT]",
@@ -268,21 +270,21 @@ constexpr auto kInEffect = std::to_array<Directive>({
     {.name = "handover",
      .syntax = "TIME",
      .form = value<&Settings::handover>(),
-     .on_reload = needs_restart("all nodes need the same value, because it tells each node how "
-                                "long the others may take to release their groups"),
-     .help =
-         "A node that loses quorum or its ping nodes has a quarter of deadtime to stop its groups. "
-         "This setting adds to that time, and delays takeovers by the same amount. This directive "
-         "is new in ha-suite."},
+     .on_reload = needs_restart("all nodes need the same value. It determines how long a node "
+                                "waits for its peers to stop their groups"),
+     .help = "Extra time for stopping groups. When a node loses quorum or cannot reach its ping "
+             "nodes, it must stop its groups within deadtime/4 plus this time. Takeovers are "
+             "delayed by the extra time. This directive "
+             "is new in ha-suite."},
     {.name = "watchdog",
      .syntax = "DEVICE",
      .form = value<&Settings::watchdog>(),
      .on_reload =
          needs_restart("the watchdog is armed at startup, and stays armed until ha-suite stops"),
      .per_node = true,
-     .help = "The watchdog device of this node, such as /dev/watchdog: it resets the host when the "
-             "suite hangs or dies, or cannot stop a group that it must release. Its timeout is "
-             "deadtime in whole seconds."},
+     .help = "The watchdog device of this node, such as /dev/watchdog. The watchdog resets the "
+             "host if ha-suite hangs or dies. It also does so if a group must be released but "
+             "cannot be stopped. The watchdog timeout is the next whole second above deadtime."},
     {.name = "watchdog_evidence",
      .syntax = "on|off",
      .form = value<&Settings::watchdog_evidence>(),
@@ -387,9 +389,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = takes_effect(),
      .per_node = true,
      .help = "Whether `hactl apply` and `hactl key rotate` may write the configuration files of "
-             "this node. Turn this off if Ansible or a similar tool manages the files. Other nodes "
-             "then cannot change the files, so a stolen cluster key does not give root access to "
-             "this host (docs/security.md). This directive is new in ha-suite."},
+             "this node. Turn this off if Ansible or a similar tool manages the files. With `off`, "
+             "other nodes cannot change the files. This also prevents an attacker from using a "
+             "stolen cluster key to become root on this host (docs/security.md). This directive is "
+             "new in ha-suite."},
     {.name = "apiauth",
      .syntax = "CLIENT [uid=USER,...] [gid=GROUP,...]",
      .form = lines(&HaCfParser::take_apiauth, print_apiauth),
@@ -435,9 +438,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .fallback = "10s",
      .on_reload = takes_effect(),
-     .help = "How often the status of running resources is checked. If resources are listed (as "
-             "written in haresources, or by a type such as Filesystem), the line applies only to "
-             "them. This directive is new in ha-suite."},
+     .help = "How often the status of running resources is checked. To set the interval for "
+             "specific resources, list them after the time. Write each as it appears in "
+             "haresources, or give a type such as Filesystem. This directive is new in ha-suite."},
     {.name = "status_page",
      .syntax = "ADDRESS:PORT",
      .form = lines(&HaCfParser::take_status_page, print_status_pages),

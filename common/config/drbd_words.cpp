@@ -64,8 +64,8 @@ void check_drbd_words(const Settings& settings, const AgentDirectories& director
         if (is_dopd(line.command))
             diagnostics.warning(
                 line.position,
-                "dopd is not started, because the built-in DRBD driver replaces it. However, no "
-                "group uses that driver: write drbddisk::RESOURCE in haresources");
+                "dopd is not started, because the built-in DRBD driver replaces it. That driver is "
+                "not in use yet. To enable it, write drbddisk::RESOURCE in haresources");
 }
 
 bool is_dopd(std::string_view command) {

@@ -71,7 +71,8 @@ constexpr std::pair<std::string_view, std::string_view> kNever[] = {
     {"suicide", "an unreachable node cannot be asked to switch itself off"},
     {"fence_ack_manual", "manual fencing is built in: use meatware"},
     {"fence_heuristics_ping", "this type switches nothing off"},
-    {"fence_kdump", "this type only waits for a message from a crashed node"},
+    {"fence_kdump",
+     "this type does not power the node off; it only waits for the node to report a crash"},
 };
 
 }  // namespace

@@ -78,7 +78,8 @@ Result<TextHistory> parse_text_history(std::string_view text) {
     while (!text.empty()) {
         const auto digest = whole_number<std::uint64_t>(take_until(text, ','), 16);
         if (!digest || history.size() == kMostEarlierTexts)
-            return failure("the list of earlier checksums is too long or not hexadecimal");
+            return failure(
+                "the file's checksum history is too long or contains an invalid checksum");
         history.push_back(*digest);
     }
     return history;

@@ -218,7 +218,7 @@ std::optional<Result<FoundAgent>> named_ocf(const Resource& resource, const Agen
         if (auto good = check_own(*found); !good) return std::unexpected(good.error());
     if (is_address_type(found->type))
         found->warning = fmt::format(
-            "{}: this agent is started without checking whether another host already uses the "
+            "{}: with this syntax, ha-suite does not check whether another host already uses the "
             "address. To enable the check, write {}::... instead",
             resource.word, found->type);
     return found;

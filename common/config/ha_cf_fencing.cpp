@@ -193,7 +193,9 @@ bool FenceReader::nodes(std::string_view list, const Position& at) {
         const std::string_view plug =
             colon == std::string_view::npos ? std::string_view() : one.substr(colon + 1);
         if (colon != std::string_view::npos && plug.empty())
-            return fail(at, "nodes: the plug is missing after the ':'");
+            return fail(at,
+                        "nodes: expected an outlet number or port name after the ':', as in "
+                        "nodes=NODE:PLUG");
         if (!add_node(one.substr(0, colon), plug, at)) return false;
         if (comma == std::string_view::npos) return true;
         list.remove_prefix(comma + 1);
@@ -243,10 +245,10 @@ bool FenceReader::finish(const FenceType* known) {
                 device_.type, kOwnSyntax));
     if (!device_.is_human() && !check_plugs()) return false;
     if (device_.from && device_.targets.size() == 1 && device_.targets[0].node == *device_.from)
-        diagnostics_.warning(type_->at,
-                             fmt::format("this fence device is never used: it can fence only {}, "
-                                         "but no other node is allowed to use it",
-                                         settings_.node_name(*device_.from)));
+        diagnostics_.warning(
+            type_->at, fmt::format("this fence device is never used: its only target is {}, and "
+                                   "only that node may use it. A node does not fence itself",
+                                   settings_.node_name(*device_.from)));
     if (settings_.fencing.devices.size() == limits::kFenceDevices) {
         diagnostics_.error_once(type_->at,
                                 fmt::format("more than {} fence devices", limits::kFenceDevices));
@@ -275,8 +277,8 @@ void parse_fence_file(std::string_view text, std::string_view file, const Places
     const FenceType* known = find_fence_type(line.type);
     if (known != nullptr && known->plug_is_node) return;
     diagnostics.error({std::string(file), 0, 0},
-                      fmt::format("the file lists no device: write the parameters of one device "
-                                  "per line, as you would after '{}' in a stonith_host line",
+                      fmt::format("the file lists no device: add one line for each device. Use the "
+                                  "parameters that would follow '{}' in a stonith_host line",
                                   printable(line.type)));
 }
 

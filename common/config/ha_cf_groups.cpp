@@ -42,7 +42,8 @@ void HaCfParser::take_monitor(const Statement& s) {
         if (*value < kLeastInterval)
             return bad_value(
                 s, time.at,
-                fmt::format("less than {}; use off to disable it", hb::to_string(kLeastInterval)));
+                fmt::format("the interval must be at least {}; use 'off' to disable monitoring",
+                            hb::to_string(kLeastInterval)));
         interval = *value;
     }
     Monitoring& monitoring = out_.settings.monitoring;

@@ -92,11 +92,10 @@ void HaCfParser::take_udpport(const Statement& s) {
         late_udpports_.push_back({s.name.at, out_.settings.udpport});
         return;
     }
-    diagnostics_.warning(
-        s.name.at,
-        fmt::format("'udpport' applies only to the links below it. This is harmless here, because "
-                    "the earlier link '{}' at {} uses the same port anyway",
-                    describe(*early), to_string(early->position)));
+    diagnostics_.warning(s.name.at,
+                         fmt::format("'udpport' applies only to the links below it. The link '{}' "
+                                     "at {} is above it, but already uses the same port",
+                                     describe(*early), to_string(early->position)));
 }
 
 void HaCfParser::settle_udpport() {
@@ -189,7 +188,7 @@ void HaCfParser::take_ucast(const Statement& s) {
     if (percent != std::string_view::npos && (!address || text.substr(percent + 1) != device.text))
         return bad_value(
             s, word.at,
-            fmt::format("'{}' has a scope that does not match the interface; write: {} {} {}",
+            fmt::format("'{}' has a '%' suffix that is not valid for this link; write: {} {} {}",
                         printable(text), kind, device.text, printable(host)));
     Medium medium;
     medium.kind = kind_of(*s.directive);

@@ -191,10 +191,10 @@ bool HaresourcesParser::is_cut_off(const LogicalLine& line) {
     }
     diagnostics_.error(
         {line.open->file, line.open->line + 1, 1},
-        fmt::format("a comment or an empty line splits a group definition. Line {} ends with a "
-                    "backslash, but "
-                    "'{}' on line {} is not read as its continuation. Remove the lines in between",
-                    line.open->line, printable(line.words[0].text), line.words[0].at.line));
+        fmt::format(
+            "a comment or an empty line splits a group definition. Line {} ends with a backslash, "
+            "so '{}' on line {} must follow it directly. Remove the lines in between",
+            line.open->line, printable(line.words[0].text), line.words[0].at.line));
     return true;
 }
 
@@ -335,10 +335,9 @@ void HaresourcesParser::refuse_address(const Word& word, const Place& first) {
     if (first.group == group_ || group == settings_.groups.end() || settings_.nodes.empty())
         return diagnostics_.error(word.at, text);
     diagnostics_.error(
-        word.at,
-        fmt::format(
-            "{}: an address belongs to one group. Write all its resources on one line: {} {} ...",
-            text, settings_.node_name(group->preferred), printable(first.word)));
+        word.at, fmt::format("{}: an address can belong to only one group. Put all resources that "
+                             "need the address on one line: {} {} ...",
+                             text, settings_.node_name(group->preferred), printable(first.word)));
 }
 
 // What is wrong with the arguments of an agent of ours; what depends on the host is asked later.

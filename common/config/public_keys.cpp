@@ -41,8 +41,9 @@ std::string_view why_public(const AuthKey& key) {
 std::string why_no_files_travel(const AuthKeys& keys) {
     for (const auto& [index, key] : keys.keys)
         if (const std::string_view why = why_public(key); !why.empty())
-            return fmt::format("key {} of authkeys {}, so files are not sent to other nodes: {}",
-                               index, why, kHowToGetAKey);
+            return fmt::format(
+                "key {} of authkeys {}. For security, files are not sent to other nodes: {}", index,
+                why, kHowToGetAKey);
     return {};
 }
 

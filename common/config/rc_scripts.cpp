@@ -43,8 +43,8 @@ std::vector<RcScript> find_rc_scripts(const std::string& directory) {
 
 std::string refusal_of(const RcScript& script) {
     return script.path + " is not run: it calls '" + script.moves_resources +
-           "', which would start or stop resources without the cluster's knowledge. Only Heartbeat "
-           "needed that call. Remove the call or the whole file";
+           "', which would start or stop resources without the cluster's knowledge. ha-suite does "
+           "not need that command. Remove it from the script, or delete the script";
 }
 
 std::string word_that_moves_resources(std::string_view script) {

@@ -166,8 +166,9 @@ std::string why_not_by_restart(Settings before, const Settings& after) {
         if (find(after, group.name) == nullptr)
             return fmt::format(
                 "the group {} would be removed while still running. To remove it, run 'hactl apply "
-                "haresources' with no other changes. To replace its first resource, give the group "
-                "a name and run 'hactl apply' before you make that change",
+                "haresources' with no other changes. If you meant to replace its first resource, "
+                "use two steps: give the group a name and run 'hactl apply', then replace the "
+                "resource",
                 group.shown());
     const Layout layout_before = layout_of(before);
     const Layout layout_after = layout_of(after);

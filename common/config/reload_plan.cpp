@@ -158,8 +158,8 @@ class Planner {
             s.fencing.is_used_by(*running_.self) !=
                 fresh_.settings.fencing.is_used_by(*fresh_.self))
             change.refused =
-                "this node's first fence device cannot be added, or its last one removed, while "
-                "ha-suite is running";
+                "this change would turn fencing on or off for this node, which is not possible "
+                "while ha-suite is running";
         if (name == "health" && s.health.empty() != fresh_.settings.health.empty())
             change.note = s.health.empty() ? "hb-health is started" : "hb-health is stopped";
         if (name == "deadtime" && (!s.watchdog.empty() || s.watchdog_evidence))
@@ -215,8 +215,7 @@ class Planner {
                 former != nullptr && is_readdressed(*former, before, after)) {
                 add_group(group.label, group.position, words_of(before, *former),
                           words_of(after, group),
-                          "the node that runs the group replaces the address and leaves the other "
-                          "resources alone");
+                          "the address is replaced; the group's other resources keep running");
                 found_.back().refused =
                     "all nodes have to rename the group together: 'hactl apply' does that";
                 found_.back().is_new_address = true;
@@ -247,8 +246,9 @@ class Planner {
                 found_.back().gained = new_addresses(group, layout_before);
             if (const auto moved = moved_into(group, layout_before, layout_after))
                 found_.back().refused = fmt::format(
-                    "{} was in group {}, and may still run on another node. First remove it and "
-                    "reload on all nodes; then add it to the new group and reload again",
+                    "{} was in group {}, and may still run on another node. First remove it from "
+                    "the old group and reload on all nodes. Then add it to the new group and "
+                    "reload again",
                     moved->word, moved->from);
         }
     }
@@ -281,9 +281,9 @@ class Planner {
             found_.push_back({.at = "haresources",
                               .what = fmt::format("data {}", spec.name),
                               .before = fmt::format("in group {}", old->group),
-                              .after = "with other options, or in another group",
-                              .refused = "a replicated resource cannot change its group, its nodes "
-                                         "or its driver options while ha-suite is running"});
+                              .after = "different options or a different group",
+                              .refused = "the group, nodes and driver options of a replicated "
+                                         "resource cannot be changed while ha-suite is running"});
         }
     }
 

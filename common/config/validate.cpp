@@ -160,7 +160,8 @@ void Validator::check_lease() {
     else if (!s.pings.empty() && s.isolation_stop)
         diagnostics_.warning(
             place("deadtime", "keepalive"),
-            fmt::format("{}. To compensate, the ping nodes ({}) are pinged every {}. As long as a "
+            fmt::format("{}. To avoid needless stops, the ping nodes ({}) are pinged every {}. As "
+                        "long as a "
                         "ping node answers, a lost heartbeat does not stop any group",
                         text, to_string(s.pings[0].position), hb::to_string(ping_pace())));
 }
@@ -208,8 +209,8 @@ void Validator::check_lines() {
         else if (late(m.baud))
             diagnostics_.warning(
                 m.position,
-                fmt::format("{}, and a reply over this line takes up to {}, which is more than 3/4 "
-                            "of {}. No group can start while this is the only working link: use {}",
+                fmt::format("{}. A reply can take up to {}, but must arrive within 3/4 of {}. No "
+                            "group can start while this is the only working link: use {}",
                             costs,
                             hb::to_string(std::chrono::ceil<std::chrono::milliseconds>(
                                 line_answer_time(s.keepalive, frame))),
@@ -227,8 +228,8 @@ void Validator::check_pings() {
     const auto ipfail = std::ranges::find(settings_.respawn, true, &RespawnLine::is_ipfail);
     if (ipfail != settings_.respawn.end() && !have_pings)
         diagnostics_.warning(ipfail->position,
-                             "without ping nodes, ipfail detects only a loss of carrier, not a "
-                             "switch that has lost its uplink");
+                             "without ping nodes, ipfail detects only a loss of carrier. It cannot "
+                             "tell when a switch loses its uplink");
     if (is_given("isolation") && is_sound({"isolation"}) && !have_pings)
         diagnostics_.warning(places_.directives.at("isolation"),
                              "'isolation' has no effect without ping nodes");
@@ -242,8 +243,8 @@ void Validator::check_ping_pace() {
     const Duration least = kPingsInDeadping * ping_pace();
     if (s.deadping < least && s.deadping > 2 * s.keepalive)
         diagnostics_.error(place("deadping", "deadtime"),
-                           fmt::format("Ping dead time [{}] is too small for {} hosts: pings are "
-                                       "sent {} apart, so the minimum is {}",
+                           fmt::format("Ping dead time [{}] is too small for {} hosts: one host is "
+                                       "pinged every {}, so deadping must be at least {}",
                                        hb::to_string(s.deadping), hosts, hb::to_string(kPingPace),
                                        hb::to_string(least)));
 }
@@ -281,13 +282,15 @@ void Validator::check_watchdog() {
     if (!s.watchdog_evidence || !is_sound({"watchdog_evidence"})) return;
     const Position& at = places_.directives.at("watchdog_evidence");
     if (!is_given("watchdog"))
-        diagnostics_.error(at,
-                           "'watchdog_evidence on' needs 'watchdog': the other nodes would assume "
-                           "that this node was reset, and take over groups that it still runs");
+        diagnostics_.error(
+            at,
+            "'watchdog_evidence on' needs 'watchdog': without one, the other nodes would wrongly "
+            "assume that this node was reset, and would start groups that are still running here");
     if (is_sound({"node", "quorum"}) && !s.nodes.empty() && !s.has_quorum())
-        diagnostics_.error(at,
-                           "'watchdog_evidence on' needs quorum: without it, a node that is cut "
-                           "off keeps feeding its watchdog, so no group could ever be taken over");
+        diagnostics_.error(
+            at,
+            "'watchdog_evidence on' needs quorum: without it, the watchdog does not reset an "
+            "isolated node, so the other nodes could never take over its groups");
 }
 
 // A node that no device covers is taken over as if there were no fencing.
@@ -302,8 +305,8 @@ void Validator::check_fencing() {
         if (without.empty()) continue;
         diagnostics_.warning(
             fencing.devices[0].position,
-            fmt::format("{0} cannot fence {1}, because no suitable fence device is configured. A "
-                        "takeover from {1} will be based only on missing heartbeats",
+            fmt::format("{0} cannot fence {1}, because no suitable fence device is configured. If "
+                        "heartbeats from {1} stop, its groups will be taken over without fencing",
                         fmt::join(without, ", "), settings_.nodes[x]));
     }
 }

@@ -109,9 +109,10 @@ Result<void> drop_privileges(const PrivilegePlan& plan) {
         if (!capng_have_capability(CAPNG_PERMITTED, static_cast<unsigned>(c)))
             missing.push_back(capability_name(c));
     if (!missing.empty())
-        return failure(fmt::format(
-            "cannot keep {}: check whether the container or the systemd unit drops that capability",
-            fmt::join(missing, ", ")));
+        return failure(
+            fmt::format("cannot keep {}: make sure that the container or systemd unit grants each "
+                        "listed capability",
+                        fmt::join(missing, ", ")));
 
     // The bounding set goes first: to shrink it takes a capability that goes next.
     if (!plan.keep_bounding_set) {

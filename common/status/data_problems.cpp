@@ -126,8 +126,9 @@ class DataSearch {
         if (report.needs_admin)
             return warn(
                 "data-needs-admin",
-                fmt::format("the copy of {} on {} {}, and is not replaced automatically", shown_,
-                            node, describe(report.state)),
+                fmt::format(
+                    "the copy of {} on {} {}; ha-suite will not rebuild this copy automatically",
+                    shown_, node, describe(report.state)),
                 fmt::format("save what you need from that copy, then on {}: hactl data rebuild {}",
                             node, shown_));
         if (report.entry.is_relearned && data_.record.names(copy.node) && report.mirror &&
@@ -177,8 +178,8 @@ class DataSearch {
         warn("data-no-failover",
              fmt::format("if {} died now, only an admin could promote the replica of {}",
                          name(primary->node), shown_),
-             "this warning clears when the witness can vote and all nodes have recorded which "
-             "copies are in sync");
+             "this warning clears when the witness can vote and every node has saved the list of "
+             "in-sync copies");
         allow(fmt::format("the nodes are recording which copies of {} are in sync", shown_));
     }
 
@@ -275,8 +276,8 @@ const char* describe(DataFailover failover) {
         {{kUnknown, "It is not known whether failover is automatic."},
          {kByAdmin, "If the primary dies, an admin has to promote the replica."},
          {kRisky,
-          "The replica takes over from an unreachable primary without proof that the primary is "
-          "dead, so writes can be lost."},
+          "If the primary becomes unreachable, the replica takes over. The primary may still be "
+          "running, so writes can be lost."},
          {kVote, "If the primary dies, the replica takes over once the witness votes for it."},
          {kFencing, "If the primary dies, the replica takes over once the primary is fenced."},
          {kThirdNode, "If the primary dies, the replica takes over once the third node agrees."}});

@@ -143,7 +143,7 @@ class GroupSearch {
         if (group_.unreachable && std::ranges::count(group_.no_session, group_.owner) == 0)
             outage("group-unreachable",
                    fmt::format("{} runs {}, but clients cannot reach it: that node has no carrier "
-                               "on the group's network",
+                               "on the group's network interface",
                                shown_, where()),
                    "check the network cable, or: hactl move " + shown_ + " NODE");
         std::vector<std::string_view> running;
@@ -180,7 +180,7 @@ class GroupSearch {
             return fails("; the group stays on that node because an admin moved it there", move);
         if (course.hold > Duration::zero())
             return fails(
-                fmt::format("; the group has just moved, and must wait {} between moves, so it "
+                fmt::format("; the group has just moved (minimum time between moves: {}), so it "
                             "cannot move to {} yet",
                             to_string(std::chrono::ceil<std::chrono::seconds>(course.hold)),
                             name(*spare)),
@@ -191,7 +191,7 @@ class GroupSearch {
     void is_unchecked(NodeId node) {
         if (!group_.routed.empty() && !status_.nodes.at(rank(node)).routing.bgp) return;
         const std::string text =
-            fmt::format("a health check of {} has no result on {} yet", shown_, name(node));
+            fmt::format("{} is waiting for a health check result on {}", shown_, name(node));
         warn("health-unknown", text, fmt::format("on {}: hactl health", name(node)));
         allow(kStepTime, text);
     }
@@ -262,8 +262,8 @@ class GroupSearch {
                 return warn("health-fails",
                             fmt::format("{} will not move to {}, where its health check fails: {}",
                                         shown_, there, group_.ill.at(node)),
-                            "repair the service on that node; if the service is meant to run only "
-                            "on the group's active node, add on=owner to the health check");
+                            "repair the service on that node; if it should run only where the "
+                            "group runs, add on=owner to the health check");
             case Obstacle::kNoCarrier:
                 return warn("no-carrier", text,
                             fmt::format("check the cable of the group's network on {}", there));

@@ -60,7 +60,7 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
                 "change-unreadable",
                 fmt::format("ha-suite would fail to restart on {}, because it cannot read {}", node,
                             about),
-                "remove that file if 'hactl diff' shows that all nodes have the same files");
+                "run 'hactl diff'; if it shows no differences, remove the unreadable file");
         case kErrandFails:
             return problem("finish-fails", fmt::format("{} cannot finish {}", node, about),
                            "'journalctl -u ha-suite' says why; look for a full or read-only disk");

@@ -35,7 +35,7 @@ const char* to_string(Obstacle obstacle) {
                               {kNoPing, "reaches no ping node"},
                               {kStartFailed, "could not start the group"},
                               {kIll, "has a failing health check"},
-                              {kNoCarrier, "has no carrier on the group's network"},
+                              {kNoCarrier, "has no carrier on the group's network interface"},
                               {kNoSession, "has no BGP session"},
                               {kNoData, "has no up-to-date copy of the data"},
                               {kUnchecked, "has no health check result yet"},

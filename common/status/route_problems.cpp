@@ -48,7 +48,7 @@ class RouteSearch {
                                 fmt::format("the BGP session between {} and {} is down (state {})",
                                             node_.name, session.neighbor, session.state),
                                 "repair the session; if clients do not depend on this neighbour, "
-                                "set bgp_neighbors in ha.cf to list only the other neighbours"});
+                                "set bgp_neighbors in ha.cf and leave this neighbour out"});
     }
 
   private:
@@ -87,12 +87,12 @@ class RouteSearch {
             return Problem{
                 .id = "route-metric",
                 .text =
-                    fmt::format("{} announces {} with {}. If that node dies, routers will prefer "
-                                "its stale route over the route from the node that takes over",
+                    fmt::format("{} announces {} with {}. If that node dies, routers will still "
+                                "prefer its stale route, even after another node takes over",
                                 node_.name, text,
                                 route->med == 0 ? "no MED" : fmt::format("MED {}", route->med)),
                 .remedy = fmt::format("{}; if they match, the route metric (MED) has reached its "
-                                      "lower limit, so move {} to another node to reset it",
+                                      "lower limit. To reset the metric, move {} to another node",
                                       compare, group.shown())};
         return std::nullopt;
     }

@@ -75,7 +75,8 @@ class Search {
                         status_.quorum->present, status_.nodes.size(), status_.quorum->needed);
         if (status_.quorum->ignored)
             warn("quorum-ignored", "", count + ": groups run here anyway",
-                 "an admin ran 'hactl quorum ignore', which lasts until a node joins or leaves");
+                 "an admin ran 'hactl quorum ignore'; quorum is ignored until a node joins or "
+                 "leaves");
         else
             outage("no-quorum", "", count + ": no group runs here",
                    "start the other nodes; run 'hactl quorum ignore' only if you know that they "
@@ -176,12 +177,12 @@ class Search {
                 return warn(
                     "witness-behind-group", witness.host,
                     fmt::format(
-                        "this node's route to the witness {} goes through a floating address, so a "
-                        "failure of the other node would also make the witness unreachable",
+                        "this node's route to the witness {} goes through a floating address. If "
+                        "the other node fails, this node will lose contact with the witness too",
                         witness.host),
                     "give this node a route to the witness that works without the other node");
             case WitnessDoubt::kOtherNode:
-                return unfit("the other node does not get the witness's answers in time",
+                return unfit("its answers reach the other node too late or not at all",
                              "on the other node: hactl status");
         }
     }

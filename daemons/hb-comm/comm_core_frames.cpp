@@ -38,9 +38,10 @@ Peer* CommCore::Impl::sender_of(LinkId link, const FrameHeader& header, MonoTime
             out.emplace_back(
                 Event{"foreign-cluster",
                       Level::kWarn,
-                      fmt::format("{}: frames arrive with the right key but a different node list: "
-                                  "check that the node lines of ha.cf are the same on all hosts",
-                                  interface),
+                      fmt::format(
+                          "{}: received correctly signed packets from a host with a different node "
+                          "list: check that the node lines of ha.cf are the same on all hosts",
+                          interface),
                       {{"HB_LINK", interface}}});
         }
         return nullptr;
@@ -147,14 +148,15 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
         timer.at_once(now);
     }
     if (judgement.verdict == PeerOrder::Verdict::kLostDisk)
-        complain(node, "generation-fell",
-                 fmt::format(
-                     "the start counter of {0}{2} has gone backwards from {3} to {1}. Its "
-                     "heartbeats are not replays, so the node is accepted. Check whether its disk "
-                     "was replaced, its clock was set back, or two hosts have the same name",
-                     name(node), arrived.header.generation, from_where(arrived),
-                     peer->order.highest_generation()),
-                 now, out);
+        complain(
+            node, "generation-fell",
+            fmt::format(
+                "the start counter of {0}{2} has gone backwards from {3} to {1}. The node is "
+                "accepted anyway, because its heartbeats are new, not replayed. Check whether its "
+                "disk was replaced, its clock was set back, or two hosts have the same name",
+                name(node), arrived.header.generation, from_where(arrived),
+                peer->order.highest_generation()),
+            now, out);
     good_frame(node, arrived, echo, now, out);
 }
 

@@ -141,13 +141,14 @@ std::string HostNetwork::keys_cut_off(const wire::KeyRing& fresh) const {
     std::string text;
     for (const auto& [peer, key] :
          peer_keys_.not_heard_with(fresh, process_.now() - setup_.settings.deadtime))
-        text += fmt::format("{}{} signs with key {}, which the new authkeys {}",
-                            text.empty() ? "" : "; ", node_names_.at(rank(peer)), key,
-                            fresh.method(key) ? "defines differently" : "does not have");
+        text += fmt::format(
+            "{}{} signs with key {}, but the new authkeys {}", text.empty() ? "" : "; ",
+            node_names_.at(rank(peer)), key,
+            fresh.method(key) ? "defines that key differently" : "does not have that key");
     return text.empty() ? text
                         : text +
-                              ", so this node would reject heartbeats signed with that key. Keep "
-                              "the old key in authkeys until every node signs with a new key";
+                              ". This node would reject heartbeats signed with that key. Keep the "
+                              "old key in authkeys until every node signs with a new key";
 }
 
 void HostNetwork::adopt_settings(const ipc::Setup& /*before*/) {

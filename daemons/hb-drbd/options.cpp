@@ -96,8 +96,8 @@ std::vector<std::string> weaknesses_of_file(const Options& options) {
     const std::string handler = option_or(options, "fence-peer", "");
     if (handler.empty())
         found.push_back(
-            fmt::format("no fence-peer handler is set, so a DRBD fencing policy blocks every "
-                        "takeover: add '{}'",
+            fmt::format("no fence-peer handler is set. Without one, DRBD blocks every takeover if "
+                        "its 'fencing' option is enabled: add '{}'",
                         kHandlerLine));
     else if (!options.at("fence-peer").contains("drbd-peer-outdater"))
         found.push_back(

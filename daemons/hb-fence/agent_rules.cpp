@@ -64,8 +64,8 @@ Result<std::string> outlet_of(std::string_view node, const std::vector<std::stri
     }
     if (numbers.size() == 1) return numbers.front();
     return failure(numbers.empty() ? fmt::format("the device has no outlet named {}", node)
-                                   : fmt::format("{} outlets of the device are named {}: switching "
-                                                 "only one of them may leave the node on",
+                                   : fmt::format("{} outlets of the device are named {}: the node "
+                                                 "may still have power if only one is switched off",
                                                  numbers.size(), node));
 }
 

@@ -130,8 +130,8 @@ class ChangeRules {
         if (facts_.dropped.n4_arrived) return {kReverted};
         if (notice_.joining == facts_.self || facts_.dropped.n5_look) return {};
         return {kLookingBack,
-                "a node is unreachable and may have rolled back the change; restarting ha-suite "
-                "with the old configuration to try to reach that node"};
+                "a node is unreachable and may have rolled back the change. To look for that node, "
+                "ha-suite is restarting with the old configuration"};
     }
 
     // The look is shorter than the wait, so two nodes that both look meet with the new files.

@@ -47,9 +47,9 @@ int run_checker(const std::vector<std::string>& arguments) {
         const auto& [id, line] = std::get<ipc::MakeCheck>(*message);
         const auto check = mine.find(line);
         if (check == mine.end())
-            return answer({id,
-                           "this health check was not configured when the checker process started",
-                           false});
+            return answer(
+                {id, "this health check was added or changed after the checker process started",
+                 false});
         checks.start(check->second, [id, answer](const CheckResult& result) {
             answer({id, result.problem, result.is_known, result.output});
         });

@@ -61,7 +61,7 @@ CheckResult result_of_look(const config::HealthCheck& check, const runtime::Exit
     if (end.code == kNoProcess) return {.problem = "no process has that name"};
     // A line that names a user means that user's processes, and those are visible.
     if (!check.user.empty())
-        return {.problem = fmt::format("no process of user {} has that name", check.user)};
+        return {.problem = fmt::format("user {} has no process with that name", check.user)};
     return {"/proc hides the processes of other users (hidepid): add user= to this health check",
             false};
 }

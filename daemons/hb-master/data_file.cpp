@@ -68,7 +68,7 @@ Result<std::string> data_text(const ipc::DataFile& file, const std::vector<std::
         for (const DataMember& member : r.set) {
             if (rank(member.node) >= nodes.size())
                 return failure(fmt::format(
-                    "the list of in-sync copies of {} contains an unknown node", entry.name));
+                    "an unknown node is listed as having an in-sync copy of {}", entry.name));
             text += fmt::format(" {} {} {:d}", nodes[rank(member.node)], member.copy,
                                 r.yielded.contains(member.node));
         }

@@ -44,8 +44,8 @@ Result<void> DataStore::load() {
     // This release writes a word here first. An earlier one takes steps without the records (D5).
     if (spec_.word > file->word)
         return failure(
-            "the file may be out of date, because an older release of ha-suite ran on this node "
-            "after it was written");
+            "the file may be out of date, because an older release of ha-suite has run on this "
+            "node since the file was written");
     spec_.word = file->word;
     memory_.kept = std::move(file->entries);
     return {};

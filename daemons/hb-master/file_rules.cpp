@@ -115,8 +115,9 @@ std::string why_keys_do_not_fit(const SharedFile& authkeys, const config::AuthKe
         const auto known = in_effect.keys.find(signing->first);
         if (known == in_effect.keys.end() || known->second != signing->second)
             why = fmt::format(
-                "the new authkeys signs with key {}, which this node does not know yet. Add the "
-                "key on all nodes before you make it the signing key, or use 'hactl key rotate'",
+                "the new authkeys signs with key {}, but this node does not have that key yet. Add "
+                "the key on all nodes before you make it the signing key, or use 'hactl key "
+                "rotate'",
                 signing->first);
     }
     config::wipe(parsed.keys);

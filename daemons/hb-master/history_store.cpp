@@ -16,8 +16,8 @@ std::string history_path(const std::string& state_dir) {
 
 void warn_of_history(log::Logger& log, const std::string& why) {
     log.log(Level::kWarn, "history-not-kept",
-            fmt::format("the history of the configuration files is incomplete, so 'hactl apply' "
-                        "may report a conflict for a file that is merely out of date: {}",
+            fmt::format("the configuration history is incomplete, so 'hactl apply' may mistake an "
+                        "outdated file for a locally edited one: {}",
                         why));
 }
 

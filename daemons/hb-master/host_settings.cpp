@@ -28,8 +28,9 @@ void check_new_interfaces(const config::Settings& running, const config::Setting
             if (const auto spec = config::address_of(resource);
                 spec && !spec->interface.empty() && ::if_nametoindex(spec->interface.c_str()) == 0)
                 to.error(resource.position,
-                         fmt::format("this host has no interface {} for the new address of {}",
-                                     spec->interface, group.label));
+                         fmt::format(
+                             "this host has no interface {} (needed by a new address in group {})",
+                             spec->interface, group.label));
     }
 }
 

@@ -205,10 +205,9 @@ void MasterDaemon::act(const Connect& action) {
         has_said_small_buffers_ = true;
         suite_.log.log(
             Level::kWarn, "small-buffers",
-            fmt::format(
-                "messages between daemons are limited to {} bytes on this host, which is enough "
-                "for a few hundred groups; if you have more, raise net.core.wmem_max",
-                pair->largest));
+            fmt::format("messages between daemons are limited to {} bytes on this host. If you "
+                        "have more than a few hundred groups, raise net.core.wmem_max",
+                        pair->largest));
     }
     const auto give = [](DaemonProcess& to, Program neighbour, runtime::UniqueFd end) {
         std::vector<runtime::UniqueFd> fds;

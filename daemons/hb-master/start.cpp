@@ -205,8 +205,8 @@ std::string cgroup_tree(const std::string& run_dir, log::Logger& log) {
         return *tree;
     } else {
         log.log(Level::kInfo, "no-cgroup",
-                fmt::format("cannot create a cgroup ({}): the processes of resource operations are "
-                            "tracked only by process group",
+                fmt::format("cannot create a cgroup ({}): using process groups instead to track "
+                            "resource scripts",
                             tree.error().text));
         return {};
     }
@@ -365,8 +365,8 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     // On disk before anything is started: a frame of this generation may leave soon after.
     if (const Result<void> begun = store.begin(runtime::wall_time().seconds); !begun) {
         fail(log, "generation-not-kept",
-             fmt::format("this node's start counter (generation) cannot be saved to disk, so a "
-                         "later start could reuse the number: {}",
+             fmt::format("this node's start counter (generation) cannot be saved to disk, so the "
+                         "same value could be used again after a restart: {}",
                          begun.error().text));
         return std::nullopt;
     }

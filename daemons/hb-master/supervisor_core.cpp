@@ -75,7 +75,7 @@ void SupervisorCore::on_deadline(MonoTime now, Out& out) {
         out.emplace_back(event(
             Level::kError, "calls-do-not-die", Program::kResource,
             fmt::format("hb-resource died and left {} unfinished resource operation{} that cannot "
-                        "be killed yet; hb-resource will restart once no operation is left",
+                        "be killed yet. hb-resource will restart when those processes have exited",
                         dying_calls_.size(), dying_calls_.size() == 1 ? "" : "s")));
     }
     step(now, out);

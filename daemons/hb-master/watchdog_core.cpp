@@ -72,11 +72,12 @@ bool WatchdogCore::may_feed(MonoTime now, std::vector<Event>& events) {
         return true;
     }
     if (!starved_since_)
-        events.push_back({.id = "watchdog-starved",
-                          .level = Level::kCrit,
-                          .text = fmt::format(
-                              "the watchdog is no longer fed: {}; this host will be reset", wrong),
-                          .fields = {{"HB_REASON", wrong}}});
+        events.push_back(
+            {.id = "watchdog-starved",
+             .level = Level::kCrit,
+             .text = fmt::format(
+                 "no longer sending watchdog keepalives: {}; this host will be reset", wrong),
+             .fields = {{"HB_REASON", wrong}}});
     if (!starved_since_) starved_since_ = now;
     return false;
 }

@@ -183,8 +183,8 @@ Event data_record(const DataEntry& entry, const std::vector<std::string>& nodes)
                         record.yielded.contains(member.node) ? " (will not continue alone)" : "");
     return {"data-record",
             record.set.size() == 1 ? Level::kWarn : Level::kInfo,
-            fmt::format("the up-to-date copies of {} are on {}{} (revision {} of this list)",
-                        entry.name, set, record.set.size() == 1 ? " only" : "", record.id.number),
+            fmt::format("the up-to-date copies of {} are on {}{} (list revision {})", entry.name,
+                        set, record.set.size() == 1 ? " only" : "", record.id.number),
             {{"HB_DATA", entry.name}}};
 }
 

@@ -163,12 +163,14 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
         }
         out.emplace_back(
             done.outcome.ok
-                ? event("files-taken", Level::kInfo,
-                        fmt::format("this node uses the configuration applied from {} (version {})",
-                                    from, done.number.count))
+                ? event(
+                      "files-taken", Level::kInfo,
+                      fmt::format(
+                          "this node uses the configuration from 'hactl apply' on {} (version {})",
+                          from, done.number.count))
                 : event("files-need-restart", Level::kError,
-                        fmt::format("the configuration applied from {} is on this node's disk, but "
-                                    "not in effect: {}",
+                        fmt::format("the configuration from 'hactl apply' on {} is saved on this "
+                                    "node, but not in effect: {}",
                                     from, done.outcome.text)));
         return;
     }
@@ -177,11 +179,10 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
     const Duration pause = is_known ? std::min(failure_->pause * 2, kTakeAgainMost) : kTakeAgain;
     failure_ = Failure{done.number, pause, now + pause};
     if (!is_known)
-        out.emplace_back(event(
-            "files-not-taken", Level::kError,
-            fmt::format(
-                "this node cannot use the configuration applied from {}, and keeps its own: {}",
-                from, fmt::join(problems_in(done.outcome), "; "))));
+        out.emplace_back(event("files-not-taken", Level::kError,
+                               fmt::format("this node cannot use the configuration from 'hactl "
+                                           "apply' on {}, and keeps its own: {}",
+                                           from, fmt::join(problems_in(done.outcome), "; "))));
 }
 
 // ---- what follows
@@ -376,9 +377,9 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
     }
     const auto away = names_of([](const Peer& p) { return !p.heard(); });
     if (offer_->made.needs_all && !away.empty())
-        return refuse(fmt::format("{} is unreachable, and would be locked out if a key or "
-                                  "heartbeat link were removed now. Wait until all nodes are back. "
-                                  "To apply only haresources, run 'hactl apply haresources'",
+        return refuse(fmt::format("{} is unreachable. Removing a key or heartbeat link now would "
+                                  "lock it out of the cluster. Wait until all nodes are back. To "
+                                  "apply only haresources, run 'hactl apply haresources'",
                                   fmt::join(away, " and ")),
                       out);
     std::vector<std::string_view> silent;

@@ -422,7 +422,7 @@ News MembershipCore::Impl::keep_topics(Peer& p, const PeerFrame& frame) {
 bool MembershipCore::Impl::plausible(Peer& p, const TopicVersion& version, const ViewTopic& view) {
     const char* wrong = nullptr;
     if (view.incarnation != version.incarnation)
-        wrong = "a membership list that does not belong to the sender's current session";
+        wrong = "a membership list with the wrong session ID";
     if (view.accepted && view.accepted->id.number > kLargestViewNumber)
         wrong = "a membership number that is out of range";
     if (view.accepted && !view.accepted->contains(view.accepted->id.coordinator))

@@ -93,7 +93,7 @@ TEST_F(Apply, reaches_a_node_that_was_away_before_it_starts_a_group) {
     expect_same_files();
     EXPECT_TRUE(lab().addresses().events_of(kSecond, mark).empty())
         << lab().addresses().text(kSecond);
-    says(2, "uses the configuration applied from node1");
+    says(2, "uses the configuration from 'hactl apply' on node1");
 }
 
 TEST_F(Apply, rotates_the_key_in_one_command) {

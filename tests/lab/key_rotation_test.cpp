@@ -32,8 +32,9 @@ TEST_F(Keys, that_are_wrong_are_refused_at_a_bounded_rate_and_put_right) {
     run_cluster();
     const std::string wrong = "auth 1\n1 sha1 not-the-key\n";
     node(2).write_file("/etc/ha.d/authkeys", wrong, 0600);
-    EXPECT_THAT(hactl(2, {"reload"}, 3),
-                HasSubstr("node1 signs with key 1, which the new authkeys defines differently"));
+    EXPECT_THAT(
+        hactl(2, {"reload"}, 3),
+        HasSubstr("node1 signs with key 1, but the new authkeys defines that key differently"));
     unsaid({"bad frame"});
     cluster().stop(2);
     cluster().start(2);

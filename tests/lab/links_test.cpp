@@ -103,10 +103,10 @@ TEST_F(Links, one_that_loses_in_one_direction_is_named_on_both_sides) {
     log_ = lab().log().mark();
     node(1).lose_packets(Cable::kHeartbeat, 45);
     says(1,
-         "% from node2 on eth1, and 0 % in the opposite direction: one direction is "
+         "% (from node2 on eth1), outgoing loss is 0 %: one direction is "
          "bad");
-    const LogLine other = says(2, " % from node1 on eth1, and ");
-    EXPECT_TRUE(other.text.contains(" 0 % from node1")) << other.text;
+    const LogLine other = says(2, " % (from node1 on eth1), outgoing loss is ");
+    EXPECT_TRUE(other.text.contains(" 0 % (from node1")) << other.text;
     cluster().wait("both say how much", [&] {
         return link(1, "eth1").value("lost", 0) > 20 &&
                link(2, "eth1").value("lost_there_percent", 0) > 20;

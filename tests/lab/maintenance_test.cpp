@@ -27,9 +27,9 @@ TEST_F(Maintenance, the_suite_of_the_owner_restarts_without_a_gap) {
     Probe probe(lab().client(), kVip);
     begin();
     EXPECT_EQ(cluster().stop(1), 0);
-    wait_group(
-        2, "unknown",
-        "node1 left the cluster while running the group in maintenance mode and has not come back");
+    wait_group(2, "unknown",
+               "node1 was running the group in maintenance mode, then left the cluster and has not "
+               "come back");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }));
     cluster().start(1);
     cluster().wait_all_active();
@@ -70,7 +70,8 @@ TEST_F(Maintenance, nobody_takes_over_from_a_dead_node_before_it_ends_and_that_i
     run_cluster();
     maintenance("on");
     node(1).power_off();
-    wait_group(2, "unknown", "node1 left the cluster while running the group in maintenance mode");
+    wait_group(2, "unknown",
+               "node1 was running the group in maintenance mode, then left the cluster");
     EXPECT_TRUE(stays([&] { return !node(2).holds(kVip); }));
     EXPECT_THAT(hactl(2, {"maintenance", "off"}),
                 HasSubstr("will not start anywhere until node1 is back"));

@@ -149,7 +149,8 @@ TEST_F(PostgresqlSetUp, overwrites_no_tables_of_the_second_host_unasked) {
     hactl(2, join);
     add_witness_and_start();
     for (const unsigned n : {1U, 2U})
-        db().wait_complaint(n, "is a different database, and is not replaced automatically");
+        db().wait_complaint(
+            n, "is a different database; ha-suite will not rebuild this copy automatically");
     db().wait_complaint(1, "has only one copy");
     expect_refused_move("a different database");
     EXPECT_THAT(hactl(2, {"data", "rebuild", "db"}, 3), HasSubstr("--yes"));

@@ -266,7 +266,7 @@ void public_cable(Narrator& n) {
     n.node(1).pull(Cable::kService, Carrier::kLost);
     n.wait_owner(2);
     n.says(1, "eth0 has no carrier: clients cannot reach the groups that use this interface");
-    n.says(1, "goes to node2: node1 has no carrier on the group's network");
+    n.says(1, "goes to node2: node1 has no carrier on the group's network interface");
     n.says(2, "acquiring");
     n.measure_outage(kCarrierLost);
     n.show_status(1);

@@ -64,7 +64,8 @@ TEST_F(StateDisk, that_hangs_holds_nothing_up) {
         cluster().wait_settled();
     }
     EXPECT_FALSE(dog(1).expired());
-    EXPECT_EQ(lab().log().find("node1", "the watchdog is no longer fed", mark), std::nullopt);
+    EXPECT_EQ(lab().log().find("node1", "no longer sending watchdog keepalives", mark),
+              std::nullopt);
     EXPECT_EQ(lab().log().find("node2", "node node1: is dead", mark), std::nullopt);
 
     thaw_disk();
@@ -104,8 +105,8 @@ TEST_F(StateDisk, that_is_full_is_said_and_refuses_a_start) {
     const std::size_t stopped = lab().log().mark();
     cluster().start(1);
     cluster().wait_log(1,
-                       "this node's start counter (generation) cannot be saved to disk, so a later "
-                       "start could reuse the number",
+                       "this node's start counter (generation) cannot be saved to disk, so the "
+                       "same value could be used again after a restart",
                        stopped);
     cluster().wait("node1 does not start", [&] { return !cluster().is_running(1); });
     must(1, {"rm", std::string(kStateDir) + "/junk"});

@@ -53,13 +53,14 @@ TEST_F(Watchdog, kill_of_a_daemon_does_not) {
             cluster().respawn(1, daemon);
     cluster().wait_settled();
     EXPECT_TRUE(stays([&] { return !dog(1).expired(); }));
-    EXPECT_EQ(lab().log().find("node1", "the watchdog is no longer fed"), std::nullopt);
+    EXPECT_EQ(lab().log().find("node1", "no longer sending watchdog keepalives"), std::nullopt);
 }
 
 TEST_F(Watchdog, a_daemon_that_hangs_resets_the_host) {
     run_with_watchdogs();
     node(1).signal("hb-resource", SIGSTOP);
-    cluster().wait_log(1, "the watchdog is no longer fed: hb-resource has not reported for");
+    cluster().wait_log(1,
+                       "no longer sending watchdog keepalives: hb-resource has not reported for");
     wait_reset(1);
     cluster().wait_owner(2);
 }
@@ -134,8 +135,9 @@ TEST_F(Watchdog, is_evidence_where_a_lost_node_has_to_let_go) {
                    .value("reason", "")
                    .find("waiting for the watchdog to reset") != std::string::npos;
     });
-    cluster().wait_log(
-        1, "the watchdog is no longer fed: hb-resource could not release its resources in time");
+    cluster().wait_log(1,
+                       "no longer sending watchdog keepalives: hb-resource could not release its "
+                       "resources in time");
     cluster().wait("the watchdog of node1 runs off, and until then nobody takes it", [&] {
         const bool taken = has_thing(2) || has_thing(3);
         EXPECT_FALSE(taken) << "taken before the reset";

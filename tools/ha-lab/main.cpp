@@ -219,9 +219,9 @@ void add_measuring_commands(CLI::App& app, Arguments& a, Action& chosen) {
         });
     scenario->add_option("name", a.scenario, "none: list them")->type_name("");
     scenario->footer(
-        "Exit code 1: two hosts had the address, an outage was longer than promised, or a line of "
-        "the log\nthat tells why did not come. Exit code 2: something that the story needs is not "
-        "there, and it was not\nbegun.");
+        "Exit code 1: two hosts had the address at once, or the log did not explain the "
+        "failover.\nExit code 2: the scenario did not start, because something that it needs is "
+        "missing.");
     scenario->add_option("--config-dir", a.config_dir, "take ha.cf, haresources, authkeys there")
         ->type_name("DIR");
 }

@@ -30,8 +30,8 @@ std::optional<Event> LinkLosses::see(NodeId peer, LinkId link, const std::string
     }
     const bool one_direction = least <= kGood;
     l.detail = fmt::format(
-        "packet loss is {} % from {} on {}, and {} % in the opposite direction: {}", here,
-        peer_name, interface, there,
+        "incoming packet loss is {} % (from {} on {}), outgoing loss is {} %: {}", here, peer_name,
+        interface, there,
         one_direction ? "one direction is bad, so check the cable, switch port and duplex setting"
                       : "check for a bad cable or a congested network");
     if (l.named || (l.said != kNever && now - l.said < kSayAgain)) return std::nullopt;

@@ -10,7 +10,8 @@ std::optional<Event> IgnoredAnswers::note(const PlacedAddress& where, const MacA
     if (said_.size() >= kMost || !said_.try_emplace({where, by}, now).second) return std::nullopt;
     return Event{"gate-ignored",
                  Level::kWarn,
-                 fmt::format("{} answers for {} on {}, but is ignored because gate_ignore lists it",
+                 fmt::format("{} answers for {} on {}; this is ignored, because the MAC address is "
+                             "listed in gate_ignore",
                              by.to_string(), where.address.to_string(), where.interface),
                  {{"HB_LINK", where.interface}}};
 }

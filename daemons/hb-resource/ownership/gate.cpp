@@ -120,8 +120,8 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
     }
     // In maintenance no node has to let go, and an orderly stop stops nothing.
     if (p.keeps && p.fenced_generation != p.status.generation && !drop.m4_keepers)
-        return closed("G10", fmt::format("{} left the cluster while running the group in "
-                                         "maintenance mode and has not come back",
+        return closed("G10", fmt::format("{} was running the group in maintenance mode, then left "
+                                         "the cluster and has not come back",
                                          p.name));
     const bool covered = p.fence_covered || in.watchdog;
     const bool off = p.fenced_generation == p.status.generation || watchdog_fired(p, in, drop);

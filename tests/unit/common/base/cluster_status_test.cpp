@@ -78,20 +78,20 @@ TEST(GroupStory, RunsOnWeakEvidence) {
     s.alone(kB).state(kB, GroupState::kRunning).row(kB, "node1 is gone");
     s.group(kB).weak_evidence = true;
     expect(s, {kB, GroupState::kRunning,
-               "node1 is gone (decided by node2); the group was started without confirming that "
-               "its address was free, because no network traffic was seen"});
+               "node1 is gone (decided by node2); the group was started, but its address may be in "
+               "use elsewhere: the address check saw no network traffic at all"});
 }
 
 TEST(GroupStory, RunsBeforeAnyTable) {
     Scene s;
     s.state(kA, GroupState::kRunning, "preferred node");
     expect(s, {kA, GroupState::kRunning,
-               "preferred node; the coordinator has not assigned the groups since the membership "
-               "changed"});
+               "preferred node; the membership changed, and the coordinator has not reassigned the "
+               "groups yet"});
     s.state(kA, GroupState::kRunning);
     expect(s, {kA, GroupState::kRunning,
-               "the group already runs there; the coordinator has not assigned the groups since "
-               "the membership changed"});
+               "the group already runs there; the membership changed, and the coordinator has not "
+               "reassigned the groups yet"});
 }
 
 TEST(GroupStory, ATableOfAnEarlierViewSaysNothing) {
@@ -99,8 +99,8 @@ TEST(GroupStory, ATableOfAnEarlierViewSaysNothing) {
     s.state(kA, GroupState::kRunning, "preferred node").row(kB, "old");
     s.view.accepted->id.number++;
     expect(s, {kA, GroupState::kRunning,
-               "preferred node; the coordinator has not assigned the groups since the membership "
-               "changed"});
+               "preferred node; the membership changed, and the coordinator has not reassigned the "
+               "groups yet"});
 }
 
 TEST(GroupStory, IsGivenAway) {
@@ -120,13 +120,16 @@ TEST(GroupStory, RunsOnANodeThatIsHeardButOutsideTheView) {
     Scene s;
     s.alone(kB).state(kA, GroupState::kRunning).row(kB, "the preferred node cannot run the group");
     s.node(kA).status = NodeStatus::kActive;
-    expect(s, {kA, GroupState::kRunning,
-               "node1 is reachable, but node2 does not consider it a cluster member; node2 will "
-               "start the group: the preferred node cannot run the group (decided by node2)"});
+    expect(s,
+           {kA, GroupState::kRunning,
+            "node1 is reachable, but node2 does not list that node as a cluster member; node2 will "
+            "start the group: the preferred node cannot run the group (decided by node2)"});
     s.group(kB).gate_reason = "node1 is heard, but does not hear us";
-    expect(s, {kA, GroupState::kRunning,
-               "node1 is reachable, but node2 does not consider it a cluster member; node2 may not "
-               "start the group: node1 is heard, but does not hear us"});
+    expect(
+        s,
+        {kA, GroupState::kRunning,
+         "node1 is reachable, but node2 does not list that node as a cluster member; node2 may not "
+         "start the group: node1 is heard, but does not hear us"});
 }
 
 TEST(GroupStory, IsStopping) {
@@ -228,9 +231,11 @@ TEST(GroupStory, NoViewYet) {
 TEST(GroupStory, NoTableYet) {
     Scene s;
     s.node(kA).report->view->number--;
-    expect(s, {std::nullopt, GroupState::kStopped,
-               "the coordinator has not assigned the groups since the membership changed: waiting "
-               "for a report from node1"});
+    expect(
+        s,
+        {std::nullopt, GroupState::kStopped,
+         "the membership changed, and the coordinator has not reassigned the groups yet: waiting "
+         "for a report from node1"});
     s.view.installed = false;
     expect(s, {std::nullopt, GroupState::kStopped,
                "not all nodes have accepted the new membership yet"});
@@ -361,7 +366,7 @@ TEST(GroupStory, WhoLeftItRunningInMaintenance) {
     s.group(kB).maintenance = kOn;
     s.group(kB).keepers[kA] = {.generation = 10, .step = 1, .released = false};
     expect(s, {std::nullopt, GroupState::kUnknown,
-               "node1 left the cluster while running the group in maintenance mode and has not "
+               "node1 was running the group in maintenance mode, then left the cluster and has not "
                "come back; in "
                "maintenance: left alone until 'hactl maintenance off'"});
     s.group(kB).keepers[kA].released = true;

@@ -78,13 +78,14 @@ TEST(Compare, FencePasswordsAndKeysAreNotShown) {
 
 TEST(Compare, WhoSignsWithAKeyThatTheOtherDoesNotHave) {
     EXPECT_THAT(differences({}, {.authkeys = "auth 2\n1 hmac-sha256 secret-one\n2 sha1 two\n"}),
-                testing::ElementsAre("authkeys: error: b signs with key 2, which a does not have, "
-                                     "so a rejects everything that b sends"));
-    EXPECT_THAT(differences({}, {.authkeys = "auth 1\n1 hmac-sha256 other\n"}),
-                testing::ElementsAre("authkeys: error: a signs with key 1, which is different on "
-                                     "b, so b rejects everything that a sends",
-                                     "authkeys: error: b signs with key 1, which is different on "
-                                     "a, so a rejects everything that b sends"));
+                testing::ElementsAre("authkeys: error: b signs with key 2, but a does not have "
+                                     "that key. As a result, a rejects everything that b sends"));
+    EXPECT_THAT(
+        differences({}, {.authkeys = "auth 1\n1 hmac-sha256 other\n"}),
+        testing::ElementsAre("authkeys: error: a signs with key 1, but that key is different on b. "
+                             "As a result, b rejects everything that a sends",
+                             "authkeys: error: b signs with key 1, but that key is different on a. "
+                             "As a result, a rejects everything that b sends"));
     EXPECT_THAT(differences({.authkeys = "auth 1\n1 hmac-sha256 secret-one\n2 sha1 two\n"},
                             {.authkeys = "auth 2\n1 hmac-sha256 secret-one\n2 sha1 two\n"}),
                 testing::ElementsAre("authkeys: note: a signs with key 1 and b with key 2; this "

@@ -205,7 +205,7 @@ TEST_F(FindAgent, KnowsWhatIsBuiltInByItsOtherName) {
     EXPECT_EQ(
         find("ocf::heartbeat:IPaddr2::ip=10.0.0.5"),
         "ocf/resource.d/heartbeat/IPaddr2 heartbeat:IPaddr2 ip=10.0.0.5, warning: "
-        "ocf::heartbeat:IPaddr2::ip=10.0.0.5: this agent is started without checking whether "
+        "ocf::heartbeat:IPaddr2::ip=10.0.0.5: with this syntax, ha-suite does not check whether "
         "another host already uses the address. To enable the check, write IPaddr2::... instead");
     write("hb-agent");
     EXPECT_EQ(find("SendArp::10.0.0.5/eth1"),

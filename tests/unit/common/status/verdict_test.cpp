@@ -146,14 +146,15 @@ TEST(Verdict, NamesEachProblem) {
              s.groups[0].ill[kA] = "refused";
              s.groups[0].course = {.destination = kA, .hold = 32s};
          },
-         "must wait 32s between moves, so it cannot move to node2 yet"},
+         "(minimum time between moves: 32s), so it cannot move to node2 yet"},
         {"health-fails",
          [](auto& s) {
              s.groups[0].ill[kA] = "refused";
              s.groups[0].course = {.destination = kA, .stays_by_request = true};
          },
          "because an admin moved it there"},
-        {"health-unknown", [](auto& s) { s.groups[0].unchecked = {kB}; }, "no result on node2"},
+        {"health-unknown", [](auto& s) { s.groups[0].unchecked = {kB}; },
+         "waiting for a health check result on node2"},
         {"group-retrying",
          [](auto& s) {
              s.groups[0].state = GroupState::kStarting;

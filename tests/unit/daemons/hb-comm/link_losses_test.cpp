@@ -25,7 +25,7 @@ TEST_F(Losses, AFifthIsNamedATwentiethIsGood) {
     EXPECT_EQ(see(20, 6), "link-loses");
     EXPECT_EQ(see(100, 6), "") << "once";
     EXPECT_EQ(losses_.detail(kB, kEth1),
-              "packet loss is 100 % from node2 on eth1, and 6 % in the opposite direction: check "
+              "incoming packet loss is 100 % (from node2 on eth1), outgoing loss is 6 %: check "
               "for a bad cable or a congested network");
     EXPECT_EQ(see(6, 0), "");
     EXPECT_EQ(see(5, 5), "link-good");
@@ -35,7 +35,7 @@ TEST_F(Losses, AFifthIsNamedATwentiethIsGood) {
 TEST_F(Losses, OneDirectionIsSaid) {
     EXPECT_EQ(see(0, 35), "link-asymmetric");
     EXPECT_EQ(losses_.detail(kB, kEth1),
-              "packet loss is 0 % from node2 on eth1, and 35 % in the opposite direction: one "
+              "incoming packet loss is 0 % (from node2 on eth1), outgoing loss is 35 %: one "
               "direction is bad, so check the cable, switch port and duplex setting");
 }
 

@@ -155,7 +155,8 @@ TEST_F(FileRules, ANodeThatAcceptsNoFilesWritesNone) {
 TEST_F(FileRules, NoNodeIsMadeToSignWithAKeyThatAnotherDoesNotKnow) {
     name_ = config::kAuthkeysFile;
     here({kOneKey});
-    EXPECT_THAT(fate(offer(kSecondSigns, {kOneKey, kSecondSigns})), HasSubstr("does not know yet"));
+    EXPECT_THAT(fate(offer(kSecondSigns, {kOneKey, kSecondSigns})),
+                HasSubstr("does not have that key yet"));
     EXPECT_EQ(fate(offer(kTwoKeys, {kOneKey, kTwoKeys})), "written");
     EXPECT_FALSE(shuts_out_others(offer(kTwoKeys, {}), keys_));
     EXPECT_TRUE(shuts_out_others(offer(kSecondSigns, {}), keys_));

@@ -268,7 +268,7 @@ TEST(Maintenance, WhatAKeeperLeftRunningStartsNowhere) {
     EXPECT_FALSE(starts(b));
     EXPECT_EQ(
         b.mine().gate_reason,
-        "a left the cluster while running the group in maintenance mode and has not come back");
+        "a was running the group in maintenance mode, then left the cluster and has not come back");
 }
 
 TEST(Maintenance, AGroupFoundRunningAfterAPauseStaysOnlyInMaintenance) {

@@ -98,7 +98,8 @@ TEST(OwnershipReach, LossOfCarrierMovesWhatLivesThereAfterAMoment) {
     EXPECT_EQ(owner(a), kA);
     a.run(1ms);
     EXPECT_EQ(owner(a), kB);
-    EXPECT_EQ(a.core().table()->rows.at("g").reason, "a has no carrier on the group's network");
+    EXPECT_EQ(a.core().table()->rows.at("g").reason,
+              "a has no carrier on the group's network interface");
 }
 
 // Its `fall` was the wait.

@@ -141,8 +141,8 @@ void follow(const Instance& instance, const std::string& host, const std::string
                       Exit::kNeedsRejoin);
     if (!end)
         throw Failure(
-            "cannot compare the local database with the primary, because the local WAL is not "
-            "sufficient to start PostgreSQL",
+            "cannot compare the local database with the primary, because PostgreSQL needs more WAL "
+            "to start here",
             Exit::kNeedsRejoin);
     primary.require_can_serve(instance.history(), *end);
     remove_file(instance.outside_marker());

@@ -26,8 +26,7 @@ int release_main(int argc, char** argv) {
             {"config-dir", "the directory of ha.cf, haresources and authkeys", &options.config_dir},
             {"node", "this node's name (default: the name that ha-suite would use)",
              &options.own_node},
-            {"run-dir",
-             "the runtime directory in which ha-suite recorded its maintenance state and cgroups",
+            {"run-dir", "the runtime directory of ha-suite (as for hb-master --run-dir)",
              &options.run_dir},
             {"log", "journal or stderr", &target, false, {"journal", "stderr"}},
         }};

@@ -108,8 +108,8 @@ int hb::role_main(int argc, char** argv) {
         .about =
             "Runs keepalived-style notify programs when a node becomes MASTER, BACKUP, FAULT or "
             "STOP. "
-            "Use it in a 'notify' line of ha.cf, with the arguments: @GROUP:STATE[@NODE] PROGRAM "
-            "[ARGUMENT...], which may be repeated",
+            "Use it in a 'notify' line of ha.cf. Give one or more rules of this form: "
+            "@GROUP:STATE[@NODE] PROGRAM [ARGUMENT...]",
         .options = {{runtime::kWordsOption, "", &are_private}},
         .rest = &words};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;

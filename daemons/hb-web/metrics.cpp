@@ -68,7 +68,7 @@ void write_nodes(const ClusterStatus& status, Exposition& out) {
     each("node_standby", "Whether the node is on standby and accepts no groups.",
          [](const NodeSummary& n) { return n.standby; });
     each("node_files_differ",
-         "Whether the node has a different configuration than the node that serves these metrics.",
+         "Whether the node's configuration differs from the local configuration.",
          [](const NodeSummary& n) { return n.config_differs.any(); });
     each("node_fence_trouble", "Whether one of the node's fence devices is not responding.",
          [](const NodeSummary& n) { return !n.fence_trouble.empty(); });
@@ -203,7 +203,8 @@ void write_counters(const ClusterStatus& status, const Incidents& incidents, Exp
     for (const auto& [group, starts] : starts_of)
         out.value(static_cast<double>(starts.count), {{"group", shown(group)}});
     out.metric("group_outage_seconds_total", "counter",
-               "Total length of the outages that ended when this node started the group.");
+               "Total downtime of the group. Each outage is counted by the node that started the "
+               "group again.");
     for (const auto& [group, starts] : starts_of)
         out.value(starts.seconds_without, {{"group", shown(group)}});
     out.metric("group_moves_total", "counter",

@@ -74,8 +74,8 @@ int run(int argc, char** argv) {
     const runtime::CommandLine line = {
         .program = "hb-witness",
         .about =
-            "Breaks ties in clusters of two nodes. Commands: add HOST NODES KEY, list, remove "
-            "NAME; without a command, it runs in the foreground.",
+            "Breaks ties in two-node clusters. Commands: add HOST NODES KEY, list, remove NAME. "
+            "Without a command, the witness runs in the foreground.",
         .options = {{"state-dir", "the directory with the keys and votes of the clusters",
                      &options.state_dir},
                     {"port", "UDP port", &options.port},

@@ -407,7 +407,7 @@ int run(int argc, char** argv) {
 
     CLI::App* maintenance = app.add_subcommand(
         "maintenance",
-        "leave groups unmanaged on all nodes while you work on the suite or a service");
+        "suspend the management of groups while you work on ha-suite or on a service");
     maintenance->require_subcommand(1);
     CLI::App* maintenance_on =
         maintenance->add_subcommand("on",
@@ -420,8 +420,7 @@ int run(int argc, char** argv) {
     }
 
     CLI::App* quorum = app.add_subcommand(
-        "quorum",
-        "override the rule that groups run only while a majority of the nodes is reachable");
+        "quorum", "let groups run even though a majority of the nodes is not reachable");
     quorum->require_subcommand(1);
     CLI::App* ignore = quorum->add_subcommand(
         "ignore",
@@ -468,7 +467,7 @@ int run(int argc, char** argv) {
             "ignore the installed haresources (useful if you are about to replace that file too)")
         ->needs("--as");
     check->add_option("--node", arguments.check.node,
-                      "run the check as if on the named node (default: this host's name)");
+                      "check the files for the named node (default: this host's name)");
     check->add_flag("--agents", arguments.check.agents,
                     "let the OCF agents validate their parameters (validate-all)");
     check
@@ -496,8 +495,8 @@ int run(int argc, char** argv) {
             "a copy of the other host's keepalived.conf, so that the priorities can be compared")
         ->allow_extra_args(false);
     import->add_option("--instance", arguments.import.instance,
-                       "the ID that selects the conditional @NAME lines in keepalived.conf, like "
-                       "keepalived -i (default: this host's name)");
+                       "the configuration ID, as for keepalived -i. It selects the @NAME lines in "
+                       "keepalived.conf (default: this host's name)");
     import
         ->add_option("--config-dir", arguments.import.config_dir,
                      "the directory to write the files to")

@@ -61,9 +61,10 @@ std::string balancer_conf(const Block& top, const Block& globals, Ledger& ledger
     }
     for (const Statement* server : servers)
         ledger.remarks().warning(
-            server->at, fmt::format("virtual_server is not converted: keep running keepalived for "
-                                    "load balancing, using the {} that is written next to ha.cf",
-                                    kBalancerFile));
+            server->at,
+            fmt::format("virtual_server is not converted: keep running keepalived for load "
+                        "balancing. The import writes {} next to ha.cf for this purpose",
+                        kBalancerFile));
     return text;
 }
 

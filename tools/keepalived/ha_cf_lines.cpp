@@ -117,11 +117,12 @@ std::string timing_lines(const Groups& groups, Remarks& remarks) {
         if (returns)
             remarks.warning(
                 *instance->preempt_delay,
-                fmt::format("preempt_delay: this delay is ignored. A group fails back as soon as "
-                            "its preferred node is up again, or {} after a failed check or network "
-                            "link recovers. To choose the time "
-                            "yourself, set 'auto_failback off' and run 'hactl failback'",
-                            time_of(2 * deadtime)));
+                fmt::format(
+                    "preempt_delay: this delay is ignored. A group fails back as soon as "
+                    "its preferred node is up again. If the group moved because of a health check "
+                    "or a network link, it waits {} after the repair. To choose the time "
+                    "yourself, set 'auto_failback off' and run 'hactl failback'",
+                    time_of(2 * deadtime)));
         else
             remarks.note(*instance->preempt_delay,
                          "this delay is not needed: no group fails back automatically");

@@ -88,9 +88,10 @@ std::string haresources_of(const Groups& groups, const Site& site, Remarks& rema
                 "# This Delay is only a placeholder: every group needs at least one resource.\n";
             remarks.note(
                 group.first->at,
-                fmt::format("{} has no address that can be probed. As with keepalived, two nodes "
-                            "that lose contact may both run it; 'hactl witness add' prevents that",
-                            group.label));
+                fmt::format(
+                    "{} has no address that can be probed. If two nodes lose contact, both may run "
+                    "this group, as with keepalived. To prevent that, run 'hactl witness add'",
+                    group.label));
         }
         for (const Resource& resource : group.resources)
             resources += " " + resource.word;

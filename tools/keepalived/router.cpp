@@ -76,10 +76,11 @@ class RouterReader {
                 for (const std::string& name : entry->words) {
                     const auto member = group_of.find(name);
                     if (member == group_of.end() || member->second != nullptr) {
-                        remarks().warning(entry->at,
-                                          fmt::format("'{}' is left out of its group: it is not an "
-                                                      "instance, or is in a group already",
-                                                      name));
+                        remarks().warning(
+                            entry->at,
+                            fmt::format("'{}' is left out of its group: no such instance exists, "
+                                        "or it already belongs to a sync group",
+                                        name));
                         continue;
                     }
                     member->second = group;

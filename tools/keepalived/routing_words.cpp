@@ -74,9 +74,10 @@ std::string RoutingWords::word_of(config::RoutingKind kind, const Statement& ent
         if (std::ranges::find(entry.words, order) != entry.words.end())
             ledger_.remarks().warning(
                 entry.at,
-                fmt::format("'{}' has no counterpart: a group's route takes precedence over the "
-                            "host's own route to that destination, unless it has a higher metric",
-                            order));
+                fmt::format(
+                    "'{}' has no counterpart: a group's route overrides the host's own route to "
+                    "that destination. To prevent this, give the group's route a higher metric",
+                    order));
     ledger_.remarks().note(entry.at,
                            "as with keepalived, a group starts even if a route or rule cannot be "
                            "added. To make a route or rule mandatory, remove its '::optional=yes'");

@@ -147,7 +147,7 @@ Check Tracking::usable(Check check, const std::string& name, bool is_reversed) {
     if (check.is_left_out) return check;
     std::string why(why_unwritable(check.text));
     if (is_reversed)
-        why = "'reverse' has no counterpart, so write a check that passes when all is well";
+        why = "'reverse' has no counterpart, so invert the result in the script itself";
     if (why.empty())
         for (const config::Diagnostic& d :
              config::parse_ha_cf("health all " + check.text).diagnostics.sorted())

@@ -276,7 +276,7 @@ bool CopyWatch::is_needed(const GroupName& name, Resource& r, Out& out) {
         "copy-left-alone", Level::kWarn,
         fmt::format(
             "{0} is running although its own group is stopped on this node. It was started along "
-            "with group {1}, which may depend on it, so it will not be stopped while {1} runs here",
+            "with group {1}, which may depend on it. It is therefore left running until {1} stops",
             r.settings.word, *r.needed_by.begin()),
         name, r.settings.word));
     return true;

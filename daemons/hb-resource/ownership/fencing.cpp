@@ -292,9 +292,9 @@ void Fencing::confirm_without_device(const ipc::AdminRequest& r, MonoTime now) {
         fmt::format(
             "{} is off{}", node,
             kept ? ": other nodes may now start the groups that it was running in maintenance mode"
-            : other_groups
-                ? ": you can now add groups, even though that node had a different haresources file"
-                : ""));
+            : other_groups ? ": you can now add groups again. This was blocked because that node "
+                             "had a different haresources file"
+                           : ""));
 }
 
 void Fencing::request_history(const ipc::AdminRequest& r) {

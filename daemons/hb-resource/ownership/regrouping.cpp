@@ -271,9 +271,10 @@ std::optional<GroupDone> Regrouping::retired_done(const GroupDone& m) {
             g.enter(GroupState::kFailed, StateCause::kStopFailed, m.detail);
             outbox_.say_group(
                 Level::kCrit, "stop-failed", g,
-                fmt::format("Resource STOP failure in {}: {}. The group is no longer in "
-                            "haresources; 'hactl cleanup' checks its remaining resources again.",
-                            g.settings.shown(), m.detail));
+                fmt::format(
+                    "Resource STOP failure in {}: {}. The group is no longer in "
+                    "haresources; run 'hactl cleanup' to check whether its resources have stopped.",
+                    g.settings.shown(), m.detail));
             part_failed(g, m.detail);
             break;
     }

@@ -64,7 +64,7 @@ std::string describe(CauseKind kind, std::string_view node) {
          {kNoCarrier, "{} has no carrier on the group's network interface"},
          {kNoSession, "{} cannot announce the group's addresses because it has no BGP session"},
          {kHealth, "the group's health check fails on {}"},
-         {kLetGo, "the owner stopped the group as a precaution and may start it again"},
+         {kLetGo, "the group stays there after a precautionary restart"},
          {kOwnerLeaves, "the previous owner is leaving the cluster"},
          {kOwnerStandsBy, "the previous owner is on standby or being stopped"},
          {kOwnerIsolated, "the previous owner is isolated"},

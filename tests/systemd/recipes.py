@@ -59,6 +59,8 @@ def play_the_first_five_minutes(cluster):
     check('nginx runs on node2' in said, said)
     second.power_off()
     wait_for_page(cluster, first, '/', 'nginx')
+    cluster.poll(lambda: 'nginx goes to node1' in first.run(*readme.shows('hactl timeline').split()) or None,
+                 c.PATIENCE, 'the timeline names the group')
     cluster.boot(second.name)
     first.run(*WAIT_UNTIL_WELL)
     check(second.show('nginx', 'ActiveState') == 'inactive', 'the boot has started nginx on the standby')

@@ -513,6 +513,7 @@ def a_witness_is_set_up_as_the_readme_says(cluster):
         check(not moves, f'the address moved: {moves}')
         cluster.poll(lambda: 'votes for neither node' in third.run('hb-witness', 'list') or None, c.PATIENCE,
                      'the witness has begun a round')
+        cluster.poll(lambda: ', in use' in other.run('hactl', 'status') or None, c.PATIENCE, 'the status shows it')
         owner.power_off()
         cluster.journal(other.name, 'witness-vote', began)
         cluster.address('+', began, other.name)

@@ -14,8 +14,7 @@ inline constexpr const char* kHeadOfHaCf =  // {}: the command
     "# The nodes of the cluster, their links, and how soon a silent node is dead. Made by\n"
     "# 'hactl {}'; 'hactl explain' describes every directive.\n";
 inline constexpr const char* kHeadOfHaresources =
-    "# What moves: NODE NAME = RESOURCE... It prefers NODE; the resources start from left to "
-    "right.\n";
+    "# One group per line: PREFERRED-NODE NAME = RESOURCE... Resources start from left to right.\n";
 
 inline constexpr const char* kWitnessComment =
     "# Gives its vote to one of the two nodes when they lose sight of each other.";

@@ -162,8 +162,9 @@ std::string witness_text(const ClusterStatus& status, const WitnessSummary& witn
     std::string text = witness.heard ? "witness" : "witness, unreachable";
     if (witness.heard && witness.round_trip >= 1ms)
         text += fmt::format(", round trip {} ms", to_ms(witness.round_trip));
-    if (witness.vote) text += fmt::format(", votes for {}", name_of(status, *witness.vote));
-    return text + (witness.counts() || witness.vote ? "" : ", cannot vote now");
+    if (witness.vote) return text + fmt::format(", votes for {}", name_of(status, *witness.vote));
+    if (!witness.counts()) return text + ", cannot vote now";
+    return witness.heard ? text + ", in use" : text;
 }
 
 std::string group_text(const ClusterStatus& status, const GroupSummary& group) {

@@ -198,7 +198,7 @@ bool OwnerTable::write_row(const Group& g, Loads& counts, MonoTime now) {
     const std::string& owner = known_.name_of(row.owner);
     if (another && (begins || known_.view_merges))
         outbox_.say_group(Level::kInfo, "row", g,
-                          fmt::format("{} goes to {}: {}{}", name, owner, row.reason,
+                          fmt::format("{} goes to {}: {}{}", g.settings.shown(), owner, row.reason,
                                       in_brackets(row.transition)),
                           {{"HB_NODE", owner}, {"HB_REASON", row.reason}});
     own_->rows[name] = std::move(row);

@@ -312,10 +312,9 @@ TEST(Import, APreemptDelayIsExplained) {
         return said(
             import_pair("preempt_delay 300\npriority 101\n" + more, "priority 100\n").remarks);
     };
-    EXPECT_THAT(
-        remarks(""),
-        HasSubstr(
-            "fails back as soon as its preferred node is up again, or 6s after a failed check"));
+    EXPECT_THAT(remarks(""),
+                HasSubstr("fails back as soon as its preferred node is up again. If the group "
+                          "moved because of a health check or a network link, it waits 6s"));
     EXPECT_THAT(remarks("nopreempt\n"), HasSubstr("this delay is not needed"));
 }
 

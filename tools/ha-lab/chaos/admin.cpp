@@ -58,7 +58,7 @@ void Admin::tidy_up(const Scene& scene) {
     // The nodes have to find each other by themselves.
     const bool are_together = std::ranges::all_of(
         scene.looks, [&](const Look& look) { return look.members == scene.looks.size(); });
-    // `hactl node add` waits for its join, and may ask the admin to apply an edit meanwhile.
+    // `hactl node add` waits for its join, and may ask the admin to tidy up first.
     const bool is_busy = std::ranges::any_of(running_, [this](const auto& one) {
         return !commands_[one.first].step.kind->has(kAddsGuest);
     });
@@ -70,7 +70,7 @@ void Admin::tidy_up(const Scene& scene) {
         std::map<std::string, const Step*> due;
         for (const auto& [name, step] : remedied_)
             for (const Remedy& remedy : step.kind->remedies)
-                if (!is_inviting && look.problems.contains(std::string(remedy.problem)))
+                if (look.problems.contains(std::string(remedy.problem)))
                     due[std::string(remedy.command)] = &step;
         for (const auto& [words, step] : due)
             give(*step, look.node, words, true);

@@ -385,7 +385,8 @@ TEST(Gate, AsksForManyAddressesInTheSameWords) {
         GateInput asking = in;
         asking.probes[missing].window_complete.reset();
         EXPECT_EQ(ask_gate(asking, {}).reason,
-                  "checking whether another host uses 10.77.0.100 and 2 more");
+                  "checking whether another host uses 10.77.0.100 or any other address of the "
+                  "group (2 more)");
     }
 }
 

@@ -84,7 +84,8 @@ TEST(ImportedIncludes, AFileOfThisHostThatIsReadForThePeerGetsAWarning) {
     const ConfTree peer = read_conf({"peer.conf", "include /etc/a.conf\n"}, "node2", find);
     EXPECT_THAT(
         said(import({{{"node1", &own}, {"node2", &peer}}, &in_usr_bin, &no_files}).remarks),
-        HasSubstr("peer.conf:1:1: warning: this host's /etc/a.conf was read for node2, too"));
+        HasSubstr(
+            "peer.conf:1:1: warning: the import assumes that /etc/a.conf is the same on node2"));
 }
 
 constexpr const char* kProxies = R"(

@@ -54,6 +54,7 @@ def play_the_first_five_minutes(cluster):
     first, second = create_pair(cluster, readme)
     check(readme.shows('node1 nginx') in first.run('cat', '/etc/ha.d/haresources'), 'haresources has another line')
     check(second.show('nginx', 'ActiveState') == 'inactive', 'nginx runs on the standby')
+    check('releasing nginx' not in second.run('journalctl', '-u', c.UNIT), 'the join has left nginx to the suite')
     wait_for_page(cluster, second, '/', 'nginx')
     said = first.run('sh', '-ec', readme.shows('hactl status'))
     check('nginx runs on node2' in said, said)

@@ -6,11 +6,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
 #include <memory>
 
+#include "common/config/address_spec.hpp"
 #include "common/config/cluster_change.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
@@ -130,6 +132,22 @@ Result<void> note_change(const std::string& state_dir, std::uint64_t id, const s
     return runtime::replace_durably(config::change_path(state_dir), to_text(change));
 }
 
+// The suite would stop a service that runs here without its address. While it did so, it would
+// defend that address, and the other host would log a conflict.
+void stop_units_without_address(config::Settings settings, const HostFacts& here) {
+    const auto is_absent = [&](const config::Resource& resource) {
+        const auto spec = config::address_of(resource);
+        return spec && std::ranges::none_of(here.interfaces, [&](const auto& interface) {
+                   return std::ranges::count(interface.addresses, spec->address,
+                                             &control::LocalAddress::address) > 0;
+               });
+    };
+    std::erase_if(settings.groups, [&](const config::Group& group) {
+        return std::ranges::none_of(group.resources, is_absent);
+    });
+    stop_units(settings);
+}
+
 }  // namespace
 
 ExitCode run_join(const JoinOptions& options) {
@@ -173,6 +191,8 @@ ExitCode run_join(const JoinOptions& options) {
     if (const auto written = write_files(offer->files, options.config_dir); !written)
         return cannot_join(written.error().text, ExitCode::kRefused);
     if (options.no_start) return ExitCode::kDone;
+    if (!control::present_status(options.run_dir))
+        stop_units_without_address(checked.settings, *here);
     return start_suite(checked.settings, options.run_dir);
 }
 

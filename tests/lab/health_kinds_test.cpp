@@ -124,13 +124,13 @@ TEST_F(HealthKinds, on_the_owner_a_failure_restarts_the_service_and_then_moves_i
     cluster().write_script("/etc/ha.d/resource.d/shop", kShop);
     start_cluster();
     shows(2, "node1  passes");
-    shows(1, "node2  not run");
+    shows(1, "node2  skipped");
     EXPECT_THAT(test(2, 0), HasSubstr("skipped, because its group does not run here"));
     cluster().respawn(1, "hb-resource");
     cluster().respawn(1, "hb-health");
 
     hactl(1, {"maintenance", "on"});
-    shows(1, "node1  not run");
+    shows(1, "node1  skipped");
     node(1).remove_file("/run/answers");
     EXPECT_TRUE(stays([&] { return !node(1).has_file("/run/answers"); }));
     unsaid({"file /run/answers fails"});

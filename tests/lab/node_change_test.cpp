@@ -233,7 +233,7 @@ TEST_F(NodeChange, a_wrong_new_address_is_refused) {
     run_members(2);
     node(2).network().ip("link add v0 up type veth peer name v1\n");
     for (const auto& [addresses, why] : {std::pair{"10.77.0.1/24/eth0", "is in use"},
-                                         {"10.77.0.2/24/eth0", "node2 itself"},
+                                         {"10.77.0.2/24/eth0", "node2's own address"},
                                          {"10.77.0.100/24/eth0 10.77.0.254/24", "is in use"},
                                          {"10.77.0.100/24/v0", "no interface v0"}}) {
         node(2).write_file("/etc/ha.d/haresources",

@@ -324,7 +324,7 @@ def standby_that_cannot_open_is_promoted_or_rewound():
     a.do('demote', 'now')
     a.sh('rm -r /srv/db; mv /srv/crashed /srv/db')
     b.do('promote', 't3', 'none')
-    has(a.refuses('follow', b.address, 'a_t3', code=20), 'does not start')
+    has(a.refuses('follow', b.address, 'a_t3', code=20), 'needs more WAL to start')
     add(b, a, 'a_t3')
     same(a.sql(ROWS), '1 2')
 
@@ -445,7 +445,7 @@ def clear_messages():
     b.sh('mount -t tmpfs -o size=200M tmpfs /srv/db; cp -a /srv/old/. /srv/db; cat /dev/zero >/srv/db/full || true')
     has(b.status()['problem'], 'is full')
     has(b.refuses('follow', a.address, 'b_t1'), 'is full')
-    has(b.refuses('rejoin', a.address, 'full'), '/srv/db', 'full')
+    has(b.refuses('rejoin', a.address, 'full'), '/srv/db', 'not enough disk space')
     b.sh('rm /srv/db/full')
     b.do('follow', a.address, 'b_t1')
     same(b.sql(ROWS), '1')

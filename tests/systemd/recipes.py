@@ -28,6 +28,7 @@ def create_pair(cluster, recipe):
     for node in first, second:
         node.run('systemctl', 'disable', '--now', '--quiet', c.UNIT)
         node.run('sh', '-c', 'cd /etc/ha.d; rm -rf ha.cf haresources authkeys /var/lib/ha-suite/* /run/init')
+        node.run('ip', 'neighbour', 'flush', 'all')  # a test host gets new MAC addresses at each boot
     first.run('systemd-run', '--quiet', '--property=StandardOutput=file:/run/init', *recipe.shows('hactl init').split())
     line = cluster.poll(lambda: re.search(r'^ +hactl join .*', first.call('cat', '/run/init')[1], re.M), c.PATIENCE,
                         'hactl init prints its line')

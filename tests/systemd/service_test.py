@@ -71,7 +71,7 @@ def the_journal_explains_its_lines(cluster):
         cluster.wait_active(node)
         text = node.run('journalctl', '-x', '-t', 'hb-membership', '--no-pager')
         for words in ('Subject: local-status of ha-suite', "Local status now set to: 'active'",
-                      'Meaning: The heartbeat links are open (up)'):
+                      'Meaning: The status', 'means that the heartbeat links are open'):
             check(words in text, f'{name}: journalctl -x does not say "{words}":\n{text}')
         text = node.run('journalctl', '-x', '-t', 'hb-master', '--no-pager')
         check('Subject: suite-ready of ha-suite' in text, text)

@@ -13,7 +13,7 @@
 namespace hb::lab {
 namespace {
 
-// What docs/testing.md promises; the figures of the bench.
+// These limits are promised in docs/testing.md, and the bench checks them.
 constexpr Duration kBeyondDeadtime = 20ms;
 constexpr Duration kVote = 30ms;  // a round trip and two writes to disks
 constexpr Duration kCarrierLost = 30ms;

@@ -260,9 +260,11 @@ class Story {
                 keepers[node] = std::max(keepers[node], keeper);
         }
         summary.maintenance = newest.on;
-        summary.maintenance_known = std::ranges::all_of(heard_, [&](const Word& word) {
-            return word.report->maintenance == newest && word.report->keepers == keepers;
-        });
+        // Just after a start no node has reported yet, which does not mean that maintenance is off.
+        summary.maintenance_known =
+            !heard_.empty() && std::ranges::all_of(heard_, [&](const Word& word) {
+                return word.report->maintenance == newest && word.report->keepers == keepers;
+            });
         std::string kept;
         for (const auto& [id, keeper] : keepers) {
             const NodeView* n = node(id);

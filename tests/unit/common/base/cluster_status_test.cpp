@@ -351,6 +351,14 @@ TEST(GroupStory, InMaintenanceWhereverItRuns) {
     EXPECT_FALSE(s.look().maintenance_known) << "... nor who keeps it";
 }
 
+TEST(GroupStory, MaintenanceIsUnknownBeforeTheFirstReport) {
+    Scene s;
+    EXPECT_TRUE(s.look().maintenance_known);
+    s.node(kA).report.reset();
+    s.node(kB).report.reset();
+    EXPECT_FALSE(s.look().maintenance_known);
+}
+
 TEST(GroupStory, NobodyHasItInMaintenance) {
     Scene s;
     s.group(kA).maintenance = s.group(kB).maintenance = kOn;

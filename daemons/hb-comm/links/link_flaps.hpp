@@ -26,9 +26,9 @@ class LinkFlaps {
         if (deaths_.size() > kKept) deaths_.pop_front();
         return !flapped && flaps();
     }
-    // What died since then died of something else. What flaps already goes on to.
+    // Forgets the deaths since then, because they were the peer's. That may end the flapping.
     void take_back(MonoTime since) {
-        while (!flaps() && !deaths_.empty() && deaths_.back() >= since)
+        while (!deaths_.empty() && deaths_.back() >= since)
             deaths_.pop_back();
     }
     // Of a link that flaps: forgets that when the newest death is long enough ago, and says so.

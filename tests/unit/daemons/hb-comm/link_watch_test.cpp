@@ -267,6 +267,19 @@ TEST_F(Links, RestartsOfThePeerAreNoFlapping) {
     }
 }
 
+TEST_F(Links, AStopOfThePeerAfterTwoFailuresIsTakenBack) {
+    MonoTime now = t0;
+    for (int i = 0; i < 3; ++i, now += 1min) {
+        both(kEth0, 1, now);
+        static_cast<void>(said(now));
+        static_cast<void>(said(now + 1s));
+    }
+    watch.new_life(kB);
+    both(kEth0, 1, now);
+    EXPECT_EQ(said(now), Said{"eth0 up [Link node2:eth0 up.]"});
+    EXPECT_EQ(watch.state()[0].state.flaps, 2U);
+}
+
 // What died while another link brought the peer's frames was not the peer.
 TEST_F(Links, ARestartTakesBackNoOtherDeath) {
     MonoTime now = t0;

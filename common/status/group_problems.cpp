@@ -93,8 +93,8 @@ class GroupSearch {
     [[nodiscard]] std::string advice_for_down() const {
         if (!group_.cannot_run.empty())
             return fmt::format(
-                "'journalctl -u ha-suite' on that node shows the error; repair the cause, then: "
-                "hactl cleanup {}",
+                "repair the cause on that node, then run 'hactl cleanup {}' there. The output of "
+                "resource scripts is in 'journalctl -u ha-suite'",
                 shown_);
         const bool lacks_vote = status_.witness &&
                                 status_.witness->word.step() != WitnessWord::Step::kWithout &&
@@ -129,7 +129,8 @@ class GroupSearch {
         if (failure != group_.failed_before.end())
             return outage("group-retrying",
                           fmt::format("{}, after a failed attempt: {}", step, failure->second),
-                          "'journalctl -u ha-suite' on that node shows the script's output");
+                          "repair the cause on that node. The output of resource scripts is in "
+                          "'journalctl -u ha-suite'");
         std::string text = fmt::format("{}, for more than {}", step, to_string(kLongCall));
         for (const GroupTroubleOn& trouble : group_.troubles)
             if (trouble.kind == TroubleKind::kSlow) text += ": " + trouble.text;

@@ -374,7 +374,9 @@ void UnitAgent::job_removed(const std::string& job, const std::string& result) {
         else if (result == "done" || (result == "skipped" && is_stop))
             finish(id, Outcome::kOk, "");
         else
-            finish(id, Outcome::kFailed, fmt::format("systemd's job ended with '{}'", result));
+            finish(id, Outcome::kFailed,
+                   with_journal_of(call.operation.unit,
+                                   fmt::format("systemd's job ended with '{}'", result)));
     }
 }
 

@@ -34,6 +34,10 @@ std::optional<UnitProperty> next_property(UnitQuestion question, const UnitFacts
     return std::nullopt;
 }
 
+std::string with_journal_of(const std::string& unit, const std::string& failure) {
+    return fmt::format("{} (see 'journalctl -u {}')", failure, unit);
+}
+
 UnitAnswer unit_answer(UnitQuestion question, const std::string& unit, const UnitFacts& facts) {
     using Outcome = OperationDone::Outcome;
     const std::string active = facts.active.value_or("");
@@ -49,13 +53,13 @@ UnitAnswer unit_answer(UnitQuestion question, const std::string& unit, const Uni
                 return {Outcome::kNotRunning, state, OperationDone::Hint::kChanging};
             return {Outcome::kNotRunning, state};
         case UnitQuestion::kMonitor:
-            if (waits_for_restart(facts)) return {Outcome::kFailed, state};
+            if (waits_for_restart(facts)) return {Outcome::kFailed, with_journal_of(unit, state)};
             if (is_up(active) || is_between(active)) return {Outcome::kRunning, ""};
             // Between the two halves of a restart a unit is inactive, or has even failed to stop.
             if (facts.has_job.value_or(false)) return {Outcome::kUnknown, state};
             if (active == "inactive")
                 return {Outcome::kNotRunning, state, OperationDone::Hint::kEndedInOrder};
-            return {Outcome::kNotRunning, state};
+            return {Outcome::kNotRunning, with_journal_of(unit, state)};
         case UnitQuestion::kAfterStart:
             if (facts.has_job.value_or(false)) return {Outcome::kOk, ""};  // a restart, already
             if (!facts.condition.value_or(true))
@@ -64,7 +68,8 @@ UnitAnswer unit_answer(UnitQuestion question, const std::string& unit, const Uni
                                     "check failed (see 'systemctl status {}')",
                                     unit, unit)};
             // One that has done its work and ended is inactive, and well.
-            if (active == "failed" || waits_for_restart(facts)) return {Outcome::kFailed, state};
+            if (active == "failed" || waits_for_restart(facts))
+                return {Outcome::kFailed, with_journal_of(unit, state)};
             return {Outcome::kOk, ""};
     }
     return {Outcome::kFailed, state};

@@ -36,4 +36,7 @@ struct UnitAnswer {
 [[nodiscard]] UnitAnswer unit_answer(UnitQuestion question, const std::string& unit,
                                      const UnitFacts& facts);
 
+// The reason for a failure is in the unit's own journal, not in that of the suite.
+[[nodiscard]] std::string with_journal_of(const std::string& unit, const std::string& failure);
+
 }  // namespace hb::resource

@@ -153,8 +153,8 @@ void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
     if (n.asked == 0 && !no_data.empty()) return outbox_.answer(r, false, no_data);
     if (n.asked == 0 && n.refused > 0)
         return outbox_.answer(r, false,
-                              "the groups failed to start on this node: run 'hactl cleanup' to "
-                              "allow another attempt");
+                              "this node cannot start the groups; 'hactl status' says why. After a "
+                              "failed start, run 'hactl cleanup' to allow another attempt");
     outbox_.answer(r, true,
                    n.asked == 0 ? fmt::format("all {} run here", resources(r))
                                 : "taking over " + number_of_groups(n.asked));

@@ -88,7 +88,10 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
     }
     // Also while this node leaves and waits until the others know: they rely on it no less.
     if (relies_on_contact && contact_.has_no_majority() && !maintenance_.may_keep(g))
-        return stop(g, StateCause::kMustStop, "this node cannot reach a majority of the nodes");
+        return stop(g, StateCause::kMustStop,
+                    known_.s.config.has_quorum()
+                        ? "this node cannot reach a majority of the nodes"
+                        : "this node cannot reach its peer and does not have the witness's vote");
     if (relies_on_contact && contact_.is_isolated() && !maintenance_.may_keep(g))
         return stop(g, StateCause::kMustStop, "this node is isolated");
     if (!g.copies.must_stop.empty()) return stop(g, StateCause::kMustStop, g.copies.must_stop);

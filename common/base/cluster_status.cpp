@@ -47,11 +47,6 @@ void say(GroupSummary& summary, CauseKind kind, std::string reason) {
     summary.remarks.clear();
 }
 
-void remark(GroupSummary& summary, const std::string& text) {
-    for (std::string* to : {&summary.reason, &summary.remarks})
-        *to += (to->empty() ? "" : "; ") + text;
-}
-
 // Tells the story of one group.
 class Story {
   public:
@@ -215,21 +210,22 @@ class Story {
                             "the groups yet",
                             r.reason.empty() ? "the group already runs there" : r.reason));
         }
-        if (!r.trouble.empty()) remark(summary, r.trouble);
+        if (!r.trouble.empty()) add_remark(summary, r.trouble);
         if (!r.last_failure.empty())
-            remark(summary, "at the last attempt on that node, " + r.last_failure);
+            add_remark(summary, "at the last attempt on that node, " + r.last_failure);
         if (r.no_carrier)
-            remark(summary,
-                   "the owner " + lacks_network(r) + ", so clients cannot reach the group");
-        if (!r.ill.empty()) remark(summary, "the health check fails on the owner: " + r.ill);
+            add_remark(summary,
+                       "the owner " + lacks_network(r) + ", so clients cannot reach the group");
+        if (!r.ill.empty()) add_remark(summary, "the health check fails on the owner: " + r.ill);
         if (r.weak_evidence)
-            remark(summary,
-                   "the group was started, but its address may be in use elsewhere: the address "
-                   "check saw no network traffic at all");
+            add_remark(
+                summary,
+                "the group was started, but its address may be in use elsewhere: the address "
+                "check saw no network traffic at all");
         for (const Word& other : heard_)
             if (other.node != holder.node && holds(other.report->state))
-                remark(summary, fmt::format("also {} on {}", to_string(other.report->state),
-                                            other.node->name));
+                add_remark(summary, fmt::format("also {} on {}", to_string(other.report->state),
+                                                other.node->name));
     }
 
     // To be known before they are needed.
@@ -237,16 +233,16 @@ class Story {
         for (const Word& word : heard_) {
             const GroupReport& r = *word.report;
             if (r.port_silent && !r.no_carrier && r.state == GroupState::kStopped)
-                remark(summary, fmt::format("the group will move back to {} when that node's "
-                                            "switch port starts forwarding packets",
-                                            word.node->name));
+                add_remark(summary, fmt::format("the group will move back to {} when that node's "
+                                                "switch port starts forwarding packets",
+                                                word.node->name));
             if (r.state == GroupState::kStopped && !r.trouble.empty())
-                remark(summary, fmt::format("on {}, {}", word.node->name, r.trouble));
+                add_remark(summary, fmt::format("on {}, {}", word.node->name, r.trouble));
             const bool is_said =
                 word.node->node == summary.owner || summary.cause.kind == CauseKind::kStartFailed;
             if (r.start_failed && !r.reason.empty() && !is_said)
-                remark(summary,
-                       fmt::format("{} cannot run the group: {}", word.node->name, r.reason));
+                add_remark(summary,
+                           fmt::format("{} cannot run the group: {}", word.node->name, r.reason));
         }
     }
 
@@ -281,7 +277,7 @@ class Story {
         if (!newest.on) return;
         const bool rests = kept.empty() && summary.state == GroupState::kStopped;
         if (rests) say(summary, CauseKind::kMaintenance, describe(CauseKind::kMaintenance, {}));
-        remark(summary, "in maintenance: left alone until 'hactl maintenance off'");
+        add_remark(summary, "in maintenance: left alone until 'hactl maintenance off'");
     }
 
     void asked(const Word& asking, GroupSummary& summary) const {
@@ -312,7 +308,7 @@ class Story {
             say(summary, CauseKind::kWaits, owner_says());
         if (word != nullptr && !word->report->gate_reason.empty())
             summary.blocked_by = word->report->gate_rule.empty() ? "T9" : word->report->gate_rule;
-        if (!silent_holders_.empty()) remark(summary, silent_says());
+        if (!silent_holders_.empty()) add_remark(summary, silent_says());
     }
 
     // Why the node that the table names has not started it.
@@ -352,7 +348,7 @@ class Story {
 
     void name_unfit_nodes(GroupSummary& summary) const {
         for (const auto& [id, why] : summary.no_data)
-            remark(summary, fmt::format("{} cannot run the group: {}", name(id), why));
+            add_remark(summary, fmt::format("{} cannot run the group: {}", name(id), why));
     }
 
     // Nobody that is heard has it, and no table names anybody.
@@ -489,7 +485,48 @@ std::vector<NodeId> nodes_named_by(const GroupSummary& g) {
     return all;
 }
 
+// A majority or the witness's vote proves that the missing nodes have stopped their groups.
+bool has_unseen_peer(const ClusterStatus& status) {
+    if (status.quorum || (status.witness && status.witness->vote == status.self)) return false;
+    return std::ranges::any_of(status.nodes, [](const NodeSummary& node) {
+        return node.status == NodeStatus::kDead && !node.leaving;
+    });
+}
+
+// A node that has been allowed to start a group has already ruled out another owner.
+bool may_be_served_elsewhere(const GroupSummary& group) {
+    if (group.maintenance) return false;
+    const bool was_allowed =
+        holds(group.state) || !group.cannot_run.empty() || !group.failed_before.empty();
+    return group.unreachable || !was_allowed;
+}
+
 }  // namespace
+
+void add_remark(GroupSummary& group, const std::string& text) {
+    for (std::string* to : {&group.reason, &group.remarks})
+        *to += (to->empty() ? "" : "; ") + text;
+}
+
+bool sees_cluster(const ClusterStatus& status) {
+    if (!status.view) return false;
+    if (status.quorum && !status.quorum->held() && !status.quorum->ignored) return false;
+    return !has_unseen_peer(status) || std::ranges::none_of(status.groups, may_be_served_elsewhere);
+}
+
+bool lacks_service(const ClusterStatus& status, const GroupSummary& group) {
+    const auto blocks_writes = [&](const DataSummary& data) {
+        const CopySummary* const primary = data.primary();
+        return data.group == group.name && primary != nullptr && primary->report->is_blocked;
+    };
+    return !group.maintenance &&
+           (!is_served(group) || std::ranges::any_of(status.data, blocks_writes));
+}
+
+bool is_down(const ClusterStatus& status, const GroupSummary& group) {
+    return lacks_service(status, group) && group.cause.kind != CauseKind::kAsking &&
+           sees_cluster(status);
+}
 
 const CopySummary* DataSummary::primary() const {
     const auto found = std::ranges::find_if(copies, [this](const CopySummary& copy) {
@@ -584,8 +621,10 @@ bool differ(const ClusterStatus& a, const ClusterStatus& b) {
                 link.quality = {};
             }
         }
-        for (GroupSummary& group : status.groups)
+        for (GroupSummary& group : status.groups) {
             group.age.reset();
+            group.down_for.reset();
+        }
         for (PingSummary& ping : status.pings) {
             ping.answered_ago.reset();
             ping.quality = {.detail = ping.quality.detail};
@@ -604,6 +643,11 @@ void StatusAges::fill(ClusterStatus& status, MonoTime now) {
             before->second.state == group.state)
             entry.since = before->second.since;
         group.age = std::max(now - entry.since, Duration(0));
+        if (is_down(status, group)) {
+            entry.down_since =
+                before == seen_.end() ? now : before->second.down_since.value_or(now);
+            group.down_for = std::max(now - *entry.down_since, Duration(0));
+        }
         seen.emplace(group.name, entry);
     }
     seen_ = std::move(seen);

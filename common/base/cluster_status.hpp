@@ -131,6 +131,8 @@ struct GroupSummary {
     std::vector<NodeId> no_session = {};  // those of `cut_off` that cannot announce one of them
     // For people: "10.0.0.5, 10.0.0.6". A long list is cut. Older daemons leave it empty.
     std::string addresses = {};
+    // For how long is_down() has held, through all attempts to start the group.
+    std::optional<Duration> down_for = {};
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     HB_FIELDS(GroupSummary, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(preferred), HB_F(owner),
               HB_F(state), HB_F(reason, Sentence{limits::kEventTextBytes}), HB_F(age),
@@ -145,8 +147,11 @@ struct GroupSummary {
               HB_F(failed_before, Most{limits::kNodes}, Given{}),
               HB_F(unchecked, Most{limits::kNodes}), HB_F(no_data, Most{limits::kNodes}, Given{}),
               HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(no_session, Most{limits::kNodes}),
-              HB_F(addresses))
+              HB_F(addresses), HB_F(down_for))
 };
+
+// Appends to `reason` and `remarks`.
+void add_remark(GroupSummary& group, const std::string& text);
 
 // Whether clients have the service of the group now. Status, page, metrics and messages go by this.
 [[nodiscard]] bool is_served(const GroupSummary& group);
@@ -234,6 +239,14 @@ struct ClusterStatus {
 // All that it names is among its nodes.
 [[nodiscard]] std::string_view fault(const ClusterStatus& status);
 
+// Returns false if the node that was asked cannot know what the other nodes run: it is starting,
+// has no quorum, or lacks a group that a peer beyond its reach may be serving.
+[[nodiscard]] bool sees_cluster(const ClusterStatus& status);
+// Returns true if the group is not served or cannot write its data, outside maintenance.
+[[nodiscard]] bool lacks_service(const ClusterStatus& status, const GroupSummary& group);
+// Returns true if the node that was asked knows that clients are without the group.
+[[nodiscard]] bool is_down(const ClusterStatus& status, const GroupSummary& group);
+
 struct ConfiguredGroup {
     GroupName name;
     NodeId preferred{};
@@ -269,6 +282,7 @@ class StatusAges {
         std::optional<NodeId> owner;
         GroupState state{};
         MonoTime since{};
+        std::optional<MonoTime> down_since = {};
     };
     std::map<GroupName, Seen> seen_;
 };

@@ -9,6 +9,7 @@
 
 #include "common/base/text.hpp"
 #include "common/base/words.hpp"
+#include "common/status/problem.hpp"
 
 namespace hb {
 
@@ -25,6 +26,9 @@ std::pair<Level, std::int64_t> weight_of(const Event& event) {
     // These two are warnings, but every first start has the one, and every slow move the other.
     if (event.id == "generation-new") return {Level::kInfo, -2};
     if (event.id == "group-reason") return {Level::kNotice, -1};
+    // These two are critical when a node returns, but only repeat that it had been away.
+    if (event.id == "late-heartbeat") return {Level::kNotice, -2};
+    if (event.id == "after-partition") return {Level::kWarn, -3};
     if (!tells_downtime(event)) return {event.level, -2};
     const bool is_move =
         field_of(event, "HB_AFTER") == "move" && field_of(event, kPlannedField) != "no";
@@ -98,11 +102,31 @@ std::vector<Event> news_of(const ClusterStatus& before, const ClusterStatus& aft
     return news;
 }
 
+Event unserved_event(const GroupName& group, const std::string& shown, Duration length) {
+    return {"group-unserved",
+            Level::kWarn,
+            fmt::format("{} was without service for {}", shown, people_time(length)),
+            {{"HB_GROUP", group}, {"HB_INTERVAL_MS", std::to_string(to_ms(length))}}};
+}
+
+std::vector<Incident> open_outages(const ClusterStatus& status, std::int64_t now_ms) {
+    std::vector<Incident> outages;
+    for (const GroupSummary& group : status.groups) {
+        if (!group.down_for || *group.down_for < kStepTime) continue;
+        Event event = unserved_event(group.name, group.shown(), *group.down_for);
+        event.text = fmt::format("{} has been without service for {}, and is still down",
+                                 group.shown(), people_time(*group.down_for));
+        event.fields.emplace_back("HB_REASON", group.reason);
+        outages.push_back({now_ms, std::move(event), status.nodes.at(rank(status.self)).name});
+    }
+    return outages;
+}
+
 bool is_incident(const Event& event) {
     static const std::set<std::string_view> kStory = {
-        "group-runs", "group-runs-there", "group-failed",    "node-dead",    "node-restart",
-        "link-dead",  "link-up",          "after-partition", "witness-lost", "view-accepted",
-        "unwatched",  "data-record",      "log-line",
+        "group-runs", "group-runs-there", "group-failed",    "node-dead",      "node-restart",
+        "link-dead",  "link-up",          "after-partition", "witness-lost",   "view-accepted",
+        "unwatched",  "data-record",      "log-line",        "witness-counts",
     };
     return event.level >= Level::kWarn || kStory.contains(event.id);
 }

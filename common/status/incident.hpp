@@ -30,6 +30,12 @@ struct Incident {
 // where they are.
 [[nodiscard]] std::vector<Event> news_of(const ClusterStatus& before, const ClusterStatus& after);
 
+// Describes an outage that no start of the group has ended.
+[[nodiscard]] Event unserved_event(const GroupName& group, const std::string& shown,
+                                   Duration length);
+// Returns the outages that are going on. No log has them, because an outage is logged at its end.
+[[nodiscard]] std::vector<Incident> open_outages(const ClusterStatus& status, std::int64_t now_ms);
+
 // The value of a field of an event; empty: it has none.
 [[nodiscard]] std::string field_of(const Event& event, std::string_view name);
 

@@ -144,6 +144,7 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
                                         .cannot_write = view.witness->cannot_write};
     status.data = summarize_data(view, setup_.settings);
     status.pings = pings_here_.summaries(now);
+    outages_.explain(status);
     ages_.fill(status, now);
     passing_.fill(status, now);
     passing_ends_.arm(passing_.next_deadline());
@@ -382,7 +383,7 @@ void MembershipDaemon::carried_out(const std::vector<MembershipAction>& actions)
 }
 
 void MembershipDaemon::look_at_silence(NodeId node) {
-    if (!outages_.any_runs_on(node)) return;
+    if (outages_.is_lost(node)) return;
     outages_.lost(node, core_.status().nodes.at(rank(node)).last_heard.value_or(host_.now()));
 }
 

@@ -16,22 +16,51 @@ std::string in_words(Duration d) {
 
 }  // namespace
 
-bool Outages::turn(NodeId node, Group& group, bool runs, MonoTime now) {
-    if (!runs) {
-        if (group.on != node) return false;
-        group = {.on = std::nullopt, .gone = Gone{node, now, false}};
-        return false;
+void Outages::turn(NodeId node, Group& group, bool is_running, MonoTime now) {
+    if (is_running == group.on.contains(node)) return;
+    if (!is_running) {
+        group.on.erase(node);
+        if (group.on.empty()) group.gone = Gone{node, now, false};
+        return;
     }
-    return std::exchange(group.on, node) != node;
+    const std::optional<Gone> gone = std::exchange(group.gone, std::nullopt);
+    const bool is_failover = gone && gone->with_its_node && gone->from != node;
+    group.taken_from = is_failover ? std::optional(gone->from) : std::nullopt;
+    group.on.insert(node);
 }
 
-bool Outages::any_runs_on(NodeId node) const {
-    return std::ranges::any_of(groups_, [&](const auto& each) { return each.second.on == node; });
+// It may have been this node that was cut off, while the other one served the clients. The length
+// of the silence then says nothing about an outage.
+void Outages::found_after_silence(NodeId node, Group& group, GroupState state) {
+    group.unseen.erase(node);
+    if (state != GroupState::kRunning && state != GroupState::kStopping) return;
+    group.on.insert(node);
+    group.gone.reset();
+    group.taken_from.reset();
+}
+
+bool Outages::is_lost(NodeId node) const {
+    return std::ranges::all_of(groups_,
+                               [&](const auto& each) { return each.second.unseen.contains(node); });
 }
 
 void Outages::lost(NodeId node, MonoTime last_heard) {
-    for (auto& [name, group] : groups_)
-        if (group.on == node) group = {.on = std::nullopt, .gone = Gone{node, last_heard, true}};
+    for (auto& [name, group] : groups_) {
+        group.unseen.insert(node);
+        if (!group.on.contains(node)) continue;
+        group.on.erase(node);
+        if (group.on.empty()) group.gone = Gone{node, last_heard, true};
+    }
+}
+
+void Outages::explain(ClusterStatus& status) const {
+    for (GroupSummary& summary : status.groups) {
+        const auto found = groups_.find(summary.name);
+        if (summary.state != GroupState::kRunning || found == groups_.end()) continue;
+        if (const std::optional<NodeId> from = found->second.taken_from)
+            add_remark(summary, fmt::format("the group failed over when {} became unreachable",
+                                            nodes_.at(rank(*from))));
+    }
 }
 
 Event Outages::runs(NodeId node, const GroupName& name, const std::string& shown,

@@ -9,8 +9,10 @@
 #include <vector>
 
 #include "common/base/cluster_state.hpp"
+#include "common/base/cluster_status.hpp"
 #include "common/base/event.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/node_set.hpp"
 
 namespace hb::membership {
 
@@ -30,16 +32,20 @@ class Outages {
             if (next == groups_.end() || next->first != name)
                 next = groups_.try_emplace(name).first;
             Group& group = (next++)->second;
-            const bool is_news = turn(node, group, said.state == GroupState::kRunning, now);
+            if (group.unseen.contains(node)) found_after_silence(node, group, said.state);
+            const bool is_running = said.state == GroupState::kRunning;
             const bool is_told = node == self_ ? !is_first : group.gone.has_value();
-            if (is_news && is_told)
+            if (is_running && !group.on.contains(node) && is_told)
                 events.push_back(runs(node, name, shown(name), said.transition, now));
+            turn(node, group, is_running, now);
         }
         return events;
     }
-    [[nodiscard]] bool any_runs_on(NodeId node) const;
+    [[nodiscard]] bool is_lost(NodeId node) const;
     // The node fell silent: what ran there is away since it was last heard.
     void lost(NodeId node, MonoTime last_heard);
+    // Adds to the reason of each group that has failed over which node it was taken over from.
+    void explain(ClusterStatus& status) const;
 
   private:
     struct Gone {
@@ -48,11 +54,13 @@ class Outages {
         bool with_its_node = false;
     };
     struct Group {
-        std::optional<NodeId> on;
-        std::optional<Gone> gone;
+        NodeSet on;                // more than one node after a split brain
+        std::optional<Gone> gone;  // only while it runs on no node
+        NodeSet unseen;            // these were lost, and have not reported on the group since
+        std::optional<NodeId> taken_from;
     };
-    // Says whether it runs there and did not before.
-    static bool turn(NodeId node, Group& group, bool runs, MonoTime now);
+    static void turn(NodeId node, Group& group, bool is_running, MonoTime now);
+    static void found_after_silence(NodeId node, Group& group, GroupState state);
     // "group-runs" of this node, "group-runs-there" of another one.
     [[nodiscard]] Event runs(NodeId node, const GroupName& name, const std::string& shown,
                              const TransitionId& transition, MonoTime now) const;

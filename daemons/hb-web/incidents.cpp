@@ -19,13 +19,6 @@ std::uint64_t number_of(const std::string& text) {
     return whole_number<std::uint64_t>(text).value_or(0);
 }
 
-bool blocks_writes(const ClusterStatus& status, const GroupSummary& group) {
-    return std::ranges::any_of(status.data, [&](const DataSummary& data) {
-        const CopySummary* const primary = data.primary();
-        return data.group == group.name && primary != nullptr && primary->report->is_blocked;
-    });
-}
-
 // Returns nothing for a cause that does not tell.
 std::optional<bool> is_planned(CauseKind cause) {
     using enum CauseKind;
@@ -100,12 +93,7 @@ std::optional<Incident> Incidents::unserved(const GroupName& group, const Away& 
     };
     const std::int64_t ms = now_ms - from_ms;
     if (ms < kPassingMs || std::ranges::any_of(all_, tells_it)) return std::nullopt;
-    return Incident{now_ms,
-                    {"group-unserved",
-                     Level::kWarn,
-                     fmt::format("no service from {} for {}", away.shown,
-                                 people_time(std::chrono::milliseconds(ms))),
-                     {{"HB_GROUP", group}, {"HB_INTERVAL_MS", std::to_string(ms)}}}};
+    return Incident{now_ms, unserved_event(group, away.shown, std::chrono::milliseconds(ms))};
 }
 
 bool Incidents::watch(std::int64_t now_ms) {
@@ -128,11 +116,11 @@ bool Incidents::look(const ClusterStatus& before, const ClusterStatus& after, st
     count_moves(after);
     std::map<GroupName, Away> away;
     for (const GroupSummary& group : after.groups) {
-        if ((is_served(group) && !blocks_writes(after, group)) || group.maintenance) continue;
+        if (!lacks_service(after, group)) continue;
         const auto known = away_.find(group.name);
         Away& is = away[group.name];
         is = known == away_.end() ? Away{now_ms, {}, group.shown(), {}} : known->second;
-        if (!sees_cluster(after) || group.cause.kind == CauseKind::kAsking)
+        if (!is_down(after, group))
             is.down_ms.reset();
         else if (!is.down_ms)
             is.down_ms = now_ms;
@@ -189,10 +177,6 @@ std::string Incidents::text(std::int64_t now_ms) const {
 void Incidents::add(Incident incident) {
     all_.push_back(std::move(incident));
     if (all_.size() > kRemembered) all_.pop_front();
-}
-
-bool sees_cluster(const ClusterStatus& status) {
-    return status.view && (!status.quorum || status.quorum->held() || status.quorum->ignored);
 }
 
 Incident remark(std::int64_t at_ms, std::string text, std::int64_t gap_ms) {

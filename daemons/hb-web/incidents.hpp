@@ -84,9 +84,6 @@ class Incidents {
     std::map<std::pair<GroupName, CauseKind>, std::uint64_t> moves_;
 };
 
-// A node that is starting, or has no quorum, does not know what the other nodes run.
-[[nodiscard]] bool sees_cluster(const ClusterStatus& status);
-
 // A note of the page about its own record.
 [[nodiscard]] Incident remark(std::int64_t at_ms, std::string text, std::int64_t gap_ms = 0);
 // A gap in the record.

@@ -145,7 +145,9 @@ Banner banner_of(const ClusterStatus& status, const Problems& problems, const In
         problems.size() == 1 ? "Problem" : fmt::format("Problem 1 of {}", problems.size()),
         problems.front().text);
     // The groups may well run on the nodes that this one cannot reach.
-    if (!sees_cluster(status)) return {"bad", status.view ? "No quorum" : "Starting", first};
+    if (!status.view) return {"bad", "Starting", first};
+    if (!sees_cluster(status))
+        return {"bad", status.quorum ? "No quorum" : "No contact with the peer", first};
     std::vector<std::string_view> away;
     std::int64_t since_ms = now_ms;
     for (const GroupSummary& group : status.groups) {

@@ -81,8 +81,10 @@ ExitCode watch_status(const StatusOptions& options, Client client) {
             for (LinkStatus& link : node.links)
                 if (link.heard_ago && !link.state.up) *link.heard_ago += d;
         }
-        for (GroupSummary& group : last->groups)
+        for (GroupSummary& group : last->groups) {
             if (group.age) *group.age += d;
+            if (group.down_for) *group.down_for += d;
+        }
     };
     Subscription subscription(options.run_dir, true, false);
     const auto ended = subscription.run(

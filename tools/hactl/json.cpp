@@ -118,6 +118,7 @@ Json group_json(const ClusterStatus& status, const GroupSummary& group) {
         {"cause", to_string(group.cause.kind)},
         {"served", is_served(group)},
         {"age_ms", ms(group.age)},
+        {"down_ms", ms(group.down_for)},
         {"nodes", nodes},
         {"maintenance", group.maintenance},
         {"transition", group.transition ? Json(to_string(group.transition)) : Json(nullptr)},

@@ -178,7 +178,11 @@ std::string group_text(const ClusterStatus& status, const GroupSummary& group) {
         text += fmt::format(" (preferred: {})", name_of(status, group.preferred));
     if (group.unreachable) text += ", unreachable";
     if (group.maintenance) text += ", in maintenance";
-    if (group.age) text += fmt::format(", for {}", people_time(*group.age));
+    // Each attempt to start the group changes its state, but the outage goes on.
+    if (group.down_for)
+        text += fmt::format(", without service for {}", people_time(*group.down_for));
+    else if (group.age)
+        text += fmt::format(", for {}", people_time(*group.age));
     return text;
 }
 

@@ -400,5 +400,21 @@ TEST(GroupStory, ARemovedGroupCountsUntilItHasStoppedHere) {
     EXPECT_TRUE(compose_status(s.view, {}, kNow).is_removing);
 }
 
+TEST(StatusAges, AnOutageGoesOnThroughAttemptsToStart) {
+    Scene s;
+    StatusAges ages;
+    const auto down_at = [&](GroupState state, Duration time) {
+        s.state(kA, state);
+        ClusterStatus status = compose_status(s.view, {{kWeb, kA}}, kNow + time);
+        ages.fill(status, kNow + time);
+        return status.groups.at(0).down_for;
+    };
+    EXPECT_FALSE(down_at(GroupState::kRunning, 0s));
+    EXPECT_EQ(down_at(GroupState::kStopped, 1s), Duration(0s));
+    EXPECT_EQ(down_at(GroupState::kStarting, 5s), Duration(4s));
+    EXPECT_EQ(down_at(GroupState::kStopped, 6s), Duration(5s));
+    EXPECT_FALSE(down_at(GroupState::kRunning, 7s));
+}
+
 }  // namespace
 }  // namespace hb

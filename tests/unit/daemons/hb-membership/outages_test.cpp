@@ -18,15 +18,22 @@ class OutagesTest : public testing::Test {
                                          [](const GroupName&) { return std::string("web"); });
         return events.empty() ? "" : events.at(0).text;
     }
+    [[nodiscard]] std::string remarks() const {
+        ClusterStatus status;
+        status.groups.emplace_back().name = "10.0.0.5";
+        status.groups[0].state = GroupState::kRunning;
+        outages_.explain(status);
+        return status.groups[0].remarks;
+    }
     Outages outages_{kSelf, {"node1", "node2"}};
 };
 
 TEST_F(OutagesTest, ATakeover) {
     EXPECT_EQ(says(kB, GroupState::kRunning, 0s), "") << "it runs elsewhere";
     EXPECT_EQ(says(kSelf, GroupState::kStopped, 0s), "");
-    EXPECT_TRUE(outages_.any_runs_on(kB));
+    EXPECT_FALSE(outages_.is_lost(kB));
     outages_.lost(kB, kBegin + 1s);
-    EXPECT_FALSE(outages_.any_runs_on(kB));
+    EXPECT_TRUE(outages_.is_lost(kB));
     EXPECT_EQ(says(kSelf, GroupState::kStarting, 2s), "");
     EXPECT_EQ(says(kSelf, GroupState::kRunning, 2030ms),
               "web runs on node1, 1.03 s after node2 was lost");
@@ -65,6 +72,60 @@ TEST_F(OutagesTest, WhatIsFoundRunningIsNoNews) {
     EXPECT_EQ(says(kSelf, GroupState::kRunning, 0s), "");
     EXPECT_EQ(says(kSelf, GroupState::kUnknown, 1s), "") << "hb-resource was started again";
     EXPECT_EQ(says(kSelf, GroupState::kRunning, 2s), "");
+}
+
+TEST_F(OutagesTest, AStandbyThatWasCutOffSeesNoOutage) {
+    says(kSelf, GroupState::kStopped, 0s);
+    says(kB, GroupState::kRunning, 0s);
+    for (const Duration cut : {100s, 200s}) {
+        outages_.lost(kB, kBegin + cut);
+        says(kB, GroupState::kUnknown, cut + 59s);
+        EXPECT_EQ(says(kB, GroupState::kRunning, cut + 60s), "");
+    }
+    EXPECT_EQ(remarks(), "");
+}
+
+TEST_F(OutagesTest, AnOwnerThatWasCutOffCountsOnlyTheFailback) {
+    for (const GroupState found : {GroupState::kRunning, GroupState::kStopping}) {
+        says(kSelf, GroupState::kRunning, 0s);
+        outages_.lost(kB, kBegin);
+        says(kSelf, GroupState::kStopped, 1s);
+        EXPECT_EQ(says(kB, found, 60s), "");
+        says(kB, GroupState::kStopping, 60s);
+        EXPECT_EQ(says(kSelf, GroupState::kRunning, 60'004ms),
+                  "web runs on node1, 4 ms after node2 released it");
+    }
+}
+
+TEST_F(OutagesTest, APeerThatReturnsWithoutTheGroupDoesNotShortenTheOutage) {
+    says(kSelf, GroupState::kStopped, 0s);
+    says(kB, GroupState::kRunning, 0s);
+    outages_.lost(kB, kBegin);
+    says(kB, GroupState::kStopped, 59s);
+    EXPECT_EQ(says(kB, GroupState::kRunning, 60s),
+              "web runs on node2, 60.00 s after node2 was lost");
+}
+
+TEST_F(OutagesTest, TheEndOfASplitBrainIsNoOutage) {
+    says(kSelf, GroupState::kStopped, 0s);
+    says(kB, GroupState::kRunning, 0s);
+    outages_.lost(kB, kBegin);
+    says(kSelf, GroupState::kRunning, 1s);
+    EXPECT_EQ(says(kB, GroupState::kRunning, 60s), "");
+    EXPECT_EQ(says(kSelf, GroupState::kStopped, 61s), "");
+    EXPECT_EQ(says(kB, GroupState::kRunning, 62s), "");
+}
+
+TEST_F(OutagesTest, TheReasonNamesAFailoverUntilTheNextMove) {
+    says(kSelf, GroupState::kStopped, 0s);
+    says(kB, GroupState::kRunning, 0s);
+    outages_.lost(kB, kBegin);
+    says(kSelf, GroupState::kRunning, 1s);
+    says(kB, GroupState::kStopped, 60s);
+    EXPECT_EQ(remarks(), "the group failed over when node2 became unreachable");
+    says(kSelf, GroupState::kStopped, 70s);
+    says(kB, GroupState::kRunning, 70s);
+    EXPECT_EQ(remarks(), "");
 }
 
 }  // namespace

@@ -329,5 +329,30 @@ TEST(Metrics, CountFromZeroSoThatTheFirstOutageIsAnIncrease) {
     EXPECT_THAT(text, Not(HasSubstr("late_heartbeats_total{node=\"node1\"}"))) << "its own";
 }
 
+TEST(Page, CountsNoOutageWhileThePeerMayBeServing) {
+    ClusterStatus well = control::two_nodes();
+    well.groups.pop_back();
+    ClusterStatus cut_off = well;
+    cut_off.nodes[1].status = NodeStatus::kDead;
+    ClusterStatus unplugged = cut_off;
+    unplugged.groups[0].unreachable = true;
+    cut_off.groups[0].state = GroupState::kStopped;
+    ClusterStatus voted = cut_off;
+    voted.witness.emplace().vote = kA;
+    ClusterStatus failed = cut_off;
+    failed.groups[0].cannot_run[kA] = "the start failed";
+    const auto outage_of = [&](const ClusterStatus& status) {
+        Incidents incidents;
+        incidents.look(well, status, kNow);
+        incidents.look(status, well, kNow + 8000);
+        return figure_in(incidents, kNow + 9000, "Longest outage");
+    };
+    EXPECT_EQ(outage_of(cut_off), "none");
+    EXPECT_EQ(outage_of(unplugged), "none");
+    EXPECT_EQ(outage_of(voted), "8.00 s");
+    EXPECT_EQ(outage_of(failed), "8.00 s");
+    EXPECT_THAT(page(cut_off, kNow, {}, kNow), HasSubstr(">No contact with the peer</h1>"));
+}
+
 }  // namespace
 }  // namespace hb::web

@@ -135,6 +135,7 @@ TEST(StatusJson, IsAContract) {
       "cause": "unknown",
       "served": true,
       "age_ms": 180000,
+      "down_ms": null,
       "nodes": {
         "node1": "running",
         "node2": "stopped"
@@ -157,6 +158,7 @@ TEST(StatusJson, IsAContract) {
       "cause": "unknown",
       "served": false,
       "age_ms": null,
+      "down_ms": null,
       "nodes": {
         "node1": "stopped",
         "node2": "stopped"

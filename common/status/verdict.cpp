@@ -4,6 +4,7 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <set>
 
 #include "common/base/text.hpp"
 #include "common/status/data_problems.hpp"
@@ -41,6 +42,7 @@ class Search {
         look_at_size();
         look_at_evidence();
         std::ranges::stable_partition(found_, &Problem::is_outage);
+        look_at_own_cables();
         return std::move(found_);
     }
 
@@ -81,6 +83,28 @@ class Search {
             outage("no-quorum", "", count + ": no group runs here",
                    "start the other nodes; run 'hactl quorum ignore' only if you know that they "
                    "are off");
+    }
+
+    // This finding comes first, because the others follow from it.
+    void look_at_own_cables() {
+        std::set<std::string_view> unplugged;
+        for (const NodeSummary& node : status_.nodes)
+            for (const LinkStatus& link : node.links) {
+                if (link.state.fault != ipc::LinkFault::kNoCarrier) return;
+                unplugged.insert(link.name);
+            }
+        if (unplugged.empty()) return;
+        const std::string& self = name(status_.self);
+        const bool is_outage = !found_.empty() && found_.front().is_outage;
+        found_.insert(
+            found_.begin(),
+            {"node-unplugged", self,
+             fmt::format("{} has no carrier on any of its heartbeat interfaces ({})", self,
+                         fmt::join(unplugged, ", ")),
+             fmt::format("check the network cables and the switch ports of {}. A direct cable also "
+                         "loses its carrier when the other node is off",
+                         self),
+             is_outage});
     }
 
     // Also with all of its nodes, a cluster may be unable to lose one.
@@ -144,8 +168,9 @@ class Search {
                 return lost(
                     ": its host is off, a firewall drops the packets, or the witness does not have "
                     "this cluster's key",
-                    "'hactl witness add " + witness.host +
-                        "' prints the command that gives the witness the key");
+                    "check that the witness host is on, and that no firewall blocks its UDP port. "
+                    "If the witness was reinstalled, run 'hactl witness add " +
+                        witness.host + "' to get the command that restores its key");
         }
     }
 

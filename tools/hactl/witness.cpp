@@ -121,7 +121,7 @@ ExitCode run_witness_add(const WitnessOptions& options) {
         return ExitCode::kDone;
     }
     fmt::print(
-        "\nInstall hb-witness on the witness host, then run this command there as root:\n\n"
+        "\nInstall the package ha-suite-witness on the witness host, then run there as root:\n\n"
         "  hb-witness add {}{}{} {} {}\n\n"
         "Then run on this node: hactl apply ha.cf\n"
         "If you keep a different ha.cf on each node, skip 'hactl apply'. Instead, run 'hactl "

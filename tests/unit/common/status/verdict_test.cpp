@@ -269,5 +269,24 @@ TEST(Verdict, OutagesComeFirstAndGroupsHaveTheirLabels) {
     EXPECT_EQ(verdict(status, found), "3 problems:");
 }
 
+TEST(Verdict, AnUnpluggedNodeNamesItsCablesFirst) {
+    ClusterStatus status = control::two_nodes();
+    status.nodes[1].status = NodeStatus::kDead;
+    status.nodes[1].links[1].state = {.fault = ipc::LinkFault::kNoCarrier};
+    EXPECT_THAT(ids(status), testing::Not(testing::Contains("node-unplugged")));
+    status.nodes[1].links[0].state = status.nodes[1].links[1].state;
+    const Problem first = find_problems(status).at(0);
+    EXPECT_EQ(first.id, "node-unplugged");
+    EXPECT_THAT(first.text, HasSubstr("(eth0, eth1)"));
+    EXPECT_TRUE(first.is_outage);
+}
+
+TEST(Verdict, ASilentWitnessIsLookedForBeforeItsKeyIsSuspected) {
+    ClusterStatus status = healthy();
+    status.witness.emplace().silence = WitnessSilence::kNoAnswer;
+    EXPECT_THAT(find_problems(status).at(0).remedy,
+                testing::StartsWith("check that the witness host is on"));
+}
+
 }  // namespace
 }  // namespace hb

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <deque>
 #include <string>
 
 #include "common/base/text.hpp"
@@ -27,9 +28,8 @@ std::int64_t ms_of(std::tm time) {
     return std::int64_t{std::mktime(&time)} * 1000;
 }
 
-}  // namespace
-
-std::optional<Incident> incident_of_line(std::string_view line, std::int64_t now_ms) {
+// A line below the level notice gets an empty event, but still has its time.
+std::optional<Incident> entry_of_line(std::string_view line, std::int64_t now_ms) {
     const std::time_t now = now_ms / 1000;
     std::tm time{};
     ::localtime_r(&now, &time);
@@ -51,11 +51,37 @@ std::optional<Incident> incident_of_line(std::string_view line, std::int64_t now
     const std::string_view word = take_until(line, ':');
     for (const Level level : {Level::kNotice, Level::kWarn, Level::kError, Level::kCrit}) {
         if (word != log::level_word(level) || line.empty()) continue;
-        incident.at_ms = ms_of(time);
         incident.event = {"log-line", level, std::string(line.substr(1)), {}};
-        return incident;
     }
-    return std::nullopt;
+    incident.at_ms = ms_of(time);
+    return incident;
+}
+
+}  // namespace
+
+std::optional<Incident> incident_of_line(std::string_view line, std::int64_t now_ms) {
+    std::optional<Incident> entry = entry_of_line(line, now_ms);
+    return entry && !entry->event.id.empty() ? entry : std::nullopt;
+}
+
+JournalPart incidents_in_log(std::istream& file, std::int64_t since_ms, std::int64_t now_ms,
+                             std::size_t most) {
+    std::int64_t begins_ms = now_ms;
+    std::deque<Incident> newest;
+    bool is_cut = false;
+    for (std::string line; std::getline(file, line);) {
+        std::optional<Incident> entry = entry_of_line(line, now_ms);
+        if (!entry) continue;
+        begins_ms = std::min(begins_ms, entry->at_ms);
+        if (entry->event.id.empty() || entry->at_ms < since_ms) continue;
+        newest.push_back(std::move(*entry));
+        if (newest.size() <= most) continue;
+        newest.pop_front();
+        is_cut = true;
+    }
+    if (is_cut) begins_ms = newest.front().at_ms;
+    return {{newest.begin(), newest.end()},
+            begins_ms > since_ms ? std::optional(begins_ms) : std::nullopt};
 }
 
 }  // namespace hb::hactl

@@ -230,8 +230,9 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}));
     apply->add_flag("--dry-run", arguments.apply.dry_run,
                     "check that all nodes would accept the files; change nothing");
-    apply->add_flag("--force", arguments.apply.force,
-                    "overwrite the files even if they were edited on the other nodes");
+    apply->add_flag(
+        "--force", arguments.apply.force,
+        "overwrite files that were edited on other nodes, and do not check new addresses");
     apply->add_flag("--json", arguments.apply.json, "print JSON (docs/hactl-status-json.md)");
     CLI::Option* restart = apply->add_flag("--restart", arguments.apply.restart,
                                            "restart the suite on all nodes if a changed setting "
@@ -628,7 +629,7 @@ int run(int argc, char** argv) {
                 arguments.apply.run_dir = arguments.diff.run_dir = arguments.key_rotate.run_dir =
                     arguments.run_dir;
     arguments.notify.run_dir = arguments.data.run_dir = arguments.node.run_dir =
-        arguments.rehearse.run_dir = arguments.run_dir;
+        arguments.rehearse.run_dir = arguments.timeline.run_dir = arguments.run_dir;
     if (app.got_subcommand("node"))
         return code(app.get_subcommand("node")->got_subcommand("add")
                         ? run_node_add(arguments.node)

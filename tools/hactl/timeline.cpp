@@ -68,10 +68,10 @@ std::string report_summary(const std::vector<Episode>& episodes, Period period) 
            fmt::format(
                "<div class=\"card pad\">\n<dl class=\"figures\">\n{}</dl>\n"
                "<small>The time without service is the total time in which at least one group was "
-               "stopped, moves included. A move is a handover for which these logs show no "
-               "failure. "
-               "An outage is logged when it ends, by the node that starts the group. For complete "
-               "figures, add the other nodes with <code>--with</code>.</small>\n</div>\n",
+               "stopped, including moves. A move is a handover for which these logs show no "
+               "failure. Each outage is logged by the node that starts the group again. For "
+               "complete figures, add the logs of the other nodes with "
+               "<code>--with</code>.</small>\n</div>\n",
                html::figures(summarize_downtimes(downtimes, period)));
 }
 
@@ -79,8 +79,7 @@ std::string report_summary(const std::vector<Episode>& episodes, Period period) 
 
 std::string unknown_before(std::int64_t begins_ms) {
     return fmt::format(
-        "The journal of this host was read only as far back as {}. What happened before that is "
-        "not known.",
+        "The log of this host goes back only to {}. What happened before that is not known.",
         html::date_and_time(begins_ms));
 }
 

@@ -39,6 +39,7 @@ struct TimelineOptions {
     bool json = false;
     std::string log_file = {};  // empty: the journal, or without one the logfile of ha.cf
     std::string config_dir = {};
+    std::string run_dir = {};
 };
 [[nodiscard]] ExitCode run_timeline(const TimelineOptions& options);
 

@@ -4,8 +4,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
-#include <deque>
 #include <fstream>
 #include <iostream>
 #include <iterator>
@@ -14,6 +14,7 @@
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "daemons/control/client.hpp"
 #include "tools/hactl/journal.hpp"
 #include "tools/hactl/log_file.hpp"
 #include "tools/hactl/timeline.hpp"
@@ -46,18 +47,7 @@ Result<JournalPart> read_log_file(const std::string& path, std::int64_t since_ms
                                   std::int64_t now_ms) {
     std::ifstream file(path);
     if (!file) return errno_failure(path);
-    std::deque<Incident> newest;
-    JournalPart part;
-    for (std::string line; std::getline(file, line);) {
-        std::optional<Incident> incident = incident_of_line(line, now_ms);
-        if (!incident || incident->at_ms < since_ms) continue;
-        newest.push_back(std::move(*incident));
-        if (newest.size() <= kMostEntries) continue;
-        newest.pop_front();
-        part.begins_ms = newest.front().at_ms;
-    }
-    part.incidents.assign(newest.begin(), newest.end());
-    return part;
+    return incidents_in_log(file, since_ms, now_ms, kMostEntries);
 }
 
 Result<JournalPart> read_own_log(const TimelineOptions& options, std::int64_t since_ms,
@@ -91,6 +81,12 @@ ExitCode run_timeline(const TimelineOptions& options) {
             ExitCode::kUsage);
     auto found = read_own_log(options, *since, now.seconds * 1000);
     if (!found) return fail(found.error().text, ExitCode::kRefused);
+    const Period period{*since, now.seconds * 1000 + now.nanoseconds / 1'000'000};
+    // A file that the admin names may come from another host.
+    if (const auto status = control::present_status(options.run_dir);
+        status && options.log_file.empty())
+        std::ranges::move(open_outages(*status, period.to_ms),
+                          std::back_inserter(found->incidents));
     for (const std::string& path : options.with) {
         std::string text;
         if (path == "-") {
@@ -108,7 +104,6 @@ ExitCode run_timeline(const TimelineOptions& options) {
     }
     const std::vector<Episode> episodes = timeline_of(std::move(found->incidents));
     const std::optional<std::int64_t> begins_ms = found->begins_ms;
-    const Period period{*since, now.seconds * 1000 + now.nanoseconds / 1'000'000};
     // Scripts may read both outputs as one.
     if (options.json && begins_ms && ::isatty(STDERR_FILENO) != 0)
         fmt::print(stderr, "hactl timeline: {}\n", unknown_before(*begins_ms));

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include <sstream>
+
 #include "common/log/format.hpp"
 
 namespace hb::hactl {
@@ -27,6 +29,27 @@ TEST(LogFile, OtherLinesAreSkipped) {
     for (const char* line : {"", "Dec 23 04:26:40", "Dec 23 04:26:40 node1 cron: [7]: WARN: x",
                              "Dec 23 04:26:40 node1 hb-comm: [7]: info: x", "hb-comm[7]: WARN: x"})
         EXPECT_FALSE(incident_of_line(line, kLoggedAt * 1000)) << line;
+}
+
+TEST(LogFile, SaysWhereARotatedFileBegins) {
+    const auto line_at = [](const Event& event, std::int64_t seconds) {
+        return log::classic_line(
+                   event, {.daemon = "hb-comm", .host = "node1", .pid = 7, .seconds = seconds}) +
+               "\n";
+    };
+    const std::string text = line_at({"link-up", Level::kInfo, "up", {}}, kLoggedAt) +
+                             line_at(kLoggedEvent, kLoggedAt + 1) +
+                             line_at(kLoggedEvent, kLoggedAt + 2);
+    const std::int64_t first_ms = kLoggedAt * 1000;
+    const auto read = [&](const std::string& content, std::int64_t since_ms, std::size_t most) {
+        std::istringstream file(content);
+        return incidents_in_log(file, since_ms, first_ms + 9000, most);
+    };
+    EXPECT_EQ(read(text, first_ms, 9).incidents.size(), 2U);
+    EXPECT_FALSE(read(text, first_ms, 9).begins_ms);
+    EXPECT_EQ(read(text, 0, 9).begins_ms, first_ms);
+    EXPECT_EQ(read(text, 0, 1).begins_ms, first_ms + 2000);
+    EXPECT_EQ(read("", 0, 9).begins_ms, first_ms + 9000) << "the file was truncated";
 }
 
 }  // namespace

@@ -3,6 +3,8 @@
 
 #include <gmock/gmock.h>
 
+#include "tests/unit/tools/control/scene.hpp"
+
 namespace hb::hactl {
 namespace {
 
@@ -129,6 +131,35 @@ TEST(Timeline, KnowsTimes) {
     EXPECT_EQ(*parse_since("2026-12-24 03:00", 0) - *parse_since("2026-12-24", 0), 3 * 3'600'000);
     for (const char* wrong : {"", "7", "d", "-1d", "7 days", "24.12.2026", "2026-12-24x"})
         EXPECT_FALSE(parse_since(wrong, kNight)) << wrong;
+}
+
+TEST(Timeline, TheReturnOfANodeDoesNotReplaceTheHeadline) {
+    std::vector<Incident> all = {seen(9000, "node2", "late-heartbeat", Level::kCrit, "late"),
+                                 seen(9000, "node2", "after-partition", Level::kCrit, "back")};
+    EXPECT_EQ(headline_of(episodes_of(all).at(0)), "back");
+    all.push_back(seen(1000, "node2", "node-dead", Level::kWarn, "dead"));
+    EXPECT_EQ(headline_of(episodes_of(all).at(0)), "dead");
+    all.push_back(a_takeover().at(3));
+    EXPECT_EQ(headline_of(episodes_of(all).at(0)), all.back().event.text);
+}
+
+TEST(Timeline, ShowsTheReturnOfTheWitness) {
+    EXPECT_EQ(episodes_of({seen(0, "node1", "witness-lost", Level::kWarn, "lost"),
+                           seen(500'000, "node1", "witness-counts", Level::kInfo, "back")})
+                  .size(),
+              2U);
+}
+
+TEST(Timeline, TheReportCountsAnOutageThatIsGoingOn) {
+    ClusterStatus status = control::two_nodes();
+    status.groups[1].down_for = 10ms;
+    EXPECT_TRUE(open_outages(status, kThatNight.to_ms).empty()) << "a step of a move";
+    status.groups[1].down_for = 5min;
+    const std::string report =
+        timeline_html(episodes_of(open_outages(status, kThatNight.to_ms)), kThatNight);
+    EXPECT_THAT(report,
+                HasSubstr("10.0.0.6 has been without service for 5 min, and is still down"));
+    EXPECT_THAT(report, HasSubstr("<dt>Without service</dt><dd>5 min 0 s</dd>"));
 }
 
 }  // namespace

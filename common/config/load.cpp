@@ -289,7 +289,7 @@ Loaded load_directory(const std::string& dir, std::string_view own_node, const s
     } else {
         diagnostics.error(
             {"ha.cf", 0, 0},
-            text.error().text + "; see the sample file in ha-suite's config/ directory");
+            text.error().text + "; there is a sample file in /usr/share/doc/ha-suite/examples");
     }
     if (const Result<std::string> text = source.read("haresources")) {
         result.texts.put({.name = "haresources", .text = *text});

@@ -20,6 +20,7 @@
 #include "tools/control/private_line.hpp"
 #include "tools/hactl/link_trial.hpp"
 #include "tools/hactl/set_up.hpp"
+#include "tools/hactl/wanted_checks.hpp"
 #include "tools/hactl/wanted_data.hpp"
 
 namespace hb::hactl {
@@ -137,10 +138,7 @@ Result<void> note_change(const std::string& state_dir, std::uint64_t id, const s
 void stop_units_without_address(config::Settings settings, const HostFacts& here) {
     const auto is_absent = [&](const config::Resource& resource) {
         const auto spec = config::address_of(resource);
-        return spec && std::ranges::none_of(here.interfaces, [&](const auto& interface) {
-                   return std::ranges::count(interface.addresses, spec->address,
-                                             &control::LocalAddress::address) > 0;
-               });
+        return spec && holder_of(spec->address, here) == nullptr;
     };
     std::erase_if(settings.groups, [&](const config::Group& group) {
         return std::ranges::none_of(group.resources, is_absent);

@@ -67,7 +67,7 @@ control::Outcome<ReloadOutcome> apply_by_restart(const ApplyOptions& options) {
 }
 
 // Returns the refusal, if a group would get an address that is wrong or that a host has already.
-std::optional<ReloadOutcome> refuse_addresses(control::Client& client,
+std::optional<ReloadOutcome> refuse_addresses(const ReloadOutcome& trial,
                                               const ApplyOptions& options) {
     const bool is_sent =
         options.names.empty() || std::ranges::count(options.names, "haresources") > 0;
@@ -76,17 +76,25 @@ std::optional<ReloadOutcome> refuse_addresses(control::Client& client,
                               "a new address in haresources is already in use, or is not valid on "
                               "this host's networks; use "
                               "--force to apply the configuration anyway"};
-    for (std::string& problem : problems_of_gained(
-             client.reload(true).value_or(ReloadOutcome{}).changes, options.config_dir))
+    for (std::string& problem : problems_of_gained(trial.changes, options.config_dir))
         refusal.findings.push_back({Severity::kError, "haresources", std::move(problem)});
     return refusal.findings.empty() ? std::nullopt : std::optional(refusal);
+}
+
+// A warning may be the only sign that an edit has no effect, such as a udpport below all links.
+void show_warnings(const ReloadOutcome& trial) {
+    for (const ReloadFinding& finding : trial.findings)
+        if (finding.severity == Severity::kWarning)
+            print(fmt::format("{}: warning: {}\n", finding.at, finding.text), false);
 }
 
 control::Outcome<ReloadOutcome> ask_to_apply(control::Client& client, const ClusterStatus& status,
                                              const ApplyOptions& options) {
     if (auto upgraded = expect_upgraded_daemons(status); options.force && !upgraded)
         return std::unexpected(upgraded.error());
-    if (const auto refusal = refuse_addresses(client, options)) return *refusal;
+    const ReloadOutcome trial = client.reload(true).value_or(ReloadOutcome{});
+    if (!options.json) show_warnings(trial);
+    if (const auto refusal = refuse_addresses(trial, options)) return *refusal;
     auto outcome = options.force ? apply_proposal(client, options.run_dir, {.is_forced = true},
                                                   options.dry_run, options.names)
                                  : client.apply(options.dry_run, options.names);

@@ -25,14 +25,6 @@ std::string networks_of(const HostFacts& host) {
     return all.empty() ? "the host has no network" : fmt::format("{}", fmt::join(all, ", "));
 }
 
-// A host that balances and serves has the address on lo as well, where it stays.
-const control::LocalInterface* holder_of(const IpAddress& address, const HostFacts& host) {
-    for (const control::LocalInterface& one : host.interfaces)
-        for (const control::LocalAddress& own : one.addresses)
-            if (own.address == address && one.name != "lo") return &one;
-    return nullptr;
-}
-
 // The first and the last address of an IPv4 network belong to no host.
 bool is_edge_of(const control::LocalAddress& network, const IpAddress& address) {
     if (!address.is_v4() || network.prefix >= kBitsOfIpv4 - 1) return false;
@@ -62,6 +54,14 @@ std::string no_interface(const config::AddressSpec& spec, const HostFacts& host)
 }
 
 }  // namespace
+
+// A host that balances and serves has the address on lo as well, where it stays.
+const control::LocalInterface* holder_of(const IpAddress& address, const HostFacts& host) {
+    for (const control::LocalInterface& one : host.interfaces)
+        for (const control::LocalAddress& own : one.addresses)
+            if (own.address == address && one.name != "lo") return &one;
+    return nullptr;
+}
 
 const control::LocalInterface* interface_for(const config::AddressSpec& spec,
                                              const HostFacts& host) {

@@ -16,6 +16,10 @@ namespace hb::hactl {
 [[nodiscard]] const control::LocalInterface* interface_for(const config::AddressSpec& spec,
                                                            const HostFacts& host);
 
+// Returns the interface that has the address, or null.
+[[nodiscard]] const control::LocalInterface* holder_of(const IpAddress& address,
+                                                       const HostFacts& host);
+
 // Can the address come to this host and leave it again, and the host's own network stay whole?
 [[nodiscard]] std::vector<std::string> address_problems(const config::AddressSpec& spec,
                                                         const HostFacts& host);

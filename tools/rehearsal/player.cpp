@@ -350,9 +350,10 @@ Player::Found Player::by_hand(const Step& step) {
     if (!watch(kForHands, [this] { return !all_findings(status_).empty(); }))
         return Finding{
             fmt::format("the cluster did not detect a failure within {}", people_time(kForHands)),
-            "if you did pull the cable, add a ping node to ha.cf so that the cluster can detect "
-            "this failure. " +
-                undo};
+            is_cable ? "if you did pull the cable, add a ping node to ha.cf so that the cluster "
+                       "can detect this failure. " +
+                           undo
+                     : undo};
     const bool has_failed_over = watch(patience_, [&] {
         return std::ranges::all_of(status_.groups, [&](const GroupSummary& group) {
             const Service& service = services_[group.name];

@@ -35,7 +35,7 @@ void load(TopicVersion& to, auto from, Reader& in) {
     in.require((to.counter == 0) == (to.incarnation.generation == 0), from.name, "half of one");
 }
 
-inline constexpr const char* kWrongField = "in the wrong field";
+inline constexpr const char* kWrongField = "the value is in the wrong field";
 
 // Topics that the first release does not know, in a field that it skips.
 inline auto& later_topics(pb::FrameBody& message) {
@@ -113,10 +113,11 @@ void store(const std::vector<HeardOnLink>& from, auto to, Writer&) {
 void load(std::vector<HeardOnLink>& to, auto from, Reader& in) {
     const auto& m = from.message;
     in.require(std::cmp_less_equal(m.lost_percent_size(), limits::kMedia), from.name, "too many");
-    in.require(m.lost_percent_size() == m.lag_us_size(), from.name, "not one lag for each loss");
+    in.require(m.lost_percent_size() == m.lag_us_size(), from.name,
+               "the lists of delays and packet losses differ in length");
     for (int i = 0; in.good() && i < m.lost_percent_size(); ++i) {
         const std::uint32_t lost = m.lost_percent(i);
-        in.require(lost <= 101, from.name, "more lost than all");
+        in.require(lost <= 101, from.name, "the packet loss is above 100 %");
         to.push_back({lost > 0 ? std::optional(lost - 1) : std::nullopt,
                       std::chrono::microseconds(m.lag_us(i))});
     }
@@ -135,7 +136,7 @@ void load(std::vector<std::string>& to, auto from, Reader& in, Reachable) {
     std::uint32_t before = 0;
     for (const std::uint32_t place : from.get()) {
         in.require(place > before && std::cmp_less_equal(place, from.message.reachable_size()),
-                   from.name, "not in order, or not reachable");
+                   from.name, "the entries are not sorted, or an index is out of range");
         if (!in.good()) return;
         to.push_back(from.message.reachable(static_cast<int>(place - 1)));
         before = place;

@@ -29,8 +29,8 @@ void Reader::share(const Texts& texts) {
     for (const std::string& text : texts) {
         if (!good()) return;
         require(!text.empty(), "texts", "one is empty");
-        require(text.size() <= limits::kReasonBytes, "texts", "one is too long");
-        require(is_plain_text(text), "texts", "one holds control characters");
+        require(text.size() <= limits::kReasonBytes, "texts", "an entry is too long");
+        require(is_plain_text(text), "texts", "an entry contains control characters");
     }
 }
 

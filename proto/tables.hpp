@@ -149,13 +149,15 @@ Value& add(std::vector<std::pair<Key, Value>>& to, Key key, const char*, Reader&
 }
 template <typename Key, typename Value>
 Value& add(std::map<Key, Value>& to, Key key, const char* name, Reader& in) {
-    in.require(to.empty() || to.rbegin()->first < key, name, "not in order, or double");
+    in.require(to.empty() || to.rbegin()->first < key, name,
+               "the list is not sorted, or has duplicates");
     return to.emplace_hint(to.end(), std::move(key), Value{})->second;
 }
 template <typename Value>
 Value& add(GroupMap<Value>& to, GroupName key, const char* name, Reader& in) {
     auto& all = to.edit();
-    in.require(all.empty() || all.back().first < key, name, "not in order, or double");
+    in.require(all.empty() || all.back().first < key, name,
+               "the list is not sorted, or has duplicates");
     auto& added = all.emplace_back();
     added.first = std::move(key);
     return added.second;

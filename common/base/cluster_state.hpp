@@ -60,11 +60,11 @@ struct View {
 inline std::string_view fault(const View& view) {
     for (std::size_t i = 1; i < view.members.size(); ++i)
         if (view.members[i - 1].node >= view.members[i].node)
-            return "members: not in order, or double";
+            return "members: the list is not sorted, or has duplicates";
     const Member* coordinator = view.find(view.id.coordinator);
     const bool is_whole =
         coordinator != nullptr && coordinator->incarnation == view.id.coordinator_incarnation;
-    return is_whole ? "" : "view: without its coordinator";
+    return is_whole ? "" : "view: the coordinator is not in the list of members";
 }
 
 // Node states as Heartbeat names them.
@@ -263,7 +263,7 @@ struct Row {
               HB_F(reach_moved), HB_F(transition, OrNone{}), HB_F(cause, Spread{}), HB_F(hold))
 };
 inline std::string_view fault(const Row& row) {
-    return row.pred >= row.version ? "row: older than its predecessor" : "";
+    return row.pred >= row.version ? "row: its version is not newer than the previous version" : "";
 }
 
 // Topic `table`, by hb-resource of the coordinator.

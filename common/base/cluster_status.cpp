@@ -190,9 +190,8 @@ class Story {
                             group_.shown()));
         } else if (row_ != nullptr && !by_table && !view_.accepted->contains(holder.node->node)) {
             say(summary, CauseKind::kOutsideView,
-                fmt::format(
-                    "{} is reachable, but {} does not list that node as a cluster member; {}",
-                    holder.node->name, author_->name, owner_says()));
+                fmt::format("{0} is reachable, but {1} does not list {0} as a cluster member; {2}",
+                            holder.node->name, author_->name, owner_says()));
         } else if (row_ != nullptr && !by_table) {
             summary.cause = cause_of_row();
             summary.reason = fmt::format("{} is releasing the group to {}: {}", holder.node->name,
@@ -206,7 +205,7 @@ class Story {
             summary.reason = table_says();
         } else {
             say(summary, CauseKind::kUndecided,
-                fmt::format("{}; the membership changed, and the coordinator has not reassigned "
+                fmt::format("{}; a node has joined or left, and the coordinator has not reassigned "
                             "the groups yet",
                             r.reason.empty() ? "the group already runs there" : r.reason));
         }
@@ -218,10 +217,9 @@ class Story {
                        "the owner " + lacks_network(r) + ", so clients cannot reach the group");
         if (!r.ill.empty()) add_remark(summary, "the health check fails on the owner: " + r.ill);
         if (r.weak_evidence)
-            add_remark(
-                summary,
-                "the group was started, but its address may be in use elsewhere: the address "
-                "check saw no network traffic at all");
+            add_remark(summary,
+                       "the group was started, but another host may be using its address: the "
+                       "check for a duplicate address received no network traffic at all");
         for (const Word& other : heard_)
             if (other.node != holder.node && holds(other.report->state))
                 add_remark(summary, fmt::format("also {} on {}", to_string(other.report->state),
@@ -266,8 +264,8 @@ class Story {
             const NodeView* n = node(id);
             if (n == nullptr || keeper.released || is_heard(*n)) continue;
             kept += fmt::format(
-                "{}{} was running the group in maintenance mode, then left the cluster and has not "
-                "come back",
+                "{}{} left the cluster while it was running the group in maintenance mode, and has "
+                "not come back",
                 kept.empty() ? "" : "; ", n->name);
         }
         if (!kept.empty() && find_holder() == nullptr) {
@@ -277,7 +275,9 @@ class Story {
         if (!newest.on) return;
         const bool rests = kept.empty() && summary.state == GroupState::kStopped;
         if (rests) say(summary, CauseKind::kMaintenance, describe(CauseKind::kMaintenance, {}));
-        add_remark(summary, "in maintenance: left alone until 'hactl maintenance off'");
+        add_remark(summary,
+                   "in maintenance: ha-suite does not start, stop or move the group until you run "
+                   "'hactl maintenance off'");
     }
 
     void asked(const Word& asking, GroupSummary& summary) const {
@@ -364,14 +364,14 @@ class Story {
         } else if (heard_.empty()) {
             summary.reason = "no node has reported the group's state yet";
         } else if (!view_.installed) {
-            summary.reason = "not all nodes have accepted the new membership yet";
+            summary.reason = "some nodes have not yet confirmed the new list of cluster members";
         } else if (has_table_) {
             summary.reason = fmt::format("the coordinator {} has not assigned the group to a node",
                                          author_->name);
             name_unfit_nodes(summary);
         } else {
             summary.reason =
-                "the membership changed, and the coordinator has not reassigned the groups yet" +
+                "a node has joined or left, and the coordinator has not reassigned the groups yet" +
                 waiting_for_reports();
         }
     }
@@ -566,16 +566,16 @@ bool is_served(const GroupSummary& group) {
 std::string_view fault(const ClusterStatus& status) {
     const std::size_t known = status.nodes.size();
     const auto is_stranger = [&](NodeId node) { return rank(node) >= known; };
-    if (is_stranger(status.self)) return "self: names an unknown node";
+    if (is_stranger(status.self)) return "self: refers to an unknown node";
     for (const GroupSummary& g : status.groups)
         if (std::ranges::any_of(nodes_named_by(g), is_stranger))
-            return "group: names an unknown node";
+            return "group: refers to an unknown node";
     for (const DataSummary& data : status.data)
         if (std::ranges::any_of(data.record.set, is_stranger, &DataMember::node) ||
             std::ranges::any_of(data.copies, is_stranger, &CopySummary::node))
-            return "data: names an unknown node";
+            return "data: refers to an unknown node";
     if (status.view && is_stranger(status.view->coordinator))
-        return "coordinator: names an unknown node";
+        return "coordinator: refers to an unknown node";
     if (status.quorum && (status.quorum->present > known || status.quorum->needed > known))
         return "quorum: the node count exceeds the cluster size";
     if (status.witness && status.witness->vote && is_stranger(*status.witness->vote))

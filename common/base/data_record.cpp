@@ -17,12 +17,14 @@ const DataMember* DataRecord::beside(NodeId node) const {
 }
 
 std::string_view fault(const DataRecord& record) {
-    if (record.exists() == record.set.empty()) return "set: does not fit the record's number";
+    if (record.exists() == record.set.empty())
+        return "set: the list of in-sync nodes does not match its revision number";
     if (record.set.size() == 2 && record.set.front().node >= record.set.back().node)
-        return "set: is not sorted, or has duplicates";
+        return "set: the list of in-sync nodes is not sorted, or has duplicates";
     for (const NodeId node : record.yielded)
-        if (!record.names(node)) return "yielded: a node outside the set";
-    return !record.exists() || is_data_word(record.lineage) ? "" : "lineage: not one word";
+        if (!record.names(node))
+            return "yielded: refers to a node that is not in the list of in-sync nodes";
+    return !record.exists() || is_data_word(record.lineage) ? "" : "lineage: must be a single word";
 }
 
 bool DataEntry::is_member(NodeId self) const {
@@ -31,7 +33,7 @@ bool DataEntry::is_member(NodeId self) const {
 }
 
 std::string_view fault(const DataEntry& entry) {
-    return entry.name.find(' ') == std::string::npos ? "" : "name: not one word";
+    return entry.name.find(' ') == std::string::npos ? "" : "name: must be a single word";
 }
 
 const DataEntry* find_entry(const DataEntries& entries, const DataName& name) {
@@ -95,12 +97,12 @@ const char* describe(CopyState state) {
                            {kMissing, "is missing"},
                            {kBroken, "is incomplete"},
                            {kForeign, "is a different database"},
-                           {kDiverged, "cannot follow the primary"},
+                           {kDiverged, "has diverged and cannot replicate from the primary"},
                            {kAhead, "contains writes that the primary no longer has"},
                            {kRebuilding, "is being rebuilt"},
                            {kOutdated, "is outdated"},
                            {kDown, "is not up"},
-                           {kSplit, "is one side of a split brain"}});
+                           {kSplit, "has diverged from the other copy in a split brain"}});
 }
 
 }  // namespace hb

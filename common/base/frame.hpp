@@ -72,11 +72,11 @@ struct TopicSlice {
               HB_F(bytes, Bytes{limits::kBodyBytes}))
 };
 inline std::string_view fault(const TopicSlice& slice) {
-    if (slice.version == TopicVersion{}) return "piece of a topic: without a version";
+    if (slice.version == TopicVersion{}) return "a message fragment has no version number";
     if (slice.whole > limits::kBodyBytes) return "topic: too long";
     const bool is_within = !slice.bytes.empty() && slice.offset <= slice.whole &&
                            slice.bytes.size() <= slice.whole - slice.offset;
-    return is_within ? "" : "piece of a topic: not within it";
+    return is_within ? "" : "a message fragment is empty, or lies beyond the end of its message";
 }
 
 struct TopicAck {
@@ -133,7 +133,7 @@ struct FrameHead {
 };
 inline std::string_view fault(const FrameHead& head) {
     if (head.incarnation.generation == 0 && head.incarnation.respawn != 0)
-        return "incarnation: half of one";
+        return "incarnation: has a respawn count but no generation number";
     std::uint64_t seen = 0;
     for (const Heard& heard : head.heard) {
         const std::uint64_t bit = std::uint64_t{1} << rank(heard.peer);

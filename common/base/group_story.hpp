@@ -56,7 +56,8 @@ struct GroupStory {
 };
 inline std::string_view fault(const GroupStory& story) {
     for (std::size_t i = 1; i < story.words.size(); ++i)
-        if (story.words[i - 1].node >= story.words[i].node) return "words: not in order, or double";
+        if (story.words[i - 1].node >= story.words[i].node)
+            return "words: the list is not sorted, or has duplicates";
     return "";
 }
 

@@ -55,7 +55,10 @@ Result<unsigned> parse_mask(std::string_view text, const IpAddress& address) {
     const std::uint32_t bits = mask->v4_host_order();
     const int prefix = std::countl_one(bits);
     if (prefix == 0 || std::popcount(bits) != prefix)
-        return failure(fmt::format("netmask {} must consist of 1 bits followed by 0 bits", text));
+        return failure(
+            fmt::format("netmask {} is not valid: in binary, a netmask is a series of ones "
+                        "followed by zeros, as in 255.255.255.0",
+                        text));
     return static_cast<unsigned>(prefix);
 }
 
@@ -87,11 +90,13 @@ std::optional<Error> take_interface(std::string_view text, AddressSpec& spec) {
 std::optional<Error> bad_v6(const AddressSpec& spec) {
     const std::string name = spec.address.to_string();
     if (!spec.label.empty())
-        return Error{fmt::format("'{}:{}': an IPv6 address has no label", printable(spec.interface),
-                                 printable(spec.label))};
+        return Error{fmt::format(
+            "'{}:{}' includes an interface label, but IPv6 addresses cannot have labels",
+            printable(spec.interface), printable(spec.label))};
     if (is_link_local(spec.address) && spec.interface.empty())
-        return Error{
-            fmt::format("{} is a link-local address: write its interface, {}/64/eth0", name, name)};
+        return Error{fmt::format(
+            "{} is a link-local address, so you must name its interface, as in {}/64/eth0", name,
+            name)};
     return std::nullopt;
 }
 
@@ -184,9 +189,9 @@ Result<AddressSpec> parse_routed_address(std::string_view text) {
         return failure(fmt::format(
             "{} cannot be a routed address, because routers do not forward packets to it", bare));
     if (text != bare && text != fmt::format("{}/{}", bare, *spec->prefix))
-        return failure(
-            fmt::format("'{}': a routed address has no mask and no interface; write {}::{}",
-                        printable(text), kRoutedType, bare));
+        return failure(fmt::format(
+            "'{}': a routed address must be given without a netmask or an interface; write {}::{}",
+            printable(text), kRoutedType, bare));
     return spec;
 }
 

@@ -27,16 +27,18 @@ struct Method {
 };
 constexpr std::array kMethods = {
     Method{"crc", AuthMethod::kCrc,
-           "crc only detects corruption: any host on the network can forge frames; use hmac-sha256 "
-           "(signs) or xchacha20-poly1305 (signs and encrypts)",
+           "the crc method only detects corrupted packets, so any host on the network can forge "
+           "cluster messages. Use hmac-sha256 to sign the messages, or xchacha20-poly1305 to sign "
+           "and encrypt them",
            true},
     Method{"md5", AuthMethod::kMd5,
-           "md5 is out of date; use hmac-sha256 (signs) or xchacha20-poly1305 (signs and encrypts)",
+           "the md5 method is out of date. Use hmac-sha256 to sign cluster messages, or "
+           "xchacha20-poly1305 to sign and encrypt them",
            true},
-    Method{
-        "sha1", AuthMethod::kSha1,
-        "sha1 is out of date; use hmac-sha256 (signs) or xchacha20-poly1305 (signs and encrypts)",
-        true},
+    Method{"sha1", AuthMethod::kSha1,
+           "the sha1 method is out of date. Use hmac-sha256 to sign cluster messages, or "
+           "xchacha20-poly1305 to sign and encrypt them",
+           true},
     Method{"hmac-sha256", AuthMethod::kHmacSha256, ""},
     Method{"blake2b", AuthMethod::kBlake2b, ""},
     Method{"xchacha20-poly1305", AuthMethod::kXchacha20Poly1305, ""},
@@ -177,13 +179,17 @@ void AuthkeysParser::take_key(const std::vector<Word>& words, std::uint8_t id) {
         if (is_known(words, id))
             diagnostics_.warning(words[0].at, twice + ": one line is enough");
         else
-            diagnostics_.error(words[0].at,
-                               twice + ", and they differ: Heartbeat used the last one");
+            diagnostics_.error(words[0].at, twice +
+                                                ", and the two lines differ. Keep only one of them "
+                                                "(Heartbeat used the later line)");
         return;
     }
     id_at_[id] = words[0].at;
     if (words.size() < 2) {
-        diagnostics_.error(words[0].at, fmt::format("key {} has no method", id));
+        diagnostics_.error(
+            words[0].at,
+            fmt::format("key {} has no authentication method; write the line as 'N METHOD KEY'",
+                        id));
         return;
     }
     const Method* method = method_of(words[1]);
@@ -209,17 +215,18 @@ void AuthkeysParser::take_key(const std::vector<Word>& words, std::uint8_t id) {
         diagnostics_.warning(
             words[3].at,
             words[2].text.ends_with(kOpenssl)
-                ? "the key is not secret. As in Heartbeat, only the first word after the method is "
-                  "used as the key. Here that word is openssl's '(stdin)=' label, not the hash. "
-                  "Keep this line until all nodes run ha-suite, "
-                  "then change the key on all of them"
+                ? "this key is not secret, because it is the label '(stdin)=' that openssl prints "
+                  "before a hash. Like Heartbeat, ha-suite uses only the first word after the "
+                  "method as the key, and ignores the hash. Keep this line until all nodes run "
+                  "ha-suite, then change the key on all of them"
                 : "only the first word after the method is used as the key, as in Heartbeat; the "
                   "rest of the line is ignored");
     }
     // Heartbeat took it as the key, so both ends agree only if we do, too.
     if (wants_key && words[2].text.starts_with('#'))
-        diagnostics_.warning(words[2].at,
-                             "the word that begins with '#' is taken as the key, not as a comment");
+        diagnostics_.warning(
+            words[2].at,
+            "the word that begins with '#' is used as the key; it does not start a comment");
     if (!method->warning.empty()) diagnostics_.warning(words[1].at, std::string(method->warning));
     out_.keys.keys[id] = {method->method, wants_key ? std::string(words[2].text) : std::string()};
 }

@@ -31,9 +31,9 @@ void check_kind(const AgentParameter& parameter, const std::string& value,
             return;
         case ParameterKind::kBoolean:
             if (!ocf_boolean(value))
-                problems.push_back(
-                    {std::string(parameter.name), fmt::format("{}: '{}' is neither yes nor no",
-                                                              parameter.name, printable(value))});
+                problems.push_back({std::string(parameter.name),
+                                    fmt::format("{}: the value must be yes or no, not '{}'",
+                                                parameter.name, printable(value))});
             return;
         case ParameterKind::kInteger:
             if (!whole_number<long>(value))

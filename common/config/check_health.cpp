@@ -157,8 +157,9 @@ std::string virtual_address_warning(const Settings& settings, const HealthCheck&
     local.target = target_at(check, *server);
     const bool is_managed = has_service(*group) && is_checked_by(settings, *group, check);
     return fmt::format(
-        "health: {} is a virtual address. All nodes would check the same server, so a failed check "
-        "would never move the group. Write: {}",
+        "health: {} is a floating address, so all nodes would check the same server. They would "
+        "all get the same result, and a failed check would never move the group. Use this line "
+        "instead: {}",
         address, is_managed ? line_on_owner(check, *group) : suggested_line(local));
 }
 
@@ -179,8 +180,9 @@ std::string program_address_warning(const Settings& settings, const HealthCheck&
         };
         if (std::ranges::any_of(words, asks_it))
             return fmt::format(
-                "health: {} is a virtual address. All nodes would check the same server, so a "
-                "failed check would never move the group. Check 127.0.0.1, or add on=owner",
+                "health: {} is a floating address, so all nodes would check the same server. They "
+                "would all get the same result, and a failed check would never move the group. "
+                "Check 127.0.0.1 instead, or add the option on=owner",
                 address);
     }
     return {};
@@ -201,8 +203,8 @@ std::string constant_shell_warning(std::string_view script) {
     const bool lists_arguments =
         script.contains("aux") || script.contains(" ax") || script.contains(" -ef");
     if (greps_ps && lists_arguments && !script.contains('['))
-        return "health: grep finds itself in the output of ps, so this check can never fail: write "
-               "'process NAME'";
+        return "health: this check can never fail, because grep finds its own command line in the "
+               "output of ps. Use a 'process NAME' check instead";
     return {};
 }
 
@@ -219,8 +221,10 @@ std::string constant_program_warning(const HealthCheck& check) {
     if (!command.needs_shell()) {
         const bool is_false = is_called(command.program(), "false");
         if (!is_false && !is_called(command.program(), "true")) return {};
-        return fmt::format("health: {} can never {}: name a program that tests the service",
-                           command.program(), is_false && !is_nagios ? "pass" : "fail");
+        return fmt::format(
+            "health: a check that runs {} can never {}. Use a program that really tests the "
+            "service",
+            command.program(), is_false && !is_nagios ? "pass" : "fail");
     }
     return constant_shell_warning(check.target);
 }
@@ -236,18 +240,18 @@ std::string misused_program_warning(const HealthCheck& check) {
     if (check.kind == CheckKind::kNagios &&
         is_one_of({"pgrep", "pidof", "killall", "grep", "test"}))
         return fmt::format(
-            "health: {} fails with exit code 1, which is only a warning for a Nagios plugin, so "
-            "this check can never fail: write 'script' instead of 'nagios'",
+            "health: this check can never fail. {} reports a failure with exit code 1, but a "
+            "'nagios' check treats that code as only a warning. Write 'script' instead of 'nagios'",
             name);
     if (check.user.empty() &&
         is_one_of({"ping", "ping6", "fping", "arping", "check_icmp", "sudo", "su"}))
         return fmt::format(
-            "health: {} needs privileges, which it cannot gain without a user= option. Add "
-            "user=root or user=hacluster",
+            "health: {} needs extra privileges, but a check can gain privileges only if it has a "
+            "user= option. Add user=root or user=hacluster",
             name);
     if (check.user.empty() && name == "killall")
-        return "health: without user=root, killall fails for the processes of other users: write "
-               "'process NAME'";
+        return "health: killall cannot signal the processes of other users, because this check "
+               "does not run as root. Use a 'process NAME' check instead";
     for (const std::string& word : command.words)
         for (const std::string_view option : {"interval=", "fall=", "rise=", "user=", "on=owner"})
             if (word.starts_with(option))
@@ -269,7 +273,7 @@ std::string idle_word_warning(const HealthCheck& check) {
     }
     return fmt::format(
         "health: the option word= works only for http and https checks, so this check passes even "
-        "if the expected text is missing. Write: {}",
+        "if the expected text is missing. Use this line instead: {}",
         suggested_line(better));
 }
 
@@ -297,10 +301,12 @@ void check_managed_service(const Settings& settings, const HealthCheck& check,
                            Diagnostics& diagnostics) {
     if (const Group* const group = asked_resource(settings, check).group)
         return diagnostics.warning(
-            check.position, fmt::format("health: {} is in haresources and runs on one node only. "
-                                        "This check will fail on all other nodes. Write: {}",
-                                        printable(managed_resource_of(settings, check)),
-                                        line_on_owner(check, *group)));
+            check.position,
+            fmt::format("health: every node runs this check, but {} is listed in haresources and "
+                        "runs on only one node. The check will therefore fail on all other nodes. "
+                        "Use this line instead: {}",
+                        printable(managed_resource_of(settings, check)),
+                        line_on_owner(check, *group)));
     // The files do not say on which port a service listens, so this is no more than a note.
     const auto server = server_of(check);
     if (check.on_owner || !server || !is_loopback_server(*server)) return;
@@ -311,9 +317,10 @@ void check_managed_service(const Settings& settings, const HealthCheck& check,
     if (group != nullptr)
         diagnostics.note(
             check.position,
-            fmt::format("health: every node runs this check, but {} is in haresources and runs on "
-                        "only one node. If the check tests that service, write: {}",
-                        printable(service_name(*resource)), line_on_owner(check, *group)));
+            fmt::format(
+                "health: every node runs this check, but {} is listed in haresources and runs on "
+                "only one node. If the check tests that service, use this line instead: {}",
+                printable(service_name(*resource)), line_on_owner(check, *group)));
 }
 
 }  // namespace

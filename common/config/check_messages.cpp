@@ -43,7 +43,7 @@ void check_message_url(const std::string& url, Reasons& reasons) {
                        lower.starts_with("http/") || lower.starts_with("https/"))))
         reasons.emplace_back("its URL is not of the form https://HOST/PATH");
     if (::access(kCurl, X_OK) != 0)
-        reasons.push_back(fmt::format("there is no {}: install curl", kCurl));
+        reasons.push_back(fmt::format("{} is missing; install curl", kCurl));
 }
 
 void check_nagios_words(std::span<const std::string> words, bool has_user, Reasons& reasons) {
@@ -60,12 +60,14 @@ void check_nagios_words(std::span<const std::string> words, bool has_user, Reaso
                             "with check_external_commands=1",
                             path));
     } else if (!S_ISFIFO(pipe.st_mode)) {
-        reasons.push_back(fmt::format("[{}] is not a pipe: remove it, and restart Nagios", path));
+        reasons.push_back(fmt::format(
+            "the command file [{}] is not a named pipe; remove the file, and restart Nagios",
+            path));
     } else if (!has_user && (pipe.st_mode & S_IWOTH) == 0) {
-        reasons.push_back(
-            fmt::format("it has no permission to write to [{}]. Name the file's owner in the "
-                        "notify line; for the user nagios, write 'notify nagios ...'",
-                        path));
+        reasons.push_back(fmt::format(
+            "it has no permission to write to [{}]. Run hb-message as the user who owns that file. "
+            "For example, if the owner is nagios, begin the line with 'notify nagios'",
+            path));
     }
 }
 
@@ -91,10 +93,10 @@ void check_message_line(const NotifyLine& line, Diagnostics& diagnostics) {
         check_message_url(words[1], reasons);
     else if (words[1].contains("://") || words[1].empty() || words[1].ends_with('@') ||
              words[1].starts_with('@'))
-        reasons.emplace_back("its address is not of the form USER or USER@DOMAIN");
+        reasons.emplace_back("the mail address must have the form USER or USER@DOMAIN");
     else if (::access(kSendmail, X_OK) != 0)
-        reasons.push_back(
-            fmt::format("there is no {}: install a mail server, or msmtp-mta", kSendmail));
+        reasons.push_back(fmt::format(
+            "{} is missing; install a mail server or the package msmtp-mta", kSendmail));
     for (const std::string& reason : reasons)
         diagnostics.warning(line.position, "notify: hb-message sends nothing: " + reason);
 }
@@ -113,10 +115,11 @@ void check_role_line(const NotifyLine& line, const Settings& settings, Diagnosti
             return group.name == script.group || group.label == script.group;
         };
         if (std::ranges::none_of(settings.groups, is_its_group))
-            warn(fmt::format("never calls {}: haresources has no group '{}'", program,
+            warn(fmt::format("will never run {}, because haresources has no group '{}'", program,
                              script.group));
         if (!script.node.empty() && std::ranges::count(settings.nodes, script.node) == 0)
-            warn(fmt::format("never calls {}: ha.cf has no node '{}'", program, script.node));
+            warn(fmt::format("will never run {}, because ha.cf has no node '{}'", program,
+                             script.node));
         // The program of another node need not be installed here.
         if (script.node.empty() && ::access(program.c_str(), X_OK) != 0)
             warn(fmt::format("cannot call {}: it is not executable", program));

@@ -127,22 +127,23 @@ void check_source_addresses(const Settings& settings, Diagnostics& diagnostics) 
                     return provides(other, source->address);
                 }))
                 diagnostics.warning(at->position,
-                                    fmt::format("{}: the address {} must be added first, but no "
-                                                "earlier resource in this group adds it",
+                                    fmt::format("{}: this resource needs the address {}, but no "
+                                                "earlier resource in the group adds that address",
                                                 word, source->address.to_string()));
             const Routes routes = {source->table.empty() ? "main" : source->table,
                                    source->destination, source->destination_prefix, source->metric};
             const auto [first, is_new] = of_this.emplace(routes, at->position);
             if (!is_new)
-                diagnostics.error(
-                    at->position,
-                    fmt::format("{}: the source address of these routes is already set at {}", word,
-                                to_string(first->second)));
+                diagnostics.error(at->position,
+                                  fmt::format("{}: another resource in this group (at {}) already "
+                                              "sets the source address of the same routes",
+                                              word, to_string(first->second)));
             else if (const auto other = of_others.find(routes); other != of_others.end())
-                diagnostics.warning(at->position,
-                                    fmt::format("{}: changes the same routes as the resource at "
-                                                "{}, so the two groups cannot run on the same node",
-                                                word, to_string(other->second)));
+                diagnostics.warning(
+                    at->position,
+                    fmt::format("{}: a resource in another group (at {}) changes the same routes, "
+                                "so the two groups cannot run on the same node",
+                                word, to_string(other->second)));
         }
         of_others.merge(of_this);
     }
@@ -150,19 +151,20 @@ void check_source_addresses(const Settings& settings, Diagnostics& diagnostics) 
 
 void check_shared_resources(const Settings& settings, Diagnostics& diagnostics) {
     for (const auto& [thing, uses] : shared_things(settings)) {
-        const std::string what =
-            fmt::format("'{}' is in {} groups, first at {}. Groups move independently",
-                        printable(thing.name), uses.size(), to_string(uses[0].second->position));
+        const std::string what = fmt::format(
+            "'{}' is listed in {} groups (first at {}), and these groups can run on different "
+            "nodes",
+            printable(thing.name), uses.size(), to_string(uses[0].second->position));
         diagnostics.warning(
             uses[1].second->position,
             thing.is_disk
                 ? what +
-                      ": if this is a shared disk, two nodes would mount it, which destroys the "
-                      "file system. Put everything that needs the disk on one line"
+                      ". If this is a shared disk, two nodes could mount it at once and destroy "
+                      "the file system. Put everything that needs the disk on one line"
                 : what +
-                      ": moving one group stops the resource on the old node, even if other groups "
-                      "there still need it. Put everything that needs the resource on one "
-                      "line");
+                      ". When one group leaves a node, the resource is stopped on that node, even "
+                      "if another group still needs it. Put everything that needs the resource on "
+                      "one line");
     }
 }
 

@@ -55,12 +55,14 @@ void check_access(const Settings& settings, Diagnostics& diagnostics) {
     for (const ApiClient& client : settings.apiauth) {
         for (const std::string& user : client.users)
             if (!has_user(user))
-                diagnostics.warning(client.position,
-                                    fmt::format("apiauth: there is no user '{}' here", user));
+                diagnostics.warning(
+                    client.position,
+                    fmt::format("apiauth: the user '{}' does not exist on this host", user));
         for (const std::string& group : client.groups)
             if (!has_group(group))
-                diagnostics.warning(client.position,
-                                    fmt::format("apiauth: there is no group '{}' here", group));
+                diagnostics.warning(
+                    client.position,
+                    fmt::format("apiauth: the group '{}' does not exist on this host", group));
     }
 }
 
@@ -98,8 +100,9 @@ void check_health_unit(const HealthCheck& check, const AgentDirectories& directo
     if (!check.target.ends_with(".service") || find_unit(check.target, directories) ||
         ::access(("/etc/init.d/" + name).c_str(), F_OK) == 0)
         return;
-    diagnostics.warning(check.position,
-                        fmt::format("health: this host has no unit '{}' yet", check.target));
+    diagnostics.warning(
+        check.position,
+        fmt::format("health: the systemd unit '{}' does not exist on this host yet", check.target));
 }
 
 void check_program(std::string_view directive, const std::string& command, const Position& at,
@@ -107,12 +110,12 @@ void check_program(std::string_view directive, const std::string& command, const
     const std::string program = first_program(command);
     if (is_executable_file(program)) return;
     const std::size_t blank = program.find_first_of(kBlanks);
-    diagnostics.error(at,
-                      blank == std::string::npos
-                          ? fmt::format("{}: [{}] is not executable", directive, program)
-                          : fmt::format("{}: [{} ...] is not executable: remove the quotes, which "
-                                        "join the program and its arguments into one word",
-                                        directive, program.substr(0, blank)));
+    diagnostics.error(
+        at, blank == std::string::npos
+                ? fmt::format("{}: [{}] is not executable", directive, program)
+                : fmt::format("{}: [{} ...] is not executable, because the quotes make the "
+                              "arguments part of the program's name. Remove the quotes",
+                              directive, program.substr(0, blank)));
 }
 
 // Returns the fault in the first line of the command's program, or nothing if it has none.
@@ -129,8 +132,9 @@ void check_health(const Settings& settings, const AgentDirectories& directories,
     for (const HealthCheck& check : settings.health) {
         if (check.kind == CheckKind::kUnit) check_health_unit(check, directories, diagnostics);
         if (!check.user.empty() && !has_user(check.user))
-            diagnostics.error(check.position,
-                              fmt::format("health: there is no user '{}' here", check.user));
+            diagnostics.error(
+                check.position,
+                fmt::format("health: the user '{}' does not exist on this host", check.user));
         if (!check.runs_program()) continue;
         check_program("health", check.target, check.position, diagnostics);
         if (const std::string problem = why_not_runnable(check.target); !problem.empty())
@@ -145,8 +149,9 @@ void check_hooks(const Settings& settings, const std::string& rc_directory,
                  Diagnostics& diagnostics) {
     for (const NotifyLine& line : settings.notify) {
         if (!line.user.empty() && !has_user(line.user))
-            diagnostics.error(line.position,
-                              fmt::format("notify: there is no user '{}' here", line.user));
+            diagnostics.error(
+                line.position,
+                fmt::format("notify: the user '{}' does not exist on this host", line.user));
         check_program("notify", line.command, line.position, diagnostics);
         if (const std::string problem = why_not_runnable(line.command); !problem.empty())
             diagnostics.warning(line.position, fmt::format("notify: {} cannot be run: {}",
@@ -165,7 +170,8 @@ void check_own_address(const Resource& resource, const AgentDirectories& directo
     const std::string path = directories.resource_d + "/" + resource.type;
     if (is_executable_file(path) && !is_heartbeat_wrapper(script_text(path)))
         diagnostics.warning(resource.position,
-                            fmt::format("{} is built in: {} is not used", resource.type, path));
+                            fmt::format("{} is built into ha-suite, so the script {} is not used",
+                                        resource.type, path));
 }
 
 std::string su_warning(const std::string& script) {
@@ -193,12 +199,14 @@ void check_driver(const Resource& resource, const Settings& settings,
     if (spec->driver != kPostgresqlDriver) return;
     if (!spec->instance.starts_with('/') &&
         ::access(("/etc/postgresql/" + spec->instance).c_str(), F_OK) != 0)
-        warn(fmt::format(
-            "this host has no PostgreSQL cluster {}: pg_lsclusters lists the existing ones",
-            spec->instance));
+        warn(
+            fmt::format("this host has no PostgreSQL cluster {}; run 'pg_lsclusters' to list the "
+                        "existing clusters",
+                        spec->instance));
     if (const auto bindir = spec->options.find("bindir");
         bindir != spec->options.end() && !is_executable_file(bindir->second + "/postgres"))
-        warn(fmt::format("bindir={}: the program postgres is missing", bindir->second));
+        warn(fmt::format("bindir={}: this directory does not contain the program 'postgres'",
+                         bindir->second));
 }
 
 void check_agents(const Settings& settings, const AgentDirectories& directories,
@@ -293,11 +301,12 @@ class InterfaceCheck {
         const std::string others =
             here_.empty() ? std::string("none") : fmt::format("{}", fmt::join(here_, ", "));
         diagnostics_.warning(
-            at, fmt::format("there is no interface '{}' on this host (it has {}): {}{}",
-                            printable(name), others, effect,
-                            meant == name || meant.empty()
-                                ? std::string()
-                                : fmt::format(". Write {}, without quotes or commas", meant)));
+            at, fmt::format(
+                    "there is no interface '{}' on this host (available interfaces: {}), so {}{}",
+                    printable(name), others, effect,
+                    meant == name || meant.empty()
+                        ? std::string()
+                        : fmt::format(". Write {}, without quotes or commas", meant)));
     }
 
   private:
@@ -316,7 +325,7 @@ void check_interfaces(const Settings& settings, Diagnostics& diagnostics) {
         for (const Resource& resource : group.resources)
             if (const auto address = address_of(resource))
                 check.look_up(address->interface, resource.position,
-                              "the group cannot run here until the interface exists");
+                              "the group cannot run on this node until the interface exists");
 }
 
 // A port that belongs to somebody else is legal, and a surprise when that one is installed.
@@ -369,8 +378,8 @@ void check_any_medium(const Settings& settings, Diagnostics& diagnostics) {
     });
     for (const Medium* line : futile) {
         const std::string text = fmt::format(
-            "{} is this host's own address, so heartbeats {}. Add one such line for every node. "
-            "The same ha.cf then works on all nodes",
+            "{} is this host's own address, so heartbeats {}. Add a ucast line with the address of "
+            "each node. You can then use the same ha.cf on all nodes",
             printable(line->peer),
             reaches_a_peer ? fmt::format("on {} would reach no other node", line->interface)
                            : "would reach no other node, and groups would run on two nodes");

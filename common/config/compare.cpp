@@ -65,15 +65,17 @@ class Comparison {
             const Directive& d = *find_directive(name);
             if (name == "node")
                 say(Severity::kError, "ha.cf",
-                    fmt::format(
-                        "the node list is {}: nodes with different lists do not talk to each other",
-                        both(a, b)));
+                    fmt::format("the node list is {}. Nodes can communicate only if their lists "
+                                "are the same",
+                                both(a, b)));
             else if (d.has_secrets)
                 say(Severity::kWarning, "ha.cf",
-                    fmt::format("the fence devices of {} and {} differ", here_.node, there_.node));
+                    fmt::format("the fence devices are configured differently on {} and {}",
+                                here_.node, there_.node));
             else if (d.redact != nullptr)
                 say(d.per_node ? Severity::kNote : Severity::kWarning, "ha.cf",
-                    fmt::format("the {} lines of {} and {} differ", name, here_.node, there_.node));
+                    fmt::format("the '{}' lines in ha.cf differ between {} and {}", name,
+                                here_.node, there_.node));
             else
                 say(d.per_node ? Severity::kNote : Severity::kWarning, "ha.cf",
                     fmt::format("{} is {}", name, both(a, b)));
@@ -87,7 +89,8 @@ class Comparison {
         const auto missing = [&](const Group& group, const std::string& on,
                                  const std::string& not_on) {
             say(Severity::kError, "haresources",
-                fmt::format("group {} is configured on {} but not on {}: no node may start it",
+                fmt::format("group {} is configured on {} but not on {}. Until the nodes agree, "
+                            "none of them may start the group",
                             group.name, on, not_on));
         };
         for (const Group& group : here_.settings.groups) {
@@ -104,8 +107,9 @@ class Comparison {
                                 both(values_of(group.label), values_of(other->label))));
             if (a != b)
                 say(Severity::kError, "haresources",
-                    fmt::format("group {} is {}: the nodes must define the group in the same way",
-                                group.name, both({a}, {b})));
+                    fmt::format(
+                        "group {} is defined as {}. The definition must be the same on all nodes",
+                        group.name, both({a}, {b})));
         }
         for (const Group& group : there_.settings.groups)
             if (find(here_.settings, group.name) == here_.settings.groups.end())
@@ -120,8 +124,8 @@ class Comparison {
             const auto known = to.keys.keys.find(key->first);
             if (known != to.keys.keys.end() && known->second == key->second) return;
             say(Severity::kError, "authkeys",
-                fmt::format("{} signs with key {}, but {}. As a result, {} rejects everything that "
-                            "{} sends",
+                fmt::format("{} signs its messages with key {}, but {}. As a result, {} rejects "
+                            "everything that {} sends",
                             from.node, key->first,
                             known == to.keys.keys.end() ? to.node + " does not have that key"
                                                         : "that key is different on " + to.node,
@@ -133,8 +137,8 @@ class Comparison {
                                  [](const Diagnostic& d) { return d.at.file == "authkeys"; }) &&
             here_.keys.sign_with != there_.keys.sign_with)
             say(Severity::kNote, "authkeys",
-                fmt::format("{} signs with key {} and {} with key {}; this works, because both "
-                            "nodes have both keys",
+                fmt::format("{} signs its messages with key {}, while {} uses key {}. This works, "
+                            "because both nodes have both keys",
                             here_.node, here_.keys.sign_with, there_.node, there_.keys.sign_with));
     }
 

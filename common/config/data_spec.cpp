@@ -36,7 +36,7 @@ Result<void> read_data_nodes(std::string_view list, const Settings& settings, Da
         spec.nodes.insert(*node);
     }
     if (spec.nodes.size() < 2 || spec.nodes.size() > kMostCopies)
-        return failure("name two or three nodes, with commas between them");
+        return failure("list two or three nodes, separated by commas");
     return {};
 }
 
@@ -70,7 +70,8 @@ Result<void> check_postgresql_option(const std::string& key, const std::string& 
     if (std::ranges::find(kPostgresqlOptions, key) == kPostgresqlOptions.end())
         return failure(fmt::format("the options are {}", fmt::join(kPostgresqlOptions, ", ")));
     if (key == "bindir" && !value.starts_with('/')) return failure("write an absolute path");
-    if (key == "user" && value == "root") return failure("PostgreSQL does not run as root");
+    if (key == "user" && value == "root")
+        return failure("PostgreSQL cannot run as root; choose another user");
     if (key != "port") return {};
     if (const auto port = parse_number(value, 1, UINT16_MAX); !port)
         return std::unexpected(port.error());
@@ -138,7 +139,7 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
         wrong.push_back(
             fmt::format("'{}' is not a valid DRBD resource name", printable(spec.instance)));
     if (spec.is_mirror() && settings.nodes.size() > 2)
-        return failure("DRBD needs a cluster of two nodes");
+        return failure("DRBD is supported only in a cluster of two nodes");
     // A pair of DRBD has always failed over without proof, so it goes on doing that.
     spec.is_risky = spec.is_mirror();
     std::set<std::string> given;
@@ -211,15 +212,15 @@ void check_data_failover(const DataSpec& spec, const Resource& resource, const S
     if (spec.nodes.size() > 1 && is_decided_by(DataFailover::kByAdmin))
         diagnostics.warning(
             resource.position,
-            fmt::format("if the primary of {} dies, only an admin can promote its replica ('hactl "
-                        "data force'). For automatic failover, add {}",
+            fmt::format("if the primary of {} dies, the replica does not take over until you "
+                        "promote it with 'hactl data force'. For automatic failover, add {}",
                         spec.name, better));
     else if (spec.is_risky && spec.is_mirror())
         diagnostics.warning(
             resource.position,
             fmt::format(
-                "{} fails over even if the peer's copy may be out of date. If the nodes lose "
-                "contact, the result is a split brain. To prevent a split brain, add {}",
+                "{} fails over even if the peer's copy of the data may be out of date. If the "
+                "nodes lose contact, both become primary (split brain). To prevent this, add {}",
                 spec.name, better));
     else if (spec.is_risky)
         diagnostics.warning(
@@ -243,8 +244,8 @@ void check_data_neighbours(const DataSpec& spec, const Resource& resource, const
         if (&other < &resource && is_address_type(other.type) && !spec.is_mirror())
             diagnostics.warning(
                 other.position,
-                fmt::format("the address {} comes up before {} is ready to accept writes: put the "
-                            "address after the data resource on this line",
+                fmt::format("the address {0} comes up before {1} is ready to accept writes. Move "
+                            "the address so that it follows {1} on this line",
                             other.word, spec.name));
         if (spec.driver == kPostgresqlDriver && other.word == kPostgresqlDriver)
             diagnostics.warning(other.position,
@@ -270,21 +271,22 @@ void check_data_specs(const Settings& settings, Diagnostics& diagnostics) {
                 continue;
             }
             if (const auto [first, is_new] = seen.emplace(database_of(*spec), at); !is_new)
-                diagnostics.error(at, fmt::format("{} is replicated already, at {}", spec->name,
-                                                  to_string(first->second)));
+                diagnostics.error(at,
+                                  fmt::format("{} is already listed as a replicated resource at {}",
+                                              spec->name, to_string(first->second)));
             else if (spec->is_mirror() && ++mirrors > 1 && seen.contains(all_of_drbd))
                 diagnostics.error(
                     at,
-                    "two DRBD entries overlap, because an entry without a resource name covers all "
-                    "DRBD resources. Give every entry a resource name, as in drbddisk::r0");
+                    "two DRBD entries overlap, because an entry that has no resource name applies "
+                    "to all DRBD resources. Give every entry a resource name, as in drbddisk::r0");
             else if (seen.size() > limits::kDataSets)
                 diagnostics.error_once(
                     at, fmt::format("haresources can have at most {} Replicated resources",
                                     limits::kDataSets));
             else if (!spec->nodes.contains(group.preferred))
-                diagnostics.error(
-                    at, fmt::format("the group prefers {}, but that node is not listed in nodes=",
-                                    settings.node_name(group.preferred)));
+                diagnostics.error(at, fmt::format("{} is the preferred node of this group, so it "
+                                                  "must also be listed in the nodes= option",
+                                                  settings.node_name(group.preferred)));
             else
                 check_data_failover(*spec, resource, settings, diagnostics);
             check_data_neighbours(*spec, resource, group, diagnostics);

@@ -60,15 +60,18 @@ consteval OnReload needs_restart(std::string_view why) {
     return {.takes_effect = false, .text = why};
 }
 constexpr OnReload kMediaAnew = {
-    true, "hb-comm is restarted: no heartbeat is lost, links are measured again", kComm};
-constexpr OnReload kPingsAnew = {true, "hb-comm and hb-ipfail are restarted: no heartbeat is lost",
-                                 kCommAndIpfail};
+    true,
+    "hb-comm is restarted without losing any heartbeats, and the link measurements start afresh",
+    kComm};
+constexpr OnReload kPingsAnew = {
+    true, "hb-comm and hb-ipfail are restarted without losing any heartbeats", kCommAndIpfail};
 constexpr OnReload kFencesAnew = {
-    true, "hb-fence is restarted; fencing that is in progress is requested again", kFence};
-constexpr OnReload kHealthAnew = {true, "hb-health is restarted: unchanged checks keep their state",
-                                  kHealth};
+    true, "hb-fence is restarted, and any unfinished fencing operation is requested again", kFence};
+constexpr OnReload kHealthAnew = {
+    true, "hb-health is restarted; health checks that you did not change keep their current state",
+    kHealth};
 constexpr OnReload kOneProgram =
-    takes_effect("only the program of that line is started or stopped");
+    takes_effect("only the program on the changed line is started or stopped");
 
 // ---- when a default is printed
 

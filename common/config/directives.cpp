@@ -17,11 +17,12 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = lines(&HaCfParser::take_nodes, print_nodes),
      .repeat = kOften,
      .on_reload =
-         needs_restart("nodes with different lists do not talk to each other; 'hactl node add' "
-                       "and 'hactl node remove' update the list on all nodes at once"),
-     .help = "The nodes of the cluster. Each name is what `uname -n` prints on that node (or the "
-             "first line of its nodeinfo file), in any letter case. The order must be the same on "
-             "all nodes: the first node is the coordinator."},
+         needs_restart("nodes can communicate only if their node lists are the same. Use 'hactl "
+                       "node add' or 'hactl node remove' to change the list on all nodes at once"),
+     .help = "The nodes of the cluster. Each name must match what `uname -n` prints on that node; "
+             "upper and lower case do not matter. If a node has a nodeinfo file, use the name on "
+             "the first line of that file instead. List the nodes in the same order on all nodes, "
+             "because the order decides which node is the coordinator."},
     {.name = "keepalive",
      .syntax = "TIME",
      .form = value<&Settings::keepalive>(),
@@ -40,20 +41,20 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .derive = derive_warntime,
      .prints_default = always,
      .on_reload = takes_effect(),
-     .help = "A heartbeat is logged as late if it takes longer than this to arrive. This node then "
-             "prepares for a takeover: it checks whether the peer's floating addresses are still "
-             "in use."},
+     .help = "If the gap between two heartbeats from a peer is longer than this time, the node "
+             "logs a late heartbeat. The node also prepares for a takeover by checking whether the "
+             "peer's floating addresses are still in use."},
     {.name = "deadtime",
      .syntax = "TIME",
      .form = value<&Settings::deadtime>(),
      .repeat = kLastCounts,
      .shortest = 1ms,
      .prints_default = always,
-     .on_reload = takes_effect(
-         "this node uses the safer value (old or new) until its peers know about the change"),
-     .help = "A node that sends no heartbeat for this long is declared dead. The time must be more "
-             "than twice keepalive (with three or more nodes, at least five times keepalive), and "
-             "at least 20 ms."},
+     .on_reload = takes_effect("until its peers have learned of the change, this node uses the old "
+                               "or the new value, whichever is safer"),
+     .help = "A node that sends no heartbeat for this long is declared dead. The time must be at "
+             "least 20 ms, and more than twice `keepalive`. In a cluster of three or more nodes "
+             "that uses quorum, it must be at least five times `keepalive`."},
     {.name = "initdead",
      .syntax = "TIME",
      .form = value<&Settings::initdead>(),
@@ -63,10 +64,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
                  "the same as deadtime",
      .derive = derive_initdead,
      .prints_default = always,
-     .on_reload = takes_effect(
-         "the new value applies only to peers whose first heartbeat has not arrived yet"),
-     .help = "The deadtime that applies just after a start, when switches and peers may need more "
-             "time. It must not be less than deadtime."},
+     .on_reload = takes_effect("the new value applies only to peers from which this node has not "
+                               "yet received a heartbeat"),
+     .help = "This time is used instead of `deadtime` just after ha-suite starts, because network "
+             "switches and peers may still be booting. It must be at least as long as `deadtime`."},
     {.name = "deadping",
      .syntax = "TIME",
      .form = value<&Settings::deadping>(),
@@ -89,57 +90,60 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "694",
      .on_reload = needs_restart(
          "nodes with different ports cannot reach each other, and would declare each other dead"),
-     .help =
-         "The UDP port of the `bcast` and `ucast` lines. Put this directive before all of them."},
+     .help = "The UDP port for the heartbeat links that the `bcast` and `ucast` lines define. Put "
+             "this directive before all of those lines."},
     {.name = "bcast",
      .syntax = "INTERFACE...",
      .form = lines(&HaCfParser::take_bcast, printed_by_another, kMedium),
      .repeat = kOften,
      .on_reload = kMediaAnew,
      .per_node = true,
-     .help = "Heartbeats by UDP broadcast on these interfaces. Each interface is a link of its "
-             "own."},
+     .help = "Sends heartbeats by UDP broadcast on these interfaces. Each interface is a separate "
+             "heartbeat link."},
     {.name = "ucast",
      .syntax = "INTERFACE HOST",
      .form = lines(&HaCfParser::take_ucast, printed_by_another, kMedium),
      .repeat = kOften,
      .on_reload = kMediaAnew,
      .per_node = true,
-     .help = "Heartbeats by UDP to one host. A line with the node's own address does no harm, so "
-             "the same file serves all nodes."},
+     .help =
+         "Sends heartbeats by UDP to one host. A line with the node's own address does no harm. "
+         "You can therefore write one line for each node, and use the same file on all nodes."},
     {.name = "mcast",
      .syntax = "INTERFACE GROUP PORT TTL LOOP",
      .form = lines(&HaCfParser::take_mcast, printed_by_another, kMedium),
      .repeat = kOften,
      .on_reload = kMediaAnew,
      .per_node = true,
-     .help = "Heartbeats by UDP to an IPv4 multicast group. TTL 0 to 255, LOOP 0 or 1."},
+     .help = "Sends heartbeats by UDP to an IPv4 multicast group. TTL is a number from 0 to 255, "
+             "and LOOP is 0 or 1."},
     {.name = "ucast6",
      .syntax = "INTERFACE HOST",
      .form = lines(&HaCfParser::take_ucast, printed_by_another, kMedium),
      .repeat = kOften,
      .on_reload = kMediaAnew,
      .per_node = true,
-     .help = "Heartbeats by UDP to one host over IPv6, by address or name. The address may be "
-             "link-local, such as fe80::1 or fe80::1%eth1. A line with the node's own address does "
-             "no harm."},
+     .help = "Sends heartbeats by UDP over IPv6 to one host. HOST is an address or a host name. "
+             "The address may be link-local, such as fe80::1 or fe80::1%eth1. A line with the "
+             "node's own address does no harm."},
     {.name = "mcast6",
      .syntax = "INTERFACE GROUP PORT HOPS LOOP",
      .form = lines(&HaCfParser::take_mcast, printed_by_another, kMedium),
      .repeat = kOften,
      .on_reload = kMediaAnew,
      .per_node = true,
-     .help = "Heartbeats by UDP to an IPv6 multicast group. HOPS 0 to 255, LOOP 0 or 1."},
+     .help = "Sends heartbeats by UDP to an IPv6 multicast group. HOPS is a number from 0 to 255, "
+             "and LOOP is 0 or 1."},
     {.name = "serial",
      .syntax = "DEVICE...",
      .form = lines(&HaCfParser::take_serial, printed_by_another, kMedium),
      .repeat = kOften,
      .on_reload = kMediaAnew,
      .per_node = true,
-     .help = "Heartbeats over serial lines. Each device is a separate link: a null-modem cable to "
-             "one other node. The order of links in ha.cf matters: if this is the second link on "
-             "one node, it must also be the second on the other. Heartbeats are not forwarded to "
-             "other nodes."},
+     .help = "Sends heartbeats over serial lines. Each device is a separate link, connected to one "
+             "other node by a null-modem cable. The link must have the same position in ha.cf on "
+             "both nodes. For example, if it is the second link on one node, it must also be the "
+             "second link on the other node. Heartbeats are not forwarded to further nodes."},
     {.name = "baud",
      .syntax = "RATE",
      .form = lines(&HaCfParser::take_baud, printed_by_another, kChoice),
@@ -149,9 +153,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "19200",
      .on_reload = kMediaAnew,
      .per_node = true,
-     .help =
-         "Speed of the serial lines, the same at both ends. Put this directive before the `serial` "
-         "lines. `hactl check` reports if the speed is too low for keepalive and deadtime."},
+     .help = "The speed of the serial lines. It must be the same at both ends of a cable. Put this "
+             "directive before the `serial` lines. `hactl check` tells you if the speed is too low "
+             "for your `keepalive` and `deadtime` settings."},
 
     // ---- the way back
     {.name = "auto_failback",
@@ -160,9 +164,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kLastCounts,
      .prints_default = always,
      .on_reload = takes_effect(),
-     .help = "Whether a group moves back to its preferred node (the one that haresources names) "
-             "when that node returns. If the directive is missing or set to `legacy`, ha-suite "
-             "uses `on` and gives a warning."},
+     .help =
+         "Whether a group moves back to its preferred node when that node rejoins the cluster. The "
+         "preferred node is the one named at the beginning of the group's line in haresources. If "
+         "the directive is missing or set to `legacy`, ha-suite uses `on` and gives a warning."},
     {.name = "nice_failback",
      .syntax = "on|off",
      .form = lines(&HaCfParser::take_nice_failback, printed_by_another, kChoice),
@@ -199,8 +204,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .on_reload = kOneProgram,
      .per_node = true,
-     .help = "The same as `respawn`. Heartbeat reset the host when the program died; ha-suite only "
-             "restarts the program, and warns about this difference."},
+     .help = "Works like `respawn`. When the program died, Heartbeat used to reset the host. "
+             "ha-suite only restarts the program, and warns you about this difference."},
     {.name = "notify",
      .syntax = "[USER] PROGRAM [ARGUMENT...]",
      .form = lines(&HaCfParser::take_notify, print_notify),
@@ -208,10 +213,11 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = kOneProgram,
      .per_node = true,
      .redact = shown_notify_line,
-     .help = "A program that receives the cluster's events on its standard input, as one line of "
-             "JSON each (docs/notify-events.md). It runs as USER (by default, hacluster). PROGRAM "
-             "is an absolute path. Quotes keep words together, and `${file:PATH}` stands for the "
-             "secret in that file. This directive is new in ha-suite."},
+     .help = "Runs a program that receives the cluster's events on its standard input. Each event "
+             "is one line of JSON (see docs/notify-events.md). The program runs as USER, by "
+             "default hacluster. PROGRAM must be an absolute path. Put an argument in quotes if it "
+             "contains spaces. To pass a secret, write `${file:PATH}`, which is replaced by the "
+             "contents of the file PATH. This directive is new in ha-suite."},
 
     // ---- hosts that run nothing of ours; print_pings prints them all, in their order
     {.name = "ping",
@@ -227,55 +233,57 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = lines(&HaCfParser::take_ping_group, printed_by_another),
      .repeat = kOften,
      .on_reload = kPingsAnew,
-     .help = "Several hosts that count as one ping node, which is up if any of them answers. IPv4 "
-             "or IPv6 addresses, or names."},
+     .help = "Combines several hosts into one ping node. This ping node is considered reachable as "
+             "long as at least one of the hosts answers. Each HOST is an IPv4 address, an IPv6 "
+             "address or a host name."},
     {.name = "ping6",
      .syntax = "HOST...",
      .form = lines(&HaCfParser::take_ping, printed_by_another),
      .repeat = kOften,
      .on_reload = kPingsAnew,
-     .help = "As `ping`, over IPv6: IPv6 addresses, or names."},
+     .help = "Works like `ping`, but uses IPv6. Each HOST is an IPv6 address or a host name."},
 
     // ---- what a node rests on when another falls silent
     {.name = "isolation",
      .syntax = "stop|keep",
      .form = value<&Settings::isolation_stop>(),
-     .fallback = "stop with ping nodes",
+     .fallback = "stop, if ping nodes are configured",
      .prints_default = with_pings,
      .on_reload = takes_effect(),
-     .help =
-         "What a node does when it reaches neither a ping node nor a peer. With `stop`, it stops "
-         "all its groups before another node may start them. With `keep`, the groups keep running, "
-         "and may end up running on two nodes. This directive is new in ha-suite."},
+     .help = "What a node does when it has lost contact with all ping nodes and all peers. With "
+             "`stop`, the node stops all its groups before another node may start them. With "
+             "`keep`, the groups keep running, and may end up running on two nodes. This directive "
+             "is new in ha-suite."},
     {.name = "quorum",
      .syntax = "majority|off",
      .form = value<&Settings::quorum>(),
-     .fallback = "majority with three or more nodes",
+     .fallback = "majority, if the cluster has three or more nodes",
      .on_reload =
          needs_restart("quorum is safe only if all nodes follow the same rule. Stop ha-suite on "
                        "all nodes, change ha.cf, and then start ha-suite again"),
      .help = "With `majority`, a node must be connected to more than half of the configured nodes, "
-             "counting itself. Otherwise, it stops its groups and does not take over from "
-             "unreachable nodes. With `off`, a takeover needs no majority. This directive "
-             "is new in ha-suite."},
+             "counting itself. A node that loses this majority stops its groups, and does not take "
+             "over from unreachable nodes. With `off`, a node can take over without a majority. "
+             "This directive is new in ha-suite."},
     {.name = "witness",
      .syntax = "HOST [PORT]",
      .form = lines(&HaCfParser::take_witness, print_witness),
      .fallback = "none",
      .on_reload = kMediaAnew,
-     .help = "A third machine that votes for one of two nodes when they lose contact, which "
-             "prevents a split brain. It runs `hb-witness`; `hactl witness add HOST` writes this "
-             "line and makes the key (docs/witness.md). PORT is 9694 unless given. This directive "
-             "is new in ha-suite."},
+     .help = "The witness is a third machine that prevents split brain in a two-node cluster. When "
+             "the two nodes lose contact, the witness decides which of them may run the groups. "
+             "The machine must run `hb-witness`. The command `hactl witness add HOST` writes this "
+             "line and creates the key (see docs/witness.md). The default PORT is 9694. This "
+             "directive is new in ha-suite."},
     {.name = "handover",
      .syntax = "TIME",
      .form = value<&Settings::handover>(),
      .on_reload = needs_restart("all nodes need the same value. It determines how long a node "
                                 "waits for its peers to stop their groups"),
-     .help = "Extra time for stopping groups. When a node loses quorum or cannot reach its ping "
-             "nodes, it must stop its groups within deadtime/4 plus this time. Takeovers are "
-             "delayed by the extra time. This directive "
-             "is new in ha-suite."},
+     .help = "Gives a node extra time to stop its groups when it loses quorum or cannot reach its "
+             "ping nodes. The node normally has a quarter of `deadtime` to stop them, and this "
+             "time is added. The other nodes delay their takeover by the same amount. This "
+             "directive is new in ha-suite."},
     {.name = "watchdog",
      .syntax = "DEVICE",
      .form = value<&Settings::watchdog>(),
@@ -283,16 +291,18 @@ constexpr auto kInEffect = std::to_array<Directive>({
          needs_restart("the watchdog is armed at startup, and stays armed until ha-suite stops"),
      .per_node = true,
      .help = "The watchdog device of this node, such as /dev/watchdog. The watchdog resets the "
-             "host if ha-suite hangs or dies. It also does so if a group must be released but "
-             "cannot be stopped. The watchdog timeout is the next whole second above deadtime."},
+             "host if ha-suite hangs or dies. It also resets the host if the node must give up a "
+             "group but cannot stop it. The watchdog timeout is the smallest whole number of "
+             "seconds that is longer than `deadtime`."},
     {.name = "watchdog_evidence",
      .syntax = "on|off",
      .form = value<&Settings::watchdog_evidence>(),
      .on_reload =
          needs_restart("this setting is safe only after the watchdog has been armed on every node"),
-     .help = "`on` declares that every node has a watchdog. When a node is unreachable and has "
-             "lost quorum, the other nodes wait for its watchdog timeout, and then assume that the "
-             "node has been reset. This requires quorum. This directive is new in ha-suite."},
+     .help = "Set this to `on` only if every node has a watchdog. When a node is unreachable and "
+             "has lost quorum, the other nodes then wait until its watchdog timeout has passed. "
+             "After that, they assume that the watchdog has reset the node. This setting works "
+             "only in a cluster that uses quorum. This directive is new in ha-suite."},
     {.name = "gate_ignore",
      .syntax = "MAC...",
      .form = lines(&HaCfParser::take_gate_ignore, print_gate_ignore),
@@ -301,8 +311,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = takes_effect(),
      .help =
          "MAC addresses of devices that answer ARP requests on behalf of other hosts (proxy ARP). "
-         "Their answers are logged, but do not prevent a group from starting. Never list a cluster "
-         "node here, or two nodes could hold the same address. This directive is new in ha-suite."},
+         "A node normally does not start a group while another host answers for the group's "
+         "address. Answers from the listed devices are only logged. Never list a cluster node "
+         "here, or two nodes could hold the same address. This directive is new in ha-suite."},
 
     // ---- routed addresses
     {.name = "bgp_socket",
@@ -311,8 +322,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "/run/bird/bird.ctl, or else /run/frr/bgpd.vty",
      .on_reload = takes_effect(),
      .per_node = true,
-     .help = "The control socket of the routing daemon, used to query the state of BGP sessions. "
-             "If the name ends in .vty, the daemon is assumed to be FRR's bgpd; otherwise, BIRD."},
+     .help = "The control socket of the routing daemon. ha-suite uses it to query the state of the "
+             "BGP sessions. If the name ends in .vty, ha-suite assumes that the daemon is FRR's "
+             "bgpd. For any other name, it assumes that the daemon is BIRD."},
     {.name = "bgp_neighbors",
      .syntax = "NEIGHBOR...",
      .form = lines(&HaCfParser::take_bgp_neighbors, print_bgp_neighbors),
@@ -320,10 +332,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "all",
      .on_reload = takes_effect(),
      .per_node = true,
-     .help =
-         "The BGP neighbours through which clients reach the routed addresses. Name each by its "
-         "address, or by its interface if the session is unnumbered. A node is eligible to hold a "
-         "routed address only while it has a BGP session with at least one of these neighbours."},
+     .help = "The BGP neighbours through which clients reach the routed addresses. Give the IP "
+             "address of each neighbour. For an unnumbered session, give the interface name "
+             "instead. A node may hold a routed address only while it has a BGP session with at "
+             "least one of these neighbours."},
 
     // ---- logs
     {.name = "logfile",
@@ -380,7 +392,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = value<&Settings::log_badpack>(),
      .repeat = kLastCounts,
      .on_reload = kMediaAnew,
-     .help = "Whether invalid packets are logged, at a limited rate. They are counted either way."},
+     .help = "Whether invalid packets are logged. These log messages are rate-limited. The packets "
+             "are counted even if they are not logged."},
 
     // ---- users, processes, scripts
     {.name = "accept_files",
@@ -400,17 +413,18 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "root and the group haclient",
      .on_reload = needs_restart("the users and groups are looked up only at startup"),
      .per_node = true,
-     .help = "Users and groups with read-only access, such as `hactl status` and `cl_status`. Only "
-             "root and the group haclient may run commands that change something. CLIENT was the "
-             "name of a client program in Heartbeat; here it only labels the line."},
+     .help = "Gives users and groups read-only access, so that they can run commands such as "
+             "`hactl status` and `cl_status`. Only root and the group haclient may run commands "
+             "that change something. In Heartbeat, CLIENT was the name of a client program. In "
+             "ha-suite, it is only a label for the line."},
     {.name = "realtime",
      .syntax = "on|off",
      .form = value<&Settings::realtime>(),
      .repeat = kLastCounts,
      .on_reload = needs_restart("scheduling and locked memory are set up only at startup"),
      .per_node = true,
-     .help = "Whether the daemons use real-time scheduling and locked memory. Use `off` only if "
-             "the host requires it, because high load can then delay heartbeats."},
+     .help = "Whether the daemons use real-time scheduling and locked memory. Without them, a high "
+             "load can delay heartbeats, so use `off` only if the host requires it."},
     {.name = "rtprio",
      .syntax = "PRIORITY",
      .form = value<&Settings::rtprio>(),
@@ -420,16 +434,17 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = needs_restart("scheduling is set up only at startup"),
      .per_node = true,
      .help = "The real-time priority (SCHED_RR) of hb-resource. hb-membership runs one level "
-             "higher, and hb-comm, which sends the heartbeats, two levels higher, up to 99."},
+             "higher. hb-comm, which sends the heartbeats, runs two levels higher. No daemon gets "
+             "a priority above 99."},
     {.name = "env",
      .syntax = "NAME=VALUE",
      .form = lines(&HaCfParser::take_env, print_env),
      .repeat = kOften,
-     .on_reload = takes_effect("scripts get the new value at their next call; programs that are "
-                               "already running get it when they are restarted"),
+     .on_reload = takes_effect("scripts get the new value the next time they are run; programs "
+                               "that are already running get it when they are restarted"),
      .per_node = true,
-     .help = "Sets the environment variable HA_NAME to VALUE for resource scripts and respawned "
-             "programs."},
+     .help = "Sets an environment variable for resource scripts and for the programs on `respawn` "
+             "lines. The variable is called HA_ followed by NAME, and is set to VALUE."},
 
     // ---- groups and their resources
     {.name = "monitor",
@@ -438,9 +453,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .fallback = "10s",
      .on_reload = takes_effect(),
-     .help = "How often the status of running resources is checked. To set the interval for "
-             "specific resources, list them after the time. Write each as it appears in "
-             "haresources, or give a type such as Filesystem. This directive is new in ha-suite."},
+     .help = "How often ha-suite checks the status of running resources. To set the interval for "
+             "specific resources, list them after the time. Write each resource as it appears in "
+             "haresources, or give a resource type such as Filesystem. This directive is new in "
+             "ha-suite."},
     {.name = "status_page",
      .syntax = "ADDRESS:PORT",
      .form = lines(&HaCfParser::take_status_page, print_status_pages),
@@ -448,9 +464,10 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = kOneProgram,
      .per_node = true,
-     .help = "The address at which this node serves the status page, /metrics for Prometheus and "
-             "/healthz for load balancers (docs/monitoring.md). All are read-only, and open to "
-             "anyone who can reach the address. This directive is new in ha-suite."},
+     .help = "The address on which this node serves its status page (see docs/monitoring.md). The "
+             "node also serves /metrics for Prometheus and /healthz for load balancers on this "
+             "address. All these pages are read-only, and anyone who can reach the address can "
+             "read them. This directive is new in ha-suite."},
     {.name = "health",
      .syntax = "GROUP[,GROUP...]|all [OPTION=VALUE...] KIND TARGET",
      .form = lines(&HaCfParser::take_health, print_health),
@@ -458,35 +475,43 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = kHealthAnew,
      .redact = shown_health_line,
-     .help = "A check of a service (docs/health.md). With `on=owner` the check runs where the "
-             "group runs, and a failure restarts the service just as a failed status check would. "
-             "Otherwise every node runs the check all the time, and when it fails, the group moves "
-             "to a node that passes all checks. KIND and TARGET: `tcp ADDRESS:PORT`, `http URL`, "
-             "`https URL`, `dns ADDRESS NAME`, `unit NAME`, `file PATH`, `process NAME`, `script "
-             "PROGRAM...` and `nagios PROGRAM...`. The options and their defaults are `interval` "
-             "(1s), `timeout` (the interval), `fall` (3), `rise` (2), `user` (hacluster) and "
-             "`delay` (0), which is the wait after ha-suite or the group starts. Checks over http "
-             "and https also accept `word` (text that the body must contain), `status` (accepted "
-             "codes, by default 200-399), `host` and `proxy`. `verify=no` turns certificate "
-             "verification off. `name` sets the name shown in the status. `env=NAME=VALUE` sets an "
-             "environment variable for the program. Quotes keep words together, and `${file:PATH}` "
-             "stands for the secret in that file. This directive is new in ha-suite."},
+     .help =
+         "Defines a health check for a service (see docs/health.md). By default, every node runs "
+         "the check all the time. When the check fails on the node that runs the group, the group "
+         "moves to a node that passes all checks. With `on=owner`, only the node that runs the "
+         "group runs the check. A failure then restarts the service, just as a failed status check "
+         "would. For KIND and TARGET, write one of the following: `tcp ADDRESS:PORT`, `http URL`, "
+         "`https URL`, `dns ADDRESS NAME`, `unit NAME`, `file PATH`, `process NAME`, `script "
+         "PROGRAM...` or `nagios PROGRAM...`. The option `interval` sets the time between checks "
+         "(default 1s). `timeout` limits the duration of each check, and defaults to the interval. "
+         "The service is marked as down after `fall` failures in a row (default 3). It is marked "
+         "as up again after `rise` successes in a row (default 2). `user` is the user that runs "
+         "the program (default hacluster). `delay` is how long failures are ignored after ha-suite "
+         "or the group starts (default 0). Checks over http and https also accept the options "
+         "`word`, `status`, `host` and `proxy`. `word` is a text that the response body must "
+         "contain. `status` lists the accepted status codes (default 200-399). `verify=no` turns "
+         "certificate verification off. `name` sets the name under which the check appears in the "
+         "status. `env=NAME=VALUE` sets an environment variable for the program. Put a value in "
+         "quotes if it contains spaces. To pass a secret, write `${file:PATH}`, which is replaced "
+         "by the contents of the file PATH. This directive is new in ha-suite."},
     {.name = "restarts",
      .syntax = "COUNT [TIME]",
      .form = lines(&HaCfParser::take_restarts, print_restarts),
      .fallback = "3 10min",
      .on_reload = takes_effect(),
-     .help = "Restart a failed resource on the same node up to COUNT times within TIME, then move "
-             "its group. This directive is new in ha-suite."},
+     .help = "ha-suite restarts a failed resource on the same node up to COUNT times within TIME. "
+             "If the resource fails once more in that time, its group moves to another node. This "
+             "directive is new in ha-suite."},
     {.name = "agent_timeout",
      .syntax = "start|stop|status TIME [RESOURCE...]",
      .form = lines(&HaCfParser::take_agent_timeout, print_agent_timeout),
      .repeat = kOften,
      .fallback = "start 60s, stop 60s, status 20s",
      .on_reload = takes_effect(),
-     .help = "How long one call of an agent may take. After that, the agent gets SIGTERM, then "
-             "SIGKILL, and the call counts as failed. If resources are listed, the line applies "
-             "only to them. This directive is new in ha-suite."},
+     .help = "How long a resource agent may take for the given action. When the time is up, the "
+             "agent gets SIGTERM and then SIGKILL, and the action is treated as failed. If you "
+             "list resources, the timeout applies only to those resources. This directive is new "
+             "in ha-suite."},
     {.name = "failback_window",
      .syntax = "HH:MM-HH:MM...",
      .form = lines(&HaCfParser::take_failback_window, print_failback_window),
@@ -514,11 +539,11 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "none",
      .on_reload = kFencesAnew,
      .has_secrets = true,
-     .help = "A fence device that NODE (or every node) uses to power other nodes off. TYPE can be "
-             "a Heartbeat STONITH type (external/ipmi, ipmilan, apcmaster, meatware, ...), "
-             "followed by the same parameters as in Heartbeat. It can also be a fence agent such "
-             "as fence_ipmilan, followed by NAME=VALUE parameters. The options nodes=, level= and "
-             "delay= are new in ha-suite."},
+     .help = "Defines a fence device that NODE uses to power other nodes off. Write `*` instead of "
+             "NODE to let every node use the device. TYPE can be a Heartbeat STONITH type "
+             "(external/ipmi, ipmilan, apcmaster, meatware, ...), followed by the same parameters "
+             "as in Heartbeat. TYPE can also be a fence agent such as fence_ipmilan, followed by "
+             "NAME=VALUE parameters. The options nodes=, level= and delay= are new in ha-suite."},
     {.name = "fence_action",
      .syntax = "off|reboot",
      .form = value<&Settings::fencing, &Fencing::action>(),
@@ -532,8 +557,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .shortest = 1s,
      .prints_default = with_fencing,
      .on_reload = kFencesAnew,
-     .help = "How long one call of a fence agent may take; then it is killed and counts as failed. "
-             "This directive is new in ha-suite."},
+     .help = "How long a fence agent may run. When the time is up, the agent is killed and the "
+             "attempt is treated as failed. This directive is new in ha-suite."},
     {.name = "fence_check",
      .syntax = "TIME|off",
      .form = value<&Settings::fencing, &Fencing::check>(),
@@ -542,15 +567,16 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .fallback = "1h",
      .prints_default = with_fencing,
      .on_reload = kFencesAnew,
-     .help = "How often idle fence devices are checked. This directive is new in ha-suite."},
+     .help = "How often ha-suite tests the fence devices while they are not in use. This directive "
+             "is new in ha-suite."},
     {.name = "fence_delay",
      .syntax = "TIME",
      .form = value<&Settings::fencing, &Fencing::delay>(),
      .prints_default = with_fencing,
      .on_reload = kFencesAnew,
-     .help = "Without quorum, two nodes that lose contact could fence each other at the same time. "
-             "To prevent that, the node that is listed later in ha.cf waits this long before it "
-             "fences. This directive is new in ha-suite."},
+     .help = "In a cluster that does not use quorum, two nodes that lose contact could fence each "
+             "other at the same time. To prevent this, the node that is listed later in ha.cf "
+             "waits this long before it fences its peer. This directive is new in ha-suite."},
 });
 
 constexpr auto kDirectives = complete(kInEffect, kIdle);

@@ -29,7 +29,8 @@ std::string why_plain_script(const Resource& resource, const Settings& settings,
             "{} is not the standard script from drbd-utils; remove it to use the built-in DRBD "
             "driver",
             *path);
-    if (settings.nodes.size() != 2) return "the built-in DRBD driver needs a cluster of two nodes";
+    if (settings.nodes.size() != 2)
+        return "the built-in DRBD driver works only in a cluster of two nodes";
     return resource.args.size() > 1 ? "the built-in DRBD driver accepts only one resource name"
                                     : "";
 }
@@ -50,22 +51,24 @@ void check_drbd_words(const Settings& settings, const AgentDirectories& director
             if (const auto path = find_script(resource.type, directories); resource.is_drbd && path)
                 diagnostics.note(
                     resource.position,
-                    fmt::format("{} is built in, so the script {} from drbd-utils is not run",
-                                resource.type, *path));
+                    fmt::format(
+                        "{} is built into ha-suite, so the script {} from drbd-utils is not run",
+                        resource.type, *path));
             else if (is_drbd_word(resource) && !resource.is_drbd)
                 diagnostics.warning(
                     resource.position,
-                    fmt::format("{} is run as a plain script, so the group may start on an "
-                                "outdated copy of the data. In addition, drbd-peer-outdater will "
-                                "block any takeover from a dead node. Cause: {}",
+                    fmt::format("{} is run as an ordinary script instead of by the built-in DRBD "
+                                "driver. The group may therefore start with outdated data. In "
+                                "addition, drbd-peer-outdater will block any takeover from a dead "
+                                "node. The driver is not used because {}",
                                 resource.type, why_plain_script(resource, settings, directories)));
     if (std::ranges::any_of(data_specs(settings), &DataSpec::is_mirror)) return;
     for (const RespawnLine& line : settings.respawn)
         if (is_dopd(line.command))
-            diagnostics.warning(
-                line.position,
-                "dopd is not started, because the built-in DRBD driver replaces it. That driver is "
-                "not in use yet. To enable it, write drbddisk::RESOURCE in haresources");
+            diagnostics.warning(line.position,
+                                "dopd is not started, because ha-suite replaces it with a built-in "
+                                "DRBD driver. However, no resource uses that driver yet. To use "
+                                "the driver, write drbddisk::RESOURCE in haresources");
 }
 
 bool is_dopd(std::string_view command) {

@@ -69,8 +69,8 @@ constexpr std::pair<std::string_view, std::string_view> kNever[] = {
     {"external/ssh",
      "a hung node does not answer ssh, so this type cannot confirm that the node is off"},
     {"suicide", "an unreachable node cannot be asked to switch itself off"},
-    {"fence_ack_manual", "manual fencing is built in: use meatware"},
-    {"fence_heuristics_ping", "this type switches nothing off"},
+    {"fence_ack_manual", "manual fencing is built into ha-suite; use the type 'meatware' instead"},
+    {"fence_heuristics_ping", "this type cannot power a node off"},
     {"fence_kdump",
      "this type does not power the node off; it only waits for the node to report a crash"},
 };

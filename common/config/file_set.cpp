@@ -126,7 +126,8 @@ Result<FileSet> parse_file_set(std::string_view text) {
         if (kind == "seen" && read_number(line, set.seen)) continue;
         if (kind == "change") {
             set.change = read_change_words(line);
-            if (!set.change) return failure("the change cannot be understood");
+            if (!set.change)
+                return failure("the line that describes the configuration change is damaged");
             continue;
         }
         if (kind == "in-place") {
@@ -142,8 +143,9 @@ Result<FileSet> parse_file_set(std::string_view text) {
         file.is_pending = count > in_place;
         if (kind != "file" || !is_known || !count || !size || *size >= text.size() ||
             text[*size] != '\n' || !read_file_words(line, file))
-            return failure(kind == "file" ? "a file cannot be understood"
-                                          : "a line cannot be understood");
+            return failure(kind == "file"
+                               ? "the entry for one of the configuration files is damaged"
+                               : "one of the lines has an unknown format");
         file.count = *count;
         file.text = text.substr(0, *size);
         text.remove_prefix(*size + 1);

@@ -104,10 +104,10 @@ Result<FoundAgent> ocf_agent(const OcfName& name, const AgentDirectories& in) {
         return failure(fmt::format("no OCF agent {}", found.path));
     }
     if (std::ranges::find(kPromotableOnly, name.type) != kPromotableOnly.end())
-        return failure(
-            fmt::format("OCF agent {}:{} needs a promotable (master/slave) resource. Such "
-                        "resources are not supported, because a group runs on only one node",
-                        name.provider, name.type));
+        return failure(fmt::format(
+            "OCF agent {}:{} works only as a promotable (master/slave) resource. ha-suite does not "
+            "support such resources, because a group runs on only one node",
+            name.provider, name.type));
     if (std::ranges::find(kPacemakerOnly, name.type) != kPacemakerOnly.end())
         return failure(fmt::format(
             "OCF agent {}:{} requires Pacemaker, which cannot be used together with ha-suite",
@@ -159,10 +159,11 @@ Result<void> check_own(const FoundAgent& found) {
 Result<void> refuse_replication(const FoundAgent& found) {
     for (const auto& [name, value] : found.parameters)
         if (found.type == "pgsql" && name == "rep_mode" && (value == "async" || value == "sync"))
-            return failure(fmt::format(
-                "OCF agent {}:{} with rep_mode={} needs a promotable (master/slave) resource, "
-                "which is not supported; use Replicated::postgresql::VERSION/NAME instead",
-                found.provider, found.type, value));
+            return failure(
+                fmt::format("with rep_mode={2}, OCF agent {0}:{1} works only as a promotable "
+                            "(master/slave) resource. ha-suite does not support such resources. "
+                            "Use Replicated::postgresql::VERSION/NAME instead",
+                            found.provider, found.type, value));
     return {};
 }
 
@@ -206,9 +207,9 @@ std::optional<Result<FoundAgent>> named_ocf(const Resource& resource, const Agen
     }
     const auto split = split_ocf_name(name);
     if (!split)
-        return failure(
-            fmt::format("'{}' names no OCF agent: write ocf::heartbeat:TYPE::name=value::...",
-                        printable(name)));
+        return failure(fmt::format(
+            "'{}' is not a valid OCF agent name; write ocf::heartbeat:TYPE::name=value::...",
+            printable(name)));
     auto found = ocf_agent(*split, in);
     if (!found) return found;
     if (auto done = named_parameters(resource.args, first, *found); !done)
@@ -264,7 +265,8 @@ Result<FoundAgent> built_in(const BuiltInAgent& agent, const Resource& resource,
         return failure(problems.front().text);
     if (!is_executable_file(found.path)) return failure(fmt::format("no {}", found.path));
     if (const auto script = find_script(resource.type, in))
-        found.warning = fmt::format("{} is built in: {} is not used", resource.type, *script);
+        found.warning = fmt::format("{} is built into ha-suite, so the script {} is not used",
+                                    resource.type, *script);
     found.parameters.assign(arguments.given.begin(), arguments.given.end());
     return found;
 }
@@ -290,8 +292,8 @@ std::optional<Result<FoundAgent>> unit(const Resource& resource, const AgentDire
     if (file->is_masked)
         return failure(fmt::format("unit {0} is masked: run 'systemctl unmask {0}'", file->name));
     if (!resource.args.empty())
-        return failure(fmt::format("unit {} takes no arguments, but '{}' is given", file->name,
-                                   printable(resource.args[0])));
+        return failure(fmt::format("the systemd unit {} cannot take arguments; remove '{}'",
+                                   file->name, printable(resource.args[0])));
     FoundAgent found{.kind = AgentKind::kUnit, .unit = file->name};
     if (file->is_enabled) found.warning = boot_warning(file->name);
     return found;

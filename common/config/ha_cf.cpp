@@ -111,8 +111,9 @@ bool HaCfParser::check_repetition(const Statement& s) {
     }
     diagnostics_.warning(
         s.name.at,
-        fmt::format("{}: '{}' is in effect, not '{}', because the last value wins, as in Heartbeat",
-                    twice, printable(value), printable(first.value)));
+        fmt::format(
+            "{}. As in Heartbeat, the last value wins, so ha-suite uses '{}' and ignores '{}'",
+            twice, printable(value), printable(first.value)));
     return true;
 }
 
@@ -204,8 +205,9 @@ void HaCfParser::settle_failback() {
             return;
         }
         diagnostics_.warning(
-            at,
-            fmt::format("'nice_failback' is obsolete; it is taken as 'auto_failback {}'", word));
+            at, fmt::format(
+                    "'nice_failback' is obsolete; ha-suite treats this line as 'auto_failback {}'",
+                    word));
         return;
     }
     if (out_.settings.auto_failback != AutoFailback::kLegacy) return;
@@ -228,9 +230,9 @@ void HaCfParser::take_crm(const Statement& s) {
     const bool is_off = s.words.size() == 1 && parse_boolean(s.words[0].text) == false;
     if (is_off) return;
     broken(s, s.words[0].at,
-           fmt::format("'{} {}' leaves the resources to Pacemaker, which is not part of this "
-                       "suite: write '{} off' and list the groups in haresources, or keep using "
-                       "Pacemaker on corosync and leave this service disabled",
+           fmt::format("'{} {}' means that Pacemaker manages the resources, but ha-suite does not "
+                       "work with Pacemaker. Write '{} off' and list the groups in haresources. If "
+                       "you want to keep Pacemaker, run it on corosync and leave ha-suite disabled",
                        s.directive->name, printable(s.rest.text), s.directive->name));
 }
 

@@ -76,11 +76,11 @@ bool FenceReader::read(const Word& type, std::optional<NodeId> from, std::span<c
         for (const auto& [name, value] : known->without_password)
             if (!seen_.contains(std::string(name))) device_.parameters.emplace_back(name, value);
     if (known != nullptr && known->checks_certificate && !seen_.contains("ssl_insecure"))
-        diagnostics_.warning(
-            type.at,
-            fmt::format("{} checks the certificate of the management card: add ssl_insecure=1 if "
-                        "the certificate is self-signed (most are), else ssl_insecure=0",
-                        known->agent));
+        diagnostics_.warning(type.at,
+                             fmt::format("{} verifies the certificate of the management card, but "
+                                         "most cards have a self-signed certificate. If yours "
+                                         "does, add ssl_insecure=1. Otherwise, add ssl_insecure=0",
+                                         known->agent));
     return finish(known);
 }
 
@@ -246,12 +246,13 @@ bool FenceReader::finish(const FenceType* known) {
     if (!device_.is_human() && !check_plugs()) return false;
     if (device_.from && device_.targets.size() == 1 && device_.targets[0].node == *device_.from)
         diagnostics_.warning(
-            type_->at, fmt::format("this fence device is never used: its only target is {}, and "
-                                   "only that node may use it. A node does not fence itself",
-                                   settings_.node_name(*device_.from)));
+            type_->at,
+            fmt::format("this fence device will never be used. Only {0} may use the device, but "
+                        "the device can power off only {0} itself, and a node never fences itself",
+                        settings_.node_name(*device_.from)));
     if (settings_.fencing.devices.size() == limits::kFenceDevices) {
-        diagnostics_.error_once(type_->at,
-                                fmt::format("more than {} fence devices", limits::kFenceDevices));
+        diagnostics_.error_once(type_->at, fmt::format("too many fence devices: the limit is {}",
+                                                       limits::kFenceDevices));
         return false;
     }
     settings_.fencing.devices.push_back(std::move(device_));
@@ -287,10 +288,10 @@ void HaCfParser::take_stonith(const Statement& s) {
     const std::vector<Word> words = split_words(s.rest, kBlanks);
     if (words.size() < 2)
         return broken(s, words[0].at,
-                      fmt::format("too few arguments: stonith {}", s.directive->syntax));
+                      fmt::format("too few arguments; write 'stonith {}'", s.directive->syntax));
     if (words.size() > 2)
         return broken(s, words[2].at,
-                      fmt::format("too many arguments: stonith {}", s.directive->syntax));
+                      fmt::format("too many arguments; write 'stonith {}'", s.directive->syntax));
     if (!words[1].text.starts_with('/'))
         return bad_value(s, words[1].at,
                          fmt::format("'{}' is not an absolute path", printable(words[1].text)));
@@ -322,7 +323,7 @@ void HaCfParser::settle_fencing() {
             if (!from) {
                 bad_value(
                     s, words[0].at,
-                    fmt::format("'{}' is neither a node of the cluster nor '*'{}",
+                    fmt::format("'{}' must be the name of a cluster node, or '*' for all nodes{}",
                                 printable(words[0].text), did_you_mean(words[0].text, names)));
                 continue;
             }

@@ -38,7 +38,8 @@ void HaCfParser::take_monitor(const Statement& s) {
     Duration interval{};
     if (parse_boolean(time.text) != false) {
         const Result<Duration> value = parse_time(time.text);
-        if (!value) return bad_value(s, time.at, value.error().text + "; give a time, or off");
+        if (!value)
+            return bad_value(s, time.at, value.error().text + "; give a time or the word 'off'");
         if (*value < kLeastInterval)
             return bad_value(
                 s, time.at,
@@ -76,9 +77,9 @@ void HaCfParser::take_agent_timeout(const Statement& s) {
     const std::vector<Word> words = split_words(s.rest, kBlanks);
     const auto found = std::ranges::find(kCalls, words[0].text);
     if (found == std::end(kCalls))
-        return bad_value(
-            s, words[0].at,
-            fmt::format("'{}' is not one of start, stop, status", printable(words[0].text)));
+        return bad_value(s, words[0].at,
+                         fmt::format("the action must be start, stop or status, not '{}'",
+                                     printable(words[0].text)));
     if (words.size() < 2)
         return broken(
             s, words[0].at,
@@ -136,7 +137,8 @@ void HaCfParser::take_failback_window(const Statement& s) {
         if (!from || !to || *from == *to) {
             bad_value(
                 s, word.at,
-                fmt::format("'{}' is not a time range such as 02:00-04:30", printable(word.text)));
+                fmt::format("'{}' is not a valid time range; write a range such as 02:00-04:30",
+                            printable(word.text)));
             continue;
         }
         out_.settings.failback_windows.push_back({*from, *to});

@@ -236,29 +236,35 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
     else if (name == "name" && !value.empty() && value.size() <= kCheckNameBytes)
         check.name = value;
     else if (name == "name")
-        bad_value(s, word.at, fmt::format("a name must have 1 to {} bytes", kCheckNameBytes));
+        bad_value(s, word.at,
+                  fmt::format("the name of a check must be 1 to {} bytes long", kCheckNameBytes));
     else if (name == "env" && is_variable(value))
         check.environment.emplace_back(written);
     else if (name == "env")
-        bad_value(s, word.at, "env needs NAME=VALUE, such as env=PGPASSWORD=${file:/etc/ha.d/pg}");
+        bad_value(s, word.at,
+                  "the option env= must be followed by NAME=VALUE, as in "
+                  "env=PGPASSWORD=${file:/etc/ha.d/pg}");
     else if (name == "delay")
         time(check.delay);
     else if (name == "on" && (value == "owner" || value == "all"))
         check.on_owner = value == "owner";
     else if (name == "on")
-        bad_value(s, word.at, fmt::format("on= must be owner or all, not '{}'", printable(value)));
+        bad_value(
+            s, word.at,
+            fmt::format("the option on= must be 'owner' or 'all', not '{}'", printable(value)));
     else if (name == "status" && !parse_statuses(value).empty())
         check.statuses = parse_statuses(value);
     else if (name == "status")
-        bad_value(
-            s, word.at,
-            fmt::format(
-                "status needs codes from 200 to 599, such as status=200,204,300-399, not '{}'",
-                printable(value)));
+        bad_value(s, word.at,
+                  fmt::format("'{}' is not a valid value for the option status=. List HTTP status "
+                              "codes from 200 to 599, as in status=200,204,300-399",
+                              printable(value)));
     else if (name == "proxy" && is_proxy(value))
         check.proxy = value;
     else if (name == "proxy")
-        bad_value(s, word.at, "proxy needs http://ADDRESS:PORT or socks5://ADDRESS:PORT");
+        bad_value(
+            s, word.at,
+            "the option proxy= must have the form http://ADDRESS:PORT or socks5://ADDRESS:PORT");
     else if (name == "user" && !value.empty())
         check.user = value;
     else if (name == "host" && is_dns_name(value))
@@ -272,7 +278,7 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
                         name == "verify" ? "yes or no" : fmt::format("the name of a {}", name)));
     else
         broken(s, word.at,
-               fmt::format("health has no option '{}'{}", printable(name),
+               fmt::format("health checks have no option '{}'{}", printable(name),
                            did_you_mean(name, kOptions)));
 }
 
@@ -292,13 +298,15 @@ void HaCfParser::take_health(const Statement& s) {
     if (!has_timeout) check.timeout = check.interval;
     const auto kind = std::ranges::find(kCheckKinds, word.text);
     if (kind == kCheckKinds.end())
-        return broken(
-            s, word.text.empty() ? groups.at : word.at,
-            fmt::format("'{}' is not a kind of check: {}{}", printable(word.text),
-                        fmt::join(kCheckKinds, ", "), did_you_mean(word.text, kCheckKinds)));
+        return broken(s, word.text.empty() ? groups.at : word.at,
+                      fmt::format("'{}' is not a known kind of health check; the kinds are {}{}",
+                                  printable(word.text), fmt::join(kCheckKinds, ", "),
+                                  did_you_mean(word.text, kCheckKinds)));
     check.kind = static_cast<CheckKind>(kind - kCheckKinds.begin() + 1);
     if (const std::string_view option = foreign_option(check); !option.empty())
-        return broken(s, word.at, fmt::format("health {} has no option '{}'", word.text, option));
+        return broken(
+            s, word.at,
+            fmt::format("health: '{}' checks do not accept the option '{}'", word.text, option));
     const auto namesake = std::ranges::find(out_.settings.health, check.name, &HealthCheck::name);
     if (!check.name.empty() && namesake != out_.settings.health.end())
         return broken(s, s.name.at,
@@ -320,7 +328,9 @@ void HaCfParser::take_health(const Statement& s) {
         return broken(s, s.name.at,
                       "health: the timeout is longer than the interval, so checks would overlap");
     if (out_.settings.health.size() == limits::kHealthChecks)
-        return limit(s, s.name.at, fmt::format("more than {} health lines", limits::kHealthChecks));
+        return limit(
+            s, s.name.at,
+            fmt::format("too many 'health' lines: the limit is {}", limits::kHealthChecks));
     out_.settings.health.push_back(std::move(check));
 }
 

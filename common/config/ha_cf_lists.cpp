@@ -76,8 +76,8 @@ void HaCfParser::add_ping(PingNode node) {
         return;
     }
     if (pings.size() == limits::kPingNodes) {
-        diagnostics_.error_once(node.position,
-                                fmt::format("more than {} ping nodes", limits::kPingNodes));
+        diagnostics_.error_once(
+            node.position, fmt::format("too many ping nodes: the limit is {}", limits::kPingNodes));
         return;
     }
     for (const std::string& host : node.members)
@@ -92,8 +92,9 @@ void HaCfParser::add_ping(PingNode node) {
     for (const PingNode& other : pings)
         hosts += other.members.size();
     if (hosts > limits::kPingHosts) {
-        diagnostics_.error_once(node.position,
-                                fmt::format("more than {} hosts to ping", limits::kPingHosts));
+        diagnostics_.error_once(
+            node.position,
+            fmt::format("too many hosts to ping: the limit is {}", limits::kPingHosts));
         return;
     }
     pings.push_back(std::move(node));
@@ -221,8 +222,8 @@ bool HaCfParser::check_command(const Statement& s) {
     const Word user = take_word(rest, kBlanks);
     if (rest.text.empty()) {
         broken(s, user.at,
-               fmt::format("'{}' names a user but no program: {} {}", s.directive->name,
-                           s.directive->name, s.directive->syntax));
+               fmt::format("the '{}' line gives a user but no program to run; write '{} {}'",
+                           s.directive->name, s.directive->name, s.directive->syntax));
         return false;
     }
     const Word program = take_word(rest, kBlanks);
@@ -246,9 +247,10 @@ void HaCfParser::take_respawn(const Statement& s) {
 
     const auto first = std::ranges::find(out_.settings.respawn, true, &RespawnLine::is_ipfail);
     if (line.is_ipfail && first != out_.settings.respawn.end()) {
-        diagnostics_.warning(line.position,
-                             fmt::format("ipfail is given twice, first at {}: it is started once",
-                                         to_string(first->position)));
+        diagnostics_.warning(
+            line.position,
+            fmt::format("ipfail is given twice, first at {}; it is started only once",
+                        to_string(first->position)));
         return;
     }
     if (line.is_heartbeat_client && !is_dopd(line.command))
@@ -264,7 +266,8 @@ void HaCfParser::take_respawn(const Statement& s) {
                 "failfast: if '{}' dies, ha-suite restarts the program and does not reset the host",
                 program));
     if (out_.settings.respawn.size() == kMostClients)
-        return limit(s, line.position, fmt::format("more than {} respawn lines", kMostClients));
+        return limit(s, line.position,
+                     fmt::format("too many 'respawn' lines: the limit is {}", kMostClients));
     out_.settings.respawn.push_back(std::move(line));
 }
 
@@ -291,7 +294,8 @@ void HaCfParser::take_notify(const Statement& s) {
             fmt::format("notify: [{}] is not a program", printable(shown_command(line.command))));
     explain_words(s, rest, true);
     if (out_.settings.notify.size() == kMostNotify)
-        return limit(s, line.position, fmt::format("more than {} notify lines", kMostNotify));
+        return limit(s, line.position,
+                     fmt::format("too many 'notify' lines: the limit is {}", kMostNotify));
     out_.settings.notify.push_back(std::move(line));
 }
 
@@ -314,16 +318,18 @@ void HaCfParser::explain_words(const Statement& s, const Line& text, bool is_com
     if (words.has_open_quote)
         diagnostics_.warning(
             text.at,
-            fmt::format("{}: a quote is not closed, so it is taken literally{}", directive,
-                        text.has_comment
-                            ? ". Note that '#' starts a comment even inside quotes. To use a value "
-                              "that contains '#', store it in a file and write ${file:PATH}"
-                            : "; if this is intended, write \\ before the quote"));
+            fmt::format(
+                "{}: a quotation mark is never closed, so it is treated as an ordinary character{}",
+                directive,
+                text.has_comment
+                    ? ". Note that '#' starts a comment even inside quotes. To use a value "
+                      "that contains '#', store it in a file and write ${file:PATH}"
+                    : "; if this is intended, write \\ before the quote"));
     if (!is_command) return;
     if (words.needs_shell())
         diagnostics_.note(
-            text.at, fmt::format("{}: /bin/sh runs this line, because it contains '{}'. To pass "
-                                 "that text to the program literally, put it in single quotes",
+            text.at, fmt::format("{}: this command is run by /bin/sh, because it contains '{}'. To "
+                                 "pass that text to the program literally, put it in single quotes",
                                  directive, words.shell_sign));
     else if (words.doubtful_sign == '"')
         diagnostics_.warning(

@@ -92,10 +92,11 @@ void HaCfParser::take_udpport(const Statement& s) {
         late_udpports_.push_back({s.name.at, out_.settings.udpport});
         return;
     }
-    diagnostics_.warning(s.name.at,
-                         fmt::format("'udpport' applies only to the links below it. The link '{}' "
-                                     "at {} is above it, but already uses the same port",
-                                     describe(*early), to_string(early->position)));
+    diagnostics_.warning(
+        s.name.at,
+        fmt::format("'udpport' applies only to the links that come after it in ha.cf. The link "
+                    "'{}' at {} comes before this line, but already uses the same port",
+                    describe(*early), to_string(early->position)));
 }
 
 void HaCfParser::settle_udpport() {
@@ -106,14 +107,17 @@ void HaCfParser::settle_udpport() {
         const bool has_effect = std::ranges::any_of(media, [&](const Medium& m) {
             return uses_udpport(m) && m.port == port && m.position.line > at.line;
         });
-        const std::string above =
-            fmt::format("'{}' at {} comes earlier and uses port {}, as in Heartbeat",
-                        describe(*first), to_string(first->position), first->port);
+        const std::string above = fmt::format(
+            "'{}' at {} comes before this line, so it uses port {} (as it did in Heartbeat)",
+            describe(*first), to_string(first->position), first->port);
         diagnostics_.warning(
             at,
             has_effect
-                ? fmt::format("'udpport {}' applies only to the links below it: {}", port, above)
-                : fmt::format("'udpport {}' has no effect: {}. Remove this line", port, above));
+                ? fmt::format("'udpport {}' applies only to the links that come after it in ha.cf. "
+                              "The link {}",
+                              port, above)
+                : fmt::format("'udpport {}' has no effect. The link {}. Remove this 'udpport' line",
+                              port, above));
     }
     for (const Medium& m : media)
         if (uses_udpport(m)) out_.settings.udpport = m.port;
@@ -126,15 +130,16 @@ void HaCfParser::add_medium(Medium medium) {
         const std::string twice = fmt::format("'{}' is given twice, first at {}", describe(medium),
                                               to_string(first->position));
         if (first->ttl == medium.ttl && first->loop == medium.loop)
-            diagnostics_.warning(medium.position, twice + ": it is opened once");
+            diagnostics_.warning(medium.position, twice + "; the duplicate is ignored");
         else
             diagnostics_.error(medium.position,
                                twice + ", with a different ttl, hops or loop value");
         return;
     }
     if (media.size() == limits::kMedia) {
-        diagnostics_.error_once(medium.position,
-                                fmt::format("more than {} heartbeat links", limits::kMedia));
+        diagnostics_.error_once(
+            medium.position,
+            fmt::format("too many heartbeat links: the limit is {}", limits::kMedia));
         return;
     }
     media.push_back(std::move(medium));
@@ -171,9 +176,9 @@ void HaCfParser::take_ucast(const Statement& s) {
         return;
     }
     if (s.words.size() > 2) {
-        broken(
-            s, s.words[2].at,
-            fmt::format("unexpected '{}': one host per {} line", printable(s.words[2].text), kind));
+        broken(s, s.words[2].at,
+               fmt::format("unexpected word '{}': a '{}' line takes only one host",
+                           printable(s.words[2].text), kind));
         return;
     }
     const Word& word = s.words[1];
@@ -292,11 +297,10 @@ void HaCfParser::take_baud(const Statement& s) {
     }
     if (early->baud == baud) return;
     diagnostics_.warning(
-        s.name.at,
-        fmt::format(
-            "'baud {}' has no effect: 'serial {}' at {} comes earlier and uses {} baud, as with "
-            "Heartbeat. Remove this line, or put it before all serial lines on both nodes",
-            baud, early->interface, to_string(early->position), early->baud));
+        s.name.at, fmt::format("'baud {}' has no effect, because it comes after 'serial {}' at {}. "
+                               "That link uses {} baud, as it did in Heartbeat. Remove the 'baud' "
+                               "line, or put it before all 'serial' lines on both nodes",
+                               baud, early->interface, to_string(early->position), early->baud));
 }
 
 }  // namespace hb::config

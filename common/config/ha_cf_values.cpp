@@ -118,11 +118,15 @@ std::optional<std::size_t> HaCfParser::choice(const Statement& s) {
     if (!d.refusal.empty())
         broken(s, word->at, fmt::format(fmt::runtime(d.refusal), given, hint));
     else if (d.is_switch())
-        bad_value(s, word->at, fmt::format("'{}' is neither on nor off", given));
+        bad_value(s, word->at, fmt::format("the value must be on or off, not '{}'", given));
     else if (d.is_idle())
-        bad_value(s, word->at, fmt::format("'{}' is not one of {}{}", given, d.syntax, hint));
+        bad_value(
+            s, word->at,
+            fmt::format("'{}' is not a valid value; the choices are {}{}", given, d.syntax, hint));
     else
-        bad_value(s, word->at, fmt::format("'{}' is not one of {}", given, fmt::join(words, ", ")));
+        bad_value(s, word->at,
+                  fmt::format("'{}' is not a valid value; the choices are {}", given,
+                              fmt::join(words, ", ")));
     return std::nullopt;
 }
 

@@ -41,8 +41,8 @@ Continuation cut_backslash(Line& line, Diagnostics& diagnostics) {
     result.at.column += static_cast<unsigned>(last);
     if (last + 1 != line.text.size() || line.has_comment)
         diagnostics.error(result.at,
-                          "a backslash joins lines only as the very last character of its line; "
-                          "this one is followed by spaces or a comment");
+                          "this backslash is followed by spaces or a comment. To continue a line, "
+                          "the backslash must be the very last character on the line");
     line.text = line.text.substr(0, last);
     return result;
 }
@@ -172,7 +172,9 @@ void HaresourcesParser::parse(std::string_view text, std::string_view file,
     check_labels();
     leave_out_own_pings();
     if (settings_.groups.empty() && !diagnostics_.has_errors())
-        diagnostics_.warning({std::string(file), 0, 0}, "no groups: this cluster runs nothing");
+        diagnostics_.warning(
+            {std::string(file), 0, 0},
+            "this file defines no resource groups, so the cluster has nothing to run");
     // What is wrong here would be missed there, too.
     if (!diagnostics_.has_errors()) {
         check_monitoring(settings_, diagnostics_);
@@ -208,10 +210,10 @@ void HaresourcesParser::leave_out_own_pings() {
             if (place == addresses_.end()) return false;
             diagnostics_.warning(
                 ping.position,
-                fmt::format(
-                    "{} is ignored as a ping node, because it is a floating address ({}) and stops "
-                    "answering when the node that holds it dies. Use a router or a switch instead",
-                    member, to_string(place->second.at)));
+                fmt::format("ping node {} is ignored, because it is one of the cluster's floating "
+                            "addresses (see {}). A floating address stops answering when the node "
+                            "that holds it dies. Ping a router or a switch instead",
+                            member, to_string(place->second.at)));
             return true;
         });
     std::erase_if(settings_.pings, [](const PingNode& ping) { return ping.members.empty(); });
@@ -233,7 +235,9 @@ bool HaresourcesParser::check_type(const Word& word, const Resource& resource) {
     const std::string& type = resource.type;
     if (looks_like_ipv6(word.text, type)) {
         diagnostics_.error(
-            word.at, fmt::format("an IPv6 address is written IPv6addr::{}", printable(word.text)));
+            word.at,
+            fmt::format("an IPv6 address needs the prefix 'IPv6addr::'; write IPv6addr::{}",
+                        printable(word.text)));
         return false;
     }
     if (type.empty()) {
@@ -247,11 +251,10 @@ bool HaresourcesParser::check_type(const Word& word, const Resource& resource) {
     }
     const bool is_path = type.find('/') != std::string::npos || type == "." || type == "..";
     if (is_path || type.front() == '-') {
-        diagnostics_.error(
-            word.at,
-            fmt::format(
-                "'{}' is not a valid script name (scripts are looked for in resource.d and init.d)",
-                printable(type)));
+        diagnostics_.error(word.at,
+                           fmt::format("'{}' is not a valid script name; give the name of a script "
+                                       "in resource.d or init.d, without a directory",
+                                       printable(type)));
         return false;
     }
     return true;
@@ -301,7 +304,8 @@ bool HaresourcesParser::check_address(const Word& word, const Resource& resource
         return false;
     }
     if (!is_routed && spec->address.is_v4() == (resource.type == "IPv6addr")) {
-        diagnostics_.error(word.at, fmt::format("{} does not support the address family of {}",
+        diagnostics_.error(word.at, fmt::format("{} cannot manage the address {}; use IPaddr for "
+                                                "an IPv4 address, and IPv6addr for an IPv6 address",
                                                 resource.type, spec->address.to_string()));
         return false;
     }
@@ -436,10 +440,10 @@ std::string HaresourcesParser::take_label(std::vector<Word>& words) {
     if (!is_good)
         diagnostics_.error(
             label.at,
-            fmt::format(
-                "'{}' cannot be the name of a group: a name must begin with a letter, contain only "
-                "letters, digits, '-', '_' and '.', and be neither a node name nor one of {}",
-                printable(label.text), fmt::join(kWords, ", ")));
+            fmt::format("'{}' cannot be the name of a group. A group name must begin with a "
+                        "letter, and may contain only letters, digits, '-', '_' and '.'. It must "
+                        "differ from all node names and from these reserved words: {}",
+                        printable(label.text), fmt::join(kWords, ", ")));
     return std::string(label.text);
 }
 
@@ -473,7 +477,7 @@ void HaresourcesParser::take_group(std::vector<Word> words) {
         line.append(word.text).append(" ");
     if (const auto [same, is_new] = lines_.emplace(std::move(line), words[0].at); !is_new)
         return diagnostics_.warning(
-            words[0].at, fmt::format("this line is given twice, first at {}: one is enough",
+            words[0].at, fmt::format("this line repeats the line at {}; remove one of them",
                                      to_string(same->second)));
     group_++;
     resources_ += words.size() - 1;
@@ -487,8 +491,9 @@ void HaresourcesParser::take_group(std::vector<Word> words) {
     labels_[group.name] = behind_node;
     group.position = words[0].at;
     if (words.size() - 1 > limits::kResourcesPerGroup) {
-        diagnostics_.error(words[0].at, fmt::format("more than {} resources in one group",
-                                                    limits::kResourcesPerGroup));
+        diagnostics_.error(words[0].at,
+                           fmt::format("too many resources in one group: the limit is {}",
+                                       limits::kResourcesPerGroup));
         return;
     }
     for (std::size_t i = 1; i < words.size(); i++)
@@ -500,10 +505,12 @@ void HaresourcesParser::take_group(std::vector<Word> words) {
     if (first != settings_.groups.end()) {
         // Two lines with one address were reported as such already.
         if (group.resources.size() == words.size() - 1)
-            diagnostics_.error(words[1].at,
-                               fmt::format("group '{}' is given twice, first at {}: a group is "
-                                           "identified by its first resource",
-                                           printable(group.name), to_string(first->position)));
+            diagnostics_.error(
+                words[1].at,
+                fmt::format("two groups begin with the resource '{}'; the other group is at {}. "
+                            "Each group must begin with a different resource, because the first "
+                            "resource identifies the group",
+                            printable(group.name), to_string(first->position)));
         return;
     }
     if (settings_.groups.size() == limits::kGroups) {

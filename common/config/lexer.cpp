@@ -104,7 +104,8 @@ std::vector<Line> split_lines(std::string_view text, std::string_view file, Comm
 
         const Position at{std::string(file), number, 1};
         if (line.size() > kLineBytes) {
-            diagnostics.error(at, fmt::format("line of more than {} KiB", kLineBytes / 1024));
+            diagnostics.error(
+                at, fmt::format("this line is longer than the limit of {} KiB", kLineBytes / 1024));
             continue;
         }
         if (!is_text(line, at, comments, diagnostics)) continue;

@@ -169,7 +169,7 @@ void read_fence_file(const Places::FenceFile& line, Settings& settings, Diagnost
     if ((status->st_mode & 0007) != 0)
         diagnostics.warning(
             line.path_at,
-            fmt::format("any user can read the passwords in [{}]; 600 recommended.", line.path));
+            fmt::format("any user can read the passwords in [{0}]. Run: chmod 600 {0}", line.path));
     Result<std::string> text = read_all(file, line.path);
     if (!text) return diagnostics.error(line.path_at, text.error().text);
     parse_fence_file(*text, line.path, line, settings, diagnostics);
@@ -239,9 +239,11 @@ void check_key_of_data(const Loaded& loaded, Diagnostics& diagnostics) {
     const auto key = loaded.keys.keys.find(loaded.keys.sign_with);
     if (key == loaded.keys.keys.end() || !needs_data_password(loaded.settings)) return;
     if (const std::string_view why = why_public(key->second); !why.empty())
-        diagnostics.error({"authkeys", 0, 0},
-                          fmt::format("key {} {}, so an attacker could read replicated data: {}",
-                                      key->first, why, kHowToGetAKey));
+        diagnostics.error(
+            {"authkeys", 0, 0},
+            fmt::format(
+                "key {} {}. An attacker could therefore read the replicated data. To fix this, {}",
+                key->first, why, kHowToGetAKey));
 }
 
 bool no_errors(const std::vector<Diagnostic>& diagnostics) {

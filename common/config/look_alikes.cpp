@@ -33,7 +33,7 @@ constexpr std::array kLookAlikes = std::to_array<LookAlike>({
     {0x3000, 0x3000, "an ideographic space", "write an ordinary space", true},
     {0x3001, 0x3001, "an ideographic comma", "write an ordinary space"},
     {0xfeff, 0xfeff, "a byte order mark", "remove it", true},
-    {0xff01, 0xff5e, "a full-width character", "write the ASCII one"},
+    {0xff01, 0xff5e, "a full-width character", "write the ordinary ASCII character instead"},
 });
 
 struct Sighting {

@@ -30,11 +30,12 @@ constexpr std::array<std::string_view, 10> kPublishedKeys = {
 }  // namespace
 
 std::string_view why_public(const AuthKey& key) {
-    if (key.method == AuthMethod::kCrc) return "is crc, which has no secret";
-    if (key.key.ends_with("(stdin)=")) return "is the word that openssl prints before every hash";
+    if (key.method == AuthMethod::kCrc) return "uses the crc method, which has no secret";
+    if (key.key.ends_with("(stdin)="))
+        return "is just the label '(stdin)=' that openssl prints before a hash";
     if (std::ranges::find(kPublishedKeys, key.key) != kPublishedKeys.end())
         return "is publicly known";
-    if (key.key.size() < kShortestSecretKey) return "is so short that an eavesdropper can guess it";
+    if (key.key.size() < kShortestSecretKey) return "is short enough for an eavesdropper to guess";
     return {};
 }
 
@@ -42,8 +43,9 @@ std::string why_no_files_travel(const AuthKeys& keys) {
     for (const auto& [index, key] : keys.keys)
         if (const std::string_view why = why_public(key); !why.empty())
             return fmt::format(
-                "key {} of authkeys {}. For security, files are not sent to other nodes: {}", index,
-                why, kHowToGetAKey);
+                "key {} in authkeys {}. Without a secure key, ha-suite does not send configuration "
+                "files to other nodes. To fix this, {}",
+                index, why, kHowToGetAKey);
     return {};
 }
 

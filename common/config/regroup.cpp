@@ -165,18 +165,19 @@ std::string why_not_by_restart(Settings before, const Settings& after) {
     for (const Group& group : before.groups)
         if (find(after, group.name) == nullptr)
             return fmt::format(
-                "the group {} would be removed while still running. To remove it, run 'hactl apply "
-                "haresources' with no other changes. If you meant to replace its first resource, "
-                "use two steps: give the group a name and run 'hactl apply', then replace the "
-                "resource",
+                "this change would remove the group {} while it is still running. If you want to "
+                "remove the group, run 'hactl apply haresources' with no other changes. If you "
+                "want to replace the group's first resource, first give the group a name and run "
+                "'hactl apply'. Then replace the resource in a second step",
                 group.shown());
     const Layout layout_before = layout_of(before);
     const Layout layout_after = layout_of(after);
     for (const Group& group : after.groups)
         if (const auto moved = moved_into(group, layout_before, layout_after))
             return fmt::format(
-                "{} would move from one group to another, and could run on two nodes at once. "
-                "First remove it and run 'hactl apply'; then add it to {}",
+                "this change would move {} from one group to another, so the resource could run on "
+                "two nodes at once. First remove the resource from its old group and run 'hactl "
+                "apply'. Then add it to {}",
                 moved->word, group.shown());
     return {};
 }

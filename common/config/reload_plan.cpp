@@ -30,10 +30,11 @@ class Planner {
 
     [[nodiscard]] std::vector<ReloadChange> run() {
         if (running_.own_node != fresh_.own_node)
-            found_.push_back({.what = "own name",
-                              .before = running_.own_node,
-                              .after = fresh_.own_node,
-                              .refused = "a node cannot change its name while it runs"});
+            found_.push_back(
+                {.what = "own name",
+                 .before = running_.own_node,
+                 .after = fresh_.own_node,
+                 .refused = "a node's name cannot be changed while ha-suite is running"});
         directives();
         secrets("health", running_.settings.health, fresh_.settings.health);
         secrets("notify", running_.settings.notify, fresh_.settings.notify);
@@ -209,7 +210,7 @@ class Planner {
             if (std::ranges::find(after.groups, group.name, &Group::name) == after.groups.end() &&
                 !is_readdressed(group, before, after))
                 add_group(group.name, {}, words_of(before, group), "",
-                          "the group is stopped, and no other node starts it");
+                          "the group will be stopped, and will not be started on any other node");
         for (const Group& group : after.groups) {
             if (const Group* const former = under_other_name(group, after, before);
                 former != nullptr && is_readdressed(*former, before, after)) {
@@ -217,7 +218,8 @@ class Planner {
                           words_of(after, group),
                           "the address is replaced; the group's other resources keep running");
                 found_.back().refused =
-                    "all nodes have to rename the group together: 'hactl apply' does that";
+                    "all nodes must rename the group at the same time; run 'hactl apply' to do "
+                    "this";
                 found_.back().is_new_address = true;
                 found_.back().gained = new_addresses(group, layout_before);
                 continue;
@@ -228,19 +230,21 @@ class Planner {
                 old == before.groups.end() ? std::string() : words_of(before, *old);
             if (was == is) continue;
             if (old == before.groups.end())
-                add_group(group.name, group.position, was, is,
-                          "the group starts once all nodes have it in haresources");
+                add_group(
+                    group.name, group.position, was, is,
+                    "the group will start as soon as it is listed in haresources on all nodes");
             else if (same_resources(*old, group) && old->preferred == group.preferred)
                 add_group(group.name, group.position, was, is,
-                          old->label == group.label ? "the replication options change"
+                          old->label == group.label ? "only the replication options are changed"
                                                     : "only the displayed name changes");
             else if (same_resources(*old, group))
                 add_group(group.name, group.position, was, is,
-                          "the preferred node changes; with auto_failback, the group moves there");
+                          "the group gets a new preferred node, and moves to that node if "
+                          "auto_failback is on");
             else
                 add_group(group.name, group.position, was, is,
-                          "the node that runs the group stops the removed resources, starts the "
-                          "new ones, and leaves the others alone");
+                          "removed resources will be stopped, and new resources will be started; "
+                          "the group's other resources keep running");
             if (old != before.groups.end() || under_other_name(group, after, before) != nullptr ||
                 std::ranges::count(group.resources, kRoutedType, &Resource::type) > 0)
                 found_.back().gained = new_addresses(group, layout_before);
@@ -266,12 +270,12 @@ class Planner {
         for (const Group& group : fresh_.settings.groups)
             for (const Resource& resource : group.resources)
                 if (has_changed_its_agent(resource))
-                    found_.push_back(
-                        {.at = "haresources",
-                         .what = resource.word,
-                         .before = resource.is_drbd ? "a script" : "built in",
-                         .after = resource.is_drbd ? "built in" : "a script",
-                         .refused = "a resource's agent cannot change while the suite runs"});
+                    found_.push_back({.at = "haresources",
+                                      .what = resource.word,
+                                      .before = resource.is_drbd ? "a script" : "built in",
+                                      .after = resource.is_drbd ? "built in" : "a script",
+                                      .refused = "a resource cannot be switched to a different "
+                                                 "agent while ha-suite is running"});
         const std::vector<DataSpec> before = data_specs(running_.settings);
         for (const DataSpec& spec : data_specs(fresh_.settings)) {
             const auto old = std::ranges::find(before, spec.name, &DataSpec::name);
@@ -312,7 +316,7 @@ class Planner {
                               .what = "witness",
                               .before = "a key",
                               .after = "a different one",
-                              .note = "hb-comm is restarted: no heartbeat is lost"});
+                              .note = "hb-comm is restarted without losing any heartbeats"});
         if (before.sign_with != after.sign_with)
             add_key("auth", fmt::format("{}", before.sign_with),
                     fmt::format("{}", after.sign_with));

@@ -32,13 +32,14 @@ Result<std::vector<RoleScript>> read_role_words(std::span<const std::string> wor
         if (std::optional<RoleScript> script = role_script_for(word))
             scripts.push_back(std::move(*script));
         else if (scripts.empty())
-            return failure(fmt::format(
-                "'{}' is not of the form @GROUP:STATE; STATE is MASTER, BACKUP, FAULT, STOP or any",
-                word));
+            return failure(
+                fmt::format("'{}' must have the form @GROUP:STATE, where STATE is MASTER, BACKUP, "
+                            "FAULT, STOP or 'any'",
+                            word));
         else
             scripts.back().argv.push_back(word);
     }
-    if (scripts.empty()) return failure("no program is named");
+    if (scripts.empty()) return failure("the line does not specify a program to run");
     for (const RoleScript& script : scripts)
         if (script.argv.empty() || !script.argv.front().starts_with('/'))
             return failure(fmt::format("@{}:{} must be followed by the absolute path of a program",

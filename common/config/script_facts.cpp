@@ -136,13 +136,14 @@ std::vector<std::string> script_warnings(const FoundAgent& script,
     if (const std::string problem = interpreter_of(script.path).problem; !problem.empty())
         warnings.push_back(fmt::format("{} cannot run on this host: {}", script.path, problem));
     if (!knows_status(text))
-        warnings.push_back(
-            fmt::format("{} has no 'status' action, so it is not monitored. 'hactl status' reports "
-                        "this as a problem until you set 'monitor off' for this resource in ha.cf",
-                        script.path));
+        warnings.push_back(fmt::format(
+            "{} has no 'status' action, so ha-suite cannot monitor it. 'hactl status' will report "
+            "this as a problem. To hide that report, set 'monitor off' for this resource in ha.cf",
+            script.path));
     for (const std::string& file : files_read(text))
         if (::access(file.c_str(), R_OK) != 0)
-            warnings.push_back(fmt::format("{} reads {}, which is missing", script.path, file));
+            warnings.push_back(fmt::format("the script {} needs the file {}, which is missing",
+                                           script.path, file));
     if (is_init_script(script, directories))
         if (const auto unit = find_unit(name_of_script(script.path), directories);
             unit && unit->is_enabled)

@@ -105,10 +105,11 @@ void Validator::check_times() {
                         "more than twice as long",
                         hb::to_string(s.deadtime), hb::to_string(s.keepalive), cite("keepalive")));
     if (is_sound({"deadtime"}) && s.deadtime < kLeastDeadtime)
-        diagnostics_.error(place("deadtime", "deadtime"),
-                           fmt::format("Dead time [{}] is too small: a takeover needs at least {} "
-                                       "to make sure that an address is free",
-                                       hb::to_string(s.deadtime), hb::to_string(kLeastDeadtime)));
+        diagnostics_.error(
+            place("deadtime", "deadtime"),
+            fmt::format("Dead time [{}] is too small: it must be at least {}. Before a takeover, a "
+                        "node needs that long to check that no other host uses the address",
+                        hb::to_string(s.deadtime), hb::to_string(kLeastDeadtime)));
     if (is_sound({"deadtime", "initdead"}) && s.initdead < s.deadtime)
         diagnostics_.error(
             place("initdead", "deadtime"),
@@ -117,9 +118,10 @@ void Validator::check_times() {
     else if (is_sound({"initdead"}) && s.initdead < kShortInitdead)
         diagnostics_.warning(
             place("initdead", "deadtime"),
-            fmt::format("Initial dead time [{}] may be too small! Switches and peers may need "
-                        "longer after a power failure; 10s or more is usual",
-                        hb::to_string(s.initdead)));
+            fmt::format(
+                "Initial dead time [{}] may be too small! After a power failure, network switches "
+                "and peers may need more time to come up. The usual value is 10s or more",
+                hb::to_string(s.initdead)));
     if (is_sound({"deadtime", "warntime"}) && s.warntime > s.deadtime)
         diagnostics_.warning(
             place("warntime", "deadtime"),
@@ -130,8 +132,8 @@ void Validator::check_times() {
              s.warntime <= s.keepalive)
         diagnostics_.warning(
             place("warntime", "keepalive"),
-            fmt::format("Warn time [{}] is not greater than keepalive [{}] ({}): "
-                        "every heartbeat will be late",
+            fmt::format("Warn time [{}] is not greater than keepalive [{}] ({}), so every "
+                        "heartbeat will be reported as late",
                         hb::to_string(s.warntime), hb::to_string(s.keepalive), cite("keepalive")));
     if (is_given("deadping") && is_sound({"deadping", "keepalive"}) &&
         s.deadping <= 2 * s.keepalive)
@@ -155,14 +157,16 @@ void Validator::check_lease() {
                                          hb::to_string(s.keepalive), cite("keepalive"));
     if (s.nodes.size() >= kQuorumNodes && s.has_quorum())
         diagnostics_.error(place("deadtime", "keepalive"),
-                           text + ": with three or more nodes (" + to_string(places_.nodes[2]) +
-                               ") a single lost heartbeat would stop resources");
+                           text + ". The cluster has three or more nodes (" +
+                               to_string(places_.nodes[2]) +
+                               "), so it uses quorum. With this deadtime, a single lost heartbeat "
+                               "would make a node stop its resources");
     else if (!s.pings.empty() && s.isolation_stop)
         diagnostics_.warning(
             place("deadtime", "keepalive"),
-            fmt::format("{}. To avoid needless stops, the ping nodes ({}) are pinged every {}. As "
-                        "long as a "
-                        "ping node answers, a lost heartbeat does not stop any group",
+            fmt::format("{}, so a single lost heartbeat could stop groups. To prevent this, "
+                        "ha-suite pings the ping nodes ({}) every {}. The groups keep running as "
+                        "long as a ping node answers",
                         text, to_string(s.pings[0].position), hb::to_string(ping_pace())));
 }
 
@@ -208,13 +212,13 @@ void Validator::check_lines() {
                                                        costs, dead, least(too_slow)));
         else if (late(m.baud))
             diagnostics_.warning(
-                m.position,
-                fmt::format("{}. A reply can take up to {}, but must arrive within 3/4 of {}. No "
-                            "group can start while this is the only working link: use {}",
-                            costs,
-                            hb::to_string(std::chrono::ceil<std::chrono::milliseconds>(
-                                line_answer_time(s.keepalive, frame))),
-                            dead, least(late)));
+                m.position, fmt::format("{}. At this speed, a peer's reply can take up to {}, but "
+                                        "replies must arrive within 3/4 of {}. No group can start "
+                                        "while this is the only working link. Use {}",
+                                        costs,
+                                        hb::to_string(std::chrono::ceil<std::chrono::milliseconds>(
+                                            line_answer_time(s.keepalive, frame))),
+                                        dead, least(late)));
     }
 }
 
@@ -222,14 +226,16 @@ void Validator::check_pings() {
     for (const PingNode& ping : settings_.pings)
         if (const auto node = settings_.find_node(ping.name))
             diagnostics_.error(ping.position,
-                               fmt::format("ping node '{}' is a node of the cluster ({})",
+                               fmt::format("ping node '{}' is also a cluster node (see {}); ping a "
+                                           "host outside the cluster instead",
                                            ping.name, to_string(places_.nodes[rank(*node)])));
     const bool have_pings = !settings_.pings.empty() || !is_sound({"ping", "ping6", "ping_group"});
     const auto ipfail = std::ranges::find(settings_.respawn, true, &RespawnLine::is_ipfail);
     if (ipfail != settings_.respawn.end() && !have_pings)
         diagnostics_.warning(ipfail->position,
-                             "without ping nodes, ipfail detects only a loss of carrier. It cannot "
-                             "tell when a switch loses its uplink");
+                             "no ping nodes are configured, so ipfail notices only when an "
+                             "interface loses its carrier (for example, when a cable is pulled). "
+                             "It cannot tell when a switch loses its uplink");
     if (is_given("isolation") && is_sound({"isolation"}) && !have_pings)
         diagnostics_.warning(places_.directives.at("isolation"),
                              "'isolation' has no effect without ping nodes");
@@ -242,11 +248,12 @@ void Validator::check_ping_pace() {
     const std::size_t hosts = ping_hosts();
     const Duration least = kPingsInDeadping * ping_pace();
     if (s.deadping < least && s.deadping > 2 * s.keepalive)
-        diagnostics_.error(place("deadping", "deadtime"),
-                           fmt::format("Ping dead time [{}] is too small for {} hosts: one host is "
-                                       "pinged every {}, so deadping must be at least {}",
-                                       hb::to_string(s.deadping), hosts, hb::to_string(kPingPace),
-                                       hb::to_string(least)));
+        diagnostics_.error(
+            place("deadping", "deadtime"),
+            fmt::format("Ping dead time [{}] is too small for {} hosts. The hosts are pinged in "
+                        "turn, one every {}, so deadping must be at least {}",
+                        hb::to_string(s.deadping), hosts, hb::to_string(kPingPace),
+                        hb::to_string(least)));
 }
 
 void Validator::check_quorum() {
@@ -254,7 +261,8 @@ void Validator::check_quorum() {
     if (s.witness && is_sound({"node"}) && s.nodes.size() != 2)
         diagnostics_.error(
             s.witness->position,
-            fmt::format("a witness is only for two nodes: {} nodes can form a majority without one",
+            fmt::format("a witness can be used only in a cluster of two nodes, but this cluster "
+                        "has {}. A larger cluster uses a majority of its nodes instead",
                         s.nodes.size()));
     if (!is_sound({"node", "quorum"}) || s.nodes.empty()) return;
     if (s.quorum == true && s.nodes.size() < kQuorumNodes)
@@ -267,13 +275,16 @@ void Validator::check_quorum() {
                         to_string(places_.nodes[0])));
     if (s.quorum == false && s.nodes.size() >= kQuorumNodes)
         diagnostics_.warning(places_.directives.at("quorum"),
-                             "with 'quorum off', each partition of a split cluster may run all "
-                             "groups (split brain), unless another safeguard prevents it");
+                             "with 'quorum off', a network failure can split the cluster into "
+                             "parts that each run all groups (split brain). Only another "
+                             "safeguard, such as fencing, can then prevent this");
     const bool some_let_go = s.has_quorum() || s.witness || (!s.pings.empty() && s.isolation_stop);
     if (is_given("handover") && is_sound({"handover"}) && !some_let_go &&
         s.handover > Duration::zero())
-        diagnostics_.warning(places_.directives.at("handover"),
-                             "'handover' has no effect without quorum or ping nodes");
+        diagnostics_.warning(
+            places_.directives.at("handover"),
+            "'handover' has no effect in this cluster. It applies only when a node must stop its "
+            "groups because it has lost quorum, its witness or its ping nodes");
 }
 
 // G5: a watchdog proves something of a node that is bound to let go only.
@@ -282,15 +293,15 @@ void Validator::check_watchdog() {
     if (!s.watchdog_evidence || !is_sound({"watchdog_evidence"})) return;
     const Position& at = places_.directives.at("watchdog_evidence");
     if (!is_given("watchdog"))
-        diagnostics_.error(
-            at,
-            "'watchdog_evidence on' needs 'watchdog': without one, the other nodes would wrongly "
-            "assume that this node was reset, and would start groups that are still running here");
+        diagnostics_.error(at,
+                           "'watchdog_evidence on' requires a 'watchdog' line. If this node had no "
+                           "watchdog, the other nodes would wrongly assume that it had been reset. "
+                           "They would then start groups that are still running on this node");
     if (is_sound({"node", "quorum"}) && !s.nodes.empty() && !s.has_quorum())
-        diagnostics_.error(
-            at,
-            "'watchdog_evidence on' needs quorum: without it, the watchdog does not reset an "
-            "isolated node, so the other nodes could never take over its groups");
+        diagnostics_.error(at,
+                           "'watchdog_evidence on' works only in a cluster that uses quorum. "
+                           "Otherwise, an isolated node is not reset by its watchdog, so the other "
+                           "nodes could never take over its groups");
 }
 
 // A node that no device covers is taken over as if there were no fencing.

@@ -90,7 +90,7 @@ Result<Duration> parse_time(std::string_view text) {
         rest.remove_prefix(fraction.size());
     }
     if (rest.size() > 1 && rest[0] == ',' && is_digit(rest[1]) && fraction.empty())
-        return failure(fmt::format("a comma is not a decimal point: write {}.{}",
+        return failure(fmt::format("use a decimal point instead of a comma: write {}.{}",
                                    whole.empty() ? "0" : whole, printable(rest.substr(1))));
     if (whole.empty() && fraction.empty())
         return failure(
@@ -129,7 +129,8 @@ Result<std::int64_t> parse_number(std::string_view text, std::int64_t least, std
     if (code == std::errc::invalid_argument || end != text.data() + text.size())
         return failure(fmt::format("'{}' is not a whole number", printable(text)));
     if (code != std::errc() || value < least || value > most)
-        return failure(fmt::format("{} is not within {} to {}", printable(text), least, most));
+        return failure(fmt::format("{} is out of range: the value must be from {} to {}",
+                                   printable(text), least, most));
     return value;
 }
 
@@ -141,19 +142,23 @@ std::optional<Error> bad_node_name(std::string_view name) {
         return is_letter_or_digit(c) || c == '-' || c == '.' || c == '_';
     };
     if (name.empty() || !std::ranges::all_of(name, is_good) || !is_letter_or_digit(name.front()))
-        return Error{fmt::format("'{}' is not a valid node name (letters, digits, '-', '.', '_')",
-                                 printable(name))};
+        return Error{
+            fmt::format("'{}' is not a valid node name. A name must begin with a letter or digit, "
+                        "and may contain only letters, digits, '-', '.' and '_'",
+                        printable(name))};
     return std::nullopt;
 }
 
 std::optional<Error> bad_interface(std::string_view name) {
     const std::size_t colon = name.find(':');
     if (colon != std::string_view::npos && colon > 0)
-        return Error{fmt::format("'{}' is the label of an address, not an interface: write '{}'",
-                                 printable(name), printable(name.substr(0, colon)))};
+        return Error{fmt::format(
+            "'{}' is an address label (an interface alias), not an interface; write '{}' instead",
+            printable(name), printable(name.substr(0, colon)))};
     if (name.size() > limits::kInterfaceNameBytes)
-        return Error{fmt::format("'{}' is not a valid interface: longer than {} characters",
-                                 printable(name), limits::kInterfaceNameBytes)};
+        return Error{fmt::format(
+            "'{}' is not a valid interface name, because it is longer than {} characters",
+            printable(name), limits::kInterfaceNameBytes)};
     const auto is_good = [](char c) { return c > 0x20 && c < 0x7f && c != '/' && c != ':'; };
     if (name.empty() || name == "." || name == ".." || !std::ranges::all_of(name, is_good))
         return Error{fmt::format("'{}' is not a valid interface", printable(name))};

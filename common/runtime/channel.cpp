@@ -15,8 +15,8 @@ namespace hb::runtime {
 HB_VALUES(CloseReason, kPeerGone, kError)
 const char* to_string(CloseReason r) {
     using enum CloseReason;
-    return word_of(r, {{kPeerGone, "the peer is gone"},
-                       {kStuck, "the peer does not read"},
+    return word_of(r, {{kPeerGone, "the other process has closed the connection"},
+                       {kStuck, "the other process has stopped reading from the connection"},
                        {kOversized, "an oversized message"},
                        {kDescriptors, "unexpected file descriptors"},
                        {kError, "a socket error"}});

@@ -32,7 +32,7 @@ Result<sockaddr_un> address_of(const std::string& path) {
     sockaddr_un address{};
     address.sun_family = AF_UNIX;
     if (path.empty() || path.size() >= sizeof address.sun_path)
-        return failure(path + ": too long for the name of a socket");
+        return failure(path + ": the path is too long for a socket");
     std::memcpy(address.sun_path, path.c_str(), path.size() + 1);
     return address;
 }
@@ -71,7 +71,7 @@ Result<UniqueFd> listen_at(const std::string& path, mode_t mode, uid_t uid, gid_
     if (!address) return std::unexpected(address.error());
     UniqueFd socket(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
     if (!socket) return errno_failure("socket");
-    struct stat old {};
+    struct stat old{};
     if (::lstat(path.c_str(), &old) == 0) {
         if (!S_ISSOCK(old.st_mode)) return failure(path + ": exists and is not a socket");
         ::unlink(path.c_str());

@@ -100,7 +100,7 @@ std::optional<int> parse_command_line(int argc, char** argv, const CommandLine& 
     if (line.rest != nullptr)
         line.rest->assign(argv + ::optind, argv + argc);
     else if (::optind < argc)
-        wrong.push_back(fmt::format("'{}' is not an option", argv[::optind]));
+        wrong.push_back(fmt::format("'{}' is not a valid option", argv[::optind]));
     for (const Option& option : line.options)
         if (option.required && !given.contains(option.name))
             wrong.push_back(fmt::format("--{} is missing", option.name));

@@ -28,7 +28,7 @@ EventLoop::EventLoop() : clock_(::timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | T
     event_config_set_flag(config, EVENT_BASE_FLAG_NOLOCK);
     base_.reset(event_base_new_with_config(config));
     event_config_free(config);
-    if (!base_) throw std::runtime_error("event loop: no event base");
+    if (!base_) throw std::runtime_error("cannot initialise the event loop (libevent)");
 }
 
 EventLoop::~EventLoop() {

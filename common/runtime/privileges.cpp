@@ -94,7 +94,7 @@ Result<void> drop_capabilities(const PrivilegePlan& plan) {
     for (const int c : plan.capabilities)
         if (capng_update(CAPNG_ADD, static_cast<capng_type_t>(CAPNG_EFFECTIVE | CAPNG_PERMITTED),
                          static_cast<unsigned>(c)) != 0)
-            return failure(fmt::format("capability {} is unknown here", c));
+            return failure(fmt::format("capability {} is not known on this host", c));
     if (capng_apply(CAPNG_SELECT_CAPS) != 0) return errno_failure("capset");
     if (::prctl(PR_SET_KEEPCAPS, 0, 0, 0, 0) != 0) return errno_failure("PR_SET_KEEPCAPS");
     return {};
@@ -103,15 +103,16 @@ Result<void> drop_capabilities(const PrivilegePlan& plan) {
 }  // namespace
 
 Result<void> drop_privileges(const PrivilegePlan& plan) {
-    if (capng_get_caps_process() != 0) return failure("own capabilities cannot be read");
+    if (capng_get_caps_process() != 0)
+        return failure("the process cannot read its own capabilities");
     std::vector<std::string> missing;
     for (const int c : plan.capabilities)
         if (!capng_have_capability(CAPNG_PERMITTED, static_cast<unsigned>(c)))
             missing.push_back(capability_name(c));
     if (!missing.empty())
         return failure(
-            fmt::format("cannot keep {}: make sure that the container or systemd unit grants each "
-                        "listed capability",
+            fmt::format("the process lacks the following capabilities: {}. Grant them in the "
+                        "settings of the container or systemd unit",
                         fmt::join(missing, ", ")));
 
     // The bounding set goes first: to shrink it takes a capability that goes next.
@@ -162,7 +163,7 @@ Result<void> check_status_text(std::string_view status, const PrivilegePlan& pla
         if (Result<void> good = expect_ids(status, "Gid", plan.identity.gid, plan.saved_gid); !good)
             return good;
         const auto groups = values_of(status, "Groups");
-        if (!groups) return failure("Groups cannot be read");
+        if (!groups) return failure("cannot read the process's list of supplementary groups");
         for (const std::string_view g : *groups) {
             const auto gid = whole_number<std::uint64_t>(g);
             if (!gid || std::ranges::find(plan.identity.groups, static_cast<gid_t>(*gid)) ==
@@ -173,7 +174,7 @@ Result<void> check_status_text(std::string_view status, const PrivilegePlan& pla
     if (plan.no_new_privileges) {
         const auto flag = values_of(status, "NoNewPrivs");
         if (!flag || flag->size() != 1 || flag->front() != "1")
-            return failure("NoNewPrivs is not set");
+            return failure("the NoNewPrivs flag is not set for the process");
     }
     return {};
 }

@@ -97,7 +97,7 @@ std::string lock_memory() {
     // With a limit that will hold once the capability is gone, MCL_FUTURE would make later
     // allocations fail. What is there now is what a heartbeat needs.
     if (lock_present() && (!no_limit || ::mlockall(MCL_FUTURE) == 0)) return {};
-    return fmt::format("memory is not locked: {}", std::strerror(errno));
+    return fmt::format("cannot lock the process's memory into RAM: {}", std::strerror(errno));
 }
 
 std::vector<std::string> apply_realtime(int priority) {

@@ -41,13 +41,14 @@ class DataSearch {
     void writes_wait(const CopySummary& primary) {
         const DataMember* const other = data_.record.beside(primary.node);
         const std::string whom = other == nullptr ? "a second copy" : name(other->node);
-        const std::string text = fmt::format("writes to {} wait for {}", shown_, whom);
+        const std::string text =
+            fmt::format("writes to {} are blocked while the primary waits for {}", shown_, whom);
         warn("data-waits", text,
-             data_.needs_two
-                 ? "repair the other copy, or remove copies=2 from haresources and reload"
-                 : fmt::format(
-                       "bring {} back; if that node is powered off, run on {}: hactl data force {}",
-                       whom, name(primary.node), shown_));
+             data_.needs_two ? "repair the other copy. To allow writes with only one copy, remove "
+                               "copies=2 from haresources and run 'hactl reload'"
+                             : fmt::format("bring {0} back. If {0} is powered off, you can unblock "
+                                           "writes by running 'hactl data force {2}' on {1}",
+                                           whom, name(primary.node), shown_));
         out_.back().is_outage = true;
         allow(text);
     }
@@ -63,7 +64,8 @@ class DataSearch {
     void has_one_copy() {
         const NodeId member =
             data_.record.set.size() == 1 ? data_.record.set.front().node : data_.primary()->node;
-        std::string text = fmt::format("{} has only one copy, on {}", shown_, name(member));
+        std::string text = fmt::format(
+            "the data of {} has only one up-to-date copy, which is on {}", shown_, name(member));
         for (const CopySummary& copy : data_.copies)
             if (copy.node != member)
                 text += fmt::format("; {}: {}", name(copy.node), copy_text(data_, copy));
@@ -84,16 +86,18 @@ class DataSearch {
 
     void split_brain(const CopySummary& copy) {
         const std::string text = fmt::format(
-            "{} has a split brain: both copies were written while they were disconnected", shown_);
+            "{} has a split brain: both nodes changed the data while they were disconnected from "
+            "each other",
+            shown_);
         if (std::ranges::find(out_, text, &Problem::text) != out_.end()) return;
         const std::string& node = name(copy.node);
         warn("data-split-brain", text,
              data_.primary() == nullptr
-                 ? fmt::format("on the node whose data you want to keep: hactl data force {0}; "
-                               "then on the other one: hactl data rebuild {0}",
+                 ? fmt::format("run 'hactl data force {0}' on the node whose data you want to "
+                               "keep, then run 'hactl data rebuild {0}' on the other node",
                                shown_)
-                 : fmt::format("to discard the changes made on {0}, run on {0}: hactl data rebuild "
-                               "{1}; to keep those changes, see drbd.md",
+                 : fmt::format("to discard the changes made on {0}, run 'hactl data rebuild {1}' "
+                               "on that node. To keep those changes, see drbd.md",
                                node, shown_));
     }
 
@@ -105,16 +109,16 @@ class DataSearch {
         const char* what = nullptr;
         const char* command = "connect";
         if (mirror.link == MirrorLink::kStandAlone)
-            what = "DRBD is StandAlone, and does not try to connect";
+            what = "DRBD is in the StandAlone state, so it does not try to connect to its peer";
         if (mirror.disk == DiskState::kDiskless)
             std::tie(what, command) = std::pair("DRBD has lost its disk", "attach");
         if (mirror.disk == DiskState::kDown)
             std::tie(what, command) = std::pair("DRBD is not up", "up");
         if (what == nullptr) return;
         warn("data-trouble", fmt::format("{} on {}: {}", shown_, node, what),
-             fmt::format(
-                 "find the cause in that node's kernel log and repair it, then run: drbdadm {} {}",
-                 command, data_.name.substr(data_.name.rfind(':') + 1)));
+             fmt::format("find the cause in that node's kernel log and repair it, then run "
+                         "'drbdadm {} {}' on that node",
+                         command, data_.name.substr(data_.name.rfind(':') + 1)));
         allow(fmt::format("DRBD on {} is changing its state", node));
     }
 
@@ -129,7 +133,8 @@ class DataSearch {
                 fmt::format(
                     "the copy of {} on {} {}; ha-suite will not rebuild this copy automatically",
                     shown_, node, describe(report.state)),
-                fmt::format("save what you need from that copy, then on {}: hactl data rebuild {}",
+                fmt::format("save any data that you need from that copy, then run 'hactl data "
+                            "rebuild {1}' on {0}",
                             node, shown_));
         if (report.entry.is_relearned && data_.record.names(copy.node) && report.mirror &&
             report.mirror->is_connected())
@@ -145,10 +150,11 @@ class DataSearch {
                 fmt::format("{} has lost track of which copies of {} are up to date, so the "
                             "cluster cannot choose the newer copy",
                             node, shown_),
-                fmt::format("on the node with the newer copy: hactl data force {}", shown_));
+                fmt::format("run 'hactl data force {}' on the node that has the newer copy",
+                            shown_));
         if (report.problem.empty()) return;
         warn("data-trouble", fmt::format("{} on {}: {}", shown_, node, report.problem),
-             "repair the cause on that node; the suite tries again by itself");
+             "repair the cause on that node; ha-suite will retry automatically");
         allow(fmt::format("retrying the last replication operation for {} on {}", shown_, node));
     }
 
@@ -156,12 +162,12 @@ class DataSearch {
         if (data_.failover == DataFailover::kByAdmin)
             return warn(
                 "data-no-failover",
-                fmt::format("if the primary of {} dies, only an admin can promote its "
-                            "replica",
+                fmt::format("{} has no automatic failover: if the primary dies, an admin has to "
+                            "promote the replica",
                             shown_),
                 status_.nodes.size() == 2
                     ? "add a witness ('hactl witness add HOST') or a fence device (stonith_host)"
-                    : "name a third node in nodes=");
+                    : "add a third node to the resource's nodes= option in haresources");
         const DataMember* const other =
             primary == nullptr ? nullptr : data_.record.beside(primary->node);
         if (other == nullptr || data_.failover == DataFailover::kRisky ||
@@ -176,10 +182,11 @@ class DataSearch {
             std::ranges::none_of(data_.copies, is_unable))
             return;
         warn("data-no-failover",
-             fmt::format("if {} died now, only an admin could promote the replica of {}",
+             fmt::format("{1} cannot fail over automatically at the moment: if {0} dies, an admin "
+                         "has to promote the replica",
                          name(primary->node), shown_),
-             "this warning clears when the witness can vote and every node has saved the list of "
-             "in-sync copies");
+             "this warning clears when the witness is able to vote and every node has recorded "
+             "which copies are in sync");
         allow(fmt::format("the nodes are recording which copies of {} are in sync", shown_));
     }
 
@@ -200,8 +207,8 @@ bool may_be_overtaken(const DataSummary& data, const CopySummary& copy) {
 std::string lag_text(const DataSummary& data, const CopySummary& copy) {
     const std::uint64_t lag = data.lag_of(copy).value_or(0);
     if (lag == 0) return {};
-    return lag >> 20 == 0 ? fmt::format(", {} KiB or more behind", lag >> 10)
-                          : fmt::format(", {} MiB or more behind", lag >> 20);
+    return lag >> 20 == 0 ? fmt::format(", at least {} KiB behind", lag >> 10)
+                          : fmt::format(", at least {} MiB behind", lag >> 20);
 }
 
 std::string mirror_text(const DataSummary& data, const CopySummary& copy, const DataReport& report,
@@ -235,7 +242,7 @@ std::string shown_name(const ClusterStatus& status, const DataSummary& data) {
 std::string copy_text(const DataSummary& data, const CopySummary& copy) {
     const bool is_in_sync = data.is_in_sync(copy);
     if (!copy.report)
-        return is_in_sync ? "unreachable, in sync at the last contact" : "unreachable";
+        return is_in_sync ? "unreachable, but was in sync when last seen" : "unreachable";
     const DataReport& report = *copy.report;
     if (report.mirror) return mirror_text(data, copy, report, *report.mirror);
     if (report.state == CopyState::kRebuilding)
@@ -261,7 +268,8 @@ std::vector<std::string> not_covered(const DataSummary& data) {
         if (!copy.report || !copy.report->mirror) continue;
         if (all.empty() && data.failover == DataFailover::kRisky)
             all.emplace_back(
-                "without a witness or fencing, a failure of all links causes a split brain");
+                "the cluster has no witness and no fencing, so a split brain will occur if all "
+                "links between the nodes fail");
         if (copy.report->weakness.empty()) continue;
         all.push_back(copy.report->weakness);
         break;
@@ -278,7 +286,7 @@ const char* describe(DataFailover failover) {
          {kRisky,
           "If the primary becomes unreachable, the replica takes over. The primary may still be "
           "running, so writes can be lost."},
-         {kVote, "If the primary dies, the replica takes over once the witness votes for it."},
+         {kVote, "If the primary dies, the replica takes over as soon as the witness agrees."},
          {kFencing, "If the primary dies, the replica takes over once the primary is fenced."},
          {kThirdNode, "If the primary dies, the replica takes over once the third node agrees."}});
 }

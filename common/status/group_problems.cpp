@@ -26,15 +26,18 @@ class GroupSearch {
             if (node_id(r) != group_.owner) look_at_spare(node_id(r));
         if (group_.may_run_twice)
             warn("may-run-twice",
-                 fmt::format("if the nodes lose contact, both may run {} (split brain)", shown_),
+                 fmt::format("if the nodes lose contact with each other, {} may run on two nodes "
+                             "at once (split brain)",
+                             shown_),
                  status_.nodes.size() == 2
                      ? "add a witness ('hactl witness add HOST') or a fence device (stonith_host)"
                      : "turn quorum on, or add fence devices (stonith_host)");
         if (!group_.shares.empty())
             warn("shared-resource",
-                 fmt::format("{} is in several groups: when group {} moves off a node, the shared "
-                             "resource stops for the other groups too",
-                             group_.shares, shown_),
+                 fmt::format(
+                     "several groups share the resource {}. When group {} moves off a node, that "
+                     "resource is stopped there, even if the other groups still need it",
+                     group_.shares, shown_),
                  "put everything that needs this resource on one line of haresources");
     }
 
@@ -71,7 +74,7 @@ class GroupSearch {
             case GroupState::kFailed:
                 outage("group-failed",
                        fmt::format("{} has failed {}: {}", shown_, where(), group_.reason),
-                       fmt::format("repair the cause, then run on that node: hactl cleanup {}",
+                       fmt::format("repair the cause, then run 'hactl cleanup {}' on that node",
                                    shown_));
                 return false;
             case GroupState::kStopped:
@@ -83,7 +86,8 @@ class GroupSearch {
     }
 
     void is_down() {
-        outage("group-down", fmt::format("{} runs on no reachable node: {}", shown_, group_.reason),
+        outage("group-down",
+               fmt::format("{} is not running on any reachable node: {}", shown_, group_.reason),
                advice_for_down());
         if (group_.cannot_run.empty() && group_.failed_before.empty() &&
             std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
@@ -103,20 +107,20 @@ class GroupSearch {
             std::ranges::count(status_.data, group_.name, &DataSummary::group) > 0;
         if (lacks_vote && has_data && group_.cause.kind == CauseKind::kWaits)
             return fmt::format(
-                "bring the other node back, because it may have newer data; if it is gone for "
-                "good, run 'hactl quorum ignore', then 'hactl data force {}'",
+                "bring the other node back, because it may have newer data. If that node is gone "
+                "for good, run 'hactl quorum ignore' and then 'hactl data force {}'",
                 shown_);
         if (lacks_vote && group_.cause.kind == CauseKind::kWaits)
             return fmt::format(
-                "see 'hactl why {}'; run 'hactl quorum ignore' only if you know that the other "
-                "node is off",
+                "run 'hactl why {}' for details. If you are sure that the other node is powered "
+                "off, run 'hactl quorum ignore'",
                 shown_);
         if (group_.blocked_by == kDataRule ||
             (!group_.no_data.empty() && group_.no_data.size() == group_.by_node.size()))
             return fmt::format(
                 "bring back the node that has the newest data. If that node is gone for good, run "
-                "'hactl data force {}' on the node with the best copy; the command shows which "
-                "writes may be lost",
+                "'hactl data force {}' on the remaining node with the most recent copy. The "
+                "command shows which writes may be lost",
                 shown_);
         return "hactl why " + shown_;
     }
@@ -142,11 +146,12 @@ class GroupSearch {
 
     void look_at_service() {
         if (group_.unreachable && std::ranges::count(group_.no_session, group_.owner) == 0)
-            outage("group-unreachable",
-                   fmt::format("{} runs {}, but clients cannot reach it: that node has no carrier "
-                               "on the group's network interface",
-                               shown_, where()),
-                   "check the network cable, or: hactl move " + shown_ + " NODE");
+            outage(
+                "group-unreachable",
+                fmt::format("{} runs {}, but clients cannot reach it: that node has no carrier "
+                            "on the group's network interface",
+                            shown_, where()),
+                "check the network cable, or move the group with: hactl move " + shown_ + " NODE");
         std::vector<std::string_view> running;
         // In a move the new owner begins only when the old one has stopped.
         for (const auto& [node, state] : group_.by_node)
@@ -164,8 +169,8 @@ class GroupSearch {
     void fails_on_owner(const std::string& why) {
         const auto fails = [&](const std::string& how, std::string remedy) {
             outage("health-fails",
-                   fmt::format("{} runs {}, where its health check fails{}: {}", shown_, where(),
-                               how, why),
+                   fmt::format("{} is running {}, but its health check is failing{}: {}", shown_,
+                               where(), how, why),
                    std::move(remedy));
         };
         std::optional<NodeId> spare;
@@ -181,8 +186,8 @@ class GroupSearch {
             return fails("; the group stays on that node because an admin moved it there", move);
         if (course.hold > Duration::zero())
             return fails(
-                fmt::format("; the group has just moved (minimum time between moves: {}), so it "
-                            "cannot move to {} yet",
+                fmt::format("; the group cannot move to {1} yet, because it has just moved and "
+                            "must wait {0} between moves",
                             to_string(std::chrono::ceil<std::chrono::seconds>(course.hold)),
                             name(*spare)),
                 "to move it now: " + move);
@@ -214,24 +219,29 @@ class GroupSearch {
                 return allow(kStepTime, fmt::format("a resource of {} is being restarted on {}",
                                                     shown_, node));
             case TroubleKind::kFailed:
-                return warn("resource-failed", text, "repair the resource, or end the maintenance");
+                return warn("resource-failed", text,
+                            "repair the resource, or run 'hactl maintenance off' so that ha-suite "
+                            "handles the failure");
             case TroubleKind::kNotMonitored:
                 return warn("not-monitored", text,
-                            "repair the resource's status action, or set 'monitor off' for the "
-                            "resource if you do not need it monitored");
+                            "repair the 'status' action of the resource's script. If the resource "
+                            "does not need monitoring, set 'monitor off' for it");
             case TroubleKind::kCopyRuns:
                 return warn(
                     "copy-runs", text,
-                    fmt::format("check whether the resource really runs on {}, and stop it", node));
+                    fmt::format(
+                        "check whether the resource is really running on {}, and stop it if it is",
+                        node));
             case TroubleKind::kCopyStays:
                 return warn(
                     "copy-runs", text,
                     fmt::format("stop the resource by hand on {}: it may be running on two nodes",
                                 node));
             case TroubleKind::kPartStays:
-                return warn("not-monitored", text,
-                            fmt::format("stop the resource by hand, then on {}: hactl cleanup {}",
-                                        node, shown_));
+                return warn(
+                    "not-monitored", text,
+                    fmt::format("stop the resource by hand, then run 'hactl cleanup {1}' on {0}",
+                                node, shown_));
             case TroubleKind::kConflict:
                 return outage("address-conflict", text,
                               "find the host with that MAC address, and remove the conflicting IP "
@@ -244,8 +254,8 @@ class GroupSearch {
     void look_at_spare(NodeId node) {
         const std::string& there = name(node);
         const Obstacle found = obstacle(status_, group_, node);
-        const std::string text =
-            fmt::format("{0} would not take {1} over: {0} {2}", there, shown_, to_string(found));
+        const std::string text = fmt::format("{0} cannot take over {1}, because {0} {2}", there,
+                                             shown_, to_string(found));
         switch (found) {
             case Obstacle::kNone:
             // These are findings on the node, which are said once for all groups.
@@ -261,22 +271,27 @@ class GroupSearch {
                 return could_not_start(node);
             case Obstacle::kIll:
                 return warn("health-fails",
-                            fmt::format("{} will not move to {}, where its health check fails: {}",
+                            fmt::format("{0} cannot fail over to {1}, because the group's health "
+                                        "check is failing on {1}: {2}",
                                         shown_, there, group_.ill.at(node)),
-                            "repair the service on that node; if it should run only where the "
-                            "group runs, add on=owner to the health check");
+                            "repair the service on that node. If the service is meant to run only "
+                            "on the active node, add on=owner to the health check");
             case Obstacle::kNoCarrier:
-                return warn("no-carrier", text,
-                            fmt::format("check the cable of the group's network on {}", there));
+                return warn(
+                    "no-carrier", text,
+                    fmt::format(
+                        "on {}, check the cable of the network interface that the group uses",
+                        there));
             case Obstacle::kUnchecked:
                 return is_unchecked(node);
             case Obstacle::kNotReported:
                 if (status_.nodes.at(rank(node)).config_differs.haresources || runs_too(node))
                     return;
                 warn("not-ready", text, fmt::format("on {}: hactl status", there));
-                return allow(kStepTime,
-                             fmt::format("{} is checking which resources of {} it is running",
-                                         there, shown_));
+                return allow(
+                    kStepTime,
+                    fmt::format("{} is checking whether any resources of {} are running there",
+                                there, shown_));
         }
     }
 
@@ -290,10 +305,11 @@ class GroupSearch {
     void could_not_start(NodeId node) {
         const bool is_barred = group_.cannot_run.contains(node);
         warn("no-takeover",
-             fmt::format("{} could not start {} and {} take it over: {}", name(node), shown_,
-                         is_barred ? "will not" : "may fail to",
+             fmt::format("{0} failed to start {1} earlier, so {0} {2} take over this group: {3}",
+                         name(node), shown_, is_barred ? "will not" : "may fail to",
                          (is_barred ? group_.cannot_run : group_.failed_before).at(node)),
-             fmt::format("repair the cause, then on {}: hactl cleanup {}", name(node), shown_));
+             fmt::format("repair the cause, then run 'hactl cleanup {1}' on {0}", name(node),
+                         shown_));
     }
 
     const ClusterStatus& status_;

@@ -19,24 +19,27 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
         case kNotifyFails:
             return problem("notify-fails",
                            fmt::format("the notify program {} keeps failing on {}", about, node),
-                           "'hactl check' and 'journalctl -u ha-suite' say why");
+                           "run 'hactl check' and 'journalctl -u ha-suite' to find the cause");
         case kNotDelivered:
             return problem("messages-undelivered",
                            fmt::format("{} on {} cannot deliver its messages", about, node),
-                           "check the message destination and the notify line in ha.cf, then: "
-                           "hactl notify test");
+                           "check the notify line in ha.cf and the destination that it specifies, "
+                           "then run 'hactl notify test'");
         case kProgramFails:
-            return problem("program-fails", fmt::format("{} keeps failing on {}", about, node),
-                           "'journalctl -u ha-suite' says why; repair that, then: hactl reload");
-        case kNoStatusPage:
-            return problem("no-status-page", fmt::format("{} cannot open its status page", node),
-                           "free the port or change the status_page line, then: hactl reload");
-        case kBadFiles:
             return problem(
-                "files-broken",
-                fmt::format("ha-suite would fail to restart on {}, because of an error at {}", node,
-                            about),
-                "hactl check");
+                "program-fails", fmt::format("{} keeps failing on {}", about, node),
+                "find the cause with 'journalctl -u ha-suite', repair it, then run 'hactl reload'");
+        case kNoStatusPage:
+            return problem("no-status-page",
+                           fmt::format("{} cannot open the port for its status page", node),
+                           "stop the program that is using the port, or change the status_page "
+                           "line in ha.cf; then run 'hactl reload'");
+        case kBadFiles:
+            return problem("files-broken",
+                           fmt::format("ha-suite would fail to restart on {}, because the "
+                                       "configuration has an error at {}",
+                                       node, about),
+                           "hactl check");
         case kFilesUnread:
             return problem("files-unreadable",
                            fmt::format("{} cannot read its configuration in {}", node, about),
@@ -63,7 +66,8 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
                 "run 'hactl diff'; if it shows no differences, remove the unreadable file");
         case kErrandFails:
             return problem("finish-fails", fmt::format("{} cannot finish {}", node, about),
-                           "'journalctl -u ha-suite' says why; look for a full or read-only disk");
+                           "find the cause with 'journalctl -u ha-suite', and check whether a disk "
+                           "is full or read-only");
         case kUnknown:
             return problem(
                 "host-trouble",
@@ -78,12 +82,12 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
 Problem open_change_on(const std::string& node) {
     return {.id = "change-open",
             .about = node,
-            .text = fmt::format("a cluster-wide configuration change is unfinished on {}; there is "
-                                "no failover until it finishes",
+            .text = fmt::format("a cluster-wide configuration change has not finished on {}; "
+                                "failover is disabled until the change finishes",
                                 node),
             .remedy =
-                "bring the missing node back; if it is gone for good, run on every remaining node: "
-                "hactl apply --cancel",
+                "bring the missing node back. If that node is gone for good, run 'hactl apply "
+                "--cancel' on every remaining node",
             .grace = kLongCall,
             .progress = fmt::format("{} is changing to a new configuration", node)};
 }

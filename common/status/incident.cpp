@@ -207,10 +207,12 @@ Result<std::vector<Incident>> parse_episodes(std::string_view text) try {
     for (const Json& episode : json.at("episodes"))
         for (const Json& from : episode.at("events")) {
             Incident& to = incidents.emplace_back();
-            if (!from.at("time_ms").is_number_integer()) return failure("a time is not a number");
+            if (!from.at("time_ms").is_number_integer())
+                return failure("the time_ms value of an event is not an integer");
             to.at_ms = from.at("time_ms");
             if (to.at_ms < 0 || to.at_ms > kLatestMs)
-                return failure("a time has to be between the years 1970 and 9999");
+                return failure(
+                    "the time_ms value of an event must be a time between the years 1970 and 9999");
             to.seen_by = from.at("seen_by");
             to.event.id = from.at("event");
             to.event.text = from.at("text");

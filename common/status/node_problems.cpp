@@ -31,8 +31,8 @@ class NodeSearch {
                 return warn("node-stopped", fmt::format("ha-suite was stopped on {}", n),
                             fmt::format("on {}: systemctl start ha-suite", n));
             return warn("node-dead", fmt::format("{} is unreachable{}", n, refused()),
-                        "check that the node is on, and run 'systemctl status ha-suite' on it; on "
-                        "this node, run 'hactl net'");
+                        "check that the unreachable node is powered on, and run 'systemctl status "
+                        "ha-suite' there. To check the network, run 'hactl net' on this node");
         }
         look_at_membership();
         look_at_willingness();
@@ -64,7 +64,7 @@ class NodeSearch {
                 "check that authkeys is the same on both nodes; for details, run: hactl net");
         if (!status_.view || (node_.in_view && node_.status == NodeStatus::kActive)) return;
         warn("node-apart", fmt::format("{} has not joined this cluster yet", n),
-             fmt::format("on {}: hactl status; here: hactl net", n));
+             fmt::format("run 'hactl status' on {}, and 'hactl net' on this node", n));
         allow(kStepTime, n + " is joining");
     }
 
@@ -72,10 +72,12 @@ class NodeSearch {
         const std::string& n = node_.name;
         if (node_.standby || node_.leaving)
             warn("node-standby",
-                 fmt::format("{} is {} and takes no group", n,
+                 fmt::format("{} is {}, so it will not take over any group", n,
                              node_.leaving ? "being stopped" : "on standby"),
-                 node_.leaving ? fmt::format("afterwards on {}: systemctl start ha-suite", n)
-                               : fmt::format("on {}: hactl active", n));
+                 node_.leaving
+                     ? fmt::format(
+                           "to start ha-suite again later, run 'systemctl start ha-suite' on {}", n)
+                     : fmt::format("on {}: hactl active", n));
         if (node_.isolated) {
             warn("node-isolated",
                  fmt::format("{} cannot reach any other node, and has stopped its groups", n),
@@ -89,7 +91,8 @@ class NodeSearch {
         }
         if (!node_.fence_trouble.empty())
             warn("fence-trouble",
-                 fmt::format("a fence device of {} does not answer: {}", n, node_.fence_trouble),
+                 fmt::format("a fence device that {} uses is not responding: {}", n,
+                             node_.fence_trouble),
                  "hactl fence test NODE");
     }
 
@@ -108,7 +111,8 @@ class NodeSearch {
             warn("files-differ",
                  fmt::format("the configuration ({0}) differs between {1} and this node",
                              to_string(node_.config_differs), n),
-                 fmt::format("hactl diff {}; then, on the node with the right files: hactl apply",
+                 fmt::format("run 'hactl diff {}' to see the differences, then run 'hactl apply' "
+                             "on the node that has the correct files",
                              n));
             allow(kStepTime,
                   fmt::format("the configuration files of {} still differ from those on this node",
@@ -116,9 +120,10 @@ class NodeSearch {
         }
         if (!node_.leftover.empty()) {
             warn("leftover",
-                 fmt::format("{} may still run resources that were removed from haresources: {}", n,
-                             node_.leftover),
-                 fmt::format("stop them by hand, then on {}: hactl cleanup", n));
+                 fmt::format(
+                     "{} may still be running resources that were removed from haresources: {}", n,
+                     node_.leftover),
+                 fmt::format("stop those resources by hand, then run 'hactl cleanup' on {}", n));
         } else if (node_.is_removing) {
             const std::string step =
                 fmt::format("{} is stopping resources that were removed from haresources", n);
@@ -146,10 +151,12 @@ class NodeSearch {
             warn("link-dead", fmt::format("{} is dead{}{}", what, why.empty() ? "" : ": ", why),
                  "hactl net");
         else if (link.state.flaps >= kFlaps)
-            warn("link-flaps", fmt::format("{} went down and up {} times", what, link.state.flaps),
+            warn("link-flaps",
+                 fmt::format("{} is flapping: it has gone down {} times recently", what,
+                             link.state.flaps),
                  "check the link's cable and switch port");
         else if (lost >= kManyLost)
-            warn("link-loses", fmt::format("{} loses {} % of the packets", what, lost),
+            warn("link-loses", fmt::format("{} is losing {} % of its packets", what, lost),
                  "hactl net");
     }
 

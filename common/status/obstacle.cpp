@@ -32,7 +32,7 @@ const char* to_string(Obstacle obstacle) {
                               {kStandby, "is on standby"},
                               {kLeaving, "is leaving"},
                               {kIsolated, "is isolated"},
-                              {kNoPing, "reaches no ping node"},
+                              {kNoPing, "cannot reach any ping node"},
                               {kStartFailed, "could not start the group"},
                               {kIll, "has a failing health check"},
                               {kNoCarrier, "has no carrier on the group's network interface"},

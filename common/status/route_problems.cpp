@@ -15,12 +15,13 @@ std::string why_no_session(const BgpState& bgp, const IpAddress& address) {
     if (!bgp.trouble.empty()) return bgp.trouble;
     if (bgp.sessions.empty())
         return bgp.daemon +
-               " has no BGP neighbour, or none of its neighbours is listed in bgp_neighbors";
+               " has no usable BGP neighbour: either none is configured, or bgp_neighbors in ha.cf "
+               "excludes all of them";
     std::vector<std::string> states;
     states.reserve(bgp.sessions.size());
     for (const BgpSession& session : bgp.sessions)
         states.push_back(fmt::format("{} is {}", session.neighbor, session.state));
-    return fmt::format("{} has no established session for IPv{} ({})", bgp.daemon,
+    return fmt::format("{} has no established BGP session for IPv{} ({})", bgp.daemon,
                        address.is_v4() ? 4 : 6, fmt::join(states, ", "));
 }
 
@@ -47,8 +48,8 @@ class RouteSearch {
                 out_.push_back({"bgp-session-down", node_.name,
                                 fmt::format("the BGP session between {} and {} is down (state {})",
                                             node_.name, session.neighbor, session.state),
-                                "repair the session; if clients do not depend on this neighbour, "
-                                "set bgp_neighbors in ha.cf and leave this neighbour out"});
+                                "repair the session. If clients do not depend on this neighbour, "
+                                "list only the other neighbours under bgp_neighbors in ha.cf"});
     }
 
   private:
@@ -63,22 +64,27 @@ class RouteSearch {
         if (!bgp_.can_announce(address) && std::ranges::count(group.no_session, id_) > 0)
             return Problem{
                 .id = "no-bgp-session",
-                .text = fmt::format("{} cannot announce {}, so clients {} {} there: {}", node_.name,
-                                    text, runs ? "cannot reach" : "could not reach", group.shown(),
-                                    why_no_session(bgp_, address)),
-                .remedy = fmt::format("repair the routing daemon or its session on {}", node_.name),
+                .text = fmt::format(
+                    "{0} cannot announce {1} over BGP, so clients {2} {3} on that node: {4}",
+                    node_.name, text, runs ? "cannot reach" : "could not reach", group.shown(),
+                    why_no_session(bgp_, address)),
+                .remedy =
+                    fmt::format("repair the routing daemon or its BGP session on {}", node_.name),
                 .is_outage = runs};
         if (runs && route == nullptr)
-            return Problem{.id = "route-not-announced",
-                           .text = fmt::format("{} runs on {}, but {} does not announce {}",
-                                               group.shown(), node_.name, bgp_.daemon, text),
-                           .remedy = compare,
-                           .is_outage = true,
-                           .grace = kExportTime,
-                           .progress = fmt::format("{} is about to announce {}", node_.name, text)};
+            return Problem{
+                .id = "route-not-announced",
+                .text = fmt::format(
+                    "{} is running on {}, but {} is not announcing the address {} over BGP",
+                    group.shown(), node_.name, bgp_.daemon, text),
+                .remedy = compare,
+                .is_outage = true,
+                .grace = kExportTime,
+                .progress = fmt::format("{} is about to announce {}", node_.name, text)};
         if (state == GroupState::kStopped && route != nullptr)
             return Problem{.id = "route-without-group",
-                           .text = fmt::format("{} announces {} although {} does not run there",
+                           .text = fmt::format("{} is announcing the address {} over BGP, although "
+                                               "group {} is not running on that node",
                                                node_.name, text, group.shown()),
                            .remedy = compare,
                            .grace = kExportTime,
@@ -86,14 +92,15 @@ class RouteSearch {
         if (runs && route->med <= metric_of(node_.routing.serial + 1))
             return Problem{
                 .id = "route-metric",
-                .text =
-                    fmt::format("{} announces {} with {}. If that node dies, routers will still "
-                                "prefer its stale route, even after another node takes over",
-                                node_.name, text,
-                                route->med == 0 ? "no MED" : fmt::format("MED {}", route->med)),
-                .remedy = fmt::format("{}; if they match, the route metric (MED) has reached its "
-                                      "lower limit. To reset the metric, move {} to another node",
-                                      compare, group.shown())};
+                .text = fmt::format(
+                    "{0} announces {1} over BGP with {2}. If {0} dies, routers will keep sending "
+                    "traffic along its stale route, even after another node has taken over",
+                    node_.name, text,
+                    route->med == 0 ? "no MED" : fmt::format("MED {}", route->med)),
+                .remedy = fmt::format(
+                    "{}. If the configuration is correct, the route metric (MED) has reached its "
+                    "lower limit; move {} to another node to reset the metric",
+                    compare, group.shown())};
         return std::nullopt;
     }
 

@@ -29,7 +29,7 @@ class Search {
                      fmt::format("{} is being removed from the cluster, and ha-suite will stop "
                                  "there automatically",
                                  self.name),
-                     "ask one of the remaining nodes for the status"}};
+                     "run 'hactl status' on one of the remaining nodes"}};
         look_at_view();
         for (const GroupSummary& group : status_.groups)
             add_group_problems(status_, group, found_);
@@ -66,23 +66,23 @@ class Search {
                     unheard.push_back(node.name);
             outage("starting", self,
                    unheard.empty() ? fmt::format("{} is starting", self)
-                                   : fmt::format("{} is starting, and waits for {}", self,
+                                   : fmt::format("{} is starting, and is waiting for {}", self,
                                                  fmt::join(unheard, ", ")),
                    "this node will continue alone once the initdead timeout expires");
             return;
         }
         if (!status_.quorum || status_.quorum->held()) return;
-        const std::string count =
-            fmt::format("only {} of {} nodes are connected, and quorum needs {}",
-                        status_.quorum->present, status_.nodes.size(), status_.quorum->needed);
+        const std::string count = fmt::format(
+            "there is no quorum, because only {} of {} nodes are connected ({} are needed)",
+            status_.quorum->present, status_.nodes.size(), status_.quorum->needed);
         if (status_.quorum->ignored)
-            warn("quorum-ignored", "", count + ": groups run here anyway",
+            warn("quorum-ignored", "", count + "; groups are allowed to run here anyway",
                  "an admin ran 'hactl quorum ignore'; quorum is ignored until a node joins or "
                  "leaves");
         else
-            outage("no-quorum", "", count + ": no group runs here",
-                   "start the other nodes; run 'hactl quorum ignore' only if you know that they "
-                   "are off");
+            outage("no-quorum", "", count + "; no group can run here",
+                   "start the other nodes. If you are sure that they are powered off, you can run "
+                   "'hactl quorum ignore' instead");
     }
 
     // This finding comes first, because the others follow from it.
@@ -111,8 +111,8 @@ class Search {
     void look_at_size() {
         if (status_.groups.empty()) return;
         if (status_.nodes.size() == 1)
-            warn("no-spare", "", "there is no other node to take over",
-                 "name a second node in ha.cf");
+            warn("no-spare", "", "the cluster has only one node, so failover is not possible",
+                 "add a second node to ha.cf");
         else if (status_.quorum && status_.quorum->held() &&
                  status_.quorum->needed == status_.nodes.size())
             warn("no-spare", "",
@@ -157,17 +157,17 @@ class Search {
             case WitnessSilence::kNoName:
                 return lost(": its name cannot be resolved",
                             "on this node: getent hosts " + witness.host +
-                                "; or write its address into ha.cf");
+                                "; or replace the name in ha.cf with the witness's IP address");
             case WitnessSilence::kNoRoute:
                 return lost(": this node cannot send packets to it",
                             "look at the routes and the firewall of this node");
             case WitnessSilence::kNotListening:
-                return lost(": nothing listens at its port",
+                return lost(": nothing is listening on the witness's port",
                             "on the witness: systemctl status hb-witness");
             case WitnessSilence::kNoAnswer:
                 return lost(
-                    ": its host is off, a firewall drops the packets, or the witness does not have "
-                    "this cluster's key",
+                    ": either its host is down, a firewall is dropping the packets, or the witness "
+                    "does not have this cluster's key",
                     "check that the witness host is on, and that no firewall blocks its UDP port. "
                     "If the witness was reinstalled, run 'hactl witness add " +
                         witness.host + "' to get the command that restores its key");
@@ -197,7 +197,8 @@ class Search {
             case WitnessDoubt::kTooFar:
                 return unfit(fmt::format("its answers take longer than {} ms",
                                          to_ms(witness.longest_round_trip)),
-                             "use a nearer witness, a longer deadtime or a shorter keepalive");
+                             "use a witness with lower network latency, or increase deadtime or "
+                             "decrease keepalive in ha.cf");
             case WitnessDoubt::kByGroup:
                 return warn(
                     "witness-behind-group", witness.host,
@@ -205,10 +206,12 @@ class Search {
                         "this node's route to the witness {} goes through a floating address. If "
                         "the other node fails, this node will lose contact with the witness too",
                         witness.host),
-                    "give this node a route to the witness that works without the other node");
+                    "give this node a route to the witness that does not depend on the other node");
             case WitnessDoubt::kOtherNode:
-                return unfit("its answers reach the other node too late or not at all",
-                             "on the other node: hactl status");
+                return unfit(
+                    "the other node receives the witness's replies too late, or does not receive "
+                    "them at all",
+                    "on the other node: hactl status");
         }
     }
 

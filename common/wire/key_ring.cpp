@@ -222,8 +222,10 @@ Result<KeyRing> KeyRing::make(const FrameKeys& keys) {
             return failure(fmt::format("key {}: {} needs a key", key_index, to_string(key.method)));
     }
     if (!keys.keys.contains(keys.sign_with))
-        return failure(fmt::format("auth {}: there is no such key", keys.sign_with));
-    if (sodium_mprotect_readonly(slots.get()) != 0) return failure("cannot protect the keys");
+        return failure(
+            fmt::format("'auth {}' refers to a key that is not defined", keys.sign_with));
+    if (sodium_mprotect_readonly(slots.get()) != 0)
+        return failure("cannot make the memory that holds the keys read-only");
     return KeyRing(std::move(slots), keys.sign_with);
 }
 

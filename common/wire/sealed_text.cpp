@@ -142,7 +142,8 @@ void SealReader::renew() {
 Result<std::string> SealReader::open(std::string_view sealed, const config::AuthKeys& keys) const {
     if (std::string why = config::why_no_files_travel(keys); !why.empty())
         return failure(std::move(why));
-    if (public_key_.empty()) return failure("libsodium does not work");
+    if (public_key_.empty())
+        return failure("the encryption library libsodium cannot be initialised");
     if (sealed.size() < 2 || (sealed[0] != kFormatOfKeys && sealed[0] != kFormatOfReaders))
         return failure("these files come from a different version of ha-suite");
     const std::size_t sender_bytes = sealed[0] == kFormatOfReaders ? kKeyBytes : 0;
@@ -163,7 +164,7 @@ Result<std::string> SealReader::open(std::string_view sealed, const config::Auth
         sender.empty()
             ? "no key in this node's authkeys can decrypt these files"
             : "this node cannot decrypt the files. Either the sender uses a different key, or this "
-              "node was unreachable when the files were encrypted: try again");
+              "node was unreachable when the files were encrypted. Try again");
 }
 
 bool has_old_reader(const std::vector<std::string>& readers) {
@@ -174,7 +175,8 @@ Result<std::string> seal_text(std::string_view text, const config::AuthKeys& key
                               const std::vector<std::string>& readers) {
     if (std::string why = config::why_no_files_travel(keys); !why.empty())
         return failure(std::move(why));
-    if (::sodium_init() < 0) return failure("libsodium does not work");
+    if (::sodium_init() < 0)
+        return failure("the encryption library libsodium cannot be initialised");
     const auto signing = keys.keys.find(keys.sign_with);
     if (signing == keys.keys.end()) return failure("authkeys has no signing key");
     if (readers.empty() || readers.size() > kMostCovers)

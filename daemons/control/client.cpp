@@ -38,10 +38,11 @@ std::unexpected<Trouble> cannot_connect(const std::string& path, int error) {
             ExitCode::kNotRunning,
             fmt::format("ha-suite is not running on this node (no process listens at {})", path));
     if (error == EACCES || error == EPERM)
-        return std::unexpected(
-            Trouble{.code = ExitCode::kNotRunning,
-                    .text = fmt::format("{}: only root and the group haclient may connect", path),
-                    .denied = true});
+        return std::unexpected(Trouble{
+            .code = ExitCode::kNotRunning,
+            .text =
+                fmt::format("{}: only root and members of the group haclient may connect", path),
+            .denied = true});
     if (error == EAGAIN)
         return passing("hb-membership is too busy to accept requests at the moment");
     return trouble(ExitCode::kNotRunning, fmt::format("{}: {}", path, std::strerror(error)));
@@ -49,8 +50,8 @@ std::unexpected<Trouble> cannot_connect(const std::string& path, int error) {
 
 std::unexpected<Trouble> lost() {
     return passing(
-        "hb-membership closed the connection: it has exited, or it is too old to understand the "
-        "request. If you have just upgraded, restart ha-suite");
+        "hb-membership closed the connection. Either it has exited, or its version is too old to "
+        "understand the request. If you have just upgraded, restart ha-suite");
 }
 std::unexpected<Trouble> no_answer() {
     return passing("hb-membership does not answer");

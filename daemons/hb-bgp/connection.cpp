@@ -48,7 +48,8 @@ Result<Connection> Connection::open(const std::string& path) {
         connection.companion_ = std::move(*companion);
         return connection;
     }
-    return failure(fmt::format("no routing daemon answers ({})", fmt::join(errors, "; ")));
+    return failure(
+        fmt::format("cannot connect to the routing daemon ({})", fmt::join(errors, "; ")));
 }
 
 void Connection::fail(std::string_view what) {

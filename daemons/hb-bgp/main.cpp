@@ -76,8 +76,8 @@ int hb::bgp_main(int argc, char** argv) {
     const runtime::CommandLine line = {
         .program = "hb-bgp",
         .about = "hb-bgp is an internal program of ha-suite, started by hb-resource.",
-        .options = {{"socket", "as bgp_socket in ha.cf", &socket},
-                    {"neighbors", "as bgp_neighbors in ha.cf", &named}},
+        .options = {{"socket", "the value of bgp_socket in ha.cf", &socket},
+                    {"neighbors", "the value of bgp_neighbors in ha.cf", &named}},
         .rest = &words};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;
     std::vector<IpAddress> addresses;

@@ -85,7 +85,7 @@ void CommCore::Impl::stood_still(Duration how_long, bool whole_host, MonoTime no
         "stood-still",
         Level::kCrit,
         whole_host ? fmt::format("the clock of this host stood still for {} ms", to_ms(how_long))
-                   : fmt::format("hb-comm did not run for {} ms: host frozen or overloaded",
+                   : fmt::format("hb-comm did not run for {} ms: the host was frozen or overloaded",
                                  to_ms(how_long)),
         {}});
 }
@@ -172,8 +172,8 @@ void CommCore::Impl::take(const FramesRefused& m, MonoTime now, Out& out) {
     for (auto& [node, peer] : peers) {
         const auto known = peer.sends_from.find(m.link);
         if (known == peer.sends_from.end() || known->second.to_string() == m.from)
-            peer.refused[m.link] = {fmt::format("frames from {} are refused: {}", m.from, m.reason),
-                                    now};
+            peer.refused[m.link] = {
+                fmt::format("this node rejects the packets from {}: {}", m.from, m.reason), now};
     }
     if (m.count > 0) to_membership(ipc::BadFramesSeen{m.reason, m.count}, out);
 }

@@ -35,14 +35,14 @@ Peer* CommCore::Impl::sender_of(LinkId link, const FrameHeader& header, MonoTime
     if (header.cluster != settings.cluster) {
         ++stats.foreign_cluster;
         if (complaints.allow("foreign-cluster", now)) {
-            out.emplace_back(
-                Event{"foreign-cluster",
-                      Level::kWarn,
-                      fmt::format(
-                          "{}: received correctly signed packets from a host with a different node "
-                          "list: check that the node lines of ha.cf are the same on all hosts",
-                          interface),
-                      {{"HB_LINK", interface}}});
+            out.emplace_back(Event{
+                "foreign-cluster",
+                Level::kWarn,
+                fmt::format(
+                    "{}: received correctly signed packets from a host that has a different list "
+                    "of nodes. Check that the 'node' lines in ha.cf are the same on all hosts",
+                    interface),
+                {{"HB_LINK", interface}}});
         }
         return nullptr;
     }
@@ -73,10 +73,11 @@ void CommCore::Impl::take(const ipc::SilenceLink& wanted, MonoTime now, Out& out
 
 void CommCore::Impl::complain_of_twin(MonoTime now, Out& out) {
     if (!complaints.allow("node-name-twice", now)) return;
-    out.emplace_back(Event{"node-name-twice",
-                           Level::kError,
-                           fmt::format("another host claims to be {}", name(settings.self)),
-                           {{"HB_NODE", name(settings.self)}}});
+    out.emplace_back(
+        Event{"node-name-twice",
+              Level::kError,
+              fmt::format("another host is also using the node name {}", name(settings.self)),
+              {{"HB_NODE", name(settings.self)}}});
 }
 
 // A frame with our name that this process did not send is of our own past, or of another host with
@@ -104,14 +105,14 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
     ++stats.received;
     const bool is_of_twin = is_of_a_twin(arrived);
     if (is_of_twin && has_just_started(now)) {
-        out.emplace_back(
-            Event{"node-name-taken",
-                  Level::kCrit,
-                  fmt::format(
-                      "another host already uses the name {}{}, so this host runs nothing. If this "
-                      "host is a clone, rename it and add the new name to ha.cf on all nodes",
-                      name(settings.self), from_where(arrived)),
-                  {{"HB_NODE", name(settings.self)}}});
+        out.emplace_back(Event{
+            "node-name-taken",
+            Level::kCrit,
+            fmt::format(
+                "another host already uses the name {}{}, so this host will not run any groups. If "
+                "this host is a clone, rename it and add the new name to ha.cf on all nodes",
+                name(settings.self), from_where(arrived)),
+            {{"HB_NODE", name(settings.self)}}});
         out.emplace_back(NameTaken{});
         return;
     }
@@ -148,15 +149,14 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
         timer.at_once(now);
     }
     if (judgement.verdict == PeerOrder::Verdict::kLostDisk)
-        complain(
-            node, "generation-fell",
-            fmt::format(
-                "the start counter of {0}{2} has gone backwards from {3} to {1}. The node is "
-                "accepted anyway, because its heartbeats are new, not replayed. Check whether its "
-                "disk was replaced, its clock was set back, or two hosts have the same name",
-                name(node), arrived.header.generation, from_where(arrived),
-                peer->order.highest_generation()),
-            now, out);
+        complain(node, "generation-fell",
+                 fmt::format("the generation number of {0}{2} should grow at every start, but has "
+                             "dropped from {3} to {1}. The node is accepted anyway, because its "
+                             "heartbeats are new and not replayed. Check whether its disk was "
+                             "replaced, its clock was set back, or two hosts have the same name",
+                             name(node), arrived.header.generation, from_where(arrived),
+                             peer->order.highest_generation()),
+                 now, out);
     good_frame(node, arrived, echo, now, out);
 }
 
@@ -170,18 +170,19 @@ void CommCore::Impl::count_refused(const FrameArrived& arrived, PeerOrder::Verdi
     const std::string& interface = settings.link_interfaces[index(arrived.link)];
     if (verdict == Verdict::kReplayed)
         complain(node, "frame-repeated",
-                 fmt::format("{}: dropped duplicate frames of {}{}: either they are being "
-                             "replayed, or the network duplicates packets",
+                 fmt::format("{}: dropped duplicate packets from {}{}. Either someone is replaying "
+                             "old packets, or the network duplicates them",
                              interface, name(node), from_where(arrived)),
                  now, out);
     if (verdict == Verdict::kRefused)
         complain(
             node, "generation-refused",
-            fmt::format("{0}: dropped a packet from {1}{2} because the sender's start counter has "
-                        "gone backwards from {4} to {3}. Either the packet is a replay, or {1} has "
-                        "lost its saved state and is not yet receiving this node's heartbeats",
-                        interface, name(node), from_where(arrived), arrived.header.generation,
-                        peers.at(node).order.highest_generation()),
+            fmt::format(
+                "{0}: dropped a packet from {1}{2}, because its generation number has gone "
+                "backwards from {4} to {3}. The packet may be a replay of an old one. Otherwise, "
+                "{1} has lost its saved state and is not yet receiving this node's heartbeats",
+                interface, name(node), from_where(arrived), arrived.header.generation,
+                peers.at(node).order.highest_generation()),
             now, out);
 }
 
@@ -360,12 +361,13 @@ void CommCore::Impl::take(const OldHeartbeatSeen& seen, MonoTime now, Out& out) 
                     seen.from ? fmt::format(" from {}", seen.from->to_string()) : "", interface);
     if (seen.frame.node == settings.self) {
         if (!complaints.allow("old-heartbeat-here", now)) return;
-        out.emplace_back(Event{"old-heartbeat-here",
-                               Level::kError,
-                               fmt::format("Heartbeat is running under this node's name, {} ({}): "
-                                           "stop Heartbeat, which must not run beside ha-suite",
-                                           name(settings.self), where),
-                               {{"HB_NODE", name(settings.self)}}});
+        out.emplace_back(Event{
+            "old-heartbeat-here",
+            Level::kError,
+            fmt::format("the old Heartbeat software is running under this node's name, {} ({}). "
+                        "Stop Heartbeat, because it must not run at the same time as ha-suite",
+                        name(settings.self), where),
+            {{"HB_NODE", name(settings.self)}}});
         return;
     }
     addresses.control(interface);

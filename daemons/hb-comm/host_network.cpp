@@ -131,9 +131,9 @@ std::string HostNetwork::prepare_settings(const ipc::Setup& fresh) {
         peer_ways_.cut_off(plans_, plan_links(by_kernel_names(fresh.settings.media)));
     if (lost.empty()) return {};
     return fmt::format(
-        "with the new heartbeat links, this node would lose contact with {} (split brain). Add the "
-        "new link on all nodes first, and remove the old one when 'hactl status' shows that the "
-        "new one is up",
+        "with the new heartbeat links, this node would lose contact with {}, which could cause a "
+        "split brain. First add the new link on all nodes. Remove the old link when 'hactl status' "
+        "shows that the new link is up",
         node_names_.at(rank(lost.front())));
 }
 
@@ -271,7 +271,9 @@ void HostNetwork::old_heartbeat(LinkId link, std::string_view bytes,
         return ::strcasecmp(name.c_str(), frame->node.c_str()) == 0;
     });
     if (named == node_names_.end())
-        return bad_frame(link, from, "a frame from Heartbeat, sent by a node that is not in ha.cf");
+        return bad_frame(
+            link, from,
+            "the old Heartbeat software sent this frame from a node that is not in ha.cf");
     on_input_(OldHeartbeatSeen{
         .frame = {.node = node_id(static_cast<std::size_t>(named - node_names_.begin())),
                   .generation = frame->generation,
@@ -299,7 +301,8 @@ void HostNetwork::part(LinkId link, std::optional<IpAddress> from, wire::OpenedP
     if (!body)
         return bad_frame(
             link, from,
-            fmt::format("correctly signed, but its contents are invalid: {}", body.error().text));
+            fmt::format("the signature is correct, but the contents of the frame are invalid: {}",
+                        body.error().text));
     on_input_(FrameArrived{link, whole->header, std::move(*body), from});
 }
 
@@ -356,8 +359,8 @@ void HostNetwork::link_changed(const ipc::LinkChanged& link) {
 void HostNetwork::say_short_way() {
     process_.logger().log(
         Level::kWarn, "long-frames-lost",
-        "only small heartbeat packets get through: the path to another node has a "
-        "smaller MTU than the interface. Heartbeats now stay below 1280 bytes");
+        "large heartbeat packets are being lost, because the path to another node has a smaller "
+        "MTU than the interface. This node now keeps its heartbeat packets below 1280 bytes");
 }
 
 }  // namespace hb::comm

@@ -55,8 +55,10 @@ std::string problem_line(const Words& resources, const State& state) {
             state.behind / 1024);
     for (const std::string& resource : resources)
         if (const Result<void> read = drbdadm({"sh-dev"}, resource); !read)
-            return fmt::format("problem=a failover would fail, because of drbd.conf: {}\n",
-                               read.error().text);
+            return fmt::format(
+                "problem=a failover would fail, because drbdadm reports an error in drbd.conf: "
+                "{}\n",
+                read.error().text);
     return {};
 }
 

@@ -31,8 +31,8 @@ int run_handler(const Words& arguments) {
     const std::string resource = asked_resource(arguments);
     if (resource.empty() || resource.contains('/')) {
         fmt::print(stderr,
-                   "usage: drbd-peer-outdater [-t SECONDS] [-p PEER] [-r RESOURCE]; DRBD runs it, "
-                   "and sets DRBD_RESOURCE\n");
+                   "usage: drbd-peer-outdater [-t SECONDS] [-p PEER] [-r RESOURCE]; this program "
+                   "is normally run by DRBD, which passes the resource name in DRBD_RESOURCE\n");
         return 1;
     }
     for (;;) {
@@ -40,8 +40,8 @@ int run_handler(const Words& arguments) {
         if (const auto code = handler_exit(verdict, present_state({resource}).value_or(State{}))) {
             if (!releases(verdict))
                 fmt::print(stderr,
-                           "drbd-peer-outdater: ha-suite does not let {} continue without its "
-                           "peer; see 'hactl data'\n",
+                           "drbd-peer-outdater: ha-suite does not allow the DRBD resource {} to "
+                           "accept writes without its peer; run 'hactl data' for details\n",
                            resource);
             return *code;
         }

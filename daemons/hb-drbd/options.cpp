@@ -68,9 +68,10 @@ std::vector<std::string> weaknesses(const Options& options, bool is_drbd_9) {
                                         value, harm, section, right));
     };
     expect("net", "allow-two-primaries", "no", "no", "both nodes can write at once");
-    expect("net", "protocol", "C", "C", "a write is acknowledged before it is on the peer's disk");
+    expect("net", "protocol", "C", "C",
+           "DRBD acknowledges a write before the data has reached the peer's disk");
     expect(is_drbd_9 ? "net" : "disk", "fencing", "dont-care", "resource-and-stonith",
-           "writes made just after the link fails can be lost");
+           "data that is written just after the replication link fails can be lost");
     expect("net", "on-congestion", "block", "block",
            "under heavy load, the primary acknowledges writes without waiting for its peer");
     if (is_drbd_9)
@@ -83,7 +84,7 @@ std::vector<std::string> weaknesses(const Options& options, bool is_drbd_9) {
                    "DRBD discards one node's writes after a split brain");
     for (const char* key : {"disk-flushes", "md-flushes"})
         expect("disk", key, "yes", "yes",
-               "a power failure loses writes unless the disk's cache has a battery");
+               "a power failure can cause data loss if the disk's write cache has no battery");
     return found;
 }
 
@@ -96,13 +97,13 @@ std::vector<std::string> weaknesses_of_file(const Options& options) {
     const std::string handler = option_or(options, "fence-peer", "");
     if (handler.empty())
         found.push_back(
-            fmt::format("no fence-peer handler is set. Without one, DRBD blocks every takeover if "
-                        "its 'fencing' option is enabled: add '{}'",
+            fmt::format("no fence-peer handler is set, so DRBD will block every takeover if its "
+                        "'fencing' option is enabled. Add '{}' to drbd.conf",
                         kHandlerLine));
     else if (!options.at("fence-peer").contains("drbd-peer-outdater"))
         found.push_back(
-            fmt::format("the handler {} does not ask ha-suite whether a node may run without its "
-                        "peer; replace it with '{}'",
+            fmt::format("the fence-peer handler {} does not consult ha-suite before it lets a node "
+                        "run without its peer. Replace the handler with '{}'",
                         handler, kHandlerLine));
     return found;
 }

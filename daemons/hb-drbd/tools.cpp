@@ -59,7 +59,8 @@ std::string complaint_in(int errors) {
         if (!is_noise) lines.emplace_back(line.substr(line.starts_with('\t') ? 1 : 0));
         return true;
     });
-    return lines.empty() ? "it gave no reason" : fmt::format("{}", fmt::join(lines, " "));
+    return lines.empty() ? "the command printed no error message"
+                         : fmt::format("{}", fmt::join(lines, " "));
 }
 
 Words words_in(std::string_view text) {

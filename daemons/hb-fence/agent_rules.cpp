@@ -63,10 +63,11 @@ Result<std::string> outlet_of(std::string_view node, const std::vector<std::stri
             numbers.push_back(line.substr(0, comma));
     }
     if (numbers.size() == 1) return numbers.front();
-    return failure(numbers.empty() ? fmt::format("the device has no outlet named {}", node)
-                                   : fmt::format("{} outlets of the device are named {}: the node "
-                                                 "may still have power if only one is switched off",
-                                                 numbers.size(), node));
+    return failure(numbers.empty()
+                       ? fmt::format("the device has no outlet named {}", node)
+                       : fmt::format("the device has {} outlets named {}. If only one of them were "
+                                     "switched off, the node might still have power",
+                                     numbers.size(), node));
 }
 
 std::string complaint(const runtime::ExitStatus& status, const std::vector<std::string>& lines) {

@@ -89,8 +89,9 @@ ipc::FenceState FenceCore::state_of(const Job& job) const {
                           .text = job.problem,
                           .needs_human = job.human_asked && job.problem.empty()};
     if (state.needs_human)
-        state.text =
-            fmt::format("waiting for an admin: hactl fence confirm {}", name_of(job.wish.peer));
+        state.text = fmt::format(
+            "waiting for an admin to switch the node off and run 'hactl fence confirm {}'",
+            name_of(job.wish.peer));
     if (job.stage == Stage::kPause) state.phase = ipc::FencePhase::kWaiting;
     if (job.stage == Stage::kConfirmed) {
         state.phase = ipc::FencePhase::kConfirmed;
@@ -238,10 +239,11 @@ void FenceCore::call_of_job(Job& job, const Call& call, const CallDone& done, Mo
         }
         return;
     }
-    std::string why = !job.off_said.empty() ? job.off_said
-                      : done.outcome == Outcome::kDone
-                          ? std::string("the node is still on after it was switched off")
-                          : done.text;
+    std::string why =
+        !job.off_said.empty() ? job.off_said
+        : done.outcome == Outcome::kDone
+            ? std::string("the node still has power after the command to switch it off")
+            : done.text;
     device_failed(job, call.device, std::move(why), now, out);
 }
 
@@ -262,9 +264,10 @@ void FenceCore::confirmed(Job& job, std::string by, MonoTime now, Out& out) {
     job.stage = Stage::kConfirmed;
     job.confirmed_by = std::move(by);
     job.devices.clear();
-    out.emplace_back(event(
-        Level::kWarn, "fenced", node,
-        fmt::format("node {} now reset. It is off, confirmed by {}", node, job.confirmed_by)));
+    out.emplace_back(
+        event(Level::kWarn, "fenced", node,
+              fmt::format("node {} now reset. The node is powered off, as confirmed by {}", node,
+                          job.confirmed_by)));
     remember(job.wish.peer, true, job.confirmed_by, "off", now);
     out.emplace_back(state_of(job));
 }
@@ -307,8 +310,8 @@ void FenceCore::on(const CallDone& in, MonoTime now, Out& out) {
             good ? Level::kInfo : Level::kError, good ? "switched-on" : "not-switched-on", node,
             good ? fmt::format("{} was switched back on by fence device [{}]", node,
                                device(call.device).type)
-                 : fmt::format("{} could not be switched on again: [{}] says: {}", node,
-                               device(call.device).type, in.text)));
+                 : fmt::format("{} could not be switched on again; fence device [{}] reports: {}",
+                               node, device(call.device).type, in.text)));
         return;
     }
     if (call.abandoned) return;

@@ -31,7 +31,8 @@ void FenceCore::on(const ipc::FenceRequest& in, MonoTime now, Out& out) {
         return;
     }
     if (!in.peer || *in.peer == settings_.self || rank(*in.peer) >= settings_.node_names.size()) {
-        out.emplace_back(ipc::AdminAnswer{in.id, false, "this node does not fence itself", {}});
+        out.emplace_back(ipc::AdminAnswer{
+            in.id, false, "this node cannot fence itself: run the command on another node", {}});
         return;
     }
     if (in.kind == ipc::FenceRequestKind::kConfirm) return confirm_by_human(in, now, out);
@@ -44,7 +45,7 @@ void FenceCore::on(const ipc::FenceRequest& in, MonoTime now, Out& out) {
         const std::string why =
             test.devices.empty()
                 ? fmt::format("{} has no fence device that can be tested", name_of(*in.peer))
-                : std::string("too many tests at once");
+                : std::string("too many fence tests are already running");
         out.emplace_back(ipc::AdminAnswer{in.id, false, why, {}});
         return;
     }
@@ -56,14 +57,14 @@ void FenceCore::confirm_by_human(const ipc::FenceRequest& in, MonoTime now, Out&
     const std::string& node = name_of(*in.peer);
     const auto job = jobs_.find(*in.peer);
     if (job == jobs_.end() || job->second.wish.generation != in.generation) {
-        out.emplace_back(
-            ipc::AdminAnswer{in.id, false, fmt::format("no fencing of {} is pending", node), {}});
+        out.emplace_back(ipc::AdminAnswer{
+            in.id, false, fmt::format("this node is not waiting for {} to be fenced", node), {}});
         return;
     }
     if (job->second.stage != Stage::kConfirmed)
         confirmed(job->second, fmt::format("an admin, {}", in.who), now, out);
-    out.emplace_back(
-        ipc::AdminAnswer{in.id, true, fmt::format("{} counts as switched off", node), {}});
+    out.emplace_back(ipc::AdminAnswer{
+        in.id, true, fmt::format("the cluster now treats {} as switched off", node), {}});
 }
 
 void FenceCore::call_of_test(const Call& call, const CallDone& done, Out& out) {
@@ -107,7 +108,7 @@ void FenceCore::call_of_check(const Call& call, const CallDone& done, MonoTime n
     if (good && (news || !d.checked))
         out.emplace_back(Event{"device-operational",
                                Level::kInfo,
-                               fmt::format("STONITH device {} (for {}) answers", type, nodes),
+                               fmt::format("STONITH device {} (for {}) is responding", type, nodes),
                                {}});
     d.checked = true;
     d.trouble = trouble;

@@ -41,10 +41,9 @@ class ChangeRules {
         if (phase == kReverted) return when_reverted();
         for (const NodeSummary& node : status_.nodes)
             if (goes_back(phase_of(node)) && node.name != notice_.joining)
-                return {kReverted,
-                        fmt::format(
-                            "{} has rolled back to the old configuration, so this node does too",
-                            node.name)};
+                return {kReverted, fmt::format("{} has rolled back to the old configuration, so "
+                                               "this node is rolling back too",
+                                               node.name)};
         if (notice_.leaving == facts_.self) return when_leaving();
         if (phase == kPrepared) return when_prepared();
         if (phase == kSwitched) return when_switched();
@@ -110,7 +109,8 @@ class ChangeRules {
         const std::vector<std::string> missing = lacking(has_switched);
         if (missing.empty() && std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
             return {kArrived,
-                    "this node is in contact with all nodes, and they have the new configuration"};
+                    "this node is in contact with all nodes, and all of them have the new "
+                    "configuration"};
         if (!has_waited(2)) return {};
         return {kReverted,
                 fmt::format("the change is being rolled back, because {} did not start with the "
@@ -130,15 +130,16 @@ class ChangeRules {
         if (facts_.dropped.n4_arrived) return {kReverted};
         if (notice_.joining == facts_.self || facts_.dropped.n5_look) return {};
         return {kLookingBack,
-                "a node is unreachable and may have rolled back the change. To look for that node, "
-                "ha-suite is restarting with the old configuration"};
+                "a node is unreachable, possibly because it has rolled back the change. ha-suite "
+                "is restarting with the old configuration to try to reach that node"};
     }
 
     // The look is shorter than the wait, so two nodes that both look meet with the new files.
     [[nodiscard]] ChangeStep when_looking_back() const {
         if (!any_stays(goes_on) && !has_waited(1)) return {};
         return {kArrived,
-                "no node has rolled back; restarting ha-suite with the new configuration"};
+                "found no node that has rolled back the change; restarting ha-suite with the new "
+                "configuration"};
     }
 
     [[nodiscard]] ChangeStep when_reverted() const {

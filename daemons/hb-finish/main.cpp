@@ -123,7 +123,7 @@ int hb::finish_main(int argc, char** argv) {
             {"state-dir", "as for hb-master", &errand.state_dir, true},
             {"run-dir", "as for hb-master", &errand.run_dir, true},
             {"node", "name of this node", &errand.node, true},
-            {"deadtime-ms", "as in ha.cf", &deadtime},
+            {"deadtime-ms", "the deadtime from ha.cf, in milliseconds", &deadtime},
         }};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;
     errand.deadtime = std::chrono::milliseconds(deadtime);

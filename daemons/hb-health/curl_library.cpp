@@ -31,7 +31,7 @@ Result<CurlLibrary> load_curl() {
     find(curl.slist_free_all, "curl_slist_free_all");
     if (missing != nullptr) return failure(fmt::format("libcurl has no function {}", missing));
     if (const CURLcode code = curl.global_init(CURL_GLOBAL_DEFAULT); code != CURLE_OK)
-        return failure(fmt::format("libcurl does not start: {}", curl.easy_strerror(code)));
+        return failure(fmt::format("libcurl cannot be initialised: {}", curl.easy_strerror(code)));
     return curl;
 }
 

@@ -56,7 +56,7 @@ std::string dns_problem(Packet answer) {
     if (DNS_HEADER_ANCOUNT(head) > 0 || has_soa_in_authority(answer)) return {};
     if (DNS_HEADER_NSCOUNT(head) > 0) return "the server returns only a referral to other servers";
     if (DNS_HEADER_AA(head) != 0 || DNS_HEADER_RA(head) != 0) return {};
-    return "the server has no zone for the name, and does not recurse";
+    return "the server has no zone for the name, and does not answer recursive queries";
 }
 
 }  // namespace hb::health

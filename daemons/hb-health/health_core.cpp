@@ -209,7 +209,7 @@ void HealthCore::await(std::size_t check, const std::string& problem,
         "health-awaited",
         Level::kInfo,
         fmt::format(
-            "{} does not pass yet (failures are ignored for the first {} after {} starts): {}",
+            "{0} does not pass yet: {3}. Failures are ignored for the first {1} after {2} starts",
             to_string(line), to_string(line.delay), line.on_owner ? "its group" : "the suite",
             problem),
         {{"HB_REASON", problem}}});
@@ -284,8 +284,9 @@ ipc::GroupsHealth HealthCore::of_groups() const {
         if (!kept.fails || kept.idle || check.groups.empty()) continue;
         std::string why = fmt::format("{}: {}", to_string(check.line), kept.problem);
         if (!check.managed.empty())
-            why +=
-                fmt::format(" ({} is in haresources, so the check needs on=owner)", check.managed);
+            why += fmt::format(
+                " ({} is in haresources and runs on only one node, so add on=owner to the check)",
+                check.managed);
         if (check.line.on_owner) {
             health.failed.push_back({check.groups.front(), kept.run, why});
             continue;

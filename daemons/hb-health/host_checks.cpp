@@ -51,7 +51,7 @@ class UnitCheck final : public RunningCheck {
     }
     ~UnitCheck() override { states_.forget(id_); }
     [[nodiscard]] CheckResult overdue() const override {
-        return {"systemd does not answer in time", false};
+        return {"systemd did not answer in time", false};
     }
 
   private:

@@ -150,7 +150,7 @@ class HttpChecks::Transfer final : public RunningCheck {
                 {fmt::format("libcurl cannot send the request: {}", curl_.easy_strerror(refused_)),
                  false});
         else if (curl_.multi_add_handle(multi_, easy_) != CURLM_OK)
-            made_({"libcurl accepts no further transfer", false});
+            made_({"libcurl cannot start another request", false});
     }
 
     static std::size_t on_body(char* bytes, std::size_t /*one*/, std::size_t size,

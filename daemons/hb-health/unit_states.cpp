@@ -90,7 +90,7 @@ int UnitStates::on_answer(sd_bus_message* message, void* data, void*) noexcept {
     else if (sd_bus_message_enter_container(message, 'a', "(ssssssouso)") <= 0 ||
              sd_bus_message_enter_container(message, 'r', "ssssssouso") <= 0 ||
              sd_bus_message_read(message, "sssss", &name, &text, &loaded, &active, &sub) <= 0)
-        its.answer({"systemd's reply names no unit", false});
+        its.answer({"the reply from systemd does not contain a unit", false});
     else
         its.answer({judge_unit(loaded, active, sub)});
     return 1;
@@ -123,7 +123,8 @@ void UnitStates::disconnect(int error) {
     for (auto& [id, question] : questions) {
         question->slot.reset();
         question->answer(
-            {fmt::format("the system bus went away: {}", std::strerror(error)), false});
+            {fmt::format("lost the connection to the system bus (D-Bus): {}", std::strerror(error)),
+             false});
     }
     bus_.reset();
 }

@@ -81,7 +81,7 @@ class ClientList {
         std::string path = find_program(options_.libexec_dir, name);
         if (path.empty())
             log_.log(Level::kError, "no-program",
-                     fmt::format("{}/{}: missing, or not executable: {}", options_.libexec_dir,
+                     fmt::format("{}/{} is missing or not executable, so {}", options_.libexec_dir,
                                  name, loss));
         return path;
     }
@@ -125,7 +125,7 @@ class ClientList {
     void add_hooks() {
         const std::string directory = options_.config_dir + "/rc.d";
         if (config::find_rc_scripts(directory).empty() || !loaded_.self) return;
-        const std::string path = find("hb-notify", "no hook is run");
+        const std::string path = find("hb-notify", "the hooks in rc.d will not run");
         if (path.empty()) return;
         runtime::ChildSpec start = listener(path);
         start.argv.insert(start.argv.end(), {"--rc-dir", directory});
@@ -141,7 +141,7 @@ class ClientList {
     // One process serves all addresses. It opens them as root, and then confines itself.
     void add_status_page() {
         if (loaded_.settings.status_pages.empty()) return;
-        const std::string path = find("hb-web", "there is no status page");
+        const std::string path = find("hb-web", "the status page is not available");
         if (path.empty()) return;
         runtime::ChildSpec start = listener(path);
         start.argv.insert(start.argv.end(),

@@ -106,7 +106,8 @@ void DaemonProcess::received(std::string_view bytes, std::vector<runtime::Unique
         const auto hello = proto::decode<ipc::Hello>(bytes);
         if (!hello) return malformed(fmt::format("invalid Hello message ({})", hello.error().text));
         if (hello->program != to_string(program_))
-            return malformed(fmt::format("the daemon identifies itself as {}", hello->program));
+            return malformed(
+                fmt::format("the daemon unexpectedly identifies itself as {}", hello->program));
         greeted_ = true;
         return;
     }

@@ -51,7 +51,7 @@ Result<DataEntry> parse_data_entry(const std::vector<std::string_view>& words,
     const bool has_name = !entry.name.empty() && entry.name.size() <= limits::kGroupNameBytes &&
                           is_plain_text(entry.name);
     if (!are_numbers || !has_name || !fault(entry.record).empty())
-        return failure("the line is not a record");
+        return failure("the line is not a valid entry");
     return entry;
 }
 
@@ -68,7 +68,7 @@ Result<std::string> data_text(const ipc::DataFile& file, const std::vector<std::
         for (const DataMember& member : r.set) {
             if (rank(member.node) >= nodes.size())
                 return failure(fmt::format(
-                    "an unknown node is listed as having an in-sync copy of {}", entry.name));
+                    "the file lists an unknown node as having an in-sync copy of {}", entry.name));
             text += fmt::format(" {} {} {:d}", nodes[rank(member.node)], member.copy,
                                 r.yielded.contains(member.node));
         }

@@ -30,8 +30,8 @@ DataStore::DataStore(runtime::EventLoop& loop, log::Logger& log, Spec spec)
     if (std::rename(path.c_str(), (path + ".unusable").c_str()) != 0)
         throw std::runtime_error(errno_failure(path).error().text);
     log_.log(Level::kError, "data-records-lost",
-             fmt::format("{0} cannot be used, and was renamed to {0}.unusable: {1}. This node will "
-                         "learn from the other nodes which copies are in sync",
+             fmt::format("{0} cannot be used: {1}. The file was renamed to {0}.unusable. This node "
+                         "will learn from the other nodes which copies of the data are in sync",
                          path, loaded.error().text));
 }
 
@@ -44,8 +44,8 @@ Result<void> DataStore::load() {
     // This release writes a word here first. An earlier one takes steps without the records (D5).
     if (spec_.word > file->word)
         return failure(
-            "the file may be out of date, because an older release of ha-suite has run on this "
-            "node since the file was written");
+            "the file may be out of date, because an older release of ha-suite ran on this node "
+            "after the file was written");
     spec_.word = file->word;
     memory_.kept = std::move(file->entries);
     return {};
@@ -71,7 +71,7 @@ void DataStore::is_kept(const std::string& text) noexcept {
 void DataStore::is_not_kept(const std::string& why) noexcept {
     if (std::exchange(has_complained_, true)) return;
     log_.log(Level::kError, "data-not-kept",
-             fmt::format("cannot record on disk which copies are in sync: {}", why));
+             fmt::format("cannot save the list of in-sync data copies to disk: {}", why));
 }
 
 Result<void> write_data_file(const std::string& state_dir, const std::string& text) {

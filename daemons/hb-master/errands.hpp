@@ -41,7 +41,7 @@ class Errands {
     Supervisor& supervisor_;
     std::function<void()> publish_;
     std::string program_;
-    Errand change_{"--change", "the change of all nodes"};
+    Errand change_{"--change", "the cluster-wide configuration change"};
     Errand rehearsal_{"--rehearsal", "the rehearsal"};
     bool is_unreadable_ = false;  // the record of the change
     runtime::Timer again_;

@@ -266,8 +266,8 @@ void FileOrders::take() {
             return reload_staged(false, [this](const ReloadOutcome& outcome) { answer(outcome); });
         host_.log({"restart-for-files",
                    Level::kNotice,
-                   "restarting to use newer configuration files from the other nodes; no group "
-                   "runs here yet",
+                   "the other nodes have newer configuration files, so ha-suite is restarting to "
+                   "use them. No group is running on this node yet",
                    {}});
         supervisor_.restart();
         answer(done_.outcome);

@@ -171,15 +171,15 @@ Result<FilesPlan> plan_files(FileSet offered, const OwnFiles& own, bool is_trial
         const Fate fate = fate_of(file, offered, own, is_trial);
         if (fate == Fate::kConflict)
             return failure(
-                fmt::format("{0} was changed on this node, and the change would be lost: see "
-                            "'hactl diff'. To overwrite the change, run 'hactl apply --force {1}' "
-                            "on the node with the right file",
+                fmt::format("{0} was edited on this node, and the edit would be lost. Run 'hactl "
+                            "diff' to see the differences. To overwrite the edit, run 'hactl apply "
+                            "--force {1}' on the node that has the correct file",
                             file.name, file.name == config::kWitnessKeyFile ? "ha.cf" : file.name));
         file.is_pending = fate == Fate::kWritten;
         if (file.is_pending && !own.accepts_files)
             return failure(
-                fmt::format("this node has 'accept_files off': change its {} by hand or with the "
-                            "tool that manages it",
+                fmt::format("this node has 'accept_files off', so you must change its {} by hand "
+                            "or with your configuration management tool",
                             file.name));
         if (fate == Fate::kLeftAlone) continue;
         if (file.name == config::kAuthkeysFile)
@@ -253,8 +253,8 @@ Result<std::string> seal_files(FileSet set, const config::AuthKeys& keys,
         const SharedFile* const authkeys = set.find(config::kAuthkeysFile);
         if (authkeys != nullptr && authkeys->text.contains(config::kRotationMark))
             return failure(
-                "a node runs ha-suite 0.1.0 and must be upgraded first: otherwise an eavesdropper "
-                "who knows the old key could read the new one");
+                "a node still runs ha-suite 0.1.0: upgrade that node first. With version 0.1.0, an "
+                "eavesdropper who knows the old key could read the new key");
         // Such a seal opens for ever, so it must not be one that overwrites anything.
         set.is_forced = false;
         std::erase_if(set.files,

@@ -64,7 +64,9 @@ Result<void> expect_replaceable(const Disk& disk, const std::string& path) {
     if (entry.kind == Disk::Kind::kDirectory) return failure(path + " is a directory");
     if (entry.is_immutable) return failure(path + " is immutable");
     if (entry.is_mount_point)
-        return failure(path + " is a mount point: mount its directory instead");
+        return failure(path +
+                       " is a mount point and cannot be replaced: mount the directory that "
+                       "contains the file instead");
     return {};
 }
 

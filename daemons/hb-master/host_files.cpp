@@ -34,7 +34,7 @@ Result<config::FileSet> HostFiles::take_proposal(std::uint64_t number) {
     ::unlink(path.c_str());
     Result<config::FileSet> set = config::parse_file_set(text);
     config::wipe(text);
-    if (!set) return failure(path + " is gone: try again");
+    if (!set) return failure(path + " is missing or cannot be read: try again");
     return set;
 }
 

@@ -80,9 +80,9 @@ ReloadOutcome HostSettings::check_fresh(bool logs_findings) const {
     const auto errors =
         std::ranges::count(all, config::Severity::kError, &config::Diagnostic::severity);
     if (errors > 0 || !fresh_.self) {
-        outcome.text =
-            fmt::format("{} in the configuration: the running configuration is unchanged",
-                        counted(static_cast<std::size_t>(errors), "error"));
+        outcome.text = fmt::format(
+            "found {} in the configuration files; the running configuration is unchanged",
+            counted(static_cast<std::size_t>(errors), "error"));
         return outcome;
     }
     outcome.changes = config::plan_reload(running, fresh_);

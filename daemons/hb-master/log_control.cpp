@@ -57,8 +57,8 @@ void LogControl::set_debug(unsigned level, const std::string& by) noexcept {
     for (auto& [program, daemon] : suite_.daemons)
         daemon->send(ipc::LogLevel{debug});
     suite_.log.log(Level::kInfo, "debug-level",
-                   fmt::format("debug level is {} now ({}): debug messages are {}logged", debug, by,
-                               debug > 0 ? "" : "not "));
+                   fmt::format("the debug level is now {} ({}): debug messages are {}logged", debug,
+                               by, debug > 0 ? "" : "not "));
 }
 
 }  // namespace hb::master

@@ -58,15 +58,17 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             "hb-master is the main daemon of ha-suite. It runs in the foreground; start it from "
             "systemd or by hand.",
         .options = {
-            {"config-dir", "the directory of ha.cf, haresources and authkeys", &options.config_dir},
+            {"config-dir", "the directory that contains ha.cf, haresources and authkeys",
+             &options.config_dir},
             {"state-dir", "the directory for state that is kept across restarts",
              &options.state_dir},
             {"run-dir", "the directory for locks and the control socket", &options.run_dir},
-            {"libexec-dir", "the directory of the daemons' programs", &options.libexec_dir},
+            {"libexec-dir", "the directory that contains the daemon programs",
+             &options.libexec_dir},
             {"log", "stderr or journal", &target, false, {"stderr", "journal"}},
             {"node", "name of this node (default: from the nodeinfo file, or uname -n)",
              &options.node},
-            {"no-realtime", "no real-time priority, no locked memory", &no_realtime},
+            {"no-realtime", "do not use real-time priority, and do not lock memory", &no_realtime},
             // Only for hb-master itself.
             {"keep-generations", "", &keep.generations},
             {"keep-data", "", &keep.data},

@@ -205,9 +205,10 @@ void MasterDaemon::act(const Connect& action) {
         has_said_small_buffers_ = true;
         suite_.log.log(
             Level::kWarn, "small-buffers",
-            fmt::format("messages between daemons are limited to {} bytes on this host. If you "
-                        "have more than a few hundred groups, raise net.core.wmem_max",
-                        pair->largest));
+            fmt::format(
+                "on this host, a message between the daemons is limited to {} bytes. If you have "
+                "more than a few hundred groups, raise the sysctl net.core.wmem_max",
+                pair->largest));
     }
     const auto give = [](DaemonProcess& to, Program neighbour, runtime::UniqueFd end) {
         std::vector<runtime::UniqueFd> fds;
@@ -416,9 +417,10 @@ void MasterDaemon::enlarge_buffer(int socket) {
     has_said_receive_buffers_ = true;
     suite_.log.log(
         Level::kNotice, "small-receive-buffers",
-        fmt::format("receive buffers cannot be enlarged to {} bytes ({}): a flood on the heartbeat "
-                    "port may cause heartbeats to be lost (raise net.core.rmem_max)",
-                    bytes, std::strerror(errno)));
+        fmt::format(
+            "cannot enlarge the receive buffers to {} bytes ({}). Heartbeats may be lost if the "
+            "heartbeat port is flooded with packets. Raise the sysctl net.core.rmem_max",
+            bytes, std::strerror(errno)));
 }
 
 void MasterDaemon::remember(const ipc::RememberGeneration& news) {
@@ -470,16 +472,16 @@ void MasterDaemon::is_kept(const std::string& text) noexcept {
 // If hb-master ends before they are on disk, the next one learns them from the peers.
 void MasterDaemon::is_not_kept(const std::string& why) noexcept {
     suite_.log.log(Level::kError, "generation-not-kept",
-                   fmt::format("cannot save the other nodes' start counters (used to detect "
-                               "replayed heartbeats) to disk: {}",
+                   fmt::format("cannot save the generation numbers of the other nodes to disk: {}. "
+                               "These numbers are used to detect replayed heartbeats",
                                why));
 }
 
 void MasterDaemon::keeps_slowly() noexcept {
     suite_.log.log(
         Level::kWarn, "disk-slow",
-        fmt::format("slow disk: a small write to {} takes longer than {} s, so the counters for "
-                    "replay protection are saved late",
+        fmt::format("the disk is slow: a small write to {} takes longer than {} s. This delays "
+                    "saving the counters that protect against replayed heartbeats",
                     suite_.prepared.options.state_dir, runtime::BackgroundWriter::kSlow / 1s));
 }
 

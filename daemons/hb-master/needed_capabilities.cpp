@@ -72,8 +72,8 @@ std::string missing_capabilities(const config::Settings& settings) {
                 fmt::format("{} ({})", runtime::capability_name(need.capability), need.purpose));
     if (missing.empty()) return {};
     return fmt::format(
-        "this configuration needs {}: grant each listed capability in the container or systemd "
-        "unit",
+        "this configuration needs the following capabilities: {}. Grant them in the settings of "
+        "the container or systemd unit",
         fmt::join(missing, ", "));
 }
 

@@ -21,7 +21,9 @@ void judge_changes(ReloadOutcome& outcome) {
         outcome.text = outcome.changes.empty() ? "nothing has changed" : changes;
     else
         outcome.text = fmt::format(
-            "{} of {} needs a restart: the running configuration is unchanged", refused, changes);
+            "{} of {} cannot be applied without a restart, so the running configuration is "
+            "unchanged",
+            refused, changes);
 }
 
 Reload::Reload(runtime::Clock& clock, MasterHost& host, SettingsHost& settings,
@@ -50,10 +52,10 @@ void Reload::ask(const Wanted& wanted) {
         if (wanted.then) return wanted.then({.text = why});
         host_.log({"reload-refused",
                    Level::kError,
-                   fmt::format("the configuration is not reloaded: {}", why),
+                   fmt::format("the configuration was not reloaded: {}", why),
                    {}});
     };
-    if (supervisor_.is_stopping()) return refuse("the suite is stopping");
+    if (supervisor_.is_stopping()) return refuse("ha-suite is shutting down");
     if (core_.busy() && is_signal) {  // nothing repeats a signal
         hangup_waits_ = true;
         return;

@@ -82,7 +82,7 @@ void ReloadCore::one_less(Program program, MonoTime now, Out& out) {
 }
 
 void ReloadCore::stop(Out& out) {
-    if (phase_ == Phase::kPreparing) abandon(false, "the suite is stopping", out);
+    if (phase_ == Phase::kPreparing) abandon(false, "ha-suite is shutting down", out);
 }
 
 void ReloadCore::on_deadline(MonoTime now, Out& out) {

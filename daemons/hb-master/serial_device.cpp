@@ -67,7 +67,8 @@ std::string terminal_of(dev_t line) {
         const auto pid = whole_number<long>(entry->d_name);
         if (!pid) continue;
         if (const auto program = user_of(line, *pid))
-            return fmt::format("the device is the terminal of {} (pid {})", *program, *pid);
+            return fmt::format("the process {} (pid {}) is using the device as its terminal",
+                               *program, *pid);
     }
     return {};
 }

@@ -169,18 +169,19 @@ void end_left_over_calls(const std::string& run_dir, const std::string& tree, lo
     for (const RecordedCall& call : left_over_calls(calls, tree)) {
         const std::string name = call.group != 0 ? fmt::format("process group {}", call.group)
                                                  : fmt::format("control group {}", call.cgroup);
-        log.log(
-            Level::kWarn, "left-over-call",
-            fmt::format(
-                "killing an unfinished resource operation from the previous run of ha-suite ({})",
-                name));
+        log.log(Level::kWarn, "left-over-call",
+                fmt::format("killing a resource operation that is left over from the previous run "
+                            "of ha-suite ({})",
+                            name));
         MonoTime warn_at = runtime::now() + kLockWarning;
         while (is_left(call)) {
             ::poll(nullptr, 0, kLockPollMs);
             if (runtime::now() < warn_at) continue;
-            log.log(Level::kError, "calls-do-not-die",
-                    fmt::format("{} cannot be killed yet; nothing is started until it has exited",
-                                name));
+            log.log(
+                Level::kError, "calls-do-not-die",
+                fmt::format(
+                    "{} cannot be killed yet; ha-suite will not start anything until it has exited",
+                    name));
             warn_at = runtime::now() + kLockWarning;
         }
     }
@@ -205,8 +206,8 @@ std::string cgroup_tree(const std::string& run_dir, log::Logger& log) {
         return *tree;
     } else {
         log.log(Level::kInfo, "no-cgroup",
-                fmt::format("cannot create a cgroup ({}): using process groups instead to track "
-                            "resource scripts",
+                fmt::format("cannot create a cgroup ({}); ha-suite will track resource scripts by "
+                            "process group instead",
                             tree.error().text));
         return {};
     }
@@ -258,8 +259,8 @@ const char* program_file(const std::string& path) {
 static config::FileSet finish_files(const Options& options, log::Logger& log) {
     const auto cannot = [&log](const std::string& why) {
         fail(log, "files-not-kept",
-             fmt::format("cannot use the files that 'hactl apply' left here: {}; reading the "
-                         "installed configuration instead",
+             fmt::format("cannot use the files that 'hactl apply' saved on this node: {}; reading "
+                         "the installed configuration instead",
                          why));
     };
     Result<config::FileSet> set = read_stored_files(host_disk(), options.state_dir);
@@ -283,7 +284,10 @@ Result<config::ClusterChange> settle_change(const Options& options) {
     const Result<void> done =
         put_change_in_place(host_disk(), options.state_dir, options.config_dir, *change, self);
     // A node that ran with the files of another phase could arrive where it is not (N3).
-    if (!done) throw std::runtime_error("the files of a cluster-wide change: " + done.error().text);
+    if (!done)
+        throw std::runtime_error(
+            "cannot install the files of a cluster-wide configuration change: " +
+            done.error().text);
     return change;
 }
 
@@ -308,9 +312,9 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     // N2: the other nodes may run with other files, and this node would take their groups over.
     if (!change) {
         fail(log, "change-unreadable",
-             fmt::format("{}. The suite does not start, because a cluster-wide configuration "
-                         "change may be unfinished. Copy the files in {} from a node that works, "
-                         "and then remove the unreadable file",
+             fmt::format("{}. ha-suite will not start, because a cluster-wide configuration change "
+                         "may be unfinished. Copy the files in {} from a working node to this "
+                         "node, and then remove the unreadable file",
                          change.error().text, options.config_dir));
         return std::nullopt;
     }
@@ -365,8 +369,8 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     // On disk before anything is started: a frame of this generation may leave soon after.
     if (const Result<void> begun = store.begin(runtime::wall_time().seconds); !begun) {
         fail(log, "generation-not-kept",
-             fmt::format("this node's start counter (generation) cannot be saved to disk, so the "
-                         "same value could be used again after a restart: {}",
+             fmt::format("cannot save this node's generation number to disk: {}. ha-suite must "
+                         "save this number so that it never uses the same number for two starts",
                          begun.error().text));
         return std::nullopt;
     }

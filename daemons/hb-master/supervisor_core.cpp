@@ -74,9 +74,10 @@ void SupervisorCore::on_deadline(MonoTime now, Out& out) {
         calls_warning_ = now + 5 * kCallsTakeLong;
         out.emplace_back(event(
             Level::kError, "calls-do-not-die", Program::kResource,
-            fmt::format("hb-resource died and left {} unfinished resource operation{} that cannot "
-                        "be killed yet. hb-resource will restart when those processes have exited",
-                        dying_calls_.size(), dying_calls_.size() == 1 ? "" : "s")));
+            fmt::format(
+                "hb-resource died and left behind {} unfinished resource operation{} that cannot "
+                "be killed yet. hb-resource will be restarted when those processes have exited",
+                dying_calls_.size(), dying_calls_.size() == 1 ? "" : "s")));
     }
     step(now, out);
 }
@@ -131,8 +132,9 @@ void SupervisorCore::bury_daemon(Daemon& dead, const ProgramExited& in, MonoTime
     dead.told_to_stop = false;
     dead.give_up_at = kForever;
     if (dead.unwanted) {
-        out.emplace_back(event(Level::kInfo, "daemon-ended", in.program,
-                               "hb-health ended: ha.cf has no health check any more"));
+        out.emplace_back(
+            event(Level::kInfo, "daemon-ended", in.program,
+                  "hb-health has exited, because ha.cf no longer contains any health checks"));
         return;
     }
     if (replaced_.erase(in.program) > 0 && phase_ == Phase::kRunning) {
@@ -238,14 +240,14 @@ void SupervisorCore::on(const FaultFound& in, MonoTime now, Out& out) {
         on(FaultFound{.program = in.by,
                       .by = Program::kMaster,
                       .reason = fmt::format(
-                          "the daemon reported {0} as faulty, but has no connection to {0}",
+                          "the daemon reported {0} as faulty, although it has no connection to {0}",
                           to_string(in.program))},
            now, out);
         return;
     }
     if (at == daemons_.end() || !at->second.alive) return;
     out.emplace_back(event(Level::kError, "daemon-faulty", in.program,
-                           fmt::format("{} is killed and respawned, because {} reported: {}",
+                           fmt::format("killing and restarting {}, because {} reported a fault: {}",
                                        to_string(in.program), to_string(in.by), in.reason)));
     out.emplace_back(KillProgram{in.program});
 }

@@ -10,21 +10,22 @@ std::vector<std::string> problems_of(const DeviceFacts& device, Duration deadtim
     std::vector<std::string> problems;
     if (!device.stays_armed)
         problems.emplace_back(
-            "this driver disarms the watchdog whenever the device is closed, so a crash of "
-            "hb-master will not reset the host");
+            "this driver disarms the watchdog whenever the device is closed. If hb-master crashes, "
+            "the watchdog will therefore not reset the host");
     const Duration wanted = watchdog_timeout(deadtime);
     if (!device.timeout)
         problems.push_back(fmt::format(
-            "the watchdog's timeout should be {}: {}", to_string(wanted),
+            "the watchdog's timeout should be {}, but {}", to_string(wanted),
             device.refusal.empty() ? "the device does not report its timeout" : device.refusal));
     else if (*device.timeout > wanted)
         problems.push_back(fmt::format("the watchdog's timeout should be {}, but is {}{}{}",
                                        to_string(wanted), to_string(*device.timeout),
                                        device.refusal.empty() ? "" : ": ", device.refusal));
     else if (*device.timeout < 2 * watchdog_report_interval(deadtime))
-        problems.push_back(fmt::format(
-            "the watchdog's timeout is {}: too short, because keepalives are sent only every {}",
-            to_string(*device.timeout), to_string(watchdog_report_interval(deadtime))));
+        problems.push_back(
+            fmt::format("the watchdog's timeout of {} is too short, because ha-suite sends a "
+                        "keepalive only every {}",
+                        to_string(*device.timeout), to_string(watchdog_report_interval(deadtime))));
     return problems;
 }
 
@@ -51,7 +52,7 @@ std::string WatchdogCore::what_is_wrong(MonoTime now) const {
         if (health.well && now < health.until) continue;
         if (!text.empty()) text += ", ";
         text += health.well
-                    ? fmt::format("{} has not reported for {} ms", to_string(program),
+                    ? fmt::format("{} has shown no sign of life for {} ms", to_string(program),
                                   to_ms(limit_ + (now - health.until)))
                     : fmt::format("{} could not release its resources in time", to_string(program));
     }
@@ -72,12 +73,12 @@ bool WatchdogCore::may_feed(MonoTime now, std::vector<Event>& events) {
         return true;
     }
     if (!starved_since_)
-        events.push_back(
-            {.id = "watchdog-starved",
-             .level = Level::kCrit,
-             .text = fmt::format(
-                 "no longer sending watchdog keepalives: {}; this host will be reset", wrong),
-             .fields = {{"HB_REASON", wrong}}});
+        events.push_back({.id = "watchdog-starved",
+                          .level = Level::kCrit,
+                          .text = fmt::format("ha-suite has stopped sending keepalives to the "
+                                              "watchdog, because {}; this host will be reset",
+                                              wrong),
+                          .fields = {{"HB_REASON", wrong}}});
     if (!starved_since_) starved_since_ = now;
     return false;
 }

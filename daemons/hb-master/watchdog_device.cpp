@@ -19,10 +19,11 @@ std::string advice(int error) {
         case ENOENT:
         case ENODEV:
         case ENXIO:
-            return ": no watchdog driver is loaded (on a host without watchdog hardware: modprobe "
-                   "softdog)";
+            return ": no watchdog driver is loaded (if the host has no watchdog hardware, run "
+                   "'modprobe softdog')";
         case EBUSY:
-            return ": another program holds it (systemd's RuntimeWatchdogSec=, or watchdogd)";
+            return ": another program is using the device (check for watchdogd, or for "
+                   "RuntimeWatchdogSec= in systemd)";
         case ENOTTY:
             return ": it is not a watchdog device";
         default:

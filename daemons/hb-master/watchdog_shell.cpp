@@ -62,7 +62,7 @@ Watchdog::Watchdog(runtime::EventLoop& loop, log::Logger& log, ArmedWatchdog arm
 Watchdog::~Watchdog() {
     if (is_over_) return;
     log_.log(Level::kCrit, "watchdog-stays-armed",
-             "a resource may still be running after a failed stop: the watchdog stays armed and "
+             "a resource failed to stop and may still be running. The watchdog stays armed and "
              "will reset this host, so that other nodes can take over");
 }
 
@@ -91,9 +91,10 @@ void Watchdog::resources_ended(ResourcesEnded::Rest rest) {
     if (armed_.device.disarm())
         log_.log(Level::kInfo, "watchdog-disarmed", "the watchdog is disarmed");
     else
-        log_.log(Level::kCrit, "watchdog-stays-armed",
-                 "the watchdog device cannot be disarmed (its driver has nowayout set): this host "
-                 "will be reset unless the suite is started again in time");
+        log_.log(
+            Level::kCrit, "watchdog-stays-armed",
+            "the watchdog cannot be disarmed, because its driver has the nowayout option set. This "
+            "host will be reset unless you start ha-suite again before the watchdog times out");
 }
 
 }  // namespace hb::master

@@ -62,7 +62,7 @@ Result<void> ControlDesk::open(ClientId id, Caller caller, MonoTime now) {
             "access is limited to root, members of haclient and users listed in apiauth");
     const std::size_t places = limits::kControlClients - (caller.uid == 0 ? 0 : kForRoot);
     if (clients_.size() >= places)
-        return failure(fmt::format("{} clients are connected already", clients_.size()));
+        return failure(fmt::format("too many clients are already connected ({})", clients_.size()));
     clients_[id] = {.caller = std::move(caller), .heard = now};
     return {};
 }
@@ -125,7 +125,7 @@ std::uint64_t ControlDesk::admit(ClientId id, Client& client, std::uint64_t want
     const char* const why =
         is_reader(client.caller, us_)  ? "a process in the group hareader may only read the status"
         : !may_ask(client.caller, us_) ? "only root and members of haclient may make this request"
-        : client.waiting >= kRequestsAtOnce ? "too many requests at once"
+        : client.waiting >= kRequestsAtOnce ? "too many requests are already in progress"
                                             : nullptr;
     if (why != nullptr) {
         out.push_back(of == Of::kFiles ? ToClient{id, ipc::ReloadDone{wanted, {.text = why}}}

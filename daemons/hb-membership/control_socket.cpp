@@ -47,8 +47,8 @@ void ControlSocket::accept(runtime::UniqueFd socket, const runtime::PeerCredenti
         complained_ = now;
         process_.log({"control-refused",
                       Level::kWarn,
-                      fmt::format("control socket: {} is refused: {}", describe(caller),
-                                  let_in.error().text),
+                      fmt::format("control socket: refused a connection from {}: {}",
+                                  describe(caller), let_in.error().text),
                       {}});
         return;
     }
@@ -62,8 +62,9 @@ void ControlSocket::accept(runtime::UniqueFd socket, const runtime::PeerCredenti
                 },
             .on_closed =
                 [this, id](runtime::CloseReason reason) noexcept {
-                    drop(id,
-                         reason == runtime::CloseReason::kStuck ? "the client does not read" : "");
+                    drop(id, reason == runtime::CloseReason::kStuck
+                                 ? "the client has stopped reading from the connection"
+                                 : "");
                 }},
         kClientChannel);
     client.channel->send(proto::encode(ipc::Hello{.program = to_string(ipc::Program::kMembership),

@@ -73,7 +73,7 @@ Event link_state(const std::string& node, const std::string& link, bool up,
 Event link_flaps(const std::string& node, const std::string& link, std::uint32_t times) {
     return {"link-flaps",
             Level::kWarn,
-            fmt::format("Link {}:{} flaps: dead {} times lately.", node, link, times),
+            fmt::format("Link {}:{} flaps: it has gone down {} times recently.", node, link, times),
             {{"HB_NODE", node}, {"HB_LINK", link}}};
 }
 
@@ -101,24 +101,26 @@ Event view_accepted(const View& view, const std::string& members, const std::str
 Event view_installed(const View& view) {
     return {"view-installed",
             Level::kInfo,
-            fmt::format("view {}: accepted by every member", view.id.number),
+            fmt::format("view {}: every member has accepted this list of cluster members",
+                        view.id.number),
             {{"HB_VIEW", to_string(view.id)}}};
 }
 
 Event left_out(const std::string& node, const View& view, Duration hold) {
-    return {"node-left-out",
-            Level::kWarn,
-            fmt::format("node {} did not confirm membership change {} within deadtime. The node is "
-                        "excluded from the cluster until it has stayed connected for {}",
-                        node, view.id.number, to_string(hold)),
-            {{"HB_NODE", node}, {"HB_VIEW", to_string(view.id)}}};
+    return {
+        "node-left-out",
+        Level::kWarn,
+        fmt::format("node {} did not confirm membership change {} before the deadtime expired. The "
+                    "node is excluded from the cluster until it has stayed connected for {}",
+                    node, view.id.number, to_string(hold)),
+        {{"HB_NODE", node}, {"HB_VIEW", to_string(view.id)}}};
 }
 
 Event goodbye_unanswered(const View& view) {
     return {"goodbye-unanswered",
             Level::kNotice,
-            fmt::format("membership change {}: a node left before all its groups were taken over; "
-                        "the cluster continues without that node",
+            fmt::format("membership change {}: a node left before the other nodes had taken over "
+                        "all of its groups. The cluster continues without that node",
                         view.id.number),
             {{"HB_VIEW", to_string(view.id)}}};
 }
@@ -126,8 +128,8 @@ Event goodbye_unanswered(const View& view) {
 Event stood_still(Duration gap) {
     return {"stood-still",
             Level::kNotice,
-            fmt::format("hb-membership paused for {} ms: no peer is declared dead until a full "
-                        "deadtime has passed",
+            fmt::format("hb-membership did not run for {} ms. It will now wait a full deadtime "
+                        "before it declares any peer dead",
                         to_ms(gap)),
             {{"HB_INTERVAL_MS", std::to_string(to_ms(gap))}}};
 }
@@ -160,8 +162,8 @@ Event witness_word(WitnessWord word, bool by_vote) {
     if (word.step() == Step::kWith)
         return {"witness-counts",
                 Level::kInfo,
-                "the witness is in use: if the nodes lose contact, only the node that gets the "
-                "witness's vote continues",
+                "the witness is now in use. If the two nodes lose contact, the witness decides "
+                "which of them may run the groups",
                 {field}};
     if (word.step() == Step::kParting)
         return {"witness-lost",
@@ -170,7 +172,8 @@ Event witness_word(WitnessWord word, bool by_vote) {
                 {field}};
     return {"witness-set-aside",
             Level::kInfo,
-            "the witness cannot vote until both nodes have had steady contact with it for a while",
+            "the witness is not in use at the moment. It will be used when both nodes have been in "
+            "steady contact with it for a while",
             {field}};
 }
 
@@ -191,7 +194,7 @@ Event data_record(const DataEntry& entry, const std::vector<std::string>& nodes)
 Event peer_nonsense(const std::string& node, const std::string& what) {
     return {"peer-nonsense",
             Level::kError,
-            fmt::format("node {} sent an invalid report: {}; ignored", node, what),
+            fmt::format("ignoring an invalid report from node {}: {}", node, what),
             {{"HB_NODE", node}, {"HB_REASON", what}}};
 }
 

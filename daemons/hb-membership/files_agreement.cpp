@@ -162,16 +162,14 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
             gift_ = {done.number, offer_->readers, offer_->made.sealed};
         }
         out.emplace_back(
-            done.outcome.ok
-                ? event(
-                      "files-taken", Level::kInfo,
-                      fmt::format(
-                          "this node uses the configuration from 'hactl apply' on {} (version {})",
-                          from, done.number.count))
-                : event("files-need-restart", Level::kError,
-                        fmt::format("the configuration from 'hactl apply' on {} is saved on this "
-                                    "node, but not in effect: {}",
-                                    from, done.outcome.text)));
+            done.outcome.ok ? event("files-taken", Level::kInfo,
+                                    fmt::format("this node now uses configuration version {1}, "
+                                                "which 'hactl apply' sent from {0}",
+                                                from, done.number.count))
+                            : event("files-need-restart", Level::kError,
+                                    fmt::format("this node has saved the configuration that 'hactl "
+                                                "apply' sent from {}, but is not using it yet: {}",
+                                                from, done.outcome.text)));
         return;
     }
     if (offer_ && offer_->made.number == done.number) return answer(done.outcome, out);
@@ -179,10 +177,11 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
     const Duration pause = is_known ? std::min(failure_->pause * 2, kTakeAgainMost) : kTakeAgain;
     failure_ = Failure{done.number, pause, now + pause};
     if (!is_known)
-        out.emplace_back(event("files-not-taken", Level::kError,
-                               fmt::format("this node cannot use the configuration from 'hactl "
-                                           "apply' on {}, and keeps its own: {}",
-                                           from, fmt::join(problems_in(done.outcome), "; "))));
+        out.emplace_back(
+            event("files-not-taken", Level::kError,
+                  fmt::format("this node cannot use the configuration that 'hactl apply' sent from "
+                              "{}, and keeps its current configuration: {}",
+                              from, fmt::join(problems_in(done.outcome), "; "))));
 }
 
 // ---- what follows
@@ -337,7 +336,7 @@ void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<File
         request_begun_with_ = in_force();
     }
     if (request_->kind == Kind::kShow) return;
-    if (!judged) return refuse("the cluster is just starting, try again", out);
+    if (!judged) return refuse("the cluster is still starting: try again", out);
     if (in_force() != request_begun_with_ && !settings_.dropped.f2_one)
         return refuse(
             fmt::format("{} has just applied its configuration files to the whole cluster",
@@ -347,12 +346,12 @@ void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<File
         if (p.node == settings_.self || !p.heard()) continue;
         const std::string& name = settings_.node_names[rank(p.node)];
         if (!p.takes_files && p.head.received)
-            return refuse(fmt::format("{} runs an older ha-suite, which has no 'hactl apply': "
-                                      "upgrade it first",
+            return refuse(fmt::format("{} runs an older version of ha-suite that does not support "
+                                      "'hactl apply': upgrade that node first",
                                       name),
                           out);
         if (offer_of(p) && !settings_.dropped.f2_one)
-            return refuse(fmt::format("{} is just applying its files", name), out);
+            return refuse(fmt::format("'hactl apply' is already running on {}", name), out);
         // Files that this node has refused do not keep it from offering its own.
         if (files_of(p) > in_force() && !(failure_ && failure_->number == files_of(p)))
             return refuse(
@@ -377,11 +376,12 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
     }
     const auto away = names_of([](const Peer& p) { return !p.heard(); });
     if (offer_->made.needs_all && !away.empty())
-        return refuse(fmt::format("{} is unreachable. Removing a key or heartbeat link now would "
-                                  "lock it out of the cluster. Wait until all nodes are back. To "
-                                  "apply only haresources, run 'hactl apply haresources'",
-                                  fmt::join(away, " and ")),
-                      out);
+        return refuse(
+            fmt::format("cannot reach {}. If you removed a key or a heartbeat link now, an "
+                        "unreachable node would be locked out of the cluster. Wait until all nodes "
+                        "are back. To apply only haresources, run 'hactl apply haresources'",
+                        fmt::join(away, " and ")),
+            out);
     std::vector<std::string_view> silent;
     ReloadOutcome refused = refusal({});
     std::vector<std::string_view> refusing;
@@ -460,9 +460,9 @@ ReloadOutcome FilesAgreement::spread() const {
         outcome.findings.push_back(
             {.severity = Severity::kNote, .at = std::string(name), .text = "is unreachable"});
     if (!away.empty())
-        outcome.text += fmt::format(
-            "; {} {} unreachable and will get these files before any group starts there",
-            fmt::join(away, ", "), away.size() == 1 ? "is" : "are");
+        outcome.text +=
+            fmt::format("; {} {} unreachable, and will fetch these files before starting any group",
+                        fmt::join(away, ", "), away.size() == 1 ? "is" : "are");
     return outcome;
 }
 

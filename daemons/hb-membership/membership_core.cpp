@@ -426,7 +426,7 @@ bool MembershipCore::Impl::plausible(Peer& p, const TopicVersion& version, const
     if (view.accepted && view.accepted->id.number > kLargestViewNumber)
         wrong = "a membership number that is out of range";
     if (view.accepted && !view.accepted->contains(view.accepted->id.coordinator))
-        wrong = "a view without its coordinator";
+        wrong = "a membership list that does not include its coordinator";
     if (view.accepted)
         for (const Member& m : view.accepted->members)
             if (rank(m.node) >= peers.size())

@@ -250,7 +250,8 @@ void MembershipDaemon::tell_ipfail_of_link(const ipc::LinkChanged& link) {
 void MembershipDaemon::ping_seen(const ipc::PingStatus& ping) {
     if (pings_renumbered_) return;
     if (ping.node >= setup_.settings.pings.size())
-        return host_.fault(Program::kComm, "a ping node that is not in ha.cf");
+        return host_.fault(Program::kComm,
+                           "the message refers to a ping node that is not in ha.cf");
     for (const Event& event : pings_here_.see(ping))
         say(event);
     const ipc::PingStatus& known = pings_here_.states()[ping.node];
@@ -408,8 +409,8 @@ std::string MembershipDaemon::prepare_settings(const ipc::Setup& fresh) noexcept
         core_.witness_word().step() == WitnessWord::Step::kWithout ||
         std::ranges::none_of(own->groups, is_here))
         return {};
-    return "changing the witness while the peer is unreachable would stop this node's groups: try "
-           "again when both nodes are connected";
+    return "the peer is unreachable, so changing the witness now would stop the groups on this "
+           "node. Try again when both nodes are connected";
 }
 
 void MembershipDaemon::adopt_settings(const ipc::Setup& before) noexcept {

@@ -215,7 +215,7 @@ void MessageCore::take_outages(const Told& told) {
     if (!outages_.empty()) return;
     std::erase_if(stories_, [](const auto& s) { return s.first == kOutage; });
     if (!without_node_.empty() || !std::exchange(has_told_outage_, false)) return;
-    story.text = "all groups are served again";
+    story.text = "all groups are available again";
     add("served", story);
 }
 
@@ -265,9 +265,10 @@ Health MessageCore::health() const {
 }
 
 std::string MessageCore::state() const {
-    std::string text = outages_.empty() ? "Now all groups run.\n" : "Now there is an outage.\n";
+    std::string text =
+        outages_.empty() ? "All groups are now running.\n" : "There is currently an outage.\n";
     if (!without_node_.empty())
-        text = fmt::format("Now clients cannot reach {}.\n",
+        text = fmt::format("Clients currently cannot reach {}.\n",
                            fmt::join(without_node_ | std::views::values | std::views::take(10) |
                                          std::views::transform(&Away::shown),
                                      ", "));
@@ -297,8 +298,11 @@ Message MessageCore::write(MonoTime now) {
     if (left_out_ > 0) message.body += fmt::format("and {} more before that\n", left_out_);
     message.health = health();
     sent_health_ = message.health;
-    message.body +=
-        fmt::format("\n{}\nFor details, run on {}: hactl status; hactl timeline\n", state(), host_);
+    message.body += fmt::format(
+        "\n"
+        "{}\n"
+        "For details, run 'hactl status' and 'hactl timeline' on {}\n",
+        state(), host_);
     stories_.erase(stories_.begin(), rest.begin());
     left_out_ = 0;
     return message;

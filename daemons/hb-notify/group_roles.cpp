@@ -28,7 +28,7 @@ std::optional<GroupRoles::Role> GroupRoles::role_in(const ClusterStatus& status,
         if (const auto why = unfit->find(status.self); why != unfit->end())
             return Role{"unfit", why->second};
     if (here.standby) return Role{"unfit", "the node is on standby"};
-    if (here.isolated) return Role{"unfit", "the node is isolated"};
+    if (here.isolated) return Role{"unfit", "the node cannot reach any peer or ping node"};
     return Role{"standby", {}};
 }
 

@@ -45,7 +45,8 @@ void ProgramFeeder::push(std::string line) {
     if (!queue_.push(std::move(line)))
         if (const auto more = losses_.allow("lost", runtime::now()))
             say(Level::kWarn, "notify-lost",
-                fmt::format("{} does not read its input: the oldest events are dropped{}",
+                fmt::format("{} is not reading its standard input, so the oldest events are being "
+                            "dropped{}",
                             command_.program(), log::more_suffix(*more, 60s)));
     if (process_)
         writable_.watch(input_.get(), runtime::Interest::kWrite);
@@ -148,7 +149,7 @@ void ProgramFeeder::ended(const runtime::ExitStatus& status) {
     if (well) {
         record_.ended_well();
     } else {
-        const std::string how = ok ? text + " without having read anything" : text;
+        const std::string how = ok ? text + " without reading any of its input" : text;
         record_.failed(how);
         say(Level::kError, "notify-failed",
             fmt::format("{} {}; restarting it in {} s", command_.program(), how,

@@ -34,8 +34,8 @@ std::string required_text(const Path& file) {
     auto text = read_text(file);
     if (!text)
         fail(
-            "{} is missing; for a Debian PostgreSQL cluster, give its name (such as 15/main) as "
-            "the instance",
+            "{} is missing. If this is a Debian PostgreSQL cluster, specify the instance by its "
+            "cluster name (such as 15/main)",
             file.string());
     return std::move(*text);
 }

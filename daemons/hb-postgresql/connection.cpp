@@ -31,7 +31,7 @@ Connection::Connection(const Settings& parameters, std::string peer, Millisecond
         if (step == PGRES_POLLING_FAILED) fail_with(PQerrorMessage(handle_.get()));
         if (!deadline.await(PQsocket(handle_.get()),
                             step == PGRES_POLLING_READING ? POLLIN : POLLOUT))
-            fail("{} does not answer within {} s", peer_, limit_ / 1s);
+            fail("{} did not answer within {} s", peer_, limit_ / 1s);
         step = PQconnectPoll(handle_.get());
     }
     was_open_ = true;
@@ -60,7 +60,7 @@ bool Connection::has_answer() {
 
 void Connection::receive(const Deadline& deadline) {
     if (!deadline.await(PQsocket(handle_.get()), POLLIN))
-        fail("{} does not answer within {} s", peer_, limit_ / 1s);
+        fail("{} did not answer within {} s", peer_, limit_ / 1s);
     if (PQconsumeInput(handle_.get()) == 0) fail_with(PQerrorMessage(handle_.get()));
 }
 

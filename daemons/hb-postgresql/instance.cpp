@@ -29,7 +29,7 @@ std::string missing_programs(const Instance& instance) {
     if (instance.options.bindir.empty())
         return fmt::format("PostgreSQL {0} is not installed: run apt install postgresql-{0}",
                            instance.version);
-    return fmt::format("{} is missing: install PostgreSQL, or correct bindir=",
+    return fmt::format("{} is missing: install PostgreSQL, or correct the bindir= option",
                        instance.program("postgres").string());
 }
 
@@ -38,7 +38,8 @@ bool enter_user(Instance& instance, const std::vector<Path>& directories) {
     if (instance.user.empty()) instance.user = owner_of({instance.config, instance.own});
     if (become(instance.user, directories)) return true;
     instance.missing = fmt::format(
-        "there is no user {}: run apt install postgresql, or correct user=", instance.user);
+        "the user {} does not exist: run 'apt install postgresql', or correct the user= option",
+        instance.user);
     return false;
 }
 
@@ -54,8 +55,9 @@ void enter_cluster(Instance& instance, const std::string& name, Access access) {
     instance.missing = missing_programs(instance);
     if (!is_present(instance.config / "postgresql.conf")) {
         if (instance.missing.empty())
-            instance.missing = fmt::format("there is no cluster {}: run pg_createcluster {} {}",
-                                           name, parts[0], parts[1]);
+            instance.missing = fmt::format(
+                "the PostgreSQL cluster {} does not exist: create it with 'pg_createcluster {} {}'",
+                name, parts[0], parts[1]);
         return;
     }
     instance.is_entered = enter_user(
@@ -85,8 +87,9 @@ void enter_directory(Instance& instance, const std::string& name, Access access)
     struct stat found{};
     if (::stat(instance.data.c_str(), &found) == 0 ? found.st_uid != ::geteuid()
                                                    : errno == EACCES) {
-        instance.missing = fmt::format("the user {0} cannot use {1}: run chown {0}: {1}",
-                                       instance.user, instance.data.string());
+        instance.missing =
+            fmt::format("the user {0} cannot use the data directory {1}: run 'chown {0}: {1}'",
+                        instance.user, instance.data.string());
         return;
     }
     instance.is_entered = true;

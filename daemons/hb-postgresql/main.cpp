@@ -88,7 +88,9 @@ std::string read_password() {
     std::getline(std::cin, password);
     if (password.size() != 64 ||
         password.find_first_not_of("0123456789abcdefABCDEF") != password.npos)
-        fail("the first line of the standard input must be a password of 64 hexadecimal digits");
+        fail(
+            "the first line of standard input must be a password that consists of 64 hexadecimal "
+            "digits");
     return password;
 }
 
@@ -98,7 +100,7 @@ void change(const Call& call, const Instance& instance) {
     if (action == "promote") {
         const auto& node = call.options.node;
         if (node.empty() || !is_plain_text(node) || node.contains(' '))
-            fail("HA_DATA_NODE must be the name of this node");
+            fail("the environment variable HA_DATA_NODE must contain the name of this node");
         promote(instance, words[0], words[1], read_password());
     } else if (action == "wait") {
         wait_for_replica(instance, words[0], read_password());

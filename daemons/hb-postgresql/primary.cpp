@@ -81,7 +81,7 @@ void await_standby_name(Connection& session, const Instance& instance, const std
         return session.value("SHOW synchronous_standby_names") == standby_names(name);
     };
     if (!wait_until(30s, has_name))
-        fail("the server has not loaded {}; check {} for configuration errors",
+        fail("PostgreSQL has not loaded the settings in {}; look for configuration errors in {}",
              instance.settings_file().string(), instance.log.string());
     if (name.empty()) return;
     const auto others = fmt::format(
@@ -167,7 +167,8 @@ void begin_timeline(const Server& server, const Instance& instance, const std::s
     write_text(instance.data / "standby.signal", "");
     mark_new_timeline(instance);
     if (instance.history().back().token != token)
-        fail("the server for {} was promoted by another program", instance.data.string());
+        fail("the PostgreSQL server in {} was promoted to primary by a program other than ha-suite",
+             instance.data.string());
 }
 
 }  // namespace
@@ -185,7 +186,8 @@ void settle_killed_promotion(const Instance& instance) {
 void promote(const Instance& instance, const std::string& token, const std::string& name,
              const std::string& password) {
     if (instance.data_state() != Data::kGood)
-        fail("{} has no complete database to promote", instance.data.string());
+        fail("cannot promote PostgreSQL, because the database in {} is missing or incomplete",
+             instance.data.string());
     const Server server(instance);
     if (const auto note = server.note();
         note && note->token == token && server.require_running().phase == Phase::kOpen) {
@@ -213,7 +215,8 @@ void wait_for_replica(const Instance& instance, const std::string& name,
     const Server server(instance);
     auto note = server.note();
     if (!note || note->token.empty())
-        fail("{} was not promoted to primary by ha-suite", instance.data.string());
+        fail("the PostgreSQL server in {} was not promoted to primary by ha-suite",
+             instance.data.string());
     const auto part = primary_part(note->token, name);
     const auto before = value_of(effective_settings(instance), "synchronous_standby_names");
     if (part.waits_for.empty() || before.empty()) {

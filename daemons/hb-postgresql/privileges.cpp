@@ -46,8 +46,8 @@ void make_as_root(const Path& directory, const passwd& user) {
         runtime::UniqueFd next(::openat(parent.get(), name.c_str(), kFlags | links));
         if (!next)
             fail(
-                "{} is not a directory, or is a symbolic link that a non-root user could change; "
-                "create {} for the user {}",
+                "{} either is not a directory, or is a symbolic link that a non-root user could "
+                "change. Create the directory {} and make the user {} its owner",
                 walked.string(), directory.string(), user.pw_name);
         if (made && ((is_last ? ::fchown(next.get(), user.pw_uid, user.pw_gid)
                               : ::fchmod(next.get(), 0755)) != 0 ||

@@ -85,7 +85,7 @@ void run_tool(const Words& command, const Words& environment,
 
 std::string last_complaint(std::string_view output) {
     std::string complaint;
-    std::string_view last = "it gave no reason";
+    std::string_view last = "no error message was found";
     bool follows_complaint = false;
     while (!output.empty()) {
         const auto line = take_until(output, '\n');

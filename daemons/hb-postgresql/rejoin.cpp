@@ -66,7 +66,7 @@ void prove_and_finish(const Instance& instance, const Upstream& primary) {
         fail("PostgreSQL failed to start on the new copy of the database: {}", server.complaint());
     const auto end = end_of_local_wal(instance);
     if (!end)
-        fail("the new copy of the database cannot start without a connection to {}",
+        fail("the new copy of the database cannot start without a connection to the primary {}",
              primary.host());
     try {
         Upstream(instance, primary.host(), kRejoinConnectLimit)
@@ -128,7 +128,7 @@ bool repair_in_place(const Instance& instance, Upstream& primary, Connection& sq
         return false;
     }
     if (const auto inner = instance.data / kInnerSpare; !names_in(inner).empty()) {
-        fmt::print("pg_rewind is not used, because it would delete {}\n", inner.string());
+        fmt::print("skipping pg_rewind, because it would delete {}\n", inner.string());
         return false;
     }
     // pg_rewind reads the primary's timeline from its last checkpoint.
@@ -138,7 +138,7 @@ bool repair_in_place(const Instance& instance, Upstream& primary, Connection& sq
         fmt::print("the copy was rewound\n");
         return true;
     } catch (const Failure& trouble) {
-        fmt::print("the rewind has failed: {}\n", trouble.what());
+        fmt::print("rewinding the database with pg_rewind failed: {}\n", trouble.what());
         Server(instance).stop(Stop::kNow);
         return false;
     }
@@ -154,14 +154,14 @@ void require_copy_fits(const Instance& instance, const Upstream& primary, Connec
         2);
     if (!source[0].empty())
         fail(
-            "{} has the tablespace {}, but tablespaces cannot be copied. Move the tables to "
-            "pg_default, then drop the tablespace",
+            "the database on {} has the tablespace {}, but ha-suite cannot copy tablespaces. Move "
+            "the tables to pg_default, then drop the tablespace",
             primary.host(), source[0]);
     const auto needed = whole_number<std::uint64_t>(source[1]).value_or(0);
     if (const auto room = free_bytes(spare); room < needed)
         fail(
-            "not enough disk space in {} to copy the database from {}: it needs {} MB, and {} MB "
-            "are free",
+            "not enough disk space in {} to copy the database from {}: {} MB are needed, but only "
+            "{} MB are free",
             spare.string(), primary.host(), needed >> 20U, room >> 20U);
     for (const auto& name : instance.data_entries()) {
         const auto entry = instance.data / name;
@@ -202,8 +202,10 @@ void rejoin(Instance instance, const std::string& host, bool full) {
     Upstream primary(instance, host, kRejoinConnectLimit);
     instance.version = primary.version();
     if (!is_present(instance.program("pg_basebackup")))
-        fail("{} runs PostgreSQL {}, and {} is missing: install the same major version", host,
-             primary.version(), instance.program("pg_basebackup").string());
+        fail(
+            "{} runs PostgreSQL {}, but {} is missing on this node: install the same major version "
+            "of PostgreSQL here",
+            host, primary.version(), instance.program("pg_basebackup").string());
     auto sql = primary.connect_for_sql();
     const Server server(instance);
     if (instance.data_state() != Data::kGood) server.stop(Stop::kNow);
@@ -220,8 +222,8 @@ void rejoin(Instance instance, const std::string& host, bool full) {
         // Its writes were acknowledged, and the records of the suite know nothing of them.
         if (is_related && !full && is_present(instance.outside_marker()))
             fail(
-                "the local database was used outside ha-suite and may contain changes that are "
-                "missing on {}. Save those changes, then run 'hactl data rebuild' on this node",
+                "the local database was used outside ha-suite, so it may contain changes that {} "
+                "does not have. Save those changes, then run 'hactl data rebuild' on this node",
                 host);
         forget_node_files(instance);
         if (is_related) save_node_files(instance);

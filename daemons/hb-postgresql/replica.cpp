@@ -118,15 +118,19 @@ std::optional<Lsn> end_of_local_wal(const Instance& instance) {
 
 void follow_nobody(const Instance& instance) {
     if (instance.data_state() != Data::kGood)
-        fail("{} has no complete database to run as a replica", instance.data.string());
+        fail(
+            "cannot run PostgreSQL as a replica, because the database in {} is missing or "
+            "incomplete",
+            instance.data.string());
     detach(instance);
 }
 
 void follow(const Instance& instance, const std::string& host, const std::string& name) {
     if (instance.data_state() != Data::kGood) {
         Server(instance).stop(Stop::kNow);
-        throw Failure(fmt::format("{} has no complete database", instance.data.string()),
-                      Exit::kNeedsRejoin);
+        throw Failure(
+            fmt::format("the database in {} is missing or incomplete", instance.data.string()),
+            Exit::kNeedsRejoin);
     }
     if (streams_already(instance, host, name)) return;
     if (const auto room = free_bytes(instance.data / "pg_wal"); room < kRoomForWal)
@@ -141,8 +145,8 @@ void follow(const Instance& instance, const std::string& host, const std::string
                       Exit::kNeedsRejoin);
     if (!end)
         throw Failure(
-            "cannot compare the local database with the primary, because PostgreSQL needs more WAL "
-            "to start here",
+            "cannot compare the local database with the primary, because the local database lacks "
+            "the WAL that it needs to start",
             Exit::kNeedsRejoin);
     primary.require_can_serve(instance.history(), *end);
     remove_file(instance.outside_marker());

@@ -101,13 +101,13 @@ Words problems_of(const Instance& instance, const std::optional<ServerView>& vie
     for (const auto& [name, value] : admin_settings(instance))
         if (weakens_commits(name, value))
             problems.push_back(
-                fmt::format("the configuration has {} = {}, which can lose "
-                            "acknowledged commits: remove that line",
+                fmt::format("the setting {} = {} can cause committed transactions to be lost: "
+                            "remove that line from the PostgreSQL configuration",
                             name, value));
     if (view && !view->weak_setting.empty())
         problems.push_back(
-            fmt::format("a database has {}, so its commits can be lost in a failover. Run \\drds "
-                        "in psql to find the database",
+            fmt::format("one of the databases has the setting {}, so its commits can be lost in a "
+                        "failover. Run \\drds in psql to find that database",
                         view->weak_setting));
     if (view && !view->idle_slot.empty())
         problems.push_back(
@@ -173,7 +173,7 @@ std::string status_text(const Instance& instance, const std::string& problem) {
         if (auto answer = ask_server(server, note ? note->token : "", may_be_empty))
             view = std::move(*answer);
         else
-            silence = "the server runs, but does not answer: " + answer.error().text;
+            silence = "PostgreSQL is running, but does not answer: " + answer.error().text;
     }
     auto text = role_lines(instance, server, note, view);
     if (is_good)

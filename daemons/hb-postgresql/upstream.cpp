@@ -57,9 +57,9 @@ Connection Upstream::connect(const Settings& more) const {
         const std::string_view reason = refusal.what();
         if (reason.contains("password authentication failed"))
             fail(
-                "{} refuses the password of the role {}. Check that all nodes have the same "
-                "signing key in authkeys. If someone changed the password, run 'hactl key rotate' "
-                "to reset it",
+                "{} rejected the password for the PostgreSQL role {}. Check that all nodes have "
+                "the same signing key in authkeys. If someone changed the password, run 'hactl key "
+                "rotate' to reset it",
                 peer, kPeerRole);
         if (reason.contains("pg_hba.conf"))
             fail("{} was not promoted to primary by ha-suite", peer);
@@ -75,8 +75,10 @@ Upstream::Upstream(const Instance& instance, std::string host, Milliseconds conn
       replication_(connect({{"replication", "true"}})),
       version_(replication_->major_version()) {
     if (const int local = local_version(instance); local != 0 && local != version_)
-        fail("{} runs PostgreSQL {}, and this node has {}; both need the same major version", host_,
-             version_, local);
+        fail(
+            "{} runs PostgreSQL {}, but this node has PostgreSQL {}; both nodes need the same "
+            "major version",
+            host_, version_, local);
     const auto system = replication_->row("IDENTIFY_SYSTEM", 3);
     const auto lineage = whole_number<std::uint64_t>(system[0]);
     const auto timeline = whole_number<std::uint32_t>(system[1]);
@@ -124,10 +126,10 @@ void Upstream::require_can_serve(const History& copy, Lsn copy_end) {
                                  segment - kWalPageBytes)
                            .value_or(""),
                        copy_end, segment))
-        throw Failure(
-            fmt::format("the local WAL ends in a partial WAL record that is missing on {} ({})",
-                        host_, where),
-            Exit::kNeedsRejoin);
+        throw Failure(fmt::format("the local WAL ends with an incomplete record that the primary "
+                                  "{} does not have ({})",
+                                  host_, where),
+                      Exit::kNeedsRejoin);
     // A standby asks for the whole segment in which its WAL ends.
     const Lsn start = copy_end - (copy_end % segment);
     if (start < *end &&

@@ -108,8 +108,8 @@ void ResourceDaemon::say_what_was_found() {
     for (const config::Group& group : known_.left_alone())
         host_.log({"group-left-alone",
                    Level::kWarn,
-                   fmt::format("{} is in maintenance, and no longer in haresources: its resources "
-                               "are no longer managed",
+                   fmt::format("{} was removed from haresources while it was in maintenance, so "
+                               "ha-suite no longer manages its resources",
                                group.name),
                    {{"HB_GROUP", group.name}}});
 }
@@ -178,7 +178,7 @@ std::string ResourceDaemon::may_regroup(const config::Regrouping& change) const 
         if (std::string why = core_.may_change(group.name); !why.empty()) return why;
     for (const auto& [name, how] : change.changed) {
         if (std::string why = core_.may_change(name); !why.empty()) return why;
-        if (!agents_->is_idle(name)) return fmt::format("{} is being restarted here", name);
+        if (!agents_->is_idle(name)) return fmt::format("{} is being restarted on this node", name);
     }
     return {};
 }
@@ -191,7 +191,9 @@ void ResourceDaemon::adopt_settings(const ipc::Setup& before) noexcept {
         if (const std::string why = may_regroup(change); !why.empty()) {
             host_.log({"reload-anew",
                        Level::kWarn,
-                       fmt::format("restarting hb-resource with the new haresources: {}", why),
+                       fmt::format("restarting hb-resource to load the new haresources, because "
+                                   "the change cannot be applied while it is running: {}",
+                                   why),
                        {}});
             return host_.exit(1);
         }
@@ -230,11 +232,13 @@ void ResourceDaemon::look_at_the_clock() {
         failback_windows_, [&](const config::FailbackWindow& w) { return w.contains(minute); });
     if (failback_now_ == now) return;
     failback_now_ = now;
-    host_.log({"failback-window",
-               Level::kInfo,
-               now ? "groups may go back to their preferred nodes now (failback_window)"
-                   : "groups stay where they are until the next failback_window",
-               {}});
+    host_.log(
+        {"failback-window",
+         Level::kInfo,
+         now ? "the failback_window has begun: groups may now move back to their preferred nodes"
+             : "groups will not move back to their preferred nodes until the next failback_window "
+               "begins",
+         {}});
     handle(FailbackAllowed{now});
 }
 

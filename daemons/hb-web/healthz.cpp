@@ -38,7 +38,7 @@ HealthAnswer Healthz::answer(const ClusterStatus& status, std::string_view group
     const auto yes =
         yes_until_.find(group.empty() || named == status.groups.end() ? "" : named->name);
     if (yes == yes_until_.end() || yes->second == kForever || now >= yes->second) return said;
-    return {200, "as before; a daemon is being restarted\n"};
+    return {200, "a daemon is restarting, so the previous answer is repeated\n"};
 }
 
 }  // namespace hb::web

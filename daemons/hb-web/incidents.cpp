@@ -188,11 +188,12 @@ Incident remark(std::int64_t at_ms, std::string text, std::int64_t gap_ms) {
 }
 
 Incident unwatched(std::int64_t from_ms, std::int64_t now_ms) {
-    return remark(from_ms,
-                  fmt::format("this node was stopped, starting or cut off for up to {}; check the "
-                              "other nodes for incidents in that period",
-                              people_time(std::chrono::milliseconds(now_ms - from_ms))),
-                  now_ms - from_ms);
+    return remark(
+        from_ms,
+        fmt::format("for up to {}, this node could not record incidents, because it was stopped, "
+                    "starting or disconnected. Check the other nodes for incidents in that period",
+                    people_time(std::chrono::milliseconds(now_ms - from_ms))),
+        now_ms - from_ms);
 }
 
 }  // namespace hb::web

@@ -94,7 +94,7 @@ class Site {
                       }}),
           question_(loop_, [this]() noexcept { ask_membership(); }) {
         for (const std::string& failure : server_.listen(options.endpoints)) {
-            log.log(Level::kError, "status-page", "no status page at " + failure);
+            log.log(Level::kError, "status-page", "cannot serve the status page at " + failure);
             supervisor_.report(
                 HostTrouble{.kind = HostTrouble::Kind::kNoStatusPage, .detail = failure});
         }

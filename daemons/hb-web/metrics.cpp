@@ -77,8 +77,8 @@ void write_nodes(const ClusterStatus& status, Exposition& out) {
         if (!node.release.version.empty())
             out.value(1, {{"node", node.name}, {"version", node.release.version}});
     out.metric("node_restart_due", "gauge",
-               "Whether ha-suite needs a restart on the node, because the installed programs "
-               "differ from the running ones.");
+               "Whether ha-suite needs a restart on the node, because the programs on disk differ "
+               "from the running programs.");
     for (const NodeSummary& node : status.nodes)
         if (node.release.restart_due)
             out.value(*node.release.restart_due ? 1 : 0, {{"node", node.name}});
@@ -132,20 +132,21 @@ void write_groups(const ClusterStatus& status, Exposition& out) {
             out.value(1, {{"group", g.shown()},
                           {"node", status.nodes.at(rank(node)).name},
                           {"state", to_string(state)}});
-    out.metric("group_blocked", "gauge",
-               "1 if a safety rule prevents the group from starting. The label names the rule.");
+    out.metric(
+        "group_blocked", "gauge",
+        "1 if a safety rule prevents the group from starting. The rule label shows which rule.");
     for (const GroupSummary& g : status.groups)
         if (!g.blocked_by.empty()) out.value(1, {{"group", g.shown()}, {"rule", g.blocked_by}});
     each("group_reachable", "Whether the group runs on a node that clients can reach.",
          [](const GroupSummary& g) { return g.state == GroupState::kRunning && !g.unreachable; });
     each("group_served", "Whether the group's service is available to clients.", is_served);
-    each("group_failed", "Whether the group has failed, so that no node will start it.",
+    each("group_failed", "Whether the group has failed, in which case no node will start it.",
          [](const GroupSummary& g) { return g.state == GroupState::kFailed; });
     each("group_maintenance", "Whether the group is in maintenance.",
          [](const GroupSummary& g) { return g.maintenance; });
     out.metric("group_excluded", "gauge",
-               "Whether the node refuses to run the group, because a start or a health check "
-               "failed there.");
+               "Whether the node refuses to run the group, because the group failed to start or "
+               "failed a health check on that node.");
     for (const GroupSummary& g : status.groups)
         for (std::size_t r = 0; r < status.nodes.size(); ++r)
             out.value(g.cannot_run.contains(node_id(r)) || g.ill.contains(node_id(r)) ? 1 : 0,
@@ -177,7 +178,7 @@ void write_evidence(const ClusterStatus& status, Exposition& out) {
         out.value(status.witness->heard ? 1 : 0);
     }
     if (status.pings.empty()) return;
-    out.metric("ping_node_up", "gauge", "Whether the ping node answers this node.");
+    out.metric("ping_node_up", "gauge", "Whether the ping node replies to pings from this node.");
     for (const PingSummary& ping : status.pings)
         out.value(ping.status == PingState::kPing ? 1 : 0, {{"ping_node", ping.name}});
 }
@@ -234,7 +235,9 @@ void write_data(const ClusterStatus& status, Exposition& out) {
     for (const DataSummary& data : status.data)
         out.value(static_cast<double>(data.record.set.size()),
                   {{"group", shown_name(status, data)}, {"data", data.name}});
-    out.metric("data_writes_wait", "gauge", "1 if no primary acknowledges writes.");
+    out.metric(
+        "data_writes_wait", "gauge",
+        "1 if writes have to wait, because the primary is missing or is not acknowledging writes.");
     for (const DataSummary& data : status.data) {
         const CopySummary* const primary = data.primary();
         out.value(primary == nullptr || primary->report->is_blocked ? 1 : 0,

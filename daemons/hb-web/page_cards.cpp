@@ -175,8 +175,8 @@ class Cards {
         const auto cannot_fence = [](const NodeSummary& n) { return !n.fence_trouble.empty(); };
         if (std::ranges::any_of(status_.nodes, cannot_fence) ||
             (status_.witness && (!status_.witness->heard || !status_.witness->counts())))
-            return {"odd", fmt::format("If {} fails, a failover to {} is not certain", name(owner),
-                                       fmt::join(able, " or "))};
+            return {"odd", fmt::format("If {} fails, {} might not be able to take over",
+                                       name(owner), fmt::join(able, " or "))};
         return {"good",
                 fmt::format("If {} fails, {} can take over", name(owner), fmt::join(able, " or "))};
     }

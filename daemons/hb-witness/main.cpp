@@ -53,7 +53,7 @@ int list(const WitnessStore& store) {
                    !ballot                     ? ballot.error().text
                    : ballot->round.number == 0 ? "this cluster has not used the witness yet"
                    : ballot->vote ? fmt::format("votes for node {}", rank(*ballot->vote) + 1)
-                                  : "votes for neither node");
+                                  : "the witness votes for neither node");
     }
     return 0;
 }
@@ -76,7 +76,7 @@ int run(int argc, char** argv) {
         .about =
             "Breaks ties in two-node clusters. Commands: add HOST NODES KEY, list, remove NAME. "
             "Without a command, the witness runs in the foreground.",
-        .options = {{"state-dir", "the directory with the keys and votes of the clusters",
+        .options = {{"state-dir", "the directory that stores each cluster's key and vote",
                      &options.state_dir},
                     {"port", "UDP port", &options.port},
                     {"log", "stderr or journal", &options.log, false, {"stderr", "journal"}}},
@@ -89,7 +89,10 @@ int run(int argc, char** argv) {
     if (command == "add") return add(store, options.words);
     if (command == "list" && options.words.size() == 1) return list(store);
     if (command != "remove" || options.words.size() != 2)
-        return refuse(fmt::format("'{}' is not a command: add, list, remove NAME", command));
+        return refuse(
+            fmt::format("the command '{}' is unknown or has the wrong arguments: use 'add HOST "
+                        "NODES KEY', 'list' or 'remove NAME'",
+                        command));
     const auto removed = store.remove(options.words[1]);
     return removed ? 0 : refuse(removed.error().text);
 }

@@ -105,7 +105,7 @@ void WitnessDaemon::serve(const ServedCluster& cluster) {
     const auto ballot = store_.ballot(cluster.name);
     if (!ballot)
         log_.log(Level::kError, "witness-file",
-                 fmt::format("{}: {}: the witness will not vote until both nodes have contacted it",
+                 fmt::format("{}: {}. The witness will not vote until both nodes have contacted it",
                              cluster.name, ballot.error().text));
     if (!keys) return log_.log(Level::kError, "witness-file", keys.error().text);
     const std::uint32_t id = wire::witness_cluster(cluster.key);
@@ -146,11 +146,10 @@ void WitnessDaemon::take(std::string_view datagram, const ReturnPath& from) {
     if (served == served_.end()) {
         const std::string host = host_of(from.node).to_string();
         if (const auto more = complaints_.allow(host, runtime::now()))
-            log_.log(
-                Level::kWarn, "witness-stranger",
-                fmt::format(
-                    "request from an unknown cluster at {}{}: register it with 'hb-witness add'",
-                    host, log::more_suffix(*more)));
+            log_.log(Level::kWarn, "witness-stranger",
+                     fmt::format("received a request from an unknown cluster at {}{}. To register "
+                                 "that cluster, run 'hb-witness add'",
+                                 host, log::more_suffix(*more)));
         return;
     }
     Served& cluster = served->second;

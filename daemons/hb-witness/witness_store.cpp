@@ -51,9 +51,11 @@ Result<Ballot> parse_ballot(std::string_view text) {
     const char* const end = std::to_address(text.end());
     const auto [space, first] =
         std::from_chars(std::to_address(text.begin()), end, ballot.round.number);
-    if (first != std::errc{} || space == end) return failure("the file has no round");
+    if (first != std::errc{} || space == end)
+        return failure("the file does not contain a valid round number");
     const auto [rest, second] = std::from_chars(space + 1, end, vote);
-    if (second != std::errc{} || rest == end || vote > 2) return failure("the file has no vote");
+    if (second != std::errc{} || rest == end || vote > 2)
+        return failure("the file does not contain a valid vote");
     if (vote > 0) ballot.vote = node_id(vote - 1);
     return ballot;
 }
@@ -88,7 +90,8 @@ Result<bool> WitnessStore::add(const std::string& nodes, const std::string& key)
         return std::isalnum(c) != 0 || c == '-' || c == '.' || c == '_' || c == ',';
     };
     if (nodes.empty() || nodes.starts_with('.') || !std::ranges::all_of(nodes, is_of_name))
-        return failure(fmt::format("'{}' is not a list of node names such as a,b", nodes));
+        return failure(fmt::format(
+            "'{}' is not a comma-separated list of node names, such as node1,node2", nodes));
     // As systemd makes it when the service starts.
     if (::mkdir(directory_.c_str(), 0700) != 0 && errno != EEXIST) return errno_failure(directory_);
     std::vector<std::string> problems;
@@ -99,8 +102,8 @@ Result<bool> WitnessStore::add(const std::string& nodes, const std::string& key)
         if (one.key == key) return false;
         if (wire::witness_cluster(one.key) == cluster)
             return failure(
-                "the cluster id derived from this key is already used by another cluster: create a "
-                "new key");
+                "this key produces the same cluster id as the key of another cluster: create a new "
+                "key");
     }
     std::string name = nodes;
     std::ranges::replace(name, ',', '+');

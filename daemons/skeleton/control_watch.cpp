@@ -26,7 +26,8 @@ constexpr std::uint64_t kQuestionId = 2;
 Result<runtime::UniqueFd> connect_to(const std::string& path) {
     sockaddr_un address{};
     address.sun_family = AF_UNIX;
-    if (path.size() >= sizeof address.sun_path) return failure(path + ": too long for a socket");
+    if (path.size() >= sizeof address.sun_path)
+        return failure(path + ": the path is too long for a socket");
     std::memcpy(address.sun_path, path.data(), path.size());
     runtime::UniqueFd fd(::socket(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
     if (!fd ||

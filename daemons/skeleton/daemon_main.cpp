@@ -350,7 +350,8 @@ void Skeleton::carry_out(ipc::LogFiles& message, std::vector<UniqueFd>& fds) {
 }
 
 void Skeleton::carry_out(ipc::ControlSocket&, std::vector<UniqueFd>& fds) {
-    if (!daemon_ || fds.size() != 1) return give_up("hb-master sent no control socket");
+    if (!daemon_ || fds.size() != 1)
+        return give_up("hb-master did not pass the control socket to this daemon");
     daemon_->on_control_socket(std::move(fds.front()));
 }
 
@@ -362,7 +363,7 @@ void Skeleton::carry_out(ipc::CheckerChannel& message, std::vector<UniqueFd>& fd
 
 void Skeleton::carry_out(ipc::LineOpened& message, std::vector<UniqueFd>& fds) {
     if (!daemon_ || fds.size() != (message.problem.empty() ? 1U : 0U))
-        return give_up("hb-master sent no serial line");
+        return give_up("hb-master did not pass the serial line to this daemon");
     daemon_->on_line(message.device, fds.empty() ? UniqueFd() : std::move(fds.front()),
                      message.problem);
 }
@@ -465,7 +466,7 @@ void Skeleton::fault(Program program, std::string_view reason) {
     const auto at = neighbours_.find(program);
     if (at == neighbours_.end() || at->second.faulty) return;
     log_.log(Level::kError, "neighbour-fault",
-             fmt::format("invalid message from {} ({}): that daemon will be respawned",
+             fmt::format("received an invalid message from {0} ({1}); {0} will be restarted",
                          to_string(program), reason),
              {{"HB_REASON", std::string(reason)}});
     tell_master(ipc::Fault{.neighbour = program, .reason = std::string(reason)});

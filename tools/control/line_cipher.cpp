@@ -11,7 +11,7 @@ constexpr std::size_t kSizeBytes = 4;
 constexpr std::size_t kTagBytes = crypto_secretstream_xchacha20poly1305_ABYTES;
 constexpr std::size_t kStreamHeaderBytes = crypto_secretstream_xchacha20poly1305_HEADERBYTES;
 constexpr std::string_view kGreeting = "ha-suite 1";
-constexpr const char* kAnotherSecret = "the other end has a different secret";
+constexpr const char* kAnotherSecret = "the two hosts are not using the same secret";
 
 std::uint8_t* bytes_of(std::string& text) {
     void* const data = text.data();
@@ -28,7 +28,9 @@ Result<LineCipher> LineCipher::begin(std::string secret, LineEnd end) {
     if (::sodium_init() < 0) return failure("libsodium cannot be initialised");
     // BLAKE2b makes no key at all from a longer one.
     if (secret.empty() || secret.size() > crypto_generichash_KEYBYTES_MAX)
-        return failure("the secret has to be the one that 'hactl init' printed");
+        return failure(
+            "the secret is not valid: use the secret that 'hactl init' or 'hactl node add' "
+            "printed");
     return LineCipher(std::move(secret), end);
 }
 
@@ -71,7 +73,7 @@ Result<void> LineCipher::take_key(const std::string& other) {
     std::string shared(crypto_scalarmult_BYTES, '\0');
     const int refused = ::crypto_scalarmult(bytes_of(shared), scalar_.data(), bytes_of(other));
     ::sodium_memzero(scalar_.data(), scalar_.size());
-    if (refused != 0) return failure("the other end sent no key");
+    if (refused != 0) return failure("the other host did not send a valid encryption key");
 
     const bool listens = end_ == LineEnd::kListens;
     const std::string keys = listens ? other + own_key_ : own_key_ + other;
@@ -94,7 +96,7 @@ Result<void> LineCipher::take_key(const std::string& other) {
 Result<void> LineCipher::take_header(const std::string& header) {
     if (::crypto_secretstream_xchacha20poly1305_init_pull(&in_, bytes_of(header), key_in_.data()) !=
         0)
-        return failure("the other end sent no header");
+        return failure("the other host did not send a valid encryption header");
     seal(kGreeting);
     expect(Step::kSize, kSizeBytes);
     return {};
@@ -116,7 +118,7 @@ Result<std::optional<std::string>> LineCipher::take_sealed(const std::string& se
         return failure(kAnotherSecret);
     expect(Step::kSize, kSizeBytes);
     if (is_open_) return message;
-    if (message != kGreeting) return failure("the other end has a different version of ha-suite");
+    if (message != kGreeting) return failure("the other host has a different version of ha-suite");
     is_open_ = true;
     return std::nullopt;
 }

@@ -19,9 +19,10 @@ std::string unknown(const char* what, const std::string& text,
     if (text.empty() && known.empty()) return fmt::format("there is no {}", what);
     if (text.empty())
         return fmt::format("name a {}; choose from: {}", what, fmt::join(known, ", "));
-    if (known.empty()) return fmt::format("no {} is named {}; none are configured", what, text);
-    return fmt::format("no {} is named {}; choose from: {}{}", what, text, fmt::join(known, ", "),
-                       config::did_you_mean(text, known));
+    if (known.empty())
+        return fmt::format("there is no {0} named {1}, because no {0} is configured", what, text);
+    return fmt::format("there is no {} named {}; choose from: {}{}", what, text,
+                       fmt::join(known, ", "), config::did_you_mean(text, known));
 }
 
 }  // namespace

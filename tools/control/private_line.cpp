@@ -19,7 +19,7 @@ namespace {
 Result<void> wait(int socket, short events, MonoTime deadline) {
     while (true) {
         const Duration left = deadline - runtime::now();
-        if (left <= Duration::zero()) return failure("the other end does not answer");
+        if (left <= Duration::zero()) return failure("the other host does not answer");
         pollfd waiting{socket, events, 0};
         const auto ms = std::chrono::ceil<std::chrono::milliseconds>(left).count();
         const int ready = ::poll(&waiting, 1, static_cast<int>(ms));
@@ -101,7 +101,7 @@ Result<std::optional<std::string>> PrivateLine::read_some() {
     const ssize_t got =
         ::recv(socket(), bytes.data(), std::min(bytes.size(), cipher_.wanted()), MSG_DONTWAIT);
     if (got > 0) return cipher_.take({bytes.data(), static_cast<std::size_t>(got)});
-    if (got == 0) return failure("the other end closed the connection");
+    if (got == 0) return failure("the other host closed the connection");
     if (errno != EAGAIN && errno != EINTR) return errno_failure("the other end");
     return std::nullopt;
 }

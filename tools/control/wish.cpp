@@ -155,7 +155,7 @@ std::string Wish::failed_start(const GroupSummary& group, const ClusterStatus& n
     if (wanted.empty() ||
         !std::ranges::all_of(wanted, [&](NodeId node) { return group.cannot_run.contains(node); }))
         return {};
-    return fmt::format("{} could not start {} (now running on {}): {}",
+    return fmt::format("{0} could not start {1}: {3}. The group is now running on {2}",
                        now.nodes.at(rank(wanted[0])).name, group.shown(),
                        now.nodes.at(rank(*group.owner)).name, group.cannot_run.at(wanted[0]));
 }
@@ -181,14 +181,14 @@ bool Wish::is_cancelled(const GroupSummary& group, const ClusterStatus& now) con
 }
 
 std::string Wish::why_cancelled(const GroupSummary& group, const ClusterStatus& now) const {
-    if (request_.stay) return "'hactl active' has taken this node off standby";
+    if (request_.stay) return "someone ran 'hactl active', which took this node off standby";
     const std::optional<NodeId> to = destination(group, now.self);
     std::vector<std::string> obstacles;
     for (std::size_t r = 0; r < now.nodes.size(); ++r) {
         if (to ? node_id(r) != *to : node_id(r) == now.self) continue;
         obstacles.push_back(obstacle(group, node_id(r), now));
         if (obstacles.back().empty())
-            return fmt::format("'hactl why {}' shows what the cluster decided instead",
+            return fmt::format("run 'hactl why {}' to see what the cluster decided instead",
                                group.shown());
     }
     return fmt::format("{}", fmt::join(obstacles, "; "));
@@ -209,10 +209,12 @@ std::string Wish::failed(const ClusterStatus& now) const {
                     now.nodes.at(rank(node)).name, g.shown(), g.reason);
         if (std::string why = failed_start(g, now); !why.empty()) return why;
         if (g.maintenance && is_at_rest(g))
-            return fmt::format("{}, and is in maintenance: run 'hactl maintenance off' first",
-                               where_it_is(g, now));
+            return fmt::format(
+                "{}. The group cannot be moved while it is in maintenance: run 'hactl maintenance "
+                "off' first",
+                where_it_is(g, now));
         if (is_cancelled(g, now))
-            return fmt::format("the request was cancelled, and {}: {}", where_it_is(g, now),
+            return fmt::format("the request was cancelled ({}): {}", where_it_is(g, now),
                                why_cancelled(g, now));
     }
     return {};
@@ -241,7 +243,7 @@ std::vector<std::string> Wish::missing(const ClusterStatus& now) const {
     if (request_.kind == ipc::RequestKind::kStandby && now.is_removing &&
         (request_.scope == ipc::Scope::kAll || still_known < groups_.size()))
         missing.emplace_back(
-            "the resources that were removed from haresources have not stopped on this node");
+            "some resources were removed from haresources, but have not yet stopped on this node");
     return missing;
 }
 

@@ -49,7 +49,7 @@ std::vector<std::string> addresses_in_use(const std::vector<config::AddressSpec>
         if (const control::LocalInterface* const interface = interface_for(spec, here))
             for (const MacAddress& mac : listener->answers(interface->index, spec.address))
                 problems.push_back(
-                    fmt::format("{} is in use: the host with MAC address {} answers for it on {}. "
+                    fmt::format("{0} is already in use on {2} by the host with MAC address {1}. "
                                 "Choose a free address, or first remove the address from that host",
                                 spec.address.to_string(), mac.to_string(), interface->name));
     return problems;

@@ -36,7 +36,8 @@ control::ExitCode run_bgp(const BgpOptions& options) {
     if (!loaded.ok() || wishes.addresses.empty()) {
         fmt::print(stderr, "hactl bgp: {}\n",
                    loaded.ok()
-                       ? "haresources has no routed address, such as RoutedAddress::192.0.2.10"
+                       ? "there is no address to announce, because haresources contains no routed "
+                         "address (such as RoutedAddress::192.0.2.10)"
                        : "the configuration has errors or cannot be read; run 'hactl check'");
         return control::ExitCode::kBadConfig;
     }
@@ -55,7 +56,8 @@ control::ExitCode run_bgp(const BgpOptions& options) {
         if (!wishes.neighbors.empty() &&
             std::ranges::count(wishes.neighbors, address.family, &IpAddress::family) == 0) {
             fmt::print(stderr,
-                       "hactl bgp: announcing {} needs a --neighbor with an IPv{} address\n",
+                       "hactl bgp: to announce {}, add a --neighbor option with the IPv{} address "
+                       "of a router\n",
                        address.to_string(), address.is_v4() ? 4 : 6);
             return control::ExitCode::kUsage;
         }

@@ -38,7 +38,8 @@ control::Outcome<ClusterStatus> end_of_change(const std::string& run_dir, std::u
         has_begun = has_begun || own.change == id;
         if (!has_begun && runtime::now() > began + kChangeBeginsWithin)
             return std::unexpected(Trouble{
-                ExitCode::kLost, "the configuration change did not start on this node in time"});
+                ExitCode::kLost,
+                "timed out while waiting for the configuration change to start on this node"});
         if (own.change != id || is_open(own.change_phase)) continue;
         ended = std::min(ended, runtime::now());
         if (in_progress(*status).empty() || runtime::now() > ended + kRestAfterChange)
@@ -118,10 +119,10 @@ control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_
     const HostRecord& own = status->nodes.at(rank(status->self)).record;
     if (!is_open(own.change_phase))
         return "Nothing has changed: this node has no unfinished configuration change to cancel.";
-    fmt::print(
-        stderr,
-        "An unreachable node may already have switched to the new configuration. Make sure that "
-        "such a node stays powered off: if it comes back, two nodes could run the same group.\n");
+    fmt::print(stderr,
+               "An unreachable node may already have switched to the new configuration. Make sure "
+               "that every unreachable node stays powered off. If one of them comes back, two "
+               "nodes could run the same group.\n");
     if (const auto agreed = ask_admin(is_sure); !agreed) return std::unexpected(agreed.error());
     const std::string path = config::cancel_path(run_dir, {.id = own.change, .author = {}});
     if (const auto written = runtime::replace_state_file(path, "cancel\n"); !written)

@@ -69,9 +69,10 @@ void say_what_is_not_covered(const config::Loaded& loaded, Report& report) {
             report.say({.at = group.position,
                         .severity = config::Severity::kWarning,
                         .text = fmt::format(
-                            "if the nodes lose contact, they may both run {}, because ARP cannot "
-                            "detect that a routed address is already in use. Add a witness (hactl "
-                            "witness add HOST), a third node with quorum, or fencing",
+                            "if the nodes lose contact with each other, both may run {}. This "
+                            "group has a routed address, so a node cannot use ARP to check whether "
+                            "the address is already in use. Add a witness ('hactl witness add "
+                            "HOST'), a third node with quorum, or fencing",
                             group.shown())});
             continue;
         }
@@ -105,8 +106,8 @@ ExitCode compare_with(const std::string& with, const config::Loaded& here, std::
     Report own(to);
     for (const config::Diagnostic& diagnostic : there.diagnostics)
         own.say(diagnostic, directory + "/");
-    own.conclude(directory, "the suite would start as " + there.own_node,
-                 "the suite would not start, so there is nothing to compare");
+    own.conclude(directory, "ha-suite would start with the node name " + there.own_node,
+                 "ha-suite would not start with these files, so they were not compared");
     if (!own.good()) return ExitCode::kBadConfig;
     Report report(to);
     for (const config::Diagnostic& diagnostic :
@@ -173,8 +174,8 @@ ExitCode run_check(const CheckOptions& given) {
         has_candidate ? options.path : options.config_dir,
         has_candidate
             ? "the file is consistent with the rest of the configuration in " + options.config_dir
-            : "the suite would start as " + loaded.own_node,
-        "the suite would not start");
+            : "ha-suite would start with the node name " + loaded.own_node,
+        "ha-suite would not start with this configuration");
     if (options.json) fmt::print("{}\n", report.json());
     if (!options.print.empty() && loaded.ok())
         fmt::print("{}", options.print == "ha.cf" ? config::print_ha_cf(loaded.settings)

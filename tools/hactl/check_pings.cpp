@@ -56,8 +56,8 @@ void check_pings(const config::Settings& settings, config::Diagnostics& diagnost
                 diagnostics.warning(
                     ping.position,
                     fmt::format(
-                        "{} does not answer a ping from this host, and will be ignored until it "
-                        "starts answering. Check the address, and whether ICMP is filtered",
+                        "the ping node {} does not answer this host, and will be ignored until it "
+                        "does. Check that the address is correct and that no firewall blocks ICMP",
                         member));
 }
 

@@ -50,7 +50,8 @@ std::optional<NeededRight> right_needed_by(const config::HealthCheck& check) {
     }
     // A named user sees its own processes, and those may be the ones that are meant.
     if (check.kind == config::CheckKind::kProcess && check.user.empty())
-        return NeededRight{"see the processes of other users (hidepid)", health::hides_processes};
+        return NeededRight{"see the processes of other users (/proc is mounted with hidepid)",
+                           health::hides_processes};
     return std::nullopt;
 }
 

@@ -12,8 +12,9 @@ control::Outcome<void> ask_admin(bool is_sure) {
     using control::ExitCode;
     if (is_sure) return {};
     if (::isatty(STDIN_FILENO) != 1)
-        return std::unexpected(
-            control::Trouble{ExitCode::kRefused, "nothing was changed; use --yes to confirm"});
+        return std::unexpected(control::Trouble{ExitCode::kRefused,
+                                                "nothing was changed, because this command needs "
+                                                "your confirmation; run it again with --yes"});
     std::fflush(stdout);
     fmt::print(stderr, "Type yes to continue: ");
     std::string answer;

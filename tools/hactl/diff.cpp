@@ -48,9 +48,9 @@ std::string difference_of_keys(const std::string& ours, const std::string& their
     };
     for (const std::uint8_t index : all)
         if (!there.keys.contains(index))
-            say(fmt::format("key {} is on {} only", index, sides.here));
+            say(fmt::format("key {} exists only on {}", index, sides.here));
         else if (!here.keys.contains(index))
-            say(fmt::format("key {} is on {} only", index, sides.there));
+            say(fmt::format("key {} exists only on {}", index, sides.there));
         else if (here.keys.at(index) != there.keys.at(index))
             say(fmt::format("key {} is different on {}", index, sides.there));
     if (here.sign_with != there.sign_with)
@@ -143,7 +143,7 @@ ExitCode run_diff(const DiffOptions& options) {
         if (!seen.contains(node_id(r)) && (!only || only == node_id(r))) {
             not_compared.push_back(status->nodes[r].name);
             if (!options.json)
-                fmt::print("{} does not answer: its files were not compared\n",
+                fmt::print("{} does not answer, so its files were not compared\n",
                            status->nodes[r].name);
             same = same && has_compared;
         }
@@ -154,7 +154,7 @@ ExitCode run_diff(const DiffOptions& options) {
                                                   {"not_compared", not_compared}}
                                .dump(2, ' ', false, nlohmann::json::error_handler_t::replace));
     else if (same)
-        fmt::print("the files that were compared are the same\n");
+        fmt::print("no differences were found in the files that were compared\n");
     return same ? ExitCode::kDone : ExitCode::kTrouble;
 }
 

@@ -51,7 +51,7 @@ std::string values(const config::Directive& d) {
             return fmt::format("a whole number from {} to {}{}{}", d.least, d.most,
                                d.unit.empty() ? "" : ", in ", d.unit);
         case ValueType::kChoice:
-            if (d.is_switch()) return "on, yes, true, y, 1 or off, no, false, n, 0";
+            if (d.is_switch()) return "on (also yes, true, y, 1) or off (also no, false, n, 0)";
             return fmt::format("one of: {}", fmt::join(d.words(), ", "));
         case ValueType::kPath:
             return "an absolute path";

@@ -11,10 +11,11 @@ namespace hb::hactl {
 
 // The first lines of files that a command makes.
 inline constexpr const char* kHeadOfHaCf =  // {}: the command
-    "# The nodes of the cluster, their links, and how soon a silent node is dead. Made by\n"
-    "# 'hactl {}'; 'hactl explain' describes every directive.\n";
+    "# This file lists the cluster's nodes, heartbeat links and timeouts. It was created by\n"
+    "# 'hactl {}'. Run 'hactl explain' for a description of every directive.\n";
 inline constexpr const char* kHeadOfHaresources =
-    "# One group per line: PREFERRED-NODE NAME = RESOURCE... Resources start from left to right.\n";
+    "# Each line defines one group: PREFERRED-NODE NAME = RESOURCE...\n"
+    "# The resources of a group are started from left to right.\n";
 
 inline constexpr const char* kWitnessComment =
     "# Gives its vote to one of the two nodes when they lose sight of each other.";

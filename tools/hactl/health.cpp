@@ -118,8 +118,10 @@ ExitCode run_health_test(const HealthOptions& options) {
     for (const config::HealthCheck& check : loaded.settings.health) {
         if (!is_about(loaded.settings, check, options.group)) continue;
         if (is_for_another_node(loaded, check, options.run_dir)) {
-            fmt::print("{}: skipped, because its group does not run here (line {})\n",
-                       to_string(check), check.position.line);
+            fmt::print(
+                "{}: this check (line {} of ha.cf) was skipped, because its group is not running "
+                "on this node\n",
+                to_string(check), check.position.line);
             has_left_out = true;
             continue;
         }
@@ -127,7 +129,7 @@ ExitCode run_health_test(const HealthOptions& options) {
         const auto [checker, is_new] =
             checkers.try_emplace(check.user, loop, program, check.user, loaded.settings.health);
         if (!checker->second.is_there()) {
-            fmt::print(stderr, "hactl health: cannot start {}/hb-health as {}\n",
+            fmt::print(stderr, "hactl health: cannot start {}/hb-health as user {}\n",
                        options.libexec_dir, check.user.empty() ? skeleton::kSuiteUser : check.user);
             return ExitCode::kNotRunning;
         }

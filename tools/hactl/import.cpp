@@ -127,8 +127,8 @@ ExitCode write_imported(const keepalived::Imported& imported, const ImportOption
     for (const auto& [name, file] : files)
         if (::access((options.config_dir + "/" + name).c_str(), F_OK) == 0) {
             fmt::print(stderr,
-                       "hactl import: {}/{} already exists and is not overwritten (--print shows "
-                       "what would be written)\n",
+                       "hactl import: {}/{} already exists and will not be overwritten. Use "
+                       "--print to see what the import would write\n",
                        options.config_dir, name);
             return ExitCode::kRefused;
         }
@@ -144,8 +144,8 @@ ExitCode write_imported(const keepalived::Imported& imported, const ImportOption
         fmt::join(options.peers, ", "));
     for (const auto& [name, text] : imported.balancers)
         fmt::print(
-            "{}/{} contains the virtual servers. Run keepalived with this file, so that it does "
-            "only load balancing\n",
+            "{}/{} contains your virtual_server definitions. Run keepalived with this file from "
+            "now on, so that keepalived does only the load balancing\n",
             options.config_dir, name);
     return ExitCode::kDone;
 }
@@ -170,7 +170,10 @@ ExitCode run_import(const ImportOptions& options) {
     for (std::size_t i = 0; i < options.peers.size(); ++i) {
         const std::string name = config::to_lower(options.peers[i]);
         if (std::ranges::find(site.nodes, name, &keepalived::Node::name) != site.nodes.end()) {
-            fmt::print(stderr, "hactl import: --peer {} is this host, or is given twice\n", name);
+            fmt::print(stderr,
+                       "hactl import: --peer {}: each --peer must name a different host, and must "
+                       "not name this host\n",
+                       name);
             return ExitCode::kUsage;
         }
         site.nodes.push_back({name, reader.of_peer(options, i, ours)});

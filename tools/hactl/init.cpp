@@ -96,7 +96,8 @@ class FirstHost {
             fmt::print("The files are written. Copy {} to {}, and start ha-suite on both hosts.\n",
                        options_.config_dir, options_.peer);
         else
-            fmt::print("Nothing has changed: {} has these files already.\n", options_.config_dir);
+            fmt::print("Nothing has changed: {} already contains these files.\n",
+                       options_.config_dir);
         return ExitCode::kDone;
     }
 
@@ -112,9 +113,9 @@ class FirstHost {
         settings_ = std::move(checked.settings);
         if (const auto ignored = not_configured(options_.wanted, settings_); !ignored.empty())
             checked.problems.push_back(
-                fmt::format("the existing configuration in {0} does not match {1}. Edit the "
-                            "configuration and run 'hactl apply'. To start over instead, stop "
-                            "ha-suite on both hosts and remove {0}/ha.cf",
+                fmt::format("{0} already contains a configuration, which does not match your "
+                            "arguments ({1}). Edit the configuration and run 'hactl apply'. To "
+                            "start over instead, stop ha-suite on both hosts and remove {0}/ha.cf",
                             options_.config_dir, fmt::join(ignored, ", ")));
         return checked.problems;
     }
@@ -132,12 +133,12 @@ class FirstHost {
                                 config::printable(word)));
         for (const std::string& word : {wanted.replicated, wanted.witness})
             if (word.find_first_of("#\n\t ") != std::string::npos)
-                all.push_back(
-                    fmt::format("{}: --replicated and --witness take one word without '#'",
-                                config::printable(word)));
+                all.push_back(fmt::format(
+                    "{}: the value of --replicated or --witness must not contain spaces or '#'",
+                    config::printable(word)));
         if (const auto address = config::parse_address_spec(wanted.address); !address) {
-            all.push_back(
-                fmt::format("--address: {}. It is written like 10.0.0.5/24", address.error().text));
+            all.push_back(fmt::format("--address: {}. Write the address in the form 10.0.0.5/24",
+                                      address.error().text));
             return all;
         }
         const auto files = compose(wanted, {"the-other-host", here_.interfaces});
@@ -184,7 +185,9 @@ class FirstHost {
 
     Result<std::pair<Files, Files>> files_for(const HostFacts& other) const {
         if (other.name == here_.name)
-            return failure(fmt::format("both hosts are named {}: see 'uname -n'", other.name));
+            return failure(fmt::format(
+                "both hosts are named {}, but they need different host names (see 'uname -n')",
+                other.name));
         if (is_new()) {
             const std::vector<std::string> problems = problems_on(other);
             if (!problems.empty()) return failure(fmt::format("{}", fmt::join(problems, "; ")));
@@ -216,10 +219,11 @@ class FirstHost {
     void warn_of_open_copies(const std::string& host) const {
         for (const auto& [name, file] : files_)
             if (!file.is_open && !holds_keys(name))
-                fmt::print(stderr,
-                           "hactl init: {0} has an older ha-suite, which leaves {1} "
-                           "world-readable. To fix this, run on that host: chmod 600 {2}/{1}*\n",
-                           host, name, options_.config_dir);
+                fmt::print(
+                    stderr,
+                    "hactl init: {0} runs an older version of ha-suite, which leaves the file {1} "
+                    "readable by all users. To fix this, run on that host: chmod 600 {2}/{1}*\n",
+                    host, name, options_.config_dir);
     }
 
     const InitOptions& options_;
@@ -233,14 +237,16 @@ class FirstHost {
 }  // namespace
 
 ExitCode run_init(InitOptions options) {
-    if (::geteuid() != 0) return cannot_init("only root can do that", ExitCode::kRefused);
+    if (::geteuid() != 0)
+        return cannot_init("this command must be run as root", ExitCode::kRefused);
     auto here = facts_of_this_host(options.config_dir);
     if (!here) return cannot_init(here.error().text, ExitCode::kRefused);
     const Files there = read_files(options.config_dir);
     if (there.contains("ha.cf")) {
         if (options.peer.empty())
             fmt::print(
-                "{} already has a configuration, which is kept and copied to the other host\n",
+                "{} already contains a configuration. It will be kept and copied to the other "
+                "host\n",
                 options.config_dir);
     } else if (options.wanted.address.empty() && ::isatty(STDIN_FILENO) == 1) {
         fmt::print(

@@ -136,8 +136,8 @@ Result<void> Invitation::try_links(control::PrivateLine& line, const Files& file
     const LinkVerdict verdict = judge_links(settings, *heard, here_.name, other);
     if (verdict.is_hopeless)
         return failure(
-            fmt::format("no heartbeat would get through. {}. Nothing was changed, and you can run "
-                        "the same 'hactl join' command again",
+            fmt::format("none of the heartbeat links works in both directions. {}. Nothing was "
+                        "changed, and you can run the same 'hactl join' command again",
                         fmt::join(verdict.faults, ". ")));
     print_verdict(verdict, command_);
     return {};

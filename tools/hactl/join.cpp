@@ -74,8 +74,8 @@ Result<runtime::UniqueFd> connect_to(const Place& place) {
         }
     }
     return failure(
-        fmt::format("{}, tcp/{}: {}. Is 'hactl init' or 'hactl node add' waiting on that host, and "
-                    "is the port open in its firewall?",
+        fmt::format("cannot connect to {} on tcp/{}: {}. Check that 'hactl init' or 'hactl node "
+                    "add' is waiting on that host, and that its firewall allows this port",
                     place.host, place.port, std::strerror(error)));
 }
 
@@ -149,7 +149,8 @@ void stop_units_without_address(config::Settings settings, const HostFacts& here
 }  // namespace
 
 ExitCode run_join(const JoinOptions& options) {
-    if (::geteuid() != 0) return cannot_join("only root can do that", ExitCode::kRefused);
+    if (::geteuid() != 0)
+        return cannot_join("this command must be run as root", ExitCode::kRefused);
     const auto here = facts_of_this_host(options.config_dir);
     if (!here) return cannot_join(here.error().text, ExitCode::kRefused);
     auto socket = connect_to(place_of(options.host));

@@ -90,8 +90,8 @@ Result<JournalPart> read_journal(std::int64_t since_ms, std::size_t most) {
     if (!oldest)
         return failure(::geteuid() == 0
                            ? "the journal has no entries: is systemd-journald running on this host?"
-                           : "the journal has no entry that this user may read: run as root, or "
-                             "join the group systemd-journal");
+                           : "you are not allowed to read any entries in the journal: run this "
+                             "command as root, or add your user to the group systemd-journal");
     for (const JournalWriter& writer : kJournalWriters) {
         const std::string match = fmt::format("SYSLOG_IDENTIFIER={}", writer.identifier);
         if (const int rc = ::sd_journal_add_match(opened, match.data(), match.size()); rc < 0)

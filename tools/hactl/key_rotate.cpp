@@ -108,10 +108,10 @@ class Rotation {
             fmt::print("{}\n", what);
             return true;
         }
-        std::string why = outcome->ok
-                              ? "not every node has completed this step, but the nodes can still "
-                                "communicate. Run the command again when all nodes are up"
-                              : outcome->text;
+        std::string why =
+            outcome->ok ? "some nodes have not completed this step of the key rotation. The nodes "
+                          "can still communicate. Run the command again when all nodes are up"
+                        : outcome->text;
         for (const ReloadFinding& f : outcome->findings)
             if (outcome->ok || f.severity == Severity::kError)
                 why += fmt::format("\n  {}: {}", f.at, f.text);
@@ -133,16 +133,21 @@ ExitCode rotate(Rotation& rotation, config::AuthKeys& keys, std::optional<std::u
     const std::uint8_t fresh = marked.value_or(free_index(keys));
     if (!marked) {
         if (fresh == keys.sign_with)
-            return cannot_rotate(ExitCode::kRefused, "authkeys has no free key number");
+            return cannot_rotate(
+                ExitCode::kRefused,
+                "cannot add a new key, because all key numbers in authkeys are in use");
         keys.keys[fresh] = {keys.keys.at(keys.sign_with).method, new_key()};
         if (keys.keys[fresh].key.empty())
-            return cannot_rotate(ExitCode::kLost, "libsodium does not work");
+            return cannot_rotate(ExitCode::kLost,
+                                 "the cryptography library libsodium does not work");
     }
     if (keys.sign_with != fresh &&
-        !rotation.step(keys, fresh, fmt::format("all nodes know the new key {}", fresh)))
+        !rotation.step(keys, fresh,
+                       fmt::format("all nodes have received the new key (number {})", fresh)))
         return ExitCode::kRefused;
     keys.sign_with = fresh;
-    if (!rotation.step(keys, fresh, fmt::format("all nodes sign with key {}", fresh)))
+    if (!rotation.step(keys, fresh,
+                       fmt::format("all nodes now sign their heartbeats with key {}", fresh)))
         return ExitCode::kRefused;
     config::AuthKeys last{fresh, {{fresh, keys.keys.at(fresh)}}, {}};
     const bool is_done =
@@ -154,7 +159,8 @@ ExitCode rotate(Rotation& rotation, config::AuthKeys& keys, std::optional<std::u
 }  // namespace
 
 ExitCode run_key_rotate(const KeyRotateOptions& options) {
-    if (::geteuid() != 0) return cannot_rotate(ExitCode::kRefused, "only root can do that");
+    if (::geteuid() != 0)
+        return cannot_rotate(ExitCode::kRefused, "this command must be run as root");
     auto client = control::Client::connect(options.run_dir);
     if (!client) return cannot_rotate(client.error().code, client.error().text);
     const auto status = client->status();

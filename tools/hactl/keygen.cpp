@@ -54,8 +54,9 @@ ExitCode run_keygen(const KeygenOptions& options) {
     if (::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
         ::fsync(file.get()) != 0)
         return cannot(options.output);
-    fmt::print("{}: wrote a new key; copy the file to every node (owner root, mode 600)\n",
-               options.output);
+    fmt::print(
+        "a new key was written to {}. Copy this file to every node, with owner root and mode 600\n",
+        options.output);
     return ExitCode::kDone;
 }
 

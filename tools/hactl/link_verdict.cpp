@@ -29,13 +29,13 @@ LinkVerdict judge_links(const config::Settings& settings, const HeardLinks& hear
         }
         verdict.faults.push_back(
             comes || goes
-                ? fmt::format("{} ({}): {} receives nothing from {}. Open this UDP port in the "
-                              "firewall of {}",
+                ? fmt::format("{0} of {1}: {2} receives no packets from {3}. Open this UDP port in "
+                              "the firewall of {4}",
                               port_of_link(medium), here, comes ? there : here,
                               comes ? here : there, comes ? there : here)
                 : fmt::format(
-                      "{0} ({1}): {1} and {2} receive nothing from each other. Open this UDP port "
-                      "in both firewalls, and check that the network carries broadcasts",
+                      "{0} of {1}: {1} and {2} receive no packets from each other. Open this UDP "
+                      "port in both firewalls, and check that the network carries broadcasts",
                       port_of_link(medium), here, there));
     }
     verdict.is_hopeless = tried > 0 && tried == settings.media.size() && verdict.working.empty();

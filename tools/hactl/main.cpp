@@ -66,7 +66,7 @@ void add_bgp(CLI::App& app, BgpOptions& options) {
         bgp->add_option("--neighbor-as", options.neighbor_as, "the AS number of the routers")
             ->check(as_number)
             ->needs(neighbor));
-    bgp->add_flag("--bfd", options.bfd, "watch the sessions with BFD")->needs(neighbor);
+    bgp->add_flag("--bfd", options.bfd, "monitor the BGP sessions with BFD")->needs(neighbor);
     bgp->add_option("--config-dir", options.config_dir,
                     "the directory that contains ha.cf and haresources")
         ->capture_default_str();
@@ -126,9 +126,9 @@ void add_set_up(CLI::App& app, Arguments& arguments) {
         "--replicated", o.wanted.replicated,
         "a database to replicate between the two hosts: postgresql, or postgresql::15/main");
     init->add_option("--witness", o.wanted.witness,
-                     "a third machine that breaks ties: HOST or HOST,PORT");
+                     "the witness, a third machine that prevents split brain: HOST or HOST,PORT");
     init->add_option("--peer", o.peer,
-                     "the name of the second host; with this option, init only writes the "
+                     "the name of the second host. With this option, 'hactl init' only writes the "
                      "configuration files and does not wait for 'hactl join'");
     init->add_option("--port", o.port, "the TCP port that the second host connects to")
         ->capture_default_str()
@@ -139,8 +139,8 @@ void add_set_up(CLI::App& app, Arguments& arguments) {
     JoinOptions& j = arguments.join;
     join->add_option("host", j.host, "HOST, or HOST:PORT")->required();
     join->add_option("secret", j.secret,
-                     "the secret printed by 'hactl init' or 'hactl node add'; it admits one host "
-                     "and expires after 15 minutes")
+                     "the secret that 'hactl init' or 'hactl node add' printed; it is valid for "
+                     "one host and expires after 15 minutes")
         ->required();
     join->add_flag(
         "--keep-data", j.keeps_data,
@@ -153,7 +153,8 @@ void add_set_up(CLI::App& app, Arguments& arguments) {
                                                 std::tuple(join, &j.config_dir, &j.no_start)}) {
         command->add_option("--config-dir", *directory, "the directory to write the files to")
             ->capture_default_str();
-        command->add_flag("--no-start", *no_start, "write the files, and do not start the suite");
+        command->add_flag("--no-start", *no_start,
+                          "write the configuration files, but do not start ha-suite");
     }
 }
 
@@ -173,7 +174,7 @@ void add_nodes(CLI::App& app, NodeOptions& o) {
             ->required();
         command->add_flag("--yes", o.is_sure,
                           "do not ask for confirmation, even if the cluster becomes less safe");
-        command->add_flag("--dry-run", o.dry_run, "only say what would change");
+        command->add_flag("--dry-run", o.dry_run, "only show what would change");
         command
             ->add_option("--config-dir", o.config_dir,
                          "the directory that contains ha.cf, haresources and authkeys")
@@ -182,9 +183,10 @@ void add_nodes(CLI::App& app, NodeOptions& o) {
 }
 
 void add_rehearse(CLI::App& app, rehearsal::Options& o) {
-    CLI::App* rehearse = app.add_subcommand("rehearse",
-                                            "test this cluster: moves, daemon crashes, link "
-                                            "failures, the witness, fencing and notifications");
+    CLI::App* rehearse =
+        app.add_subcommand("rehearse",
+                           "test how this cluster handles group moves, daemon crashes and link "
+                           "failures; also test the witness, fencing and notifications");
     rehearse->add_flag("--dry-run", o.dry_run, "only print the plan");
     rehearse->add_flag("--yes", o.is_sure, "do not ask for confirmation");
     CLI::Option* json =
@@ -215,7 +217,8 @@ void add_timeline(CLI::App& app, TimelineOptions& o) {
                          "a file with the output of 'hactl timeline --json' from another node (use "
                          "'-' for standard input)");
     o.config_dir = kConfigDir;
-    timeline->add_option("--log-file", o.log_file, "read this file in place of the journal");
+    timeline->add_option("--log-file", o.log_file,
+                         "read this log file instead of the systemd journal");
     CLI::Option* html = timeline->add_option("--html", o.html, "write an HTML report to this file");
     timeline->add_flag("--json", o.json, "print JSON (docs/hactl-status-json.md)")->excludes(html);
 }
@@ -226,7 +229,7 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
                                          "any node rejects the files, nothing is changed");
     apply
         ->add_option("file", arguments.apply.names,
-                     "only these files (default: ha.cf, haresources and authkeys)")
+                     "apply only these files (default: ha.cf, haresources and authkeys)")
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}));
     apply->add_flag("--dry-run", arguments.apply.dry_run,
                     "check that all nodes would accept the files; change nothing");
@@ -235,7 +238,7 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
         "overwrite files that were edited on other nodes, and do not check new addresses");
     apply->add_flag("--json", arguments.apply.json, "print JSON (docs/hactl-status-json.md)");
     CLI::Option* restart = apply->add_flag("--restart", arguments.apply.restart,
-                                           "restart the suite on all nodes if a changed setting "
+                                           "restart ha-suite on all nodes if a changed setting "
                                            "requires a restart; the groups keep running");
     CLI::Option* cancel = apply
                               ->add_flag("--cancel", arguments.apply.cancel,
@@ -256,7 +259,8 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
         ->capture_default_str();
     CLI::App* key = app.add_subcommand("key", "manage the key that authenticates heartbeats");
     key->require_subcommand(1);
-    key->add_subcommand("rotate", "replace the key on all nodes without losing a heartbeat")
+    key->add_subcommand("rotate",
+                        "replace the key on all nodes without interrupting the heartbeats")
         ->add_option("--config-dir", arguments.key_rotate.config_dir, "authkeys")
         ->capture_default_str();
 }
@@ -274,10 +278,12 @@ void add_data(CLI::App& app, DataOptions& o) {
                                "data; recent writes may be lost")}) {
         command->add_option("group", o.group, "which")->required();
         CLI::Option* yes = command->add_flag("--yes", o.is_sure, "do not ask for confirmation");
-        command->add_flag("--dry-run", o.dry_run, "only show what may be lost")->excludes(yes);
+        command
+            ->add_flag("--dry-run", o.dry_run, "only show which data may be lost; change nothing")
+            ->excludes(yes);
     }
     data->get_subcommand("force")
-        ->add_option("--timeout", o.timeout, "seconds to wait at most")
+        ->add_option("--timeout", o.timeout, "the maximum time to wait, in seconds")
         ->capture_default_str()
         ->check(CLI::Range(1U, 86400U));
 }
@@ -299,8 +305,8 @@ void add_notify(CLI::App& app, NotifyOptions& o) {
     notify->require_subcommand(1);
     CLI::App* test =
         notify->add_subcommand("test",
-                               "send a test message for each 'notify' line in ha.cf that uses "
-                               "hb-message, and report whether the message was delivered");
+                               "send a test notification and report whether it was delivered; "
+                               "tests every 'notify' line in ha.cf that uses hb-message");
     test->add_option("--libexec-dir", o.libexec_dir, "the directory that contains hb-notify")
         ->capture_default_str();
     test->add_option("--config-dir", o.config_dir, "ha.cf")->capture_default_str();
@@ -311,9 +317,9 @@ void add_wait(CLI::App& command, Arguments& arguments) {
         command.add_flag("--json", arguments.request.json,
                          "print JSON (docs/hactl-status-json.md)");
     command.add_flag("--wait,!--no-wait", arguments.request.wait,
-                     "wait until the request is carried out (default); with --no-wait, return as "
-                     "soon as the request is accepted");
-    command.add_option("--timeout", arguments.timeout, "seconds to wait at most")
+                     "wait until the request has been carried out (default). With --no-wait, "
+                     "return as soon as the request is accepted");
+    command.add_option("--timeout", arguments.timeout, "the maximum time to wait, in seconds")
         ->capture_default_str()
         ->check(CLI::Range(1U, 86400U));
 }
@@ -325,7 +331,7 @@ int run(int argc, char** argv) {
     app.name("hactl");
     app.require_subcommand(0, 1);  // what is no command is named, below and by the parser
     app.set_version_flag("--version", kVersion);
-    app.add_option("--run-dir", arguments.run_dir, "where the suite keeps its sockets")
+    app.add_option("--run-dir", arguments.run_dir, "the directory that contains ha-suite's sockets")
         ->capture_default_str();
     app.fallthrough();
 
@@ -343,19 +349,21 @@ int run(int argc, char** argv) {
                          "print the status again after every change, until interrupted");
     status
         ->add_flag("--check", arguments.status.check,
-                   "only check for problems: list any that are found and exit with 7, or exit with "
-                   "0 if all is well")
+                   "only check for problems. The exit status is 0 if there are none; otherwise the "
+                   "problems are listed and the exit status is 7")
         ->excludes(watch);
-    status->add_flag("--wait", arguments.status.wait, "with --check: wait until all is well")
+    status
+        ->add_flag("--wait", arguments.status.wait,
+                   "with --check: wait until the cluster has no problems")
         ->needs("--check");
-    status->add_option("--timeout", arguments.timeout, "seconds to wait at most")
+    status->add_option("--timeout", arguments.timeout, "the maximum time to wait, in seconds")
         ->capture_default_str()
         ->check(CLI::Range(1U, 86400U))
         ->needs("--wait");
     bool nagios = false;
     status
         ->add_flag("--nagios", nagios,
-                   "with --check: print the result as a Nagios or Icinga plugin does")
+                   "with --check: print the result in the format of a Nagios or Icinga plugin")
         ->needs("--check");
 
     CLI::App* why = app.add_subcommand("why", "explain where a group runs, since when, and why");
@@ -384,13 +392,15 @@ int run(int argc, char** argv) {
     add_wait(*takeover, arguments);
 
     CLI::App* move = app.add_subcommand("move",
-                                        "move one group to a node and pin it there; --back returns "
-                                        "the group to its preferred node");
+                                        "move a group to a node and keep it there (pin it); use "
+                                        "--back to return the group to its preferred node");
     move->add_option("group", arguments.scope.group, "which")->required();
     CLI::Option* target =
         move->add_option("node", arguments.request.target, "the node to move the group to");
     bool back = false;
-    move->add_flag("--back", back, "move the group to its preferred node and unpin it")
+    move->add_flag("--back", back,
+                   "move the group back to its preferred node, and remove the pin that an earlier "
+                   "'hactl move' set")
         ->excludes(target);
     add_force(*move, arguments);
     add_wait(*move, arguments);
@@ -401,8 +411,10 @@ int run(int argc, char** argv) {
     add_force(*failback, arguments);
     add_wait(*failback, arguments);
 
-    CLI::App* cleanup = app.add_subcommand(
-        "cleanup", "clear the start and stop failures on this node, and check the resources again");
+    CLI::App* cleanup =
+        app.add_subcommand("cleanup",
+                           "after a repair, make this node forget that resources failed to start "
+                           "or stop, and check the resources again");
     cleanup->add_option("group", arguments.scope.group, "only this group (default: all)");
     add_wait(*cleanup, arguments);
 
@@ -412,16 +424,17 @@ int run(int argc, char** argv) {
     maintenance->require_subcommand(1);
     CLI::App* maintenance_on =
         maintenance->add_subcommand("on",
-                                    "stop managing the groups: they are not started, stopped or "
-                                    "moved, and keep running if ha-suite stops");
-    CLI::App* maintenance_off = maintenance->add_subcommand("off", "manage the groups again");
+                                    "stop managing the groups: ha-suite will not start, stop or "
+                                    "move them. The groups keep running even if you stop ha-suite");
+    CLI::App* maintenance_off = maintenance->add_subcommand(
+        "off", "end maintenance, so that ha-suite manages the groups again");
     for (CLI::App* command : {maintenance_on, maintenance_off}) {
         command->add_option("group", arguments.scope.group, "only this group (default: all)");
         add_wait(*command, arguments);
     }
 
     CLI::App* quorum = app.add_subcommand(
-        "quorum", "let groups run even though a majority of the nodes is not reachable");
+        "quorum", "let groups run even though this node cannot reach a majority of the nodes");
     quorum->require_subcommand(1);
     CLI::App* ignore = quorum->add_subcommand(
         "ignore",
@@ -439,7 +452,9 @@ int run(int argc, char** argv) {
         "confirm",
         "confirm that a node is powered off, so that the takeover can continue. If the node is in "
         "fact still running, a group may end up on two nodes");
-    confirm->add_option("node", arguments.request.target, "the node that is off")->required();
+    confirm
+        ->add_option("node", arguments.request.target, "the node that you know to be powered off")
+        ->required();
     CLI::App* test = fence->add_subcommand(
         "test", "query a node's power state through its fence devices; changes nothing");
     test->add_option("node", arguments.request.target, "the node whose fence devices are tested")
@@ -465,29 +480,32 @@ int run(int argc, char** argv) {
     check
         ->add_flag(
             "--alone", arguments.check.alone,
-            "ignore the installed haresources (useful if you are about to replace that file too)")
+            "ignore the installed haresources file (useful if you are about to replace it as well)")
         ->needs("--as");
-    check->add_option("--node", arguments.check.node,
-                      "check the files for the named node (default: this host's name)");
+    check->add_option(
+        "--node", arguments.check.node,
+        "check the files as if this host were the named node (default: this host's name)");
     check->add_flag("--agents", arguments.check.agents,
                     "let the OCF agents validate their parameters (validate-all)");
     check
         ->add_option("--print", arguments.check.print,
-                     "print the named file in canonical form, showing all effective values")
+                     "print this configuration file in a normalised form, with all the values that "
+                     "are in effect")
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}));
-    check->add_option(
-        "--peer", arguments.check.peer,
-        "NODE=DIRECTORY: compare with a copy of NODE's configuration files in DIRECTORY");
+    check->add_option("--peer", arguments.check.peer,
+                      "NODE=DIRECTORY: compare this node's configuration with that of NODE, whose "
+                      "files you have copied to DIRECTORY");
     check->add_flag("--json", arguments.check.json, "print JSON (docs/hactl-status-json.md)")
         ->excludes("--print")
         ->excludes("--peer");
 
     CLI::App* import = app.add_subcommand(
-        "import", "write ha.cf, haresources and authkeys from a keepalived.conf");
+        "import", "convert a keepalived.conf into ha.cf, haresources and authkeys");
     import->add_option("file", arguments.import.file, "which")->capture_default_str();
     import
         ->add_option("--peer", arguments.import.peers,
-                     "name of another host (uname -n); repeat the option for each host")
+                     "the name of another host in the cluster, as 'uname -n' prints it; repeat the "
+                     "option for each host")
         ->allow_extra_args(false)
         ->required();
     import
@@ -496,8 +514,8 @@ int run(int argc, char** argv) {
             "a copy of the other host's keepalived.conf, so that the priorities can be compared")
         ->allow_extra_args(false);
     import->add_option("--instance", arguments.import.instance,
-                       "the configuration ID, as for keepalived -i. It selects the @NAME lines in "
-                       "keepalived.conf (default: this host's name)");
+                       "the ID that you pass to 'keepalived -i'. It selects which @NAME lines of "
+                       "keepalived.conf apply (default: this host's name)");
     import
         ->add_option("--config-dir", arguments.import.config_dir,
                      "the directory to write the files to")
@@ -507,7 +525,7 @@ int run(int argc, char** argv) {
                      "the directory that contains hb-role")
         ->capture_default_str();
     import->add_flag("--print", arguments.import.print,
-                     "print the files, except authkeys, and write nothing");
+                     "print the new files (except authkeys) instead of writing them");
 
     CLI::App* health =
         app.add_subcommand("health", "show the results of the health checks on each node");
@@ -516,7 +534,7 @@ int run(int argc, char** argv) {
     CLI::App* health_test = health->add_subcommand(
         "test", "run this node's health checks once and show the results; changes nothing");
     health_test->add_option("group", arguments.health.group,
-                            "only the checks of this group (default: all)");
+                            "run only the checks of this group (default: all groups)");
     health_test
         ->add_option("--libexec-dir", arguments.health.libexec_dir,
                      "the directory that contains hb-health")
@@ -533,17 +551,19 @@ int run(int argc, char** argv) {
         app.add_subcommand("keygen", "generate a random key in the format of authkeys");
     keygen
         ->add_option("--method", arguments.keygen.method,
-                     "the authentication method; xchacha20-poly1305 also encrypts")
+                     "the authentication method; xchacha20-poly1305 also encrypts the heartbeats")
         ->capture_default_str()
         ->check(CLI::IsMember({"hmac-sha256", "blake2b", "xchacha20-poly1305"}));
-    keygen->add_option("--id", arguments.keygen.id, "number of the key")
+    keygen
+        ->add_option("--id", arguments.keygen.id, "the number that identifies the key in authkeys")
         ->capture_default_str()
         ->check(CLI::Range(0U, 15U));
     keygen->add_option("--output", arguments.keygen.output,
                        "write the key to this new file, with mode 600");
 
     CLI::App* witness = app.add_subcommand(
-        "witness", "manage the witness, a third machine that breaks ties between two nodes");
+        "witness",
+        "manage the witness, a third machine that prevents split brain in a two-node cluster");
     witness->require_subcommand(1);
     CLI::App* witness_add = witness->add_subcommand(
         "add",
@@ -574,7 +594,8 @@ int run(int argc, char** argv) {
                     "the directory that contains ha.cf, haresources and authkeys")
         ->capture_default_str();
     net->add_option("--seconds", arguments.net.seconds,
-                    "how many seconds to listen (default: four heartbeats, at least two seconds)")
+                    "how many seconds to listen (default: four heartbeat intervals, but at least "
+                    "two seconds)")
         ->check(CLI::Range(1U, 3600U));
 
     add_bgp(app, arguments.bgp);
@@ -589,7 +610,7 @@ int run(int argc, char** argv) {
     CLI::App* reload =
         app.add_subcommand("reload", "reload ha.cf, haresources and authkeys on this node");
     reload->add_flag("--dry-run", arguments.reload.dry_run,
-                     "say what would change, and what needs a restart; change nothing");
+                     "only show what would change, and which changes need a restart");
     reload->add_flag("--json", arguments.reload.json, "print JSON (docs/hactl-status-json.md)");
 
     CLI::App* events = app.add_subcommand("events", "print cluster events as they happen");
@@ -664,7 +685,7 @@ int run(int argc, char** argv) {
     if (events->parsed()) return code(run_events(arguments.events));
 
     if (move->parsed() && arguments.request.target.empty() && !back) {
-        std::fprintf(stderr, "hactl move: name a NODE, or --back\n");
+        std::fprintf(stderr, "hactl move: specify the node to move the group to, or use --back\n");
         return code(ExitCode::kUsage);
     }
     if (fence->parsed()) {

@@ -86,7 +86,7 @@ class NetLook {
             for (const control::LocalAddress& local : interface.addresses)
                 if (local.address == spec.address) a.here.push_back(local.label);
         if (spec.peer) {
-            a.not_asked = "BGP announces this address";
+            a.not_asked = "this address is announced with BGP";
             return;
         }
         const LocalInterface* interface = spec.interface.empty()
@@ -110,7 +110,8 @@ class NetLook {
                 {facts_.addresses.size() - 1, interface, local.address, spec.address});
             return;
         }
-        a.not_asked = interface->name + " has no address of its own to send probes from";
+        a.not_asked =
+            interface->name + " has no IP address that could be used as the source of a probe";
     }
 
     void find_media() {
@@ -125,7 +126,7 @@ class NetLook {
             f.port = m.port;
             const LocalInterface* interface = control::find_interface(here_, m.interface);
             if (m.interface.starts_with('/'))
-                f.note = "serial lines are not examined";
+                f.note = "this command does not test serial links";
             else if (interface == nullptr)
                 f.trouble = "there is no such interface";
             else if (!interface->up)

@@ -63,7 +63,7 @@ void address(const NetFacts& facts, const AddressFacts& a, Writer& out) {
     if (!a.here.empty()) {
         const std::string here = "here, on " + join(a.here);
         if (elsewhere)
-            out.trouble(here + ", though the group runs elsewhere");
+            out.trouble(here + ", although its group is running on another node");
         else
             out.say(here);
     } else if (mine) {
@@ -73,18 +73,18 @@ void address(const NetFacts& facts, const AddressFacts& a, Writer& out) {
     }
     if (a.interface.empty()) return out.say("not probed: " + a.not_asked);
     if (!a.here.empty() && !a.answered.empty())
-        return out.trouble(fmt::format("on {}, another host answers for the address: {}",
+        return out.trouble(fmt::format("another host on {} is also using this address: {}",
                                        a.interface, macs(facts, a.answered)));
     if (a.answered.size() > 1)
-        return out.trouble(fmt::format("on {}, more than one host answers for the address: {}",
+        return out.trouble(fmt::format("more than one host on {} is using this address: {}",
                                        a.interface, macs(facts, a.answered)));
     if (!a.answered.empty())
         return out.say(
-            fmt::format("on {}, {} answers for the address", a.interface, macs(facts, a.answered)));
+            fmt::format("the address is in use on {} by {}", a.interface, macs(facts, a.answered)));
     if (elsewhere && a.here.empty())
         return out.trouble(fmt::format(
-            "on {}, no host answers for the address, although its group is running", a.interface));
-    out.say(fmt::format("on {}, no {}host answers for the address", a.interface,
+            "no host on {} answers at this address, although its group is running", a.interface));
+    out.say(fmt::format("no {1}host on {0} answers at this address", a.interface,
                         a.here.empty() ? "" : "other "));
 }
 
@@ -135,8 +135,8 @@ void silent_peers(const NetFacts& facts, const MediumFacts& m, Writer& out) {
                             node.name));
         else
             out.trouble(fmt::format(
-                "no valid heartbeat from {}: {}", node.name,
-                refused ? "the rejected packets may come from that node"
+                "no valid heartbeat was received from {}: {}", node.name,
+                refused ? "the rejected packets listed above may be that node's heartbeats"
                         : "either the node is not sending, or the network drops its packets"));
     }
 }
@@ -148,7 +148,7 @@ void medium(const NetFacts& facts, const MediumFacts& m, Writer& out) {
     if (m.sent > 0)
         out.say(fmt::format("{} sent from here", m.sent));
     else if (facts.status)
-        out.trouble("this node sends nothing");
+        out.trouble("this node sent no heartbeats on this link");
     for (const SenderFacts& s : m.senders)
         sender(facts, m, s, out);
     silent_peers(facts, m, out);
@@ -197,7 +197,7 @@ NetReport report(const NetFacts& facts) {
         out.say("not known: " + facts.no_filters);
     else if (facts.filters.empty())
         out.say(
-            "found no nftables rule that mentions the heartbeat port, and no rule that drops all "
+            "no nftables rule was found that mentions the heartbeat port or that drops all "
             "packets");
     out.say("this check does not examine nftables sets, maps, or jumps to other chains");
     return out.take();

@@ -66,8 +66,10 @@ class NodeCommand {
             // Another admin may have applied a change or rotated the key while this command waited.
             const Files now = read_files(options_.config_dir);
             if (proposal_of(now, {}) != proposal_of(files_, {}) && !drafts().empty())
-                return failure(fmt::format(
-                    "the files on {} have been edited: run 'hactl apply' there first", here_.name));
+                return failure(
+                    fmt::format("the configuration files on {0} have changes that are not applied "
+                                "yet: run 'hactl apply' on {0} first",
+                                here_.name));
             files_ = now;
             settings_ = check_files(files_, options_.config_dir).settings;
             if (other.facts.name != name_)
@@ -101,10 +103,11 @@ class NodeCommand {
                 "cluster");
         for (const DataSummary& data : status_.data)
             if (data.record.names(*node))
-                return node_refusal(fmt::format(
-                    "{0} has an in-sync copy of {1}. Stop ha-suite on {0}, and run this command "
-                    "again when 'hactl data' no longer shows that copy as in sync",
-                    name_, data.name));
+                return node_refusal(
+                    fmt::format("{0} cannot be removed while it holds an in-sync copy of {1}. Stop "
+                                "ha-suite on {0}, and wait until 'hactl data' no longer shows that "
+                                "copy as in sync. Then run this command again",
+                                name_, data.name));
         Files files = files_;
         files["ha.cf"].text = ha_cf_without(files["ha.cf"].text, settings_, name_);
         files["haresources"].text =
@@ -183,8 +186,8 @@ class NodeCommand {
         if (!notice.joining.empty()) expected.push_back(notice.joining);
         if (!std::ranges::is_permutation(expected, checked.settings.nodes))
             return node_refusal(
-                "ha.cf contains an edit that adds or removes a different node. You can change only "
-                "one node at a time");
+                "ha.cf has already been edited to add or remove a different node. You can add or "
+                "remove only one node at a time");
         if (auto tried =
                 accepted(ChangeRun(options_.run_dir, proposal_of(files, notice)).try_out());
             !tried)
@@ -195,8 +198,10 @@ class NodeCommand {
         if (!risk.empty()) fmt::print("{}\n", risk);
         const std::vector<ReloadChange> edits = drafts();
         for (const ReloadChange& edit : edits)
-            fmt::print("An unapplied edit in the configuration files will also take effect: {}\n",
-                       in_words(edit));
+            fmt::print(
+                "The configuration files contain another change that has not been applied yet. It "
+                "will take effect too: {}\n",
+                in_words(edit));
         if (options_.dry_run)
             fmt::print("Dry run: all nodes would accept this change. Nothing has changed.\n");
         return ask_admin(options_.is_sure || options_.dry_run ||
@@ -252,7 +257,7 @@ class NodeCommand {
 
 ExitCode run_node(const NodeOptions& options, Outcome<void> (NodeCommand::*command)()) {
     const auto attempt = [&]() -> Outcome<void> {
-        if (::geteuid() != 0) return node_refusal("only root can do that");
+        if (::geteuid() != 0) return node_refusal("this command must be run as root");
         auto client = control::Client::connect(options.run_dir);
         auto status = client ? client->status() : std::unexpected(client.error());
         if (!status) return std::unexpected(status.error());

@@ -101,7 +101,8 @@ bool fences_all(const config::Settings& settings) {
 std::string ha_cf_with(const std::string& text, const config::Settings& settings,
                        const HostFacts& here, const HostFacts& joiner) {
     const std::string all = edited(text, [&](std::string& line, const LineWords& words) {
-        if (is_word(words[0], "witness")) line.insert(0, "# Only for two nodes: ");
+        if (is_word(words[0], "witness"))
+            line.insert(0, "# Disabled, because a witness works only with two nodes: ");
         if (is_word(words[0], "node") && is_word(words.back(), settings.nodes.back()))
             line.insert(offset_of(words.back()) + words.back().text.size(), " " + joiner.name);
     });
@@ -147,8 +148,8 @@ NodeEffects effects_of(const config::Settings& before, const config::Settings& a
             "Groups will run only while at least {} of the {} nodes can reach each other.",
             nodes / 2 + 1, nodes));
     } else if (!after.witness && !fences_all(after)) {
-        say("The cluster will have no quorum rule, no witness and no fencing, so a failure of all "
-            "heartbeat links can cause a split brain. To protect a two-node cluster, run 'hactl "
+        say("The cluster will have no quorum, witness or fencing to protect it. If all heartbeat "
+            "links fail, a split brain can occur. To protect a two-node cluster, run 'hactl "
             "witness add HOST'.",
             before.has_quorum() || before.witness);
     } else if (before.has_quorum()) {
@@ -160,7 +161,8 @@ NodeEffects effects_of(const config::Settings& before, const config::Settings& a
             "The witness {} will no longer be used, because it works only with two nodes.",
             before.witness->host));
     if (fences_all(before) && !fences_all(after) && nodes > 1)
-        say("No fence device covers the new node. Add a stonith_host line for it afterwards.",
+        say("No fence device is configured for the new node. After the node has joined, add a "
+            "stonith_host line for it to ha.cf.",
             true);
     return effects;
 }

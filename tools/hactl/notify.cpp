@@ -46,8 +46,8 @@ TestMessage send_test_message(runtime::ChildSpec start, const std::string& line)
 control::Outcome<std::vector<TestMessage>> send_test_messages(const NotifyOptions& options) {
     if (::geteuid() != 0)
         return cannot_test_messages(ExitCode::kRefused,
-                                    "only root can run this test, because each message is sent as "
-                                    "the user configured in its notify line");
+                                    "this test must be run as root, because it sends each message "
+                                    "as the user that is named in the 'notify' line");
     config::Loaded loaded = config::load_directory(options.config_dir);
     config::wipe(loaded);
     if (!loaded.ok())
@@ -56,12 +56,12 @@ control::Outcome<std::vector<TestMessage>> send_test_messages(const NotifyOption
     const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
     if (!accounts) return cannot_test_messages(ExitCode::kBadConfig, accounts.error().text);
     if (master::find_program(options.libexec_dir, "hb-notify").empty())
-        return cannot_test_messages(ExitCode::kNotRunning,
-                                    "there is no hb-notify in " + options.libexec_dir);
+        return cannot_test_messages(
+            ExitCode::kNotRunning, "the program hb-notify was not found in " + options.libexec_dir);
     for (const config::NotifyLine& line : loaded.settings.notify)
         if (!line.user.empty() && !runtime::login_of(line.user))
             return cannot_test_messages(ExitCode::kBadConfig,
-                                        fmt::format("{}: there is no user '{}' here",
+                                        fmt::format("{}: the user '{}' does not exist on this host",
                                                     config::to_string(line.position), line.user));
     const master::Options suite{.config_dir = options.config_dir,
                                 .run_dir = options.run_dir,
@@ -81,8 +81,9 @@ control::Outcome<std::vector<TestMessage>> send_test_messages(const NotifyOption
 ExitCode run_notify_test(const NotifyOptions& options) {
     auto messages = send_test_messages(options);
     if (messages && messages->empty())
-        messages = cannot_test_messages(ExitCode::kRefused,
-                                        "ha.cf has no notify line that runs hb-message");
+        messages = cannot_test_messages(
+            ExitCode::kRefused,
+            "there is nothing to test, because no 'notify' line in ha.cf runs hb-message");
     if (!messages) {
         fmt::print(stderr, "hactl notify test: {}\n", messages.error().text);
         return messages.error().code;

@@ -25,9 +25,11 @@ control::Outcome<ReloadOutcome> apply_proposal(control::Client& client, const st
                                                const config::FileSet& proposal, bool dry_run,
                                                std::vector<std::string> names) {
     if (::geteuid() != 0)
-        return std::unexpected(Trouble{ExitCode::kRefused, "refused: only root can do that"});
+        return std::unexpected(
+            Trouble{ExitCode::kRefused, "refused: this command must be run as root"});
     if (::sodium_init() < 0)
-        return std::unexpected(Trouble{ExitCode::kLost, "libsodium does not work"});
+        return std::unexpected(Trouble{
+            ExitCode::kLost, "the cryptography library libsodium could not be initialised"});
     std::uint64_t number = 0;
     while (number == 0)
         ::randombytes_buf(&number, sizeof number);

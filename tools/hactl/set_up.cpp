@@ -163,7 +163,8 @@ Result<void> write_files(const Files& files, const std::string& config_dir) {
 
 void print_verdict(const LinkVerdict& verdict, const char* command) {
     if (!verdict.working.empty())
-        fmt::print("Heartbeats get through both ways: {}\n", fmt::join(verdict.working, ", "));
+        fmt::print("Heartbeats get through in both directions on these links: {}\n",
+                   fmt::join(verdict.working, ", "));
     for (const std::string& fault : verdict.faults)
         fmt::print(stderr, "hactl {}: warning: {}\n", command, fault);
 }
@@ -211,8 +212,9 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
     fmt::print("{}", show_verdict(*last, problems));
     for (const GroupSummary& group : last->groups)
         if (group.state == GroupState::kRunning && group.owner)
-            fmt::print("{} runs on {}. Try a takeover: hactl move {} NODE\n", group.shown(),
-                       name_of(*last, *group.owner), group.shown());
+            fmt::print(
+                "{} is running on {}. To try moving it to another node, run: hactl move {} NODE\n",
+                group.shown(), name_of(*last, *group.owner), group.shown());
     if (last->witness && !last->witness->heard)
         fmt::print(
             "If 'hactl init' printed an 'hb-witness add' command, run that command on the witness "

@@ -46,12 +46,12 @@ std::string view_line(const ClusterStatus& status) {
     for (const NodeSummary& node : status.nodes)
         if (node.in_view) members += (members.empty() ? "" : ", ") + node.name;
     if (!status.view)
-        return fmt::format("This is {}: {}, not a cluster member yet.\n", self.name,
+        return fmt::format("This node is {} ({}). It is not a cluster member yet.\n", self.name,
                            to_string(self.status));
     return fmt::format("This is {0}: {1}. Members: {3} (view {2}), coordinator {4}{5}.\n",
                        self.name, to_string(self.status), status.view->number, members,
                        name_of(status, status.view->coordinator),
-                       status.installed ? "" : ", membership not yet accepted by all nodes");
+                       status.installed ? "" : "; not all nodes have accepted this membership yet");
 }
 
 std::string quorum_line(const ClusterStatus& status) {
@@ -60,8 +60,11 @@ std::string quorum_line(const ClusterStatus& status) {
     const std::string count =
         fmt::format("Quorum: {} of {} nodes, {} needed", q.present, status.nodes.size(), q.needed);
     if (q.held()) return count + ".\n";
-    if (q.ignored) return count + ": no majority, but an admin ran 'hactl quorum ignore'.\n";
-    return count + ": no majority, so this node starts no groups.\n";
+    if (q.ignored)
+        return count +
+               ". There is no majority, but groups may run because an admin ran 'hactl quorum "
+               "ignore'.\n";
+    return count + ". Without a majority, this node will not start any group.\n";
 }
 
 std::string rehearsal_line(const ClusterStatus& status) {
@@ -82,8 +85,8 @@ std::string restart_line(const ClusterStatus& status, const Look& look) {
         if (node.release.restart_due.value_or(false)) due.push_back(node.name);
     if (due.empty()) return {};
     return row("",
-               fmt::format("A restart is due on {}: the installed programs differ from the running "
-                           "ones. {}: systemctl restart ha-suite",
+               fmt::format("ha-suite needs a restart on {}, because the installed programs differ "
+                           "from the running ones. {}: systemctl restart ha-suite",
                            fmt::join(due, ", "),
                            due.size() == 1 ? "Run on that node" : "Run on one node at a time"),
                look);
@@ -226,9 +229,9 @@ std::string show(const ClusterStatus& status, const Look& look) {
         if (!node.fence_trouble.empty())
             add("", "fence device does not answer: " + node.fence_trouble);
         if (node.config_differs.any())
-            add("", fmt::format(
-                        "its configuration differs from this node's in {} (see 'hactl diff {}')",
-                        to_string(node.config_differs), node.name));
+            add("", fmt::format("this peer's configuration differs from the local one in {} (see "
+                                "'hactl diff {}')",
+                                to_string(node.config_differs), node.name));
         for (const LinkStatus& link : node.links)
             add("", fmt::format("link {} {}", link.name, link_text(link)));
     }
@@ -253,7 +256,7 @@ std::string show(const ClusterStatus& status, const Look& look) {
 }
 
 std::string show_data(const ClusterStatus& status, const std::vector<Problem>& problems) {
-    if (status.data.empty()) return "haresources has no replicated data.\n";
+    if (status.data.empty()) return "No replicated data is configured in haresources.\n";
     std::size_t width = 0;
     for (const NodeSummary& node : status.nodes)
         width = std::max(width, node.name.size());
@@ -267,10 +270,12 @@ std::string show_data(const ClusterStatus& status, const std::vector<Problem>& p
         std::vector<std::string_view> members;
         for (const DataMember& member : data.record.set)
             members.push_back(name_of(status, member.node));
-        text += members.empty()
-                    ? std::string("  No copy of the data is known to be in sync yet.\n")
-                    : fmt::format("  Recorded as in sync: {} (revision {} of this list).\n",
-                                  fmt::join(members, " and "), data.record.id.number);
+        text +=
+            members.empty()
+                ? std::string("  No copy of the data is known to be in sync yet.\n")
+                : fmt::format(
+                      "  Nodes whose data is recorded as in sync: {} (revision {} of this list).\n",
+                      fmt::join(members, " and "), data.record.id.number);
         const auto group = std::ranges::find(status.groups, data.group, &GroupSummary::name);
         if (data.primary() == nullptr && group != status.groups.end())
             text += fmt::format("  No primary runs: {}.\n", group->reason);

@@ -99,7 +99,7 @@ std::string show_timeline(const std::vector<Episode>& episodes,
                           std::optional<std::int64_t> begins_ms) {
     std::string text = begins_ms ? unknown_before(*begins_ms) + "\n" : "";
     if (episodes.empty())
-        return text + (begins_ms ? "Nothing happened since then.\n" : "Nothing happened.\n");
+        return text + (begins_ms ? "Nothing has happened since then.\n" : "Nothing happened.\n");
     std::size_t width = 0;
     for (const Episode& episode : episodes)
         for (const Incident& incident : episode)

@@ -61,7 +61,9 @@ Result<JournalPart> read_own_log(const TimelineOptions& options, std::int64_t si
     if (!path.empty() && ::access(path.c_str(), R_OK) == 0)
         return read_log_file(path, since_ms, now_ms);
     if (journal) return journal;
-    return failure(journal.error().text + " (without a journal, name a 'logfile' in ha.cf)");
+    return failure(journal.error().text +
+                   " (if this host has no journal, set 'logfile' in ha.cf so that this command has "
+                   "a log to read)");
 }
 
 }  // namespace

@@ -55,8 +55,9 @@ std::string unexpected_word(const CLI::App& app) {
     const std::string name = whole_name(command);
     const std::string option = word.substr(0, word.find('='));
     if (const CLI::App* const owner = option.starts_with('-') ? owner_of(command, option) : nullptr)
-        return fmt::format("{}: '{}' must come after its command: {} {}", app.get_name(), option,
-                           whole_name(*owner), option);
+        return fmt::format(
+            "{}: the option '{}' must come after the command that it belongs to, as in: {} {}",
+            app.get_name(), option, whole_name(*owner), option);
     if (!word.starts_with('-') && !known.empty())
         return fmt::format("{}: there is no command '{}'{}", name, word,
                            config::did_you_mean(word, names));

@@ -45,8 +45,9 @@ const control::LocalAddress* network_with(const IpAddress& address,
 
 std::string no_interface(const config::AddressSpec& spec, const HostFacts& host) {
     if (!spec.interface.empty())
-        return fmt::format("{} has no interface {} for {} ({})", host.name, spec.interface,
-                           spec.address.to_string(), networks_of(host));
+        return fmt::format(
+            "{0} has no interface named {1}, so the address {2} cannot be added ({3})", host.name,
+            spec.interface, spec.address.to_string(), networks_of(host));
     return fmt::format(
         "{0} is not in any network of {1} ({2}). Choose an address in one of these networks, or "
         "specify the prefix length and the interface: {0}/BITS/INTERFACE",
@@ -94,14 +95,14 @@ std::vector<std::string> address_problems(const config::AddressSpec& spec, const
                                         network->address.to_string(), network->prefix);
     if (is_edge_of(*network, spec.address))
         problems.push_back(
-            fmt::format("{} is the network address or the broadcast address ({}): choose a host "
-                        "address within the subnet",
+            fmt::format("{} is the network address or the broadcast address of its subnet ({}): "
+                        "choose a host address within the subnet",
                         address, own));
     // Who names the interface is taken to mean the mask as well.
     if (spec.interface.empty() && spec.prefix && *spec.prefix < network->prefix)
         problems.push_back(
-            fmt::format("{0}/{1} has a shorter prefix than the existing subnet ({2}), which would "
-                        "change the host's routes. Use {0}/{3} instead",
+            fmt::format("{0}/{1} has a shorter prefix than the existing subnet ({2}). Adding the "
+                        "address would change the host's routes. Use {0}/{3} instead",
                         address, *spec.prefix, own, network->prefix));
     return problems;
 }

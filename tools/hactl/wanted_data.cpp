@@ -37,8 +37,8 @@ Result<std::string> with_instance(const std::string& replicated, const std::stri
     if (found.size() == 1) return fmt::format("{}::{}", replicated, found.front());
     if (found.empty())
         return failure(
-            fmt::format("--replicated: {} has no database cluster. Install the package postgresql, "
-                        "or name a data directory: --replicated postgresql::/PATH",
+            fmt::format("--replicated: no PostgreSQL cluster was found in {}. Install the package "
+                        "postgresql, or specify a data directory: --replicated postgresql::/PATH",
                         clusters));
     return failure(
         fmt::format("--replicated: this host has several PostgreSQL clusters ({}). Choose one, for "
@@ -60,7 +60,7 @@ std::vector<std::string> data_problems_here(const config::Settings& settings,
                 "the database on this host contains user data, which would be replaced with the "
                 "first host's data. To use this host's data, run 'hactl init' here instead. If you "
                 "do not need the data, remove the database. To decide later, join with "
-                "--keep-data; 'hactl data rebuild' can then replace the data";
+                "--keep-data. You can then replace the data with 'hactl data rebuild'";
         if (!why.empty()) problems.push_back(fmt::format("{}: {}", spec.name, why));
     }
     return problems;

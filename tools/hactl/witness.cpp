@@ -140,7 +140,7 @@ ExitCode run_witness_remove(const WitnessOptions& options) {
     const std::optional<std::string>& text = *read;
     if (!text) return no(ha_cf + ": no such file", ExitCode::kBadConfig);
     if (!config::parse_ha_cf(*text).settings.witness) {
-        fmt::print("Nothing has changed: {} names no witness.\n", ha_cf);
+        fmt::print("Nothing has changed: no witness is configured in {}.\n", ha_cf);
         return ExitCode::kDone;
     }
     // The line goes first: with a line and no key the suite would not start.

@@ -35,7 +35,7 @@ std::optional<MacAddress> parse_mac(std::string text) {
 
 // As arping has it: one kind of packet a second, from the device's own MAC.
 Result<ArpJob> like_arping(const Words& w) {
-    if (w.rest.size() != 1) return failure("give exactly one address");
+    if (w.rest.size() != 1) return failure("specify exactly one IP address");
     if (w.device.empty()) return failure("-I DEVICE is missing");
     const auto address = parse_address(w.rest[0]);
     if (!address) return std::unexpected(address.error());
@@ -77,7 +77,7 @@ Result<ArpJob> like_heartbeat(const Words& w) {
                .pid_file = w.pid_file};
     if (mac == "auto") return job;
     job.mac = parse_mac(mac);
-    if (!job.mac) return failure(fmt::format("{}: neither a MAC address nor \"auto\"", mac));
+    if (!job.mac) return failure(fmt::format("{}: expected a MAC address or \"auto\"", mac));
     return job;
 }
 

@@ -37,8 +37,10 @@ Result<control::LocalInterface> look_up(const ArpJob& job) {
                                                ? control::network_of(*all, job.address)
                                                : control::find_interface(*all, job.device);
     if (found == nullptr && job.device.empty())
-        return failure(fmt::format("no interface is in the network of {}: name the device",
-                                   job.address.to_string()));
+        return failure(
+            fmt::format("no interface is on the same network as {}: specify the interface with the "
+                        "DEVICE argument",
+                        job.address.to_string()));
     if (found == nullptr) return failure(fmt::format("{}: no such device", job.device));
     if (!found->up) return failure(fmt::format("{} is down", found->name));
     if (!found->can_arp) return failure(fmt::format("{} does not use ARP", found->name));
@@ -132,7 +134,7 @@ int announce(const ArpJob& job) {
 int hb::send_arp_main(int argc, char** argv) {
     using namespace heartbeat;
     try {
-        struct sigaction action {};
+        struct sigaction action{};
         action.sa_handler = on_signal;
         for (const int signal : {SIGTERM, SIGINT, SIGHUP})
             ::sigaction(signal, &action, nullptr);

@@ -56,7 +56,8 @@ int carry_out(Mover mover, const Move& move, Duration timeout) {
     if (!waited) return fail(mover, waited.error());
     if (waited->missing.empty()) return code(ExitCode::kDone);
     if (!waited->failed.empty()) return fail(mover, {ExitCode::kNotYet, waited->failed});
-    fmt::print(stderr, "{}: accepted, but not done yet:\n", name_of(mover));
+    fmt::print(stderr, "{}: the request was accepted, but has not completed yet:\n",
+               name_of(mover));
     for (const std::string& line : waited->missing)
         fmt::print(stderr, "  {}\n", line);
     return code(ExitCode::kNotYet);
@@ -69,8 +70,12 @@ int move_groups(Mover mover, int argc, char** argv) {
             : "Takes over resources from the other nodes, and waits until they have moved."};
     std::string word = "all";
     unsigned timeout = 300;
-    app.add_option("resources", word, "all, local, foreign or failback")->capture_default_str();
-    app.add_option("--timeout", timeout, "seconds to wait at most")
+    app.add_option(
+           "resources", word,
+           "which groups to move: all, local (those that prefer this node), foreign (those that "
+           "prefer another node) or failback (those that would return to their preferred node)")
+        ->capture_default_str();
+    app.add_option("--timeout", timeout, "the maximum time to wait, in seconds")
         ->capture_default_str()
         ->check(CLI::Range(1U, 86400U));
     try {

@@ -62,8 +62,9 @@ std::string balancer_conf(const Block& top, const Block& globals, Ledger& ledger
     for (const Statement* server : servers)
         ledger.remarks().warning(
             server->at,
-            fmt::format("virtual_server is not converted: keep running keepalived for load "
-                        "balancing. The import writes {} next to ha.cf for this purpose",
+            fmt::format("virtual_server blocks are not converted, so keep running keepalived for "
+                        "load balancing. The import writes a configuration for keepalived to {}, "
+                        "in the same directory as ha.cf",
                         kBalancerFile));
     return text;
 }

@@ -62,7 +62,7 @@ HealthTarget health_target(const CheckScript& script, const FindProgram& find_pr
     if (command.size() > kLongest)
         return {"", "the command is too long: put it into a script of its own"};
     std::vector<std::string> words = words_in(command);
-    if (words.empty()) return {"", "it has no script"};
+    if (words.empty()) return {"", "it has no 'script' command"};
     // keepalived 2 still gives this form to a shell.
     const bool is_redirection = command.starts_with('<');
     const std::string sign = is_redirection ? "" : operator_in(command);
@@ -89,11 +89,14 @@ std::string quoted_command(const std::vector<std::string>& words) {
 }
 
 std::string_view why_unwritable(std::string_view text) {
-    if (text.contains('#')) return "a '#' begins a comment in ha.cf. Put the command into a script";
+    if (text.contains('#'))
+        return "the command contains '#', which would begin a comment in ha.cf. Put the command "
+               "into a script";
     const auto is_control = [](unsigned char c) { return (c < ' ' && c != '\t') || c == 0x7f; };
     if (std::ranges::any_of(text, is_control) ||
         config::first_not_utf8(text) != std::string_view::npos)
-        return "ha.cf takes only printable UTF-8. Put the command into a script";
+        return "the command contains control characters or invalid UTF-8, which ha.cf does not "
+               "allow. Put the command into a script";
     return {};
 }
 

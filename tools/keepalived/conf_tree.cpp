@@ -125,7 +125,11 @@ class Reader {
         if (!file.problem.empty()) return refuse(at, "the file cannot be read: " + file.problem);
         bytes_ += file.text.size();
         if (bytes_ > kMostConfBytes)
-            return refuse(at, fmt::format("the files have more than {} bytes", kMostConfBytes));
+            return refuse(
+                at,
+                fmt::format(
+                    "the configuration is too large: its files contain more than {} bytes in total",
+                    kMostConfBytes));
         std::optional<std::string> decoded;
         if (file.text.contains('\0'))
             decoded = config::decode(file.text, file.path, config::Comments::kAnywhere,
@@ -146,7 +150,8 @@ class Reader {
     ConfTree take() {
         if (is_refused_) return std::move(tree_);
         while (open_.size() > 1) {
-            tree_.diagnostics.error(open_.back().at, "this block has no end: a '}' is missing");
+            tree_.diagnostics.error(open_.back().at,
+                                    "this block is never closed: a '}' is missing");
             close(open_.back().at);
         }
         for (const auto& [name, definition] : definitions_)
@@ -168,20 +173,23 @@ class Reader {
 
     bool is_within_limits(std::string_view line, const config::Position& at, std::size_t depth) {
         if (++lines_ > kMostLines)
-            refuse(at, fmt::format("there are more than {} lines", kMostLines));
+            refuse(at, fmt::format("the configuration is too large: it has more than {} lines",
+                                   kMostLines));
         else if (depth > kMostDepth)
-            refuse(at, fmt::format("includes and definitions are nested more than {} deep: check "
-                                   "for a file or definition that contains itself",
-                                   kMostDepth));
-        else if (defined_bytes_ > kMostDefinedBytes)
-            refuse(at, fmt::format("definitions expand to more than {} bytes: check for a "
-                                   "definition that contains itself",
-                                   kMostDefinedBytes));
-        else if (line.size() > kMostLineBytes)
             refuse(at,
                    fmt::format(
-                       "this line has more than {} bytes{}", kMostLineBytes,
-                       line.contains('$') ? ": check for a definition that contains itself" : ""));
+                       "includes and $NAME definitions are nested more than {} levels deep. Check "
+                       "for a file that includes itself, or a definition that refers to itself",
+                       kMostDepth));
+        else if (defined_bytes_ > kMostDefinedBytes)
+            refuse(at, fmt::format("the $NAME definitions expand to more than {} bytes. Check for "
+                                   "a definition that refers to itself",
+                                   kMostDefinedBytes));
+        else if (line.size() > kMostLineBytes)
+            refuse(at, fmt::format("this line has more than {} bytes{}", kMostLineBytes,
+                                   line.contains('$')
+                                       ? ": check for a $NAME definition that refers to itself"
+                                       : ""));
         return !is_refused_;
     }
 
@@ -224,9 +232,12 @@ class Reader {
         const std::vector<ConfFile> files = find_files_(pattern, at.file);
         includes_ += std::max<std::size_t>(files.size(), 1);
         if (includes_ > kMostIncludes)
-            return refuse(at, fmt::format("more than {} files are included", kMostIncludes));
+            return refuse(at,
+                          fmt::format("the configuration includes too many files (the limit is {})",
+                                      kMostIncludes));
         if (files.empty())
-            tree_.diagnostics.warning(at, "there is no file " + config::printable(pattern));
+            tree_.diagnostics.warning(
+                at, "no file matches the include pattern " + config::printable(pattern));
         for (const ConfFile& file : files) {
             tree_.included.try_emplace(file.path, at);
             read_file(file, depth + 1);
@@ -257,7 +268,9 @@ class Reader {
     }
     void note_if_unused(const std::string& name, const Definition& definition) {
         if (!definition.is_used && definition.at.line != 0)
-            tree_.diagnostics.note(definition.at, fmt::format("no line uses this ${}", name));
+            tree_.diagnostics.note(
+                definition.at,
+                fmt::format("${} is defined here, but this definition is never used", name));
     }
 
     // Puts their values in place of $NAME and ${NAME}. A name without a definition stays.
@@ -287,8 +300,9 @@ class Reader {
     // Braces open and close blocks, wherever they stand.
     void take_words(std::string_view line, const config::Position& at) {
         if (line.contains(kNoBreakSpace))
-            tree_.diagnostics.warning(
-                at, "this line contains a no-break space, which does not separate words");
+            tree_.diagnostics.warning(at,
+                                      "this line contains a no-break space (U+00A0), which does "
+                                      "not separate words as an ordinary space does");
         const Statement empty{.words = {}, .written = {}, .at = at, .block = {}};
         Statement statement = empty;
         const auto end_statement = [&] {
@@ -297,7 +311,9 @@ class Reader {
         };
         for (; !line.empty() && !is_refused_; line = trimmed(line)) {
             if (++words_ > kMostWords)
-                return refuse(at, fmt::format("there are more than {} words", kMostWords));
+                return refuse(
+                    at, fmt::format("the configuration is too large: it has more than {} words",
+                                    kMostWords));
             if (line.front() == '{') {
                 line.remove_prefix(1);
                 open(std::exchange(statement, empty));
@@ -309,8 +325,8 @@ class Reader {
                 CutWord word = cut_word(line, "{}");
                 if (word.has_open_quote)
                     tree_.diagnostics.warning(at,
-                                              "a quote is not closed: the quoted text is assumed "
-                                              "to run to the end of the line");
+                                              "a closing quote is missing, so the rest of the line "
+                                              "is read as quoted text");
                 statement.written.append(statement.words.empty() ? "" : " ").append(word.written);
                 statement.words.push_back(std::move(word.text));
             }
@@ -321,8 +337,8 @@ class Reader {
     // A brace on a line of its own belongs to the statement before it.
     void open(Statement statement) {
         if (open_.size() > kMostOpenBlocks)
-            return refuse(statement.at,
-                          fmt::format("blocks are nested more than {} deep", kMostOpenBlocks));
+            return refuse(statement.at, fmt::format("blocks are nested more than {} levels deep",
+                                                    kMostOpenBlocks));
         std::vector<Statement>& before = open_.back().block;
         if (statement.words.empty() && !before.empty() && !before.back().has_braces) {
             statement = std::move(before.back());
@@ -332,7 +348,8 @@ class Reader {
         open_.push_back(std::move(statement));
     }
     void close(const config::Position& at) {
-        if (open_.size() == 1) return tree_.diagnostics.error(at, "this '}' ends no block");
+        if (open_.size() == 1)
+            return tree_.diagnostics.error(at, "this '}' has no matching opening brace");
         Statement done = std::move(open_.back());
         open_.pop_back();
         open_.back().block.push_back(std::move(done));

@@ -113,34 +113,38 @@ class Joiner {
         const Line* const theirs = group.lines[node];
         if (theirs == nullptr)
             return remarks_.warning(
-                ours.at, fmt::format("{0} can now run {1}, although its keepalived.conf has no "
-                                     "matching instance (same virtual_router_id and sync group)",
-                                     name_of(node), ours.name));
+                ours.at,
+                fmt::format("after the import, {0} can also run {1}. The keepalived.conf of {0} "
+                            "had no instance with the same virtual_router_id and sync group",
+                            name_of(node), ours.name));
         for (const Instance& instance : ours.instances)
             if (const Instance* const other = same_router(instance, theirs);
                 other != nullptr && other->interface != instance.interface)
                 remarks_.warning(
                     other->at,
-                    fmt::format("{} uses {}, not {}, so these files will not work on that node: "
-                                "give the interfaces the same name on all nodes",
-                                name_of(node), other->interface, instance.interface));
+                    fmt::format(
+                        "{0} uses the interface {1} instead of {2}, so the imported files will not "
+                        "work on {0}. Give the interface the same name on all nodes",
+                        name_of(node), other->interface, instance.interface));
         for (const Check* check : missing(theirs->checks, ours.checks, &Check::text))
             remarks_.warning(
                 check->at,
-                fmt::format("{} uses a different check, '{}': add that check to ha.cf on that node",
-                            name_of(node), check->text));
+                fmt::format(
+                    "{0} has a check that was not imported: '{1}'. Add this check to ha.cf on {0}",
+                    name_of(node), check->text));
         for (const Check* check : missing(ours.checks, theirs->checks, &Check::text))
-            remarks_.warning(check->at, fmt::format("the keepalived.conf of {} lacks this check, "
-                                                    "but the new ha.cf runs it on that node too",
-                                                    name_of(node)));
+            remarks_.warning(check->at,
+                             fmt::format("this check is not in the keepalived.conf of {0}, but "
+                                         "after the import it will also run on {0}",
+                                         name_of(node)));
         for (const auto& [from, other] : {std::pair(&ours, theirs), std::pair(theirs, &ours)})
             for (const Resource* one :
                  missing(from->resources, other->resources, &Resource::identity))
                 remarks_.warning(
                     one->at,
-                    fmt::format(
-                        "only some nodes had {} in {}; it is now part of that group on all nodes",
-                        one->identity, group.label));
+                    fmt::format("in keepalived, {0} was configured on only some of the nodes. "
+                                "After the import, it is part of the group {1} on all nodes",
+                                one->identity, group.label));
     }
 
     template <class Item>
@@ -166,10 +170,11 @@ class Joiner {
                 if (is_new || (owner != &group && !resource.is_address))
                     group.resources.push_back(resource);
                 else if (owner != &group || placed->word != resource.word)
-                    remarks_.warning(resource.at,
-                                     fmt::format("{} is left out: haresources allows each address "
-                                                 "only once, and already has {} in {}",
-                                                 resource.word, placed->word, owner->label));
+                    remarks_.warning(
+                        resource.at,
+                        fmt::format("{} is left out, because {} is already in the group {}. An "
+                                    "address may appear only once in haresources",
+                                    resource.word, placed->word, owner->label));
             }
         }
         // Routes need the addresses.
@@ -205,17 +210,20 @@ class Joiner {
             if (const auto own = ranking(group, instance).front();
                 own.first != group.preferred || own.second->preempts != best.preempts)
                 remarks_.warning(instance.at,
-                                 fmt::format("{0} and {1} prefer different nodes; the whole group "
-                                             "follows the preference of {1}",
+                                 fmt::format("the instances {0} and {1} prefer different nodes, or "
+                                             "differ in whether they preempt. They now form one "
+                                             "group, which follows the preference of {1}",
                                              instance.name, leader.name));
         const auto unknown = std::ranges::find(site_.nodes, nullptr, &Node::conf);
         if (unknown == site_.nodes.end() || best.is_master) return;
         if (ranks.size() == 1 && best.priority <= kDefaultPriority)
             group.preferred = static_cast<std::size_t>(unknown - site_.nodes.begin());
-        remarks_.note(leader.at,
-                      fmt::format("the preferred node {} is a guess: pass the keepalived.conf of "
-                                  "{} with --peer-file, so that the priorities can be compared",
-                                  name_of(group.preferred), unknown->name));
+        remarks_.note(
+            leader.at,
+            fmt::format(
+                "the import had to guess that {} is the preferred node. Pass the keepalived.conf "
+                "of {} with --peer-file, so that the import can compare the priorities",
+                name_of(group.preferred), unknown->name));
     }
 
     // A single weight that lets the next node win means what a check means here.
@@ -233,27 +241,29 @@ class Joiner {
             for (const Check& check : line->checks) {
                 if (check.is_left_out) continue;
                 if (check.weight == 0)
-                    remarks_.note(check.at,
-                                  "if checks fail on all nodes, the group keeps running, whereas "
-                                  "keepalived releases the addresses");
+                    remarks_.note(
+                        check.at,
+                        "if the checks fail on all nodes, ha-suite keeps the group running. In "
+                        "that case keepalived would have removed the addresses");
                 else if (weighted.size() > 1)
                     remarks_.warning(
                         check.at,
-                        fmt::format("keepalived adds up several check weights for {}, but ha-suite "
-                                    "does not support weights: the group moves only to a node that "
-                                    "passes all checks. Remove any "
-                                    "check that can fail on a healthy node",
-                                    group.label));
+                        fmt::format(
+                            "keepalived adds up the weights of several checks for {}, but ha-suite "
+                            "does not support weights. It moves the group only to a node that "
+                            "passes all checks. Remove any check that can fail on a healthy node",
+                            group.label));
                 else if (std::abs(check.weight) <= lead || !is_taken_away)
                     remarks_.warning(
                         check.at,
                         fmt::format(
-                            "ha-suite does not support weights: {} now fails over when this check "
-                            "fails, whereas keepalived might have left it in place ({})",
+                            "{} will now fail over when this check fails, because ha-suite does "
+                            "not support weights. keepalived might not have failed over ({})",
                             group.label,
-                            is_taken_away ? fmt::format("weight {}, and priorities {} apart",
-                                                        check.weight, lead)
-                                          : "nopreempt"));
+                            is_taken_away
+                                ? fmt::format("the weight is {}, and the priorities differ by {}",
+                                              check.weight, lead)
+                                : "nopreempt"));
                 else
                     remarks_.note(check.at,
                                   "ha-suite does not support weights: when a check fails, the "

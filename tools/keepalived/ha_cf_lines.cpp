@@ -50,24 +50,26 @@ void add_unicast(const Group& group, const Instance& instance, const Site& site,
     const bool lacks_own = instance.own_address.empty() && has_one_list;
     const std::size_t count = hosts.size() + (lacks_own ? 1 : 0);
     if (lacks_own)
-        remarks.warning(instance.at, fmt::format("the instance does not name this host's address: "
-                                                 "add 'ucast {} ADDRESS' with the address of {}",
-                                                 instance.interface, site.nodes.front().name));
+        remarks.warning(
+            instance.at,
+            fmt::format("the instance does not specify this host's own address. Add the line "
+                        "'ucast {} ADDRESS' to ha.cf, where ADDRESS is the address of {}",
+                        instance.interface, site.nodes.front().name));
     if (count < site.nodes.size())
         remarks.warning(
             instance.at,
-            fmt::format("the instance has unicast addresses for only {} of the {} nodes: add "
-                        "'ucast {} ADDRESS' for each of the others",
+            fmt::format("the instance has unicast addresses for only {} of the {} nodes. For each "
+                        "remaining node, add a line 'ucast {} ADDRESS' to ha.cf",
                         count, site.nodes.size(), instance.interface));
     if (count <= site.nodes.size()) return;
     for (const auto& [host, at] : named)
         if (!of_nodes.contains(host))
             remarks.warning(
-                at,
-                fmt::format("{} may be missing from the cluster: keepalived runs on {} hosts, but "
-                            "the cluster has only {} nodes. Any host that still runs keepalived "
-                            "will also claim the floating addresses. Name each host with --peer",
-                            host, count, site.nodes.size()));
+                at, fmt::format(
+                        "{} may be missing from the new cluster: keepalived runs on {} hosts, but "
+                        "the cluster has only {} nodes. Specify every other host with --peer. A "
+                        "host that keeps running keepalived would also take the floating addresses",
+                        host, count, site.nodes.size()));
 }
 
 }  // namespace
@@ -86,8 +88,8 @@ std::string media_lines(const Groups& groups, const Site& site, Remarks& remarks
             }
             media.insert(fmt::format("bcast {}\n", instance.interface));
             remarks.note(instance.at,
-                         "this instance uses multicast, so the file does not list the other hosts: "
-                         "be sure to name each one with --peer");
+                         "this instance uses multicast, so keepalived.conf does not list the other "
+                         "hosts. Make sure that you specify each of them with --peer");
         }
     return fmt::format("{}", fmt::join(media, ""));
 }
@@ -105,27 +107,28 @@ std::string timing_lines(const Groups& groups, Remarks& remarks) {
     const bool returns = std::ranges::any_of(groups, &Group::returns);
     for (const auto& [group, instance] : all) {
         if (time_of(instance->deadtime) != time_of(deadtime))
-            remarks.note(instance->at, fmt::format("all groups share a deadtime of {}; in "
-                                                   "keepalived, this instance timed out after {}",
-                                                   time_of(deadtime), time_of(instance->deadtime)));
+            remarks.note(instance->at,
+                         fmt::format("ha-suite uses the same failure timeout (deadtime {}) for all "
+                                     "groups. In keepalived, the timeout of this instance was {}",
+                                     time_of(deadtime), time_of(instance->deadtime)));
         if (returns && !group->returns)
             remarks.warning(instance->at,
-                            fmt::format("{} now returns to its preferred node: auto_failback "
-                                        "applies to all groups, and the other groups need it on",
+                            fmt::format("{} will now fail back to its preferred node, which it did "
+                                        "not do in keepalived. Another group needs 'auto_failback "
+                                        "on', and that setting applies to all groups",
                                         group->label));
         if (!instance->preempt_delay) continue;
         if (returns)
             remarks.warning(
                 *instance->preempt_delay,
-                fmt::format(
-                    "preempt_delay: this delay is ignored. A group fails back as soon as "
-                    "its preferred node is up again. If the group moved because of a health check "
-                    "or a network link, it waits {} after the repair. To choose the time "
-                    "yourself, set 'auto_failback off' and run 'hactl failback'",
-                    time_of(2 * deadtime)));
+                fmt::format("preempt_delay is ignored: a group fails back as soon as its preferred "
+                            "node is up again. If a failed health check or network link caused the "
+                            "move, the group fails back {} after the repair. To choose the time "
+                            "yourself, set 'auto_failback off' and run 'hactl failback'",
+                            time_of(2 * deadtime)));
         else
             remarks.note(*instance->preempt_delay,
-                         "this delay is not needed: no group fails back automatically");
+                         "preempt_delay is not needed, because no group fails back automatically");
     }
     return fmt::format("keepalive {}\ndeadtime {}\n\nauto_failback {}\n",
                        time_of(deadtime / kHeartbeats), time_of(deadtime), returns ? "on" : "off");
@@ -207,28 +210,32 @@ std::string mail_lines(const Routers& routers, const Site& site, Remarks& remark
     std::set<std::string> lines;
     for (const auto& [address, at] : recipients) {
         if (address.empty() || address.starts_with('-') || !why_unwritable(address).empty()) {
-            remarks.warning(at, fmt::format("'{}' is not a mail address: it is left out", address));
+            remarks.warning(
+                at, fmt::format("'{}' is left out, because it is not a mail address", address));
             continue;
         }
         lines.insert(
             fmt::format("{}notify {}\n", alerts.empty() ? "#" : "",
                         quoted_command({site.libexec_dir + "/hb-message", "mail", address})));
         if (alerts.empty())
-            remarks.note(
-                at,
-                "mail to this address is commented out in ha.cf, because smtp_alert is not set");
+            remarks.note(at,
+                         "the ha.cf line that sends mail to this address is commented out, because "
+                         "smtp_alert is not set in keepalived.conf");
         else
             remarks.note(at, "all nodes will send their alerts to this address");
     }
     for (const config::Position& at : alerts)
         if (lines.empty())
-            remarks.note(at, "smtp_alert has no effect: notification_email names no address");
+            remarks.note(
+                at, "smtp_alert has no effect, because notification_email contains no address");
         else if (site.find_program("sendmail").empty())
-            remarks.warning(
-                at, "smtp_alert: hb-message needs sendmail, which is not installed on this host");
+            remarks.warning(at,
+                            "smtp_alert: ha-suite needs sendmail to send mail, but sendmail is not "
+                            "installed on this host");
         else
             remarks.note(
-                at, "smtp_alert: hb-message sends mail whenever any group moves or has a problem");
+                at,
+                "smtp_alert: ha-suite will send mail whenever any group moves or has a problem");
     return fmt::format("{}", fmt::join(lines, ""));
 }
 

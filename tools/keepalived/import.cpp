@@ -32,9 +32,9 @@ void report_host_lines(const Site& site, Remarks& remarks) {
             if (!in_effect.contains(line.text))
                 remarks.warning(
                     line.at,
-                    fmt::format("'{}' is left out: it applies to none of the imported hosts ({}). "
-                                "Name each host with --peer. If you run keepalived with -i, pass "
-                                "the same ID with --instance",
+                    fmt::format("'{}' is left out, because it is meant for a host that is not "
+                                "among those imported ({}). Specify every other host with --peer. "
+                                "If you run keepalived with -i, pass the same ID with --instance",
                                 line.text.contains("auth_pass") ? "@" + line.host : line.text,
                                 fmt::join(instances, ", ")));
     }
@@ -49,10 +49,10 @@ void report_shared_includes(const Site& site, Remarks& remarks) {
             if (own.included.contains(path))
                 remarks.warning(
                     at,
-                    fmt::format(
-                        "the import assumes that {0} is the same on {1}. If it differs, copy the "
-                        "file from {1} to this host, and change this line to include the copy",
-                        path, node.name));
+                    fmt::format("the import assumes that the included file {0} has the same "
+                                "contents on {1} as on this host. If it differs, copy the file "
+                                "from {1} to this host, and change this line to include the copy",
+                                path, node.name));
     }
 }
 
@@ -66,11 +66,11 @@ std::string ha_cf_of(const Groups& groups, const Routers& routers, const Site& s
           role_lines(groups, site), mail_lines(routers, site, remarks)})
         if (!part.empty()) text += "\n" + part;
     if (site.nodes.size() > 2)
-        remarks.note(groups.front().first->at,
-                     "with three or more nodes, groups run only while a majority of the nodes can "
-                     "reach each other ('quorum off' lets the last node continue, as keepalived "
-                     "does). Priorities decide only which "
-                     "node is preferred");
+        remarks.note(
+            groups.front().first->at,
+            "with three or more nodes, groups run only while a majority of the nodes can reach "
+            "each other. To let a single surviving node run the groups, as keepalived does, set "
+            "'quorum off'. The keepalived priorities are used only to choose the preferred node");
     return text;
 }
 
@@ -89,8 +89,9 @@ std::string haresources_of(const Groups& groups, const Site& site, Remarks& rema
             remarks.note(
                 group.first->at,
                 fmt::format(
-                    "{} has no address that can be probed. If two nodes lose contact, both may run "
-                    "this group, as with keepalived. To prevent that, run 'hactl witness add'",
+                    "{} has no floating address, so a node cannot probe the network to see whether "
+                    "a peer is running this group. If two nodes lose contact, both may run the "
+                    "group, as with keepalived. To prevent that, run 'hactl witness add'",
                     group.label));
         }
         for (const Resource& resource : group.resources)
@@ -119,8 +120,9 @@ void refuse_what_the_suite_would(const Imported& done, const Site& site, Remarks
     config::parse_haresources(done.haresources, parsed.settings, parsed.diagnostics);
     for (const config::Diagnostic& d : parsed.diagnostics.sorted())
         if (d.severity == Severity::kError)
-            remarks.error({.file = site.nodes.front().conf->path},
-                          fmt::format("the suite would refuse the new {}: {}", d.at.file, d.text));
+            remarks.error(
+                {.file = site.nodes.front().conf->path},
+                fmt::format("ha-suite would reject the converted {}: {}", d.at.file, d.text));
 }
 
 }  // namespace
@@ -145,7 +147,7 @@ Imported import(const Site& site) {
     const Groups groups = groups_of(routers, site, remarks);
     if (groups.empty() && !remarks.has_errors())
         remarks.error({.file = site.nodes.front().conf->path},
-                      "there is no vrrp_instance, and so nothing to import");
+                      "there is nothing to import, because the file contains no vrrp_instance");
     if (!remarks.has_errors()) {
         done.ha_cf = ha_cf_of(groups, routers, site, remarks);
         done.haresources = haresources_of(groups, site, remarks);

@@ -46,8 +46,8 @@ constexpr auto kNote = Severity::kNote;
 constexpr auto kWarning = Severity::kWarning;
 constexpr auto kReasons = std::to_array<Reason>({
     {"garp_master_refresh* vrrp_garp_master_refresh* garp_extra_if vrrp_garp_extra_if", kWarning,
-     "ha-suite announces an address several times after a move, but does not repeat this "
-     "periodically"},
+     "ha-suite sends gratuitous ARP several times after an address has moved, but does not repeat "
+     "it periodically"},
     {"garp_* vrrp_garp_* gna_interval vrrp_gna_interval vrrp_min_garp", kNote,
      "ha-suite sends gratuitous ARP on a fixed schedule after an address has moved"},
     {"use_vmac* use_ipvlan vmac_prefix vmac_addr_prefix", kWarning,
@@ -56,52 +56,61 @@ constexpr auto kReasons = std::to_array<Reason>({
     {"accept", kNote, "the node that holds a floating address always accepts packets for it"},
     {"no_accept", kWarning, "the node that holds a floating address always accepts packets for it"},
     {"vrrp_strict strict_mode", kNote,
-     "VRRP's rules do not apply, and the node that holds a floating address always accepts packets "
+     "ha-suite does not use VRRP. The node that holds a floating address always accepts packets "
      "for it"},
     {"promote_secondaries", kNote,
      "the sysctl net.ipv4.conf.all.promote_secondaries has the same effect, on all interfaces"},
     {"notification_email_from smtp_server smtp_helo_name smtp_connect_timeout", kNote,
      "ha-suite sends mail with this host's sendmail command"},
-    {"no_email_faults", kWarning, "mail is sent for all problems"},
+    {"no_email_faults", kWarning, "ha-suite sends mail about all problems"},
     {"enable_script_security", kNote,
      "if a script runs as root, make sure that no other user can edit it"},
-    {"init_fail", kNote, "a group moves to a node only after its checks have passed there"},
+    {"init_fail", kNote,
+     "ha-suite moves a group to a node only after the group's checks have passed on that node"},
     {"sync_group_tracking_weight", kNote, "ha-suite does not support weights"},
-    {"vrrp_startup_delay", kNote, "see initdead in ha.cf"},
+    {"vrrp_startup_delay", kNote,
+     "to set how long a starting node waits for its peers, use 'initdead' in ha.cf"},
     {"linkbeat_*", kWarning,
      "ha-suite does not poll interfaces; it reacts as soon as the kernel reports a link going up "
      "or down"},
     {"notify_fifo* vrrp_notify_fifo* fifo_write_vrrp_states_on_reload", kWarning,
      "use a 'notify' line in ha.cf to pass every event to a program as JSON"},
-    {"notify_priority_changes vrrp_notify_priority_changes", kWarning, "nodes have no priorities"},
+    {"notify_priority_changes vrrp_notify_priority_changes", kWarning,
+     "ha-suite does not give priorities to nodes"},
     {"enable_snmp* enable_traps snmp_socket enable_dbus dbus_service_name", kWarning,
-     "see status_page in ha.cf"},
+     "to monitor ha-suite, use the 'status_page' directive in ha.cf"},
     {"startup_script* shutdown_script*", kWarning,
-     "use ExecStartPre= and ExecStopPost= in a drop-in for ha-suite.service"},
+     "use ExecStartPre= and ExecStopPost= in a systemd drop-in file for ha-suite.service"},
     {"net_namespace* namespace_with_ipsets vrf", kWarning,
-     "the suite uses the network namespace in which it is started"},
+     "ha-suite uses the network namespace in which it is started"},
     {"notify_master_rx_lower_pri", kWarning,
-     "a node does not start a group that is running on another node"},
-    {"notify_deleted", kWarning, "a group that is removed from haresources is reported as FAULT"},
+     "in ha-suite, a node does not start a group that is already running on another node"},
+    {"notify_deleted", kWarning,
+     "when you remove a group from haresources, your notify scripts receive the state FAULT"},
     {"track_bfd bfd_instance", kWarning,
-     "heartbeats detect a dead peer just as fast; see deadtime"},
+     "ha-suite's heartbeats can detect a dead peer as fast as BFD does; set 'deadtime' in ha.cf"},
     {"track_src_ip", kWarning, "write a health check instead"},
     {"quorum quorum_max", kWarning, "the check passes if at least one matching process is running"},
     {"delay fork_delay terminate_delay", kWarning,
-     "to tolerate a brief absence of the process, set 'fall' on the health line"},
-    {"full_command param_match", kWarning, "only the name of the process is compared"},
-    {"init_file", kWarning, "ha-suite does not create the file, and a missing file counts as 0"},
+     "to let the process be missing for a short time, raise 'fall' in the check's 'health' line in "
+     "ha.cf"},
+    {"full_command param_match", kWarning,
+     "ha-suite matches only the name of the process, not its arguments"},
+    {"init_file", kWarning,
+     "ha-suite does not create the file. If the file is missing, its value is taken to be 0"},
     {"lvs_sync_daemon*", kWarning,
-     "on each node, start the master and the backup sync daemon with 'ipvsadm --start-daemon'"},
+     "run 'ipvsadm --start-daemon' on each node to start both IPVS sync daemons (master and "
+     "backup)"},
     {"static_ipaddress static_routes static_rules track_group", kWarning,
-     "put this in the network configuration of the host"},
+     "move these settings to the host's own network configuration"},
 });
 
 void report_statement(const Statement& statement, Ledger& ledger) {
     const auto* const reason = std::ranges::find_if(
         kReasons, [&](const Reason& one) { return is_among(statement.name(), one.keywords); });
     if (reason == kReasons.end())
-        ledger.leave_out(statement, kWarning, "is unknown and is left out");
+        ledger.leave_out(statement, kWarning,
+                         "is left out, because the import does not recognise it");
     else
         ledger.leave_out(statement, reason->severity,
                          fmt::format("has no counterpart: {}", reason->text));
@@ -127,9 +136,9 @@ void report_block(const std::vector<Statement>& block, Ledger& ledger) {
         for (std::size_t i = 1; i < statement.words.size(); ++i)
             if (!ledger.is_taken(statement, i)) rest.push_back(statement.words[i]);
         if (!rest.empty())
-            ledger.remarks().warning(
-                statement.at,
-                fmt::format("'{}' after {} is left out", fmt::join(rest, " "), statement.name()));
+            ledger.remarks().warning(statement.at,
+                                     fmt::format("the extra text '{}' after {} is ignored",
+                                                 fmt::join(rest, " "), statement.name()));
         report_block(statement.block, ledger);
     }
 }

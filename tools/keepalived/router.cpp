@@ -46,7 +46,8 @@ class RouterReader {
         const Block instances = ledger_.all(top_, "vrrp_instance");
         if (instances.size() > kMostInstances) {
             remarks().error(instances[kMostInstances]->at,
-                            fmt::format("there are more than {} instances", kMostInstances));
+                            fmt::format("there are too many vrrp_instance blocks (the limit is {})",
+                                        kMostInstances));
             return {};
         }
         for (const Members& members : group(instances))
@@ -78,9 +79,10 @@ class RouterReader {
                     if (member == group_of.end() || member->second != nullptr) {
                         remarks().warning(
                             entry->at,
-                            fmt::format("'{}' is left out of its group: no such instance exists, "
-                                        "or it already belongs to a sync group",
-                                        name));
+                            fmt::format(
+                                "'{}' is left out of this sync group. Either there is no instance "
+                                "with that name, or the instance already belongs to a sync group",
+                                name));
                         continue;
                     }
                     member->second = group;
@@ -88,7 +90,8 @@ class RouterReader {
                 }
             }
             if (!has_members)
-                ledger_.leave_out(*group, Severity::kWarning, "has no instance, and is left out");
+                ledger_.leave_out(*group, Severity::kWarning,
+                                  "is left out, because it contains no instance");
         }
         std::vector<Members> all;
         for (const Statement* instance : instances) {
@@ -145,8 +148,10 @@ class RouterReader {
                               "over when the interface that holds its address loses carrier");
         if (instance.interface.empty()) {
             instance.interface = has_address ? line.resources[first].interface : default_interface_;
-            remarks().warning(conf.at, fmt::format("no interface is named: heartbeats use {}",
-                                                   instance.interface));
+            remarks().warning(
+                conf.at,
+                fmt::format("this instance specifies no interface, so heartbeats will use {}",
+                            instance.interface));
         } else if (untracked == nullptr) {
             links.push_back({instance.interface, conf.at});
         }
@@ -155,7 +160,8 @@ class RouterReader {
                 for (const Statement* part : ledger_.all(block_of(password->block), name))
                     ledger_.word(*part, 1);
             remarks().note(password->at,
-                           "authentication: heartbeats are signed with the key in authkeys");
+                           "the authentication block is not needed, because ha-suite signs its "
+                           "heartbeats with the key in authkeys");
         }
         scripts_.add_notify(conf, "INSTANCE", instance.priority, line.scripts);
         line.instances.push_back(std::move(instance));
@@ -172,7 +178,9 @@ class RouterReader {
             const std::string word = ledger_.word(*state, 1);
             instance.is_master = word == "MASTER";
             if (!instance.is_master && word != "BACKUP")
-                remarks().note(state->at, fmt::format("keepalived reads '{}' as BACKUP", word));
+                remarks().note(state->at, fmt::format("keepalived treats the unknown state '{}' as "
+                                                      "BACKUP, and so does the import",
+                                                      word));
         }
         for (const Statement* statement : block) {
             if (statement->name() != "preempt" && statement->name() != "nopreempt") continue;
@@ -180,8 +188,9 @@ class RouterReader {
             instance.preempts = is_wanted || instance.is_master;
             if (instance.preempts != is_wanted)
                 remarks().note(statement->at,
-                               "with 'state MASTER' keepalived ignores nopreempt: set "
-                               "'auto_failback off' if groups should not move back");
+                               "keepalived ignores nopreempt in an instance with 'state MASTER', "
+                               "and so does the import. If you do not want groups to fail back, "
+                               "set 'auto_failback off' in ha.cf");
         }
         constexpr double kMostPreemptDelay = 1000;
         if (const Statement* const delay = ledger_.setting(block, "preempt_delay"))
@@ -195,7 +204,7 @@ class RouterReader {
         const auto address = IpAddress::parse(word.substr(0, word.find('/')));
         if (address) return address->to_string();
         remarks().warning(statement.at,
-                          fmt::format("'{}' is not an IP address: it is left out", word));
+                          fmt::format("'{}' is left out, because it is not an IP address", word));
         return {};
     }
 
@@ -205,7 +214,8 @@ class RouterReader {
                 instance.peers.push_back({std::move(address), entry->at});
         const Statement* const own = ledger_.setting(block, "unicast_src_ip");
         if (own != nullptr && instance.peers.empty())
-            ledger_.leave_out(*own, Severity::kNote, "is not needed without unicast_peer");
+            ledger_.leave_out(*own, Severity::kNote,
+                              "is not needed, because the instance has no unicast_peer");
         else if (own != nullptr)
             instance.own_address = host_address(*own, 1);
     }
@@ -227,7 +237,11 @@ class RouterReader {
                                                         *label, device));
         }
         if (const auto scope = ledger_.option(entry, "scope"); scope && scope != "global")
-            remarks().warning(entry.at, fmt::format("'scope {}' is left out", *scope));
+            remarks().warning(
+                entry.at,
+                fmt::format(
+                    "'scope {}' is left out, because the import supports only 'scope global'",
+                    *scope));
         word += fmt::format("{}/{}", word.contains('/') ? "" : (is_v6 ? "/128" : "/32"), place);
         if (!is_v6) {
             auto broadcast = ledger_.option(entry, "brd");
@@ -253,7 +267,9 @@ class RouterReader {
         if (ledger_.boolean(alert) == true)
             router_.alerts.push_back(alert->at);
         else if (alert != nullptr)
-            remarks().note(alert->at, "mail is sent for all groups, or for none");
+            remarks().note(alert->at,
+                           "ha-suite cannot switch mail off for a single group: it sends mail "
+                           "either for all groups or for none");
     }
 
     void read_mail() {

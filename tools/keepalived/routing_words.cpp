@@ -73,14 +73,14 @@ std::string RoutingWords::word_of(config::RoutingKind kind, const Statement& ent
     for (const char* order : {"add", "append"})
         if (std::ranges::find(entry.words, order) != entry.words.end())
             ledger_.remarks().warning(
-                entry.at,
-                fmt::format(
-                    "'{}' has no counterpart: a group's route overrides the host's own route to "
-                    "that destination. To prevent this, give the group's route a higher metric",
-                    order));
-    ledger_.remarks().note(entry.at,
-                           "as with keepalived, a group starts even if a route or rule cannot be "
-                           "added. To make a route or rule mandatory, remove its '::optional=yes'");
+                entry.at, fmt::format("'{}' has no counterpart. If the host already has a route to "
+                                      "the same destination, the group's route overrides it. To "
+                                      "prevent this, give the group's route a higher metric",
+                                      order));
+    ledger_.remarks().note(
+        entry.at,
+        "as with keepalived, a group starts even if a route or rule cannot be added. To make a "
+        "route or rule mandatory, remove '::optional=yes' from its entry in haresources");
     return word;
 }
 

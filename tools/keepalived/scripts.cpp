@@ -35,7 +35,8 @@ Scripts::Scripts(const Block& globals, const Site& site, Ledger& ledger)
     if (const auto user = user_at(named, 1))
         default_user_ = *user;
     else
-        ledger.leave_out(*named, Severity::kWarning, "is left out: it names no user");
+        ledger.leave_out(*named, Severity::kWarning,
+                         "is left out, because it does not contain a valid user name");
 }
 
 std::optional<std::string> Scripts::user_at(const Statement* statement, std::size_t index) {
@@ -45,8 +46,8 @@ std::optional<std::string> Scripts::user_at(const Statement* statement, std::siz
     if (const std::string group = ledger_.word(*statement, index + 1);
         !group.empty() && group != user)
         ledger_.remarks().warning(statement->at,
-                                  fmt::format("the Unix group '{}' is left out: scripts run with "
-                                              "the group memberships of user {}",
+                                  fmt::format("the Unix group '{}' is ignored. Scripts run with "
+                                              "the Unix groups that the user {} belongs to",
                                               group, user));
     return user;
 }
@@ -74,13 +75,13 @@ void Scripts::add_notify(const Statement& conf, const char* type, double priorit
         std::string_view why = why_unwritable(command);
         if (is_misread)
             why =
-                "hb-role would interpret one of the script's arguments instead of passing it on. "
-                "Put the command into a wrapper script";
-        if (!words.front().starts_with('/')) why = "there is no such program here";
+                "one of the script's arguments has a special meaning to hb-role, which runs the "
+                "notify scripts. Put the command into a wrapper script";
+        if (!words.front().starts_with('/')) why = "the program was not found on this host";
         if (!user)
             why =
-                "the word after the program is not a known user name. Put the whole command in "
-                "quotes";
+                "the word after the program must be a user name, but is not a valid one. If the "
+                "word is an argument, put the whole command in quotes";
         if (!why.empty() || !user) {
             ledger_.leave_out(*script, Severity::kWarning, fmt::format("is left out: {}", why));
             continue;
@@ -89,10 +90,10 @@ void Scripts::add_notify(const Statement& conf, const char* type, double priorit
         const bool knows_all =
             std::ranges::all_of(site_.nodes, [](const Node& node) { return node.conf != nullptr; });
         if (is_any && priority > 0 && !knows_all)
-            ledger_.remarks().note(
-                script->at,
-                "the script receives this node's priority on all nodes. To give each peer its own "
-                "priority, pass its keepalived.conf with --peer-file");
+            ledger_.remarks().note(script->at,
+                                   "on every node, this script will receive this host's keepalived "
+                                   "priority as an argument. To give each peer its own priority, "
+                                   "pass the peer's keepalived.conf with --peer-file");
     }
 }
 

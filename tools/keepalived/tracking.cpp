@@ -31,12 +31,13 @@ bool has_setting(const Statement& conf, std::string_view name, std::string_view 
 
 // Returns why keepalived ignores a weighted entry of `place`, or nothing if it counts.
 std::string_view why_weight_is_ignored(const Statement& place, const Block& places) {
-    if (has_setting(place, "priority", "255")) return "with a weight at priority 255";
+    if (has_setting(place, "priority", "255"))
+        return "that has a weight when the instance's priority is 255";
     const Statement& first = *places.front();
     const bool is_in_sync_group = first.name() == "vrrp_sync_group" && &place != &first;
     if (is_in_sync_group && !has_setting(first, "sync_group_tracking_weight") &&
         !has_setting(first, "global_tracking"))
-        return "with a weight in a sync group";
+        return "that has a weight when the instance is in a sync group";
     return {};
 }
 
@@ -57,7 +58,7 @@ void Tracking::report_unused() {
     for (const auto& [name, definition] : definitions_)
         if (!definition.check)
             ledger_.leave_out(*definition.conf, Severity::kNote,
-                              "is left out: no instance tracks it");
+                              "is left out, because no instance tracks it");
 }
 
 std::vector<Check> Tracking::checks_of(const Block& places, const std::vector<Placed>& links,
@@ -96,7 +97,8 @@ void Tracking::add_tracked(Kind kind, const Statement& entry, const Statement& p
     const std::string name = ledger_.word(entry, 0);
     const auto found = definitions_.find({kind, name});
     if (found == definitions_.end())
-        return ledger_.leave_out(entry, Severity::kWarning, "is not defined, and not checked");
+        return ledger_.leave_out(entry, Severity::kWarning,
+                                 "is left out, because no check with that name is defined");
     Definition& definition = found->second;
     if (!definition.check) {
         const Statement& conf = *definition.conf;
@@ -121,9 +123,10 @@ void Tracking::add_tracked(Kind kind, const Statement& entry, const Statement& p
         ignored = "that is used before it is defined";
     if (!ignored.empty())
         ledger_.remarks().warning(
-            entry.at, fmt::format("keepalived 2 ignores a check {}, but ha-suite will act on {}. "
-                                  "If you do not want this check, remove its health line",
-                                  ignored, name));
+            entry.at,
+            fmt::format("keepalived 2 ignores a check {0}, but ha-suite will use the check {1}. If "
+                        "you do not want this check, remove its 'health' line from ha.cf",
+                        ignored, name));
     check.adds_weight =
         kind != Kind::kFile && weight.value > 0 && !weight.is_reversed && ignored.empty();
     checks.push_back(kind == Kind::kFile ? check : usable(check, name, weight.is_reversed));
@@ -147,7 +150,7 @@ Check Tracking::usable(Check check, const std::string& name, bool is_reversed) {
     if (check.is_left_out) return check;
     std::string why(why_unwritable(check.text));
     if (is_reversed)
-        why = "'reverse' has no counterpart, so invert the result in the script itself";
+        why = "ha-suite does not support 'reverse'. Use a script that inverts the result instead";
     if (why.empty())
         for (const config::Diagnostic& d :
              config::parse_ha_cf("health all " + check.text).diagnostics.sorted())
@@ -173,18 +176,20 @@ Check Tracking::script_check(const Statement& conf) {
 
     const HealthTarget target =
         user ? health_target({command, user == "root", timeout}, site_.find_program)
-             : HealthTarget{"", "'user' names no user"};
+             : HealthTarget{"", "its 'user' setting is not a valid user name"};
     if (timeout > interval)
-        remarks.note(conf.at, fmt::format("{} runs every {}, not every {}, because the interval of "
-                                          "a check cannot be shorter than its timeout",
+        remarks.note(conf.at, fmt::format("{} will run every {} instead of every {}, because the "
+                                          "interval of a check cannot be shorter than its timeout",
                                           name, time_of(timeout), time_of(interval)));
     if (target.kind.empty())
         remarks.warning(conf.at, fmt::format("{} is left out: {}", name, target.text));
     else if (!target.shell_sign.empty())
-        remarks.warning(conf.at,
-                        fmt::format("{} runs in a shell, as with keepalived 1; keepalived 2 passes "
-                                    "'{}' to the program as text. Try 'hactl health test'",
-                                    name, target.shell_sign));
+        remarks.warning(
+            conf.at,
+            fmt::format("{0} contains the shell operator '{1}', so ha-suite will run it in a "
+                        "shell, as keepalived 1 did. keepalived 2 passes the operator to the "
+                        "program as plain text. Test the check with 'hactl health test'",
+                        name, target.shell_sign));
     else if (target.kind != "script")
         remarks.note(conf.at, fmt::format("{} becomes the built-in check '{} {}'{}", name,
                                           target.kind, target.text,
@@ -217,9 +222,9 @@ void Tracking::look_into(const std::string& command, const config::Position& at)
     };
     const auto warn = [&](const std::string& script) {
         ledger_.remarks().warning(
-            at,
-            fmt::format("{} stops keepalived when something is wrong: make it use 'exit 1' instead",
-                        script));
+            at, fmt::format("{} stops keepalived to force a failover, which has no effect on "
+                            "ha-suite. Change it to run 'exit 1' instead",
+                            script));
     };
     if (ends_keepalived(command)) warn("this command");
     // The script may be the argument of its interpreter.
@@ -253,16 +258,17 @@ Check Tracking::file_check(const std::string& path, const Statement& entry, Weig
     const std::string awk = site_.find_program("awk");
     if (!path.starts_with('/') || path.find_first_of("\"\\") != std::string::npos || awk.empty()) {
         ledger_.remarks().warning(
-            entry.at,
-            fmt::format("{} is left out: write a script that reads '{}'", entry.name(), path));
+            entry.at, fmt::format("{} is left out, because it cannot be converted automatically. "
+                                  "Write a health check script that reads '{}'",
+                                  entry.name(), path));
         return {.text = {}, .at = entry.at, .is_left_out = true};
     }
     const char* is_bad = weight.is_reversed ? "==0" : "!=0";
     if (weight.value != 0) is_bad = (weight.value < 0) != weight.is_reversed ? ">0" : "<0";
     ledger_.remarks().note(
         entry.at,
-        fmt::format("a group moves off a node when the number in {} {}; other values "
-                    "have no effect",
+        fmt::format("ha-suite moves the group to another node when the number in {} {}. Other "
+                    "values have no effect",
                     path,
                     weight.value != 0 ? "would have lowered the node's priority in keepalived"
                                       : (weight.is_reversed ? "is 0" : "is not 0")));

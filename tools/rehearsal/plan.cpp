@@ -25,7 +25,7 @@ class Planner {
             add({StepKind::kWitness, "ask the witness " + status_.witness->host, "it would vote"});
         for (const NodeId peer : peers_)
             if (settings_.fencing.covers(status_.self, peer))
-                add({StepKind::kFence, "ask the fence device of " + name(peer), "it answers",
+                add({StepKind::kFence, "query the fence device of " + name(peer), "it answers",
                      peer});
         if (!settings_.notify.empty())
             add({StepKind::kMessage, "send a test message", "it is delivered"});
@@ -65,7 +65,7 @@ class Planner {
             way.push_back(*group.owner);
             for (const NodeId node : way)
                 add({StepKind::kMove, fmt::format("move {} to {}", group.shown(), name(node)),
-                     "the service answers there", node, group.name});
+                     "the service answers on that node", node, group.name});
         }
         plan_.remarks.push_back(fmt::format(
             "Expect {}. In each outage, one group is stopped and then started on another node, and "
@@ -73,7 +73,8 @@ class Planner {
             "down until another node has started it.",
             counted(plan_.steps.size() - before, "outage")));
         plan_.remarks.push_back(
-            fmt::format("To test the firewall of {}, run a rehearsal on another node as well.",
+            fmt::format("This rehearsal cannot test the firewall of {}. To test it, also run a "
+                        "rehearsal from another node.",
                         name(status_.self)));
     }
 
@@ -87,12 +88,13 @@ class Planner {
                             name(peer)));
             return;
         }
-        add({StepKind::kCable, "pull the service cable of " + name(peer), "a failover", peer});
+        add({StepKind::kCable, "pull the client network cable of " + name(peer), "a failover",
+             peer});
         add({StepKind::kPower, "cut the power of " + name(peer),
              fmt::format("a failover after {}", people_time(settings_.deadtime)), peer});
         plan_.remarks.push_back(fmt::format(
-            "Before each manual step, all groups are moved to {}. The step then interrupts the "
-            "groups for up to {} (deadtime), plus the time they take to start.",
+            "Before each manual step, all groups are moved to {}. The step then causes an outage "
+            "of up to {} (the deadtime), plus the time that the groups need to start.",
             name(peer), people_time(settings_.deadtime)));
     }
 

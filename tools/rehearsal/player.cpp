@@ -148,7 +148,8 @@ Player::Found Player::settle(Duration patience) {
     if (watch(patience, [&] { return is_well() || is_unannounced(); }) && is_well())
         return std::nullopt;
     const Problems problems = all_findings(status_);
-    if (problems.empty()) return Finding{"a health check has no result", "hactl health"};
+    if (problems.empty())
+        return Finding{"a health check has not returned a result yet", "hactl health"};
     return Finding{problems.front().text, problems.front().remedy};
 }
 
@@ -156,9 +157,9 @@ Player::Found Player::any_moved(const ClusterStatus& before) const {
     for (const GroupSummary& group : status_.groups) {
         const auto was = std::ranges::find(before.groups, group.name, &GroupSummary::name);
         if (was != before.groups.end() && was->owner != group.owner)
-            return Finding{
-                fmt::format("{} has moved, although it should have stayed", group.shown()),
-                "hactl why " + group.shown()};
+            return Finding{fmt::format("{} moved to another node unexpectedly during this step",
+                                       group.shown()),
+                           "hactl why " + group.shown()};
     }
     return std::nullopt;
 }
@@ -177,8 +178,9 @@ Player::Found Player::ask_witness() {
     };
     if (!watch(settings_.deadtime + settings_.keepalive, is_lost)) return std::nullopt;
     return Finding{
-        fmt::format("the witness does not answer {}, or cannot currently break a tie",
-                    name(status_.self)),
+        fmt::format(
+            "either the witness does not answer {}, or the witness cannot vote at the moment",
+            name(status_.self)),
         "check that hb-witness is running on the witness host, and that the firewall there allows "
         "incoming UDP; see also 'hactl net'"};
 }
@@ -188,8 +190,8 @@ Player::Found Player::ask_fence_device(NodeId node) {
     if (!answer) return finding_of(answer.error());
     if (answer->ok) return std::nullopt;
     return Finding{answer->text,
-                   fmt::format("correct the address, user and password of the device in ha.cf, "
-                               "then: hactl apply; hactl fence test {}",
+                   fmt::format("correct the fence device's address, user and password in ha.cf. "
+                               "Then run 'hactl apply' and 'hactl fence test {}'",
                                name(node))};
 }
 
@@ -200,8 +202,8 @@ Player::Found Player::send_message() const {
     for (const hactl::TestMessage& message : *messages)
         if (!message.has_arrived)
             return Finding{fmt::format("the test message for {} was not delivered", message.line),
-                           "fix the notify line or the service that receives the message; 'hactl "
-                           "notify test' shows the error"};
+                           "run 'hactl notify test' to see the error. Then fix the 'notify' line "
+                           "in ha.cf, or the service that receives the message"};
     return std::nullopt;
 }
 
@@ -274,8 +276,8 @@ Player::Found Player::move(const GroupName& group, NodeId node) {
     const auto answer = ask(request);
     if (!answer) return finding_of(answer.error());
     const std::string repair = fmt::format(
-        "repair {0} on {1}, then run 'hactl cleanup' there. For details, run 'hactl check' and "
-        "'journalctl -u ha-suite' on that node",
+        "repair {0} on {1}, then run 'hactl cleanup' on {1}. To find the cause, run 'hactl check' "
+        "and 'journalctl -u ha-suite' on that node",
         shown, name(node));
     if (!answer->ok) return Finding{answer->text, repair};
     watch(patience_,
@@ -293,7 +295,7 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
     Service& service = services_[group];
     const auto found = std::ranges::find(status_.groups, group, &GroupSummary::name);
     if (found == status_.groups.end() || !service.address) {
-        asked = "by its status only";
+        asked = "only the group's status was checked";
         return std::nullopt;
     }
     const std::string shown = found->shown();
@@ -302,7 +304,8 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
     const std::string repair =
         "compare the service's configuration and the firewall rules between the nodes";
     if (service.is_probed && !host_answers(address, kListensWithin))
-        return Finding{fmt::format("{} does not answer from {}", address.to_string(), name(node)),
+        return Finding{fmt::format("the address {} does not answer after its move to {}",
+                                   address.to_string(), name(node)),
                        "hactl net"};
     std::vector<std::string> ports;
     for (const auto& [port, first] : service.answers) {
@@ -320,12 +323,14 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
                 repair};
         if (!is_alike())
             return Finding{
-                fmt::format("{} answers with HTTP status {} on {}, but with {} on {}", shown,
-                            first.http_status, name(first.node), *answer, name(node)),
+                fmt::format("{} returns HTTP status {} when it runs on {}, but status {} when it "
+                            "runs on {}",
+                            shown, first.http_status, name(first.node), *answer, name(node)),
                 repair};
         ports.push_back(fmt::format("tcp/{}", port));
     }
-    asked = ports.empty() ? "by its status only" : fmt::format("{}", fmt::join(ports, ", "));
+    asked = ports.empty() ? "only the group's status was checked"
+                          : fmt::format("{}", fmt::join(ports, ", "));
     if (node == status_.self && !ports.empty()) asked += ", asked locally";
     return std::nullopt;
 }
@@ -344,8 +349,8 @@ Player::Found Player::by_hand(const Step& step) {
     };
     const std::string undo = is_cable ? fmt::format("Plug the cable back into {}.", peer)
                                       : fmt::format("Switch {} on again.", peer);
-    tell(is_cable ? fmt::format("Pull the cable that connects {} to its clients now.", peer)
-                  : fmt::format("Cut the power of {} now. Do not shut it down.", peer));
+    tell(is_cable ? fmt::format("Now pull the cable that connects {} to its clients.", peer)
+                  : fmt::format("Now cut the power to {}, without shutting it down first.", peer));
     restart_meters();
     if (!watch(kForHands, [this] { return !all_findings(status_).empty(); }))
         return Finding{

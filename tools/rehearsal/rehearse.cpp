@@ -60,7 +60,8 @@ class Undertaking {
         // A note with places that hb-master does not know of would move groups at its next start.
         if (!runtime::replace_state_file(path_, to_text(note_)) || master <= 0 ||
             ::kill(master, SIGURG) != 0)
-            return cannot_rehearse("this command cannot signal hb-master");
+            return cannot_rehearse(
+                "this command could not notify the hb-master daemon of the rehearsal");
         if (auto alone = expect_no_rival(run_dir_); !alone) return alone;
         for (const GroupSummary& group : status.groups)
             if (group.owner)
@@ -94,7 +95,8 @@ class Undertaking {
             problems.push_back(
                 {.id = "group-astray",
                  .about = place.group,
-                 .text = fmt::format("{} is not back on {}", group->shown(), place.node),
+                 .text = fmt::format("{} has not returned to {}, where it ran before the rehearsal",
+                                     group->shown(), place.node),
                  .remedy = "hactl why " + group->shown()});
         }
         return problems;
@@ -131,7 +133,7 @@ Outcome<void> play(const Options& options, const config::Settings& settings, Rep
 }
 
 Outcome<Report> rehearse(const Options& options) {
-    if (::geteuid() != 0) return cannot_rehearse("only root can do that");
+    if (::geteuid() != 0) return cannot_rehearse("this command must be run as root");
     auto client = control::Client::connect(options.run_dir);
     const auto status = client ? client->status() : std::unexpected(client.error());
     if (!status) return std::unexpected(status.error());

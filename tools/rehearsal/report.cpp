@@ -61,7 +61,8 @@ std::string show_plan(const Plan& plan) {
     for (const std::string& remark : plan.remarks)
         text += remark + "\n";
     return text +
-           "Afterwards each group returns to where it is now, even if this command is killed.\n";
+           "After the rehearsal, each group returns to the node on which it runs now, even if this "
+           "command is killed.\n";
 }
 
 std::string show_report(const Report& report) {
@@ -73,7 +74,7 @@ std::string show_report(const Report& report) {
         text += fmt::format("Found: {}.\nRepair: {}\n", problem.text, problem.remedy);
     if (report.has_passed()) return text + "The rehearsal has passed.\n";
     return text + (report.results.empty()
-                       ? "The rehearsal has not begun, because the cluster has a problem.\n"
+                       ? "The rehearsal was not started, because the cluster has a problem.\n"
                        : "The rehearsal has failed.\n");
 }
 

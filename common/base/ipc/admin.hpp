@@ -55,11 +55,11 @@ inline std::string_view fault(const AdminRequest& r) {
     using enum RequestKind;
     if (r.scope == Scope::kGroup && r.group.empty()) return "group: missing";
     if (r.scope != Scope::kGroup && !r.group.empty())
-        return "group: named, but the scope is another";
+        return "group: this type of request must not specify a group";
     const bool needs_node =
         r.kind == kMove || r.kind == kFence || r.kind == kFenceConfirm || r.kind == kFenceTest;
     if (needs_node && !r.target) return "target: missing";
-    return !needs_node && r.target ? "target: named, but no node is meant" : "";
+    return !needs_node && r.target ? "target: this type of request must not specify a node" : "";
 }
 
 struct AdminAnswer {

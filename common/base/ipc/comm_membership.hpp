@@ -96,7 +96,7 @@ struct LinkQuality {
               HB_F(lost_there, Within{0, 100}))
 };
 inline std::string_view fault(const LinkQuality& link) {
-    return link.lost > link.judged ? "lost: more than judged" : "";
+    return link.lost > link.judged ? "lost: more packets were lost than were counted in total" : "";
 }
 
 // About once a second.
@@ -135,7 +135,7 @@ struct PingQuality {
     HB_FIELDS(PingQuality, HB_F(round_trip), HB_F(asked), HB_F(lost), HB_F(detail))
 };
 inline std::string_view fault(const PingQuality& ping) {
-    return ping.lost > ping.asked ? "lost: more than asked" : "";
+    return ping.lost > ping.asked ? "lost: more pings were lost than were sent" : "";
 }
 
 // What is known of one ping node. At every change of its state, and about once a second for the

@@ -35,7 +35,7 @@ struct FenceWishes {
 inline std::string_view fault(const FenceWishes& all) {
     for (std::size_t i = 1; i < all.wishes.size(); ++i)
         if (all.wishes[i - 1].peer >= all.wishes[i].peer)
-            return "fence wishes: not in order, or double";
+            return "the list of nodes to fence is not sorted, or has duplicates";
     return "";
 }
 
@@ -57,7 +57,7 @@ struct FenceRequest {
 };
 inline std::string_view fault(const FenceRequest& request) {
     if (request.kind != FenceRequestKind::kHistory) return request.peer ? "" : "peer: missing";
-    return request.peer ? "peer: named, but no node is meant" : "";
+    return request.peer ? "peer: this type of request must not specify a node" : "";
 }
 
 using ResourceToFence = std::variant<FenceWishes, FenceRequest>;

@@ -68,7 +68,7 @@ struct Setup {
     std::vector<CheckMemory> checks = {};  // hb-health only: as its predecessor left them
     DataMemory data = {};                  // hb-membership only
     std::string data_password = {};        // hb-resource only, for the drivers of replicated data
-    bool is_changing = false;  // hb-resource only: every group begins in maintenance (N2)
+    bool is_changing = false;        // hb-resource only: every group begins in maintenance (N2)
     std::uint64_t route_serial = 0;  // hb-resource only: the highest that this host has known (R3)
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
@@ -81,7 +81,9 @@ struct Setup {
               HB_F(data_password, NameOrNone{kPathBytes}), HB_F(is_changing), HB_F(route_serial))
 };
 inline std::string_view fault(const Setup& setup) {
-    return rank(setup.self) < setup.settings.nodes.size() ? "" : "self: not among the nodes";
+    return rank(setup.self) < setup.settings.nodes.size()
+               ? ""
+               : "self: this node is not in the list of nodes";
 }
 
 struct SetupPart {

@@ -13,14 +13,15 @@ constexpr AgentParameter kPrefix = {
     .name = "cidr_netmask",
     .brief = "netmask",
     .text =
-        "The prefix length (24) or, for IPv4, a dotted netmask. Default: the netmask of the route "
-        "to the address.",
+        "The netmask, given as a prefix length such as 24. For IPv4, you can also write a dotted "
+        "netmask. By default, the agent uses the netmask of the route that leads to the address.",
 };
 constexpr AgentParameter kInterface = {
     .name = "nic",
     .brief = "network interface",
     .text =
-        "The interface that gets the address. Default: the interface of the route to the address.",
+        "The network interface to which the address is added. By default, the agent uses the "
+        "interface of the route that leads to the address.",
 };
 constexpr AgentParameter kBroadcast = {
     .name = "broadcast",
@@ -31,8 +32,9 @@ constexpr AgentParameter kLabel = {
     .name = "iflabel",
     .brief = "label of the address",
     .text =
-        "The label of the address, such as web in eth0:web (IPv4 only). Default: the first free "
-        "number.",
+        "The label of the address, which is the part after the colon in a name such as eth0:web. "
+        "Only IPv4 addresses have labels. By default, the agent uses the first free number as the "
+        "label.",
 };
 
 constexpr AgentParameter kIpv4[] = {
@@ -121,9 +123,10 @@ const BuiltInAgent kIPv6addrAgent = {
     .type = "IPv6addr",
     .brief = "An IPv6 address",
     .text =
-        "On start, adds an IPv6 address to an interface (without duplicate address detection) and "
-        "announces it by a neighbour advertisement. On stop, removes the address. The address is "
-        "marked as deprecated, so that the host does not choose it as a source address.",
+        "On start, the agent adds an IPv6 address to an interface and announces it with a "
+        "neighbour advertisement. Duplicate address detection is skipped. On stop, the agent "
+        "removes the address. The address is marked as deprecated, so that the host does not "
+        "choose it as a source address.",
     .parameters = kIpv6,
     .times = kOfAddresses,
     .check = [](const Parameters& given,

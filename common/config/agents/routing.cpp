@@ -74,8 +74,8 @@ Result<IpWords> route_selector(const IpWords& words) {
     }
     if (has_destination) return selector;
     return failure(
-        "the route has no destination: write it in the form 192.0.2.0/24,via,10.0.0.1 or "
-        "default,dev,eth0");
+        "the route has no destination; write a route such as '192.0.2.0/24,via,10.0.0.1' or "
+        "'default,dev,eth0'");
 }
 
 Result<IpWords> rule_selector(const IpWords& words) {
@@ -94,7 +94,8 @@ Result<IpWords> rule_selector(const IpWords& words) {
     // Without one, the order of the rules would be the order in which groups came to this node.
     if (std::ranges::any_of(words, names_priority)) return selector;
     return failure(
-        "the rule has no priority: write it in the form from,192.0.2.0/24,table,7,priority,1000");
+        "the rule has no priority; add a priority, as in "
+        "'from,192.0.2.0/24,table,7,priority,1000'");
 }
 
 template <RoutingKind Kind>
@@ -109,21 +110,25 @@ void check_routing(const Parameters& given, ParameterProblems& problems) {
 constexpr AgentParameter kOptionalEntry = {
     .name = "optional",
     .brief = "whether the group may run without this route or rule",
-    .text = "With yes, a failure to add the route or rule is logged, and the group starts anyway.",
+    .text =
+        "With yes, the group starts even if the route or rule cannot be added. The failure is only "
+        "logged.",
     .kind = ParameterKind::kBoolean,
     .standard = "false"};
 
 constexpr AgentParameter kVirtualRouteParameters[] = {
     {.name = "route",
      .brief = "the arguments of 'ip route add', separated by commas",
-     .text = "192.0.2.0/24,via,10.0.0.1,dev,eth0. Put IPv6 addresses in brackets.",
+     .text = "The route to add, for example 192.0.2.0/24,via,10.0.0.1,dev,eth0. If the route "
+             "contains an IPv6 address, put the whole route in square brackets.",
      .required = true},
     kOptionalEntry};
 
 constexpr AgentParameter kVirtualRuleParameters[] = {
     {.name = "rule",
      .brief = "the arguments of 'ip rule add', separated by commas",
-     .text = "from,192.0.2.0/24,table,7,priority,1000. Put IPv6 addresses in brackets.",
+     .text = "The rule to add, for example from,192.0.2.0/24,table,7,priority,1000. If the rule "
+             "contains an IPv6 address, put the whole rule in square brackets.",
      .required = true},
     kOptionalEntry};
 
@@ -158,7 +163,9 @@ Result<RoutingCommands> routing_commands(RoutingKind kind, std::string_view text
 const BuiltInAgent kVirtualRouteAgent = {
     .type = "VirtualRoute",
     .brief = "Adds a route",
-    .text = "Adds a route when its group starts here, and deletes it when the group stops.",
+    .text =
+        "Adds a route when the group starts on this node, and deletes the route when the group "
+        "stops.",
     .parameters = kVirtualRouteParameters,
     .positional = 1,
     .gives_way = true,
@@ -169,7 +176,9 @@ const BuiltInAgent kVirtualRouteAgent = {
 const BuiltInAgent kVirtualRuleAgent = {
     .type = "VirtualRule",
     .brief = "Adds a routing rule",
-    .text = "Adds a routing rule when its group starts here, and deletes it when the group stops.",
+    .text =
+        "Adds a routing rule when the group starts on this node, and deletes the rule when the "
+        "group stops.",
     .parameters = kVirtualRuleParameters,
     .positional = 1,
     .gives_way = true,

@@ -33,12 +33,13 @@ std::optional<ipc::OldHeartbeatHeard> OldHeartbeats::heard(const OldHeartbeat& f
             .peer = frame.node, .when = now, .gone = true, .hold = hold(seen)};
     }
     if (!seen.heard)
-        events.push_back(Event{"old-heartbeat",
-                               Level::kWarn,
-                               fmt::format("{} still runs Heartbeat ({}): this node will not start "
-                                           "any resources until Heartbeat stops",
-                                           name(frame.node), where),
-                               {{"HB_NODE", name(frame.node)}}});
+        events.push_back(
+            Event{"old-heartbeat",
+                  Level::kWarn,
+                  fmt::format("{} still runs the old Heartbeat software ({}). This node will not "
+                              "start any resources until Heartbeat is stopped there",
+                              name(frame.node), where),
+                  {{"HB_NODE", name(frame.node)}}});
     seen.heard = now;
     if (frame.deadtime > Duration::zero()) seen.deadtime = frame.deadtime;
     return ipc::OldHeartbeatHeard{
@@ -57,10 +58,11 @@ std::vector<ipc::OldHeartbeatHeard> OldHeartbeats::on_deadline(MonoTime now,
         if (!seen.heard || now < *seen.heard + hold(seen)) continue;
         gone.push_back({.peer = node, .when = *seen.heard, .gone = true, .hold = hold(seen)});
         seen.heard.reset();
-        events.push_back(Event{"old-heartbeat-silent",
-                               Level::kWarn,
-                               fmt::format("Heartbeat on {} has stopped sending", name(node)),
-                               {{"HB_NODE", name(node)}}});
+        events.push_back(Event{
+            "old-heartbeat-silent",
+            Level::kWarn,
+            fmt::format("the old Heartbeat software on {} has stopped sending packets", name(node)),
+            {{"HB_NODE", name(node)}}});
     }
     return gone;
 }

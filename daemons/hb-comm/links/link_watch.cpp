@@ -121,7 +121,7 @@ ipc::LinkChanged LinkWatch::change(NodeId peer, std::size_t link) const {
                                              name, interface)
                                        : fmt::format(
                                              "{0} does not receive this node's heartbeats on {1}: "
-                                             "is udp/{2} open in {0}'s firewall?",
+                                             "is udp/{2} open in the firewall on {0}?",
                                              name, interface, port);
             break;
     }
@@ -141,8 +141,8 @@ LinkNews LinkWatch::news(NodeId peer, Turn turn, bool begins_to_flap, MonoTime n
         n.events.push_back(
             {"link-flaps", Level::kWarn,
              fmt::format(
-                 "Link {}:{} flaps: dead for the {}rd time in {} minutes. Further state changes "
-                 "will not be logged until the link has been steady for {} minutes.",
+                 "Link {}:{} flaps: it has gone down for the {}rd time in {} minutes. Further "
+                 "state changes will not be logged until the link has been steady for {} minutes.",
                  name, interface, ipc::kLinkFlaps, LinkFlaps::kWindow / 1min,
                  LinkFlaps::kSteady / 1min),
              fields});
@@ -194,8 +194,8 @@ std::optional<Event> LinkWatch::fewer_links(NodeId peer, std::size_t link, MonoT
     const std::string& name = settings_.node_names[rank(peer)];
     return Event{"links-fewer",
                  Level::kWarn,
-                 fmt::format("{} is reachable only over {}: {} does not work", name,
-                             fmt::join(working, ", "), settings_.interfaces[link]),
+                 fmt::format("{} is reachable only over {}; the heartbeat link on {} does not work",
+                             name, fmt::join(working, ", "), settings_.interfaces[link]),
                  {{"HB_NODE", name}, {"HB_LINK", settings_.interfaces[link]}}};
 }
 
@@ -205,12 +205,13 @@ void LinkWatch::settle_flaps(NodeId peer, std::size_t link, MonoTime now,
     if (!pair.flaps.settle(now)) return;
     const std::string& name = settings_.node_names[rank(peer)];
     const std::string& interface = settings_.interfaces[link];
-    out.push_back({change(peer, link),
-                   {{"link-steady",
-                     Level::kInfo,
-                     fmt::format("Link {}:{} has been steady for {} minutes, and is {}.", name,
-                                 interface, LinkFlaps::kSteady / 1min, pair.up() ? "up" : "dead"),
-                     {{"HB_NODE", name}, {"HB_LINK", interface}}}}});
+    out.push_back(
+        {change(peer, link),
+         {{"link-steady",
+           Level::kInfo,
+           fmt::format("Link {}:{} has not changed state for {} minutes, and is {}.", name,
+                       interface, LinkFlaps::kSteady / 1min, pair.up() ? "up" : "dead"),
+           {{"HB_NODE", name}, {"HB_LINK", interface}}}}});
 }
 
 // One cable, many peers: that it has no carrier is said once.

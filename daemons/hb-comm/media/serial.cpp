@@ -124,7 +124,9 @@ void Serial::opened(runtime::UniqueFd fd, const std::string& problem) {
 void Serial::lost(const std::string& why) {
     if (!fd_) return;
     complain(Level::kWarn, "serial-lost", "lost",
-             fmt::format("serial {} is lost: {}; waiting for it", plan().interface, why));
+             fmt::format("serial line {} can no longer be used: {}; waiting for the line to become "
+                         "available again",
+                         plan().interface, why));
     event_.cancel();
     pacing_.disarm();
     fd_.reset();
@@ -146,7 +148,7 @@ void Serial::check_settings() {
     if (::tcgetattr(fd_.get(), &now) != 0) return lost(std::strerror(errno));
     const bool raw = (now.c_lflag & (ICANON | ECHO | ISIG)) == 0 && (now.c_oflag & OPOST) == 0 &&
                      (now.c_iflag & (IXON | ICRNL | ISTRIP)) == 0;
-    if (!raw) lost("another program changed its settings (a getty?)");
+    if (!raw) lost("another program, perhaps a getty, has changed the line's settings");
 }
 
 // ---- out
@@ -244,8 +246,8 @@ void Serial::count_faults() {
     if (counts.garbled != told_.garbled) {
         complain(Level::kWarn, "serial-garbled", "garbled",
                  fmt::format("serial {}: the input is garbled ({} good and {} bad blocks so far). "
-                             "Check for line noise or a bad cable, and check the other end for a "
-                             "getty or a different baud rate (this node has {} baud)",
+                             "Check for line noise or a bad cable. Also check that the other end "
+                             "runs no getty and uses the same baud rate as this node ({} baud)",
                              plan().interface, counts.good, counts.garbled, plan().baud));
         if (fd_) check_settings();
     } else if (counts.lost != told_.lost) {

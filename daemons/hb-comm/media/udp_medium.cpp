@@ -141,7 +141,8 @@ void UdpMedium::interface_changed(const InterfaceState& state) {
     if (state.index == 0) {
         if (socket_)
             log(Level::kWarn, "medium-interface-gone",
-                fmt::format("{}: the interface is gone; waiting for it", name()));
+                fmt::format("{}: the interface has disappeared; waiting for it to come back",
+                            name()));
         return close();
     }
     // A socket stays bound to the interface that it was opened for, also when another comes with

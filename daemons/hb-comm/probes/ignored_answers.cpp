@@ -8,12 +8,13 @@ std::optional<Event> IgnoredAnswers::note(const PlacedAddress& where, const MacA
                                           MonoTime now) {
     std::erase_if(said_, [&](const auto& entry) { return now - entry.second >= kAgain; });
     if (said_.size() >= kMost || !said_.try_emplace({where, by}, now).second) return std::nullopt;
-    return Event{"gate-ignored",
-                 Level::kWarn,
-                 fmt::format("{} answers for {} on {}; this is ignored, because the MAC address is "
-                             "listed in gate_ignore",
-                             by.to_string(), where.address.to_string(), where.interface),
-                 {{"HB_LINK", where.interface}}};
+    return Event{
+        "gate-ignored",
+        Level::kWarn,
+        fmt::format("the device with MAC address {} answers for {} on {}. ha-suite ignores these "
+                    "answers, because that MAC address is listed in gate_ignore",
+                    by.to_string(), where.address.to_string(), where.interface),
+        {{"HB_LINK", where.interface}}};
 }
 
 }  // namespace hb::comm

@@ -138,9 +138,10 @@ ipc::PingStatus PingWatch::status(const Node& node) const {
     if (unknown == 1 && node.hosts == 1)
         s.quality.detail = "its name cannot be resolved";
     else if (unknown > 0)
-        s.quality.detail = fmt::format("{} of {} names are not resolved", unknown, node.hosts);
+        s.quality.detail =
+            fmt::format("{} of {} host names cannot be resolved", unknown, node.hosts);
     else if (node.state == PingState::kDead && !node.answered)
-        s.quality.detail = "no answer so far: is ICMP filtered?";
+        s.quality.detail = "no reply so far: does a firewall block ICMP?";
     return s;
 }
 

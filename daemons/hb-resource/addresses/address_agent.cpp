@@ -312,7 +312,7 @@ void AddressAgent::on_deadline(MonoTime now, Out& out) {
                 continue;
             }
             finish(at->second, Outcome::kTimeout,
-                   fmt::format("no answer from the kernel for {}",
+                   fmt::format("the kernel did not answer a request about the address {}",
                                at->second.operation.spec.address.to_string()),
                    out);
             at = calls->erase(at);

@@ -88,13 +88,14 @@ void AddressAgent::let_host_address_lead(const KernelAddress& newcomer, Out& out
             send({.what = step.what, .address = std::move(step.address), .reorder = true}, out);
         if (takes_others_along) remember_bystanders(primary, number);
     }
-    out.emplace_back(
-        address_event("host-address-first", Level::kInfo,
-                      fmt::format("{} was added to {} after the floating address {}; reordering "
-                                  "the addresses so that {} remains this host's source address",
-                                  newcomer.address.to_string(), link_name(newcomer.link),
-                                  primary.address.to_string(), newcomer.address.to_string()),
-                      newcomer.address));
+    out.emplace_back(address_event(
+        "host-address-first", Level::kInfo,
+        fmt::format(
+            "the host address {0} was added to {1} after the floating address {2}. Reordering the "
+            "addresses so that outgoing traffic still uses {3} as its source",
+            newcomer.address.to_string(), link_name(newcomer.link), primary.address.to_string(),
+            newcomer.address.to_string()),
+        newcomer.address));
 }
 
 void AddressAgent::now_synced(MonoTime now, Out& out) {
@@ -170,7 +171,8 @@ void AddressAgent::plan_restore(Held& held, const std::optional<KernelAddress>& 
     if (!held.problem.empty()) return;  // said already
     out.emplace_back(address_event(
         "address-lost", Level::kWarn,
-        fmt::format("another program removed {} again ({} times in a row): putting it back in {}",
+        fmt::format("another program has removed {} again ({} times in a row); the address will be "
+                    "restored in {}",
                     held.spec.address.to_string(), held.restored, hb::to_string(pause)),
         held.spec.address));
 }
@@ -207,11 +209,12 @@ void AddressAgent::restore(Held& held, MonoTime now, Out& out) {
     }
     if (held.problem != placement.error().text) {
         held.problem = placement.error().text;
-        out.emplace_back(address_event(
-            "address-not-restored", Level::kError,
-            fmt::format("another program removed {}, and it cannot be put back: {}; trying again",
-                        held.spec.address.to_string(), held.problem),
-            held.spec.address));
+        out.emplace_back(
+            address_event("address-not-restored", Level::kError,
+                          fmt::format("another program removed the address {}, and restoring it "
+                                      "failed: {}; ha-suite will try again",
+                                      held.spec.address.to_string(), held.problem),
+                          held.spec.address));
     }
     plan_restore(held, std::nullopt, now, out);
 }
@@ -249,8 +252,8 @@ void AddressAgent::settle_restore(const Request& request, int error, MonoTime no
     }
     out.emplace_back(
         address_event("address-not-restored", Level::kError,
-                      fmt::format("Cannot put {} back on {}: {}", address.to_string(), interface,
-                                  refusal_text(request.address, interface, error)),
+                      fmt::format("Cannot restore the address {} on {}: {}", address.to_string(),
+                                  interface, refusal_text(request.address, interface, error)),
                       address));
     if (held != held_.end()) plan_restore(held->second, request.address, now, out);
 }

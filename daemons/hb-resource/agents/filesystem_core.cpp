@@ -91,7 +91,7 @@ const MountEntry* elsewhere(const Request& request, const Device& device, const 
 std::string place_of_other(const MountEntry& other, const MountTable& table) {
     return find_mount(table, other.target) == &other
                ? other.target
-               : fmt::format("{}, hidden by another mount,", other.target);
+               : fmt::format("{} (hidden by another mount)", other.target);
 }
 
 // Ours at the directory, also below another mount. Null: it is not there, or out of reach.
@@ -230,8 +230,8 @@ std::optional<Answer> before_start(const Request& request, const Device& device,
     if (const MountEntry* entry = mounted_at(table, request.directory); entry != nullptr) {
         if (!may_be(*entry, device))
             return Answer{Code::kGenericError,
-                          fmt::format("cannot mount {} at {}: {} is mounted there", request.device,
-                                      request.directory, named(*entry))};
+                          fmt::format("cannot mount {} at {}, because {} is already mounted there",
+                                      request.device, request.directory, named(*entry))};
         if (is_broken(*entry, device, request))
             return Answer{
                 Code::kGenericError,
@@ -256,8 +256,8 @@ std::optional<Answer> before_start(const Request& request, const Device& device,
         !has_option(request.options, "ro"))
         return Answer{
             Code::kNotConfigured,
-            fmt::format("{} ({}) can be mounted by only one host at a time, so the resource must "
-                        "not be a clone",
+            fmt::format("{} ({}) can be mounted by only one host at a time, so it must not be "
+                        "configured as a clone (a resource that runs on several nodes)",
                         request.device, request.fstype.empty() ? "a local disk" : request.fstype)};
     if (device.path.empty() && (is_local_disk(device) || device.kind == DeviceKind::kBind))
         return Answer{Code::kNotInstalled, fmt::format("no device {}", request.device)};
@@ -269,8 +269,8 @@ Answer monitor(const Request& request, const Device& device, const MountTable& t
     if (entry != nullptr && may_be(*entry, device)) {
         if (!is_broken(*entry, device, request)) return {};
         return {Code::kGenericError,
-                fmt::format("the kernel made {} at {} read-only after an error", named(*entry),
-                            request.directory)};
+                fmt::format("the kernel made {} (mounted at {}) read-only after an error",
+                            named(*entry), request.directory)};
     }
     const Answer rest = after_stop(request, device, table);
     return rest.code == Code::kSuccess ? Answer{Code::kNotRunning, {}} : rest;

@@ -103,7 +103,7 @@ class Stop {
         return {Code::kGenericError,
                 fmt::format("cannot unmount {}: {}", entry.target,
                             who.empty() ? "it is busy, but no process appears to be using it"
-                                        : fmt::format("it is held by {}", fmt::join(who, ", ")))};
+                                        : fmt::format("it is in use by {}", fmt::join(who, ", ")))};
     }
 
     void signal(const MountEntry& entry, const std::vector<Holder>& holders) {
@@ -111,7 +111,7 @@ class Stop {
             said_ = text;
             say(holders.empty()
                     ? fmt::format("{} is busy, but no process appears to be using it", entry.target)
-                    : fmt::format("{} is busy: held by {}", entry.target, text));
+                    : fmt::format("{} is busy: it is in use by {}", entry.target, text));
         }
         if (request_.force == ForceUnmount::kNo) return;
         const bool kill = runtime::now() >= half_;
@@ -198,7 +198,9 @@ class Stop {
             return {Code::kGenericError,
                     fmt::format("{} is no longer in the mount table, but is still in use by {}",
                                 disk_, who.empty() ? "the kernel" : describe(who))};
-        say(fmt::format("{} is unmounted, but something other than a file system still uses it",
+        say(
+            fmt::format("{} has been unmounted, but the device is still in use by something other "
+                        "than a file system",
                         disk_));
         return {};
     }

@@ -229,8 +229,10 @@ void follow_source(const std::string& directory) {
     // A slave is told of mounts and tells of none; shared, it has copies in other namespaces.
     for (const unsigned long how : {MS_SLAVE, MS_SHARED})
         if (::mount(nullptr, directory.c_str(), nullptr, how | MS_REC, nullptr) != 0)
-            say(fmt::format("cannot separate {} from its source: {}", directory,
-                            std::strerror(errno)));
+            say(
+                fmt::format("cannot stop mounts under the bind mount {} from propagating to its "
+                            "source directory: {}",
+                            directory, std::strerror(errno)));
 }
 
 Unmounted unmount(const std::string& target, bool force, Duration patience, pid_t enter) {

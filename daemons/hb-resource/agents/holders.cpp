@@ -111,7 +111,7 @@ class Spared {
 Holder holder_of(pid_t pid, const Spared& spared, std::string how) {
     const std::string process = fmt::format("/proc/{}", pid);
     const bool may_be_ended = !spared.has(pid);
-    if (!may_be_ended) how += "; this process is not killed";
+    if (!may_be_ended) how += "; ha-suite will not kill this process";
     return {.pid = pid,
             .begun = facts_of(pid).begun,
             .may_be_ended = may_be_ended,

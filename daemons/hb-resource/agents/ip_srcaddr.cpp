@@ -45,12 +45,14 @@ Result<Situation> look(const Call& call) {
                     .metric = spec.metric,
                     .links = {}};
     const auto table = table_number(spec.table);
-    if (!table) return failure(fmt::format("there is no routing table '{}' here", spec.table));
+    if (!table)
+        return failure(fmt::format("this host has no routing table named '{}'", spec.table));
     now.table = *table;
     if (!spec.protocol.empty()) {
         now.question.protocol = protocol_number(spec.protocol);
         if (!now.question.protocol)
-            return failure(fmt::format("there is no protocol '{}' here", spec.protocol));
+            return failure(
+                fmt::format("this host has no routing protocol named '{}'", spec.protocol));
     }
     for (const KernelAddress& place : now.here->kernel().find(spec.address)) {
         if (spec.prefix && *spec.prefix != place.prefix) continue;
@@ -108,7 +110,8 @@ void put_back(SourceStep step) {
     if (done)
         say(story(step));
     else
-        say(fmt::format("{}: cannot be put back: {}", step.route.text, done.error().text));
+        say(fmt::format("{}: cannot restore the original route: {}", step.route.text,
+                        done.error().text));
 }
 
 Answer stop_ip_srcaddr(const Call& call) {
@@ -120,7 +123,7 @@ Answer stop_ip_srcaddr(const Call& call) {
     if (const auto looked = look_again(*now); !looked) return refused(looked.error());
     const SourceEnd end = source_end(now->question, now->present, now->remembered);
     if (!end.still.empty())
-        return {Code::kGenericError, fmt::format("{} is still the source address of {}",
+        return {Code::kGenericError, fmt::format("{} is still the source address of the route {}",
                                                  now->question.address.to_string(), end.still)};
     const auto written = now->memory(call).write({.left = end.left});
     if (!written) return refused(written.error());

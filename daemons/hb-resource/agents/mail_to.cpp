@@ -51,7 +51,8 @@ std::string now_text() {
 
 void send(const std::vector<std::string>& argv, const std::string& mail) {
     const pid_t child = ::fork();
-    if (child < 0) return say("no mail was sent: cannot start a process");
+    if (child < 0)
+        return say("no mail was sent, because the process that sends it could not be started");
     if (child == 0) {
         if (::fork() == 0) become_mailer(argv, mail);
         ::_exit(0);

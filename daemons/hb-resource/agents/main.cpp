@@ -26,8 +26,9 @@ std::string known_types() {
 std::string help(const std::string& program, bool is_named) {
     return "Runs one action of one built-in resource agent (OCF 1.1). Agents: " + known_types() +
            "\nusage: " + program + (is_named ? "" : " TYPE") +
-           " ACTION\nACTION: start, stop, monitor, status, validate-all, meta-data or usage; "
-           "parameters are OCF_RESKEY_... in the environment\n";
+           " ACTION\n"
+           "ACTION: start, stop, monitor, status, validate-all, meta-data or usage; pass "
+           "parameters in environment variables named OCF_RESKEY_...\n";
 }
 
 Answer answer_to(const std::string& type, const std::string& action) {

@@ -51,7 +51,8 @@ class RoutingEntry {
     static Result<std::string> ip(std::vector<std::string> words) {
         const std::string command = fmt::format("ip {}", fmt::join(words, " "));
         words.insert(words.begin(), runtime::find_in_path("ip"));
-        if (words.front().empty()) return failure("ip is not installed (package iproute2)");
+        if (words.front().empty())
+            return failure("the 'ip' command is missing: install the package iproute2");
         std::string output;
         if (runtime::run_program(std::move(words), &output) == 0) return output;
         return failure(fmt::format("{}: {}", command, output.substr(0, output.find('\n'))));

@@ -83,7 +83,8 @@ void say(std::string_view text) {
 std::string usage(std::string_view type) {
     return fmt::format(
         "usage: {} start|stop|monitor|status|validate-all|meta-data|usage\n"
-        "The parameters are OCF_RESKEY_... in the environment: see meta-data.\n",
+        "Pass parameters in environment variables named OCF_RESKEY_...; the meta-data action lists "
+        "them.\n",
         type);
 }
 

@@ -19,7 +19,7 @@ Result<resource::Announce> announcement(const Call& call) {
     const KernelLink* const link = (*here)->kernel().link(device);
     if (link == nullptr) return failure(fmt::format("{}: no such device", device));
     if (!link->up) return failure(fmt::format("{} is down", device));
-    if (!link->can_arp) return failure(fmt::format("{} does not use ARP", device));
+    if (!link->can_arp) return failure(fmt::format("the interface {} does not use ARP", device));
     const IpAddress address = *IpAddress::parse(call["ip"]);
     if ((*here)->kernel().find(address).empty())
         say(fmt::format("announcing {}, although this host does not have that address",

@@ -72,7 +72,7 @@ std::string destination_text(const SourceQuestion& question) {
 
 std::string missing_text(const SourceQuestion& question, const SourceRoutes& present) {
     std::string text =
-        fmt::format("there is no {} on {}, the interface with the address {}",
+        fmt::format("there is no {} on {}, which is the interface that has the address {}",
                     destination_text(question), question.where, question.address.to_string());
     for (const SourceRoute& route : present)
         if (is_to_destination(route, question)) return text + fmt::format(" (but {})", route.text);

@@ -9,15 +9,15 @@ std::string stake_at(const DataFacts& facts, const DataPeer& peer) {
     const bool is_alone = facts.record().set.size() == 1 && facts.record().names(peer.node);
     if (is_alone)
         return fmt::format(
-            " {0} kept running after replication to this node stopped. All data written on {0} "
+            " {0} kept running after it stopped replicating to this node. All data written on {0} "
             "since then will be lost.",
             peer.name);
     if (!peer.is_absent && facts.record().exists() && !facts.record().names(peer.node) &&
         !facts.entry.is_relearned)
         return {};
     return fmt::format(
-        " If {0} kept running after replication to this node stopped, all data written on {0} "
-        "since then will be lost.{1}",
+        " {0} may have kept running after it stopped replicating to this node. Any data written on "
+        "{0} since then will be lost.{1}",
         peer.name,
         peer.is_absent ? " Make sure that the other node is powered off; otherwise two primaries "
                          "will accept writes."
@@ -30,7 +30,9 @@ Result<std::string> stake_of_rebuild(const DataFacts& facts, const DataReport& o
     const DataName& name = facts.spec.name;
     if (own.role == DataRole::kPrimary && !own.token.empty())
         return failure(
-            fmt::format("this node is the primary of {}: move the group away first", name));
+            fmt::format("this node is the primary of {}: first move the group to another node with "
+                        "'hactl move'",
+                        name));
     if (facts.in_maintenance)
         return failure("the group is in maintenance: run 'hactl maintenance off' first");
     if (own.state == CopyState::kRebuilding)
@@ -40,10 +42,10 @@ Result<std::string> stake_of_rebuild(const DataFacts& facts, const DataReport& o
         return failure(fmt::format(
             "there is nothing to copy from, because no other node is the primary of {}", name));
     if (facts.entry.is_relearned && facts.record().names(facts.self))
-        return failure(
-            fmt::format("this node has lost its saved replication state for {}, so it may have the "
-                        "newest data. First run 'hactl data force' on the node with the newer copy",
-                        name));
+        return failure(fmt::format(
+            "this node has lost track of which copies of {} are up to date, and its own copy may "
+            "be the newest. First run 'hactl data force' on the node that has the newer copy",
+            name));
     const char* const fate =
         own.state == CopyState::kForeign ? " The existing local database will be moved aside."
         : own.state == CopyState::kSplit
@@ -73,21 +75,21 @@ Result<std::string> stake_of_force(const DataFacts& facts, const DataReport& own
         return failure(fmt::format("this node already has the only up-to-date copy of {}", name));
     std::string text = fmt::format(
         "The copy of {} on this node will be declared the only up-to-date copy.{}", name,
-        own.state == CopyState::kForeign
-            ? " This copy is a different database from the one that the cluster has been serving."
-            : "");
+        own.state == CopyState::kForeign ? " The database on this node is not the same database "
+                                           "that the cluster has been serving."
+                                         : "");
     for (const DataPeer& peer : facts.peers) {
         const DataReport* const said = peer.report;
         if (said != nullptr && said->role == DataRole::kPrimary && !said->token.empty() &&
             !said->is_blocked)
             return failure(
-                fmt::format("{} is the primary of {} and is accepting writes: use 'hactl move', "
-                            "which loses no data",
+                fmt::format("{} is the primary of {} and is still accepting writes. Use 'hactl "
+                            "move' instead, which switches the primary without losing data",
                             peer.name, name));
         if (said != nullptr && own.role == DataRole::kPrimary && !own.is_blocked &&
             facts.is_member() && facts.record().names(peer.node))
-            return failure(
-                fmt::format("{} has two copies in sync: there is nothing to force", name));
+            return failure(fmt::format(
+                "both copies of {} are in sync, so 'hactl data force' is not needed", name));
         text += stake_at(facts, peer);
     }
     if (facts.spec.needs_two)

@@ -32,7 +32,7 @@ void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput&
     if (action.verb == Verb::kRejoin) text = "was resynchronized from " + action.host;
     if (action.verb == Verb::kFollow && !action.host.empty()) text = "follows " + action.host;
     if (action.verb == Verb::kWait && action.name == kNoReplica)
-        text = "acknowledges writes without a replica";
+        text = "now acknowledges writes without waiting for a replica";
     if (action.verb == Verb::kBringUp) text = "is up";
     if (action.verb == Verb::kAbandon)
         text = "was detached from its disk, so that blocked writes fail instead of hanging";

@@ -33,7 +33,7 @@ void DataOperations::expire(MonoTime now, const std::function<std::string(Operat
         if (now < waiting.deadline) continue;
         const std::string reason = why(waiting.operation);
         answer(waiting.operation, OperationDone::Outcome::kTimeout,
-               reason.empty() ? "the driver has not exited" : reason, out);
+               reason.empty() ? "the replication driver did not finish in time" : reason, out);
     }
 }
 

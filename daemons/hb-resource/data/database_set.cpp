@@ -79,8 +79,8 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
         if (primary_->was_overridden(status))
             say_of_data(
                 facts, Level::kWarn, "data-wait-lost",
-                fmt::format("{} was acknowledging writes without waiting for its replica, because "
-                            "a database setting was changed. Restoring synchronous replication",
+                fmt::format("a database setting was changed, so {} was acknowledging writes "
+                            "without waiting for its replica. Restoring synchronous replication",
                             facts.spec.name),
                 out);
         primary_->see(status, facts.now);
@@ -90,7 +90,7 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
     if (operations_.has(Operation::kStart)) {
         if (copy_.may_be_primary() && status.role != DataRole::kPrimary && primary_)
             operations_.answer(Operation::kStart, kFailed,
-                               "the database stopped after its promotion", out);
+                               "the database stopped after it was promoted to primary", out);
         return;
     }
     if (primary_) out.actions.emplace_back(PrimaryLost{facts.spec.group, facts.spec.name});
@@ -131,7 +131,7 @@ std::string DatabaseSet::unfit(const DataFacts& facts) const {
     return facts.entry.is_relearned && facts.record().names(self_)
                ? "the node has lost its saved replication state and cannot tell whether its data "
                  "is up to date"
-               : "its copy is not known to be in sync";
+               : "its copy of the data may be out of date";
 }
 
 OwnStanding DatabaseSet::standing(const DataFacts& facts) const {
@@ -270,7 +270,7 @@ void DatabaseSet::answer_start(const DataFacts& facts, DataOutput& out) {
         other->report->token == primary_->token())
         return operations_.answer(
             Operation::kStart, kFailed,
-            fmt::format("the local database has lost writes that still exist on {}", other->name),
+            fmt::format("the local database has lost data that still exists on {}", other->name),
             out);
     // No probe can pass, and a replica can be rebuilt only from a primary that stays.
     if (facts.spec.needs_two && primary_->is_blocked(facts))
@@ -334,7 +334,7 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
                       .problem = copy_.problem().substr(0, limits::kDataProblemBytes)};
     if (!facts.spec.link.empty() && copy_.is_known() && !IpAddress::parse(copy_.host()))
         report.problem = fmt::format(
-            "the replication interface (link={}) is missing, is down, or has no address of its own",
+            "the replication interface (link={}) is missing or down, or has no fixed IP address",
             facts.spec.link);
     if (own.state == CopyState::kRebuilding) report.progress = status.progress;
     if (serves()) {

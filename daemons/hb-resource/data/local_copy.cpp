@@ -124,7 +124,8 @@ std::optional<LocalCopy::Ended> LocalCopy::take(const DriverDone& done, MonoTime
 }
 
 std::string LocalCopy::problem() const {
-    if (!status_problem_.empty()) return "the driver's status action fails: " + status_problem_;
+    if (!status_problem_.empty())
+        return "the replication driver could not report its status: " + status_problem_;
     if (!failure_) return status_.problem;
     return fmt::format("{} has failed: {}", to_string(failure_->action.verb), failure_->text);
 }

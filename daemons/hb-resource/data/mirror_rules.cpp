@@ -119,7 +119,7 @@ std::string MirrorRules::unfit() const {
         return facts_.entry.is_relearned && facts_.record().names(facts_.self)
                    ? "the node has lost its saved replication state and cannot tell whether its "
                      "data is up to date"
-                   : "its copy is not known to be in sync";
+                   : "its copy of the data may be out of date";
     if (is_owner_ || is_sole_member() || memory_.is_forced || !facts_.has_view) return {};
     const DataReport* const said = peer_.report;
     if (!mirror_.is_connected() && said != nullptr && said->role == DataRole::kPrimary &&
@@ -134,13 +134,14 @@ std::string MirrorRules::unfit_alone() const {
     if (facts_.spec.is_risky && !facts_.has_arbiter) {
         if (is_current()) return {};
     } else if (facts_.has_yielded(facts_.self)) {
-        return fmt::format("{} may have kept running on its own and may have newer data",
-                           peer_.name);
+        return fmt::format(
+            "{} may have newer data, because it may have kept running without replicating",
+            peer_.name);
     } else if (facts_.has_yielded(peer_.node) || facts_.witness_counts || is_current()) {
         return {};
     }
     return fmt::format(
-        "DRBD has not been in sync since this node started, and {} may have newer data",
+        "{} may have newer data, because DRBD has not been in sync since this node started",
         peer_.name);
 }
 

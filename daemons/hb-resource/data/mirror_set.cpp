@@ -197,7 +197,7 @@ void MirrorSet::answer(const DataFacts& facts, DataOutput& out) {
         facts.now,
         [&](Operation) -> std::string {
             if (copy_.status().mirror.is_frozen)
-                return "writes are frozen until the peer is marked as outdated";
+                return "DRBD is blocking writes until the peer's copy is marked as outdated";
             return copy_.problem().empty() ? start_waits(facts) : copy_.problem();
         },
         out);

@@ -110,12 +110,14 @@ std::string promotion_waits(const DataFacts& facts) {
     if (other == nullptr) return {};
     if (facts.has_yielded(facts.self) && !facts.dropped.d3_own)
         return other->is_absent
-                   ? fmt::format("{} may have kept running on its own and may have newer data",
-                                 other->name)
+                   ? fmt::format(
+                         "{} may have newer data, because it may have kept running without "
+                         "replicating",
+                         other->name)
                    : fmt::format("waiting for {} to record which copies are in sync", other->name);
     if (facts.has_yielded(other->node) || facts.dropped.d3_yield) return {};
     if (other->is_absent)
-        return fmt::format("{} may have newer data and cannot be reached to check", other->name);
+        return fmt::format("{} is unreachable and may have newer data", other->name);
     return facts.agreeing(*other) != nullptr
                ? std::string()
                : fmt::format("waiting for {} to confirm which copies are in sync", other->name);
@@ -133,11 +135,12 @@ std::string first_record_waits(const DataFacts& facts, const OwnStanding& own) {
             return "the node is finding out which copies are in sync";
         // The records may have been lost, and the other copy may be the newer one.
         if (!own.lineage.empty() && report->lineage == own.lineage)
-            return fmt::format("{} has the same database, and it is not known which copy is newer",
-                               peer.name);
+            return fmt::format(
+                "{} has a copy of the same database, and it is not known which copy is newer",
+                peer.name);
     }
     if (!facts.is_preferred)
-        return "only the group's preferred node may start the database for the first time";
+        return "the first start of the database must take place on the group's preferred node";
     return own.state == CopyState::kGood ? "" : fmt::format("its copy {}", describe(own.state));
 }
 

@@ -234,7 +234,7 @@ void CopyWatch::asked(const GroupName& name, Group& group, std::size_t index,
     if (is_only_asked && r.stops >= kStopsInVain) {
         r.stops = 0;
         r.can_say_stopped = false;
-        r.trouble = word + " reports that it is running, although it was stopped";
+        r.trouble = word + " still reports that it is running, although ha-suite has stopped it";
         out.emplace_back(copy_event(
             "copy-stays", Level::kWarn,
             r.trouble + "; ha-suite will not try to stop it again until its status changes", name,
@@ -244,9 +244,9 @@ void CopyWatch::asked(const GroupName& name, Group& group, std::size_t index,
     if (group.left_alone) {  // C2
         const std::string how = word + " is running outside the cluster's control";
         if (std::exchange(r.trouble, how) != how)
-            out.emplace_back(copy_event("copy-left-alone", Level::kWarn,
-                                        how + ", and is left alone until the maintenance ends",
-                                        name, word));
+            out.emplace_back(copy_event(
+                "copy-left-alone", Level::kWarn,
+                how + "; ha-suite will leave it running until maintenance mode ends", name, word));
         return;
     }
     MonoTime not_before = r.pause.ends();
@@ -272,13 +272,13 @@ bool CopyWatch::is_needed(const GroupName& name, Resource& r, Out& out) {
         if (group.started_at != kNever && group.started_at >= r.stopped_at)
             r.needed_by.insert(other);
     if (r.needed_by.empty()) return false;
-    out.emplace_back(copy_event(
-        "copy-left-alone", Level::kWarn,
-        fmt::format(
-            "{0} is running although its own group is stopped on this node. It was started along "
-            "with group {1}, which may depend on it. It is therefore left running until {1} stops",
-            r.settings.word, *r.needed_by.begin()),
-        name, r.settings.word));
+    out.emplace_back(
+        copy_event("copy-left-alone", Level::kWarn,
+                   fmt::format("{0} is running on this node, although its own group is stopped "
+                               "here. Group {1} may need this resource, because the two started "
+                               "together. ha-suite will leave the resource running until {1} stops",
+                               r.settings.word, *r.needed_by.begin()),
+                   name, r.settings.word));
     return true;
 }
 
@@ -296,13 +296,13 @@ void CopyWatch::stop_what_was_found(const GroupName& name, Group& group, MonoTim
                 r.due = r.next_look(now);
                 continue;
             }
-            out.emplace_back(copy_event(
-                "copy-found", Level::kWarn,
-                fmt::format(
-                    "Stopping {}: another program started it, although its group is stopped on "
-                    "this node. To run a resource by hand, use 'hactl maintenance on' first",
-                    r.settings.word),
-                name, r.settings.word));
+            out.emplace_back(
+                copy_event("copy-found", Level::kWarn,
+                           fmt::format("Stopping {}: its group is stopped on this node, but "
+                                       "another program has started the resource. To run a "
+                                       "resource by hand, run 'hactl maintenance on' first",
+                                       r.settings.word),
+                           name, r.settings.word));
             r.pause.begin(now);
             call(name, group, i, Operation::kStop, out);
         }

@@ -310,14 +310,13 @@ void GroupRunner::stop_wave_ended(MonoTime now, std::vector<RunnerAction>& out) 
     }
     if (++step_.tries > settings_.stop_retries) {
         for (std::size_t resource : step_.failed)
-            out.emplace_back(Event{
-                "resource-stop-failed",
-                Level::kCrit,
-                fmt::format(
-                    "Resource STOP failure: {} could not be stopped. Group {} stays blocked on "
-                    "this node, and no other node will start it until you run 'hactl cleanup'",
-                    word(resource), settings_.group),
-                {{"HB_GROUP", settings_.group}, {"HB_REASON", stop_problem_}}});
+            out.emplace_back(
+                Event{"resource-stop-failed",
+                      Level::kCrit,
+                      fmt::format("Resource STOP failure: {} could not be stopped. Group {} is now "
+                                  "blocked: no node will start it until you run 'hactl cleanup'",
+                                  word(resource), settings_.group),
+                      {{"HB_GROUP", settings_.group}, {"HB_REASON", stop_problem_}}});
         return finish(GroupAnswer::kFailed, phase_ == Phase::kUndoing, now, out);
     }
     step_.retry_at = now + settings_.stop_retry_delay;
@@ -410,14 +409,15 @@ void GroupRunner::cannot_monitor(std::size_t resource, const std::string& why,
 
 void GroupRunner::not_monitored(std::size_t resource, const OperationDone& done,
                                 std::vector<RunnerAction>& out) {
-    cannot_monitor(resource, "its status action does not report it as running", out);
+    cannot_monitor(resource, "its 'status' action does not report that it is running", out);
     if (!warned_of_.insert(resource).second) return;
-    out.emplace_back(Event{"resource-not-monitored",
-                           Level::kWarn,
-                           fmt::format("{} started successfully, but its status action does not "
-                                       "report it as running ({}), so it is not monitored",
-                                       word(resource), to_string(done.outcome)),
-                           {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
+    out.emplace_back(
+        Event{"resource-not-monitored",
+              Level::kWarn,
+              fmt::format("{} will not be monitored: it started successfully, but its 'status' "
+                          "action does not report that it is running (result: {})",
+                          word(resource), to_string(done.outcome)),
+              {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
 }
 
 void GroupRunner::did_not_come_up(std::size_t resource, const std::string& problem, MonoTime now,
@@ -426,8 +426,8 @@ void GroupRunner::did_not_come_up(std::size_t resource, const std::string& probl
     out.emplace_back(Event{
         "resource-failed",
         Level::kError,
-        fmt::format("{} has failed ({}) right after its start: releasing its group", word(resource),
-                    problem),
+        fmt::format("{} failed right after it was started ({}): stopping its group on this node",
+                    word(resource), problem),
         {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
     phase_ = Phase::kUndoing;
     begin_stop(waves_.size(), now, out);
@@ -456,16 +456,17 @@ void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoT
     out.emplace_back(Event{
         "resource-failed",
         Level::kError,
-        again ? fmt::format("{} has failed ({}): restarting it in place ({} of {})", word(resource),
-                            problem, count, settings_.restarts)
-              : fmt::format("{} has failed ({}) after being restarted {}: releasing its group",
-                            word(resource), problem, times(count)),
+        again ? fmt::format("{} has failed ({}): restarting it on this node (attempt {} of {})",
+                            word(resource), problem, count, settings_.restarts)
+              : fmt::format(
+                    "{} has failed ({}) after being restarted {}: stopping its group on this node",
+                    word(resource), problem, times(count)),
         {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
     if (again) {
         out.emplace_back(
             GroupTrouble{settings_.group,
-                         fmt::format("{} failed ({}), restarted {} of {} times", word(resource),
-                                     problem, count, settings_.restarts),
+                         fmt::format("{} failed ({}) and was restarted (attempt {} of {})",
+                                     word(resource), problem, count, settings_.restarts),
                          TroubleKind::kRestarting});
         return begin_restart(resource, out);
     }
@@ -575,7 +576,7 @@ void GroupRunner::only_say(std::size_t resource, const std::string& problem, Mon
     out.emplace_back(Event{
         "resource-failed",
         Level::kError,
-        how + " and is left alone: its group is in maintenance",
+        how + " but will not be restarted, because its group is in maintenance",
         {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
     out.emplace_back(GroupTrouble{settings_.group, how, TroubleKind::kFailed});
 }

@@ -107,8 +107,8 @@ std::string KnownGroups::conflict(const Report& peer, const config::Settings& fr
     for (const config::Group& group : fresh.groups)
         if (const auto moved = config::moved_into(group, *there, wanted))
             return fmt::format(
-                "that node may still run {} in group {}; reload the configuration on that node "
-                "first",
+                "that node may still be running {} as part of group {}; reload the configuration "
+                "on that node first",
                 moved->word, moved->from);
     return {};
 }

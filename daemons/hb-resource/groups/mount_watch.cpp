@@ -47,7 +47,7 @@ Result<std::unique_ptr<MountWatch>> MountWatch::open(runtime::EventLoop& loop,
     std::unique_ptr<MountWatch> watch(
         new MountWatch(loop, std::move(directories), std::move(on_change)));
     if (!watch->monitor_ || ::mnt_monitor_enable_kernel(watch->monitor_.get(), 1) != 0)
-        return failure("mounts cannot be watched");
+        return failure("cannot monitor the mount table for changes");
     const int fd = ::mnt_monitor_get_fd(watch->monitor_.get());
     MountIds now;
     if (fd < 0 || !read_mounts(now)) return failure("the mount table cannot be read");

@@ -130,8 +130,8 @@ int release_all(const ReleaseOptions& options, log::Logger& log) {
     if (cgroups) runtime::tidy_cgroup_tree(*cgroups);
     for (const GroupName& name : failed)
         log.log(Level::kCrit, "release-failed",
-                fmt::format("{} could not be released: a resource failed to stop, so the group "
-                            "keeps its address",
+                fmt::format("{} could not be released, because one of its resources failed to "
+                            "stop. The group's address stays on this node",
                             name),
                 {{"HB_GROUP", name}});
     if (failed.empty()) log.log(Level::kInfo, "release-done", "All HA resources relinquished.");

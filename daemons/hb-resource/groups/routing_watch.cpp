@@ -72,7 +72,9 @@ Result<std::unique_ptr<RoutingWatch>> RoutingWatch::open(runtime::EventLoop& loo
     const int error = nl_socket_add_memberships(socket->get(), RTNLGRP_LINK, RTNLGRP_IPV4_IFADDR,
                                                 RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE,
                                                 RTNLGRP_IPV4_RULE, RTNLGRP_IPV6_RULE, 0);
-    if (error != 0) return failure(fmt::format("routes cannot be watched: {}", nl_geterror(error)));
+    if (error != 0)
+        return failure(
+            fmt::format("cannot monitor the routing table for changes: {}", nl_geterror(error)));
     return std::unique_ptr<RoutingWatch>(
         new RoutingWatch(loop, std::move(*socket), std::move(on_loss)));
 }

@@ -85,7 +85,9 @@ class ErrorLines {
     }
     void say(std::string_view line) {
         if (lines_ > kLinesKept) return;
-        on_line_(lines_++ < kLinesKept ? line : "(too much error output: the rest is dropped)");
+        on_line_(lines_++ < kLinesKept
+                     ? line
+                     : "(too much error output: the remaining lines are not logged)");
     }
     OnLine on_line_;
     std::string partial_;
@@ -318,14 +320,15 @@ void ScriptAgent::hangs(Call& call) {
     call.dying->disarm();
     const bool is_status = call.operation.operation == Operation::kStatus;
     say(call, Level::kCrit, "call-hangs",
-        fmt::format("{} was killed but does not exit: it hangs in the kernel{}",
-                    call.command(call.verb),
-                    is_status ? "" : ". Its group is blocked until the process exits"));
+        fmt::format(
+            "{} was killed but has not exited, because the process is stuck in the kernel{}",
+            call.command(call.verb),
+            is_status ? "" : ". Its group is blocked until the process exits"));
     if (!is_status) return;
     call.given_up = true;
     const std::uint64_t id = call.operation.id;
     hanging_.push_back(std::move(calls_.extract(id).mapped()));
-    finished_.push_back({id, Outcome::kTimeout, "the process was killed but does not exit"});
+    finished_.push_back({id, Outcome::kTimeout, "the process was killed but has not exited"});
     deliver_.schedule();
 }
 
@@ -417,8 +420,8 @@ void ScriptAgent::ocf_stop_judged(Call& call, const runtime::ExitStatus& status,
     if (status.timed_out || status.signalled || !(means_stopped(status.code) || as_before))
         return finish(call, Outcome::kFailed, std::move(call.stop_problem));
     say(call, Level::kWarn, "resource-cannot-tell",
-        fmt::format("{} failed to stop: {}. The resource is assumed to be stopped, because it "
-                    "never started successfully on this node and its status is {}",
+        fmt::format("{} failed to stop: {}. ha-suite assumes that the resource is stopped anyway, "
+                    "because it never started successfully on this node (its status is {})",
                     call.operation.word, call.stop_problem, config::ocf_code_text(status.code)));
     finish(call, Outcome::kNotRunning, "");
 }

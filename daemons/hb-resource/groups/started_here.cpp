@@ -108,8 +108,8 @@ void StartedHere::judge(const std::string& word, const GroupName& group, Operati
     if (!is_error || may_run(word)) return;
     on_event_({"resource-cannot-tell",
                Level::kWarn,
-               fmt::format("{}: the {} action returned: {}. The resource is assumed to be stopped, "
-                           "because it was not started on this node",
+               fmt::format("{}: the '{}' action failed ({}). ha-suite assumes that the resource is "
+                           "stopped, because it was not started on this node",
                            word, to_string(operation),
                            done.detail.empty() ? to_string(done.outcome) : done.detail),
                {{"HB_GROUP", group}, {"HB_RESOURCE", word}}});

@@ -260,7 +260,7 @@ void UnitAgent::process() noexcept {
     while (bus_) {
         const int rc = sd_bus_process(bus_.get(), nullptr);
         if (rc < 0) {
-            disconnect(fmt::format("the connection to systemd broke: {}", std::strerror(-rc)));
+            disconnect(fmt::format("the connection to systemd was lost: {}", std::strerror(-rc)));
             return;
         }
         if (rc == 0) break;
@@ -274,7 +274,7 @@ void UnitAgent::watch() noexcept {
     const int fd = sd_bus_get_fd(bus_.get());
     std::uint64_t wake = 0;
     if (events < 0 || fd < 0 || sd_bus_get_timeout(bus_.get(), &wake) < 0) {
-        disconnect("the connection to systemd is gone");
+        disconnect("the connection to systemd was lost");
         return;
     }
     readable_.watch(fd,
@@ -343,7 +343,8 @@ int UnitAgent::on_job(sd_bus_message* message, void* data, void*) noexcept {
         else
             self.refused(call, message);
     } else if (sd_bus_message_read(message, "o", &job) < 0) {
-        self.finish(call.operation.id, Outcome::kFailed, "systemd's reply names no job");
+        self.finish(call.operation.id, Outcome::kFailed,
+                    "the reply from systemd does not contain a job ID");
     } else {
         self.problem_.clear();
         call.job = job;
@@ -374,9 +375,10 @@ void UnitAgent::job_removed(const std::string& job, const std::string& result) {
         else if (result == "done" || (result == "skipped" && is_stop))
             finish(id, Outcome::kOk, "");
         else
-            finish(id, Outcome::kFailed,
-                   with_journal_of(call.operation.unit,
-                                   fmt::format("systemd's job ended with '{}'", result)));
+            finish(
+                id, Outcome::kFailed,
+                with_journal_of(call.operation.unit,
+                                fmt::format("the systemd job ended with the result '{}'", result)));
     }
 }
 

@@ -43,8 +43,9 @@ std::string AdminWishes::doubt_on(NodeId node, const Group& g) const {
         return "there is no BGP session for one of the group's addresses";
     if (const std::string ill = is_self ? connectivity_.illness(g) : said->ill; !ill.empty())
         return fmt::format("a check fails ({})", ill);
-    return (is_self ? connectivity_.is_unchecked(g) : said->unchecked) ? "a check has no result yet"
-                                                                       : "";
+    return (is_self ? connectivity_.is_unchecked(g) : said->unchecked)
+               ? "a health check has no result yet"
+               : "";
 }
 
 // The nodes among which the request lets the group choose.
@@ -71,8 +72,8 @@ bool AdminWishes::refuses_for_health(const ipc::AdminRequest& r) {
         };
         if (nodes.empty() || !std::ranges::all_of(nodes, is_doubtful)) continue;
         outbox_.answer(r, false,
-                       fmt::format("{} is healthy now, but would move to {}, where "
-                                   "{}; use --force to move it anyway",
+                       fmt::format("{} is healthy on its current node, but this command would move "
+                                   "it to {}, where {}. Use --force to move the group anyway",
                                    g.settings.shown(), known_.name_of(nodes.front()),
                                    doubt_on(nodes.front(), g)));
         return true;
@@ -104,8 +105,9 @@ void AdminWishes::standby(const ipc::AdminRequest& r) {
     }
     if (n.asked == 0 && n.maintained > 0) return outbox_.answer(r, false, kInMaintenance);
     if (n.asked == 0 && n.refused > 0)
-        return outbox_.answer(r, false,
-                              "standby refused, because no other node can take the resources");
+        return outbox_.answer(
+            r, false,
+            "this node cannot go on standby, because no other node can take over its resources");
     if (n.asked == 0 && not_stopped > 0)
         return outbox_.answer(r, true, "still stopping " + number_of_groups(not_stopped));
     if (n.asked == 0) return outbox_.answer(r, true, fmt::format("no {} run here", resources(r)));
@@ -113,7 +115,9 @@ void AdminWishes::standby(const ipc::AdminRequest& r) {
         Level::kInfo, "standby",
         fmt::format("{} wants to go standby [{}]", known_.name_of(known_.s.self), word(r.scope)));
     std::string text = "releasing " + number_of_groups(n.asked);
-    if (n.refused > 0) text += fmt::format("; keeping {} that no other node can run", n.refused);
+    if (n.refused > 0)
+        text += fmt::format("; keeping {} on this node, because no other node can take over",
+                            n.refused);
     outbox_.answer(r, true, std::move(text));
 }
 
@@ -128,7 +132,9 @@ bool AdminWishes::is_in_view(const ipc::AdminRequest& r) {
 void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
     if (known_.standby)
         return outbox_.answer(r, false, "this node is on standby: run 'hactl active' first");
-    if (contact_.is_isolated()) return outbox_.answer(r, false, "this node is isolated");
+    if (contact_.is_isolated())
+        return outbox_.answer(r, false,
+                              "this node is isolated: it cannot reach any peer or ping node");
     if (!is_in_view(r)) return;
     Count n;
     std::string no_data;
@@ -165,10 +171,11 @@ std::string AdminWishes::refusal_of(const Group& g, const Report& there) const {
     if (g.maintenance.on) return kInMaintenance;
     const auto it = there.groups.find(g.settings.name);
     const bool has_group = it != there.groups.end();
-    if (there.leaving) return "the node is leaving";
+    if (there.leaving) return "the node is leaving the cluster";
     if (there.standby) return "the node is on standby or being stopped";
-    if (there.isolated) return "the node is isolated";
-    if (has_group && it->second.start_failed) return "the start failed on that node";
+    if (there.isolated) return "the node is isolated (it cannot reach any peer or ping node)";
+    if (has_group && it->second.start_failed)
+        return "the group failed to start on that node earlier";
     if (has_group && !it->second.no_data.empty()) return it->second.no_data;
     return has_group ? "" : "the group is not in that node's haresources";
 }
@@ -267,10 +274,10 @@ void AdminWishes::drop_takeover(const Group& g, MonoTime now) {
     w.wanted = false;
     w.wanted_since.reset();
     if (!is_done)
-        outbox_.say_group(
-            Level::kWarn, "takeover-cancelled", g,
-            fmt::format("takeover of {} cancelled: the coordinator did not assign it to this node",
-                        g.settings.shown()));
+        outbox_.say_group(Level::kWarn, "takeover-cancelled", g,
+                          fmt::format("the takeover of {} was cancelled, because the cluster's "
+                                      "coordinator did not assign the group to this node",
+                                      g.settings.shown()));
 }
 
 bool AdminWishes::can_have(NodeId node, const Group& g) const {
@@ -291,9 +298,10 @@ void AdminWishes::drop_move(const Group& g, MonoTime now) {
                          !can_have(*w.move_to, g);
     if (!is_there && !is_free) {
         if (now - *w.move_since < patience()) return;
-        outbox_.say_group(Level::kWarn, "move-cancelled", g,
-                          fmt::format("move of {} to {} cancelled: that node cannot run the group",
-                                      g.settings.shown(), known_.name_of(*w.move_to)));
+        outbox_.say_group(
+            Level::kWarn, "move-cancelled", g,
+            fmt::format("the move of {0} to {1} was cancelled, because {1} cannot run the group",
+                        g.settings.shown(), known_.name_of(*w.move_to)));
     }
     w.drop_move();
 }

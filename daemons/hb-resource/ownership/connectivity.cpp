@@ -183,9 +183,9 @@ void Connectivity::tell_of_silent_ports(MonoTime now) {
             if (port_is_silent(g, place, now) && ports_.is_news(place.interface, now))
                 outbox_.say_group(
                     Level::kWarn, "port-silent", g,
-                    fmt::format("{} does not answer on {} although the link is up; the switch may "
-                                "not be forwarding yet. {} will move back to this node as soon as "
-                                "a reply arrives, or after {} at the latest",
+                    fmt::format("this node gets no reply from {} on {}, although the link is up. "
+                                "The switch port may not be forwarding traffic yet. {} will move "
+                                "back to this node when a reply arrives, or after {} at the latest",
                                 known_.name_of(g.row()->owner), place.interface, name,
                                 hb::to_string(PortWatch::kPatience)),
                     {{"HB_LINK", place.interface}});
@@ -231,9 +231,10 @@ void Connectivity::note_no_pings(const Group& g, const Connection& owner_has) {
     reach_[g].tell_no_pings();
     outbox_.say_group(
         Level::kInfo, "no-ping-node-there", g,
-        fmt::format("no ping node is reached through {}, the interface of group {}. A network "
-                    "failure there will be detected only if the interface loses its carrier",
-                    *g.addresses.interfaces.begin(), g.settings.shown()),
+        fmt::format(
+            "group {1} uses the interface {0}, but no ping node is reached through that interface. "
+            "ha-suite will detect a failure of that network only if {0} loses its carrier",
+            *g.addresses.interfaces.begin(), g.settings.shown()),
         {{"HB_LINK", *g.addresses.interfaces.begin()}});
 }
 
@@ -242,8 +243,8 @@ void Connectivity::note_preferred(const Group& g, bool worse_now, MonoTime now) 
     if (!is_news || !known_.s.auto_failback() || g.row()->owner == g.settings.preferred) return;
     outbox_.say_group(
         Level::kInfo, "failback-waits", g,
-        fmt::format("{} is now as well connected as {}; {} may move back if connectivity stays "
-                    "stable for {} ms",
+        fmt::format("the network connectivity of {0} is now as good as that of {1}; {2} may move "
+                    "back to {0} if connectivity stays stable for {3} ms",
                     known_.name_of(g.settings.preferred), known_.name_of(g.row()->owner),
                     g.settings.shown(), to_ms(g.reach.hold(shortest_hold()))),
         {{"HB_NODE", known_.name_of(g.settings.preferred)}});
@@ -260,10 +261,10 @@ void Connectivity::note_held(const Group& g, NodeId owner, const Connection& own
         reach_[g].tell_waiting();
         outbox_.say_group(
             Level::kInfo, "reach-held", g,
-            fmt::format("{} stays on {} although {} is better connected. The group was recently "
-                        "moved because of connectivity and must wait {} ms before moving again",
-                        g.settings.shown(), known_.name_of(owner), known_.name_of(m.node),
-                        to_ms(waits)),
+            fmt::format(
+                "{} stays on {} for now, although {} has better network connectivity. A network "
+                "problem moved the group recently, so it must wait {} ms before it moves again",
+                g.settings.shown(), known_.name_of(owner), known_.name_of(m.node), to_ms(waits)),
             {{"HB_NODE", known_.name_of(owner)}});
         return;
     }

@@ -99,15 +99,15 @@ void Contact::tell_of_majority(bool lost, bool holds_anything) {
     const bool by_witness = !known_.s.config.has_quorum();
     if (lost && holds_anything)
         outbox_.say(Level::kWarn, "majority-lost",
-                    by_witness ? "this node cannot reach its peer and does not have the witness's "
-                                 "vote: stopping all resources"
+                    by_witness ? "stopping all resources, because this node has lost contact with "
+                                 "its peer and the witness has not voted for this node"
                                : "this node has lost contact with the majority of the nodes: "
                                  "stopping all resources");
     else if (!lost)
         outbox_.say(Level::kInfo, "majority-back",
-                    by_witness
-                        ? "this node has regained contact with its peer, or has the witness's vote"
-                        : "this node has contact with a majority of the nodes again");
+                    by_witness ? "this node is allowed to run resources again, because it has "
+                                 "regained contact with its peer or has received the witness's vote"
+                               : "this node has contact with a majority of the nodes again");
 }
 
 MonoTime Contact::pings_expected() const {

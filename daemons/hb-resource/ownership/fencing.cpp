@@ -87,7 +87,8 @@ std::string Fencing::failed_stop_of(NodeId peer) const {
             const Report& theirs = *known_.report_of(m.node);
             return !theirs.standby && !theirs.leaving;
         });
-        if (we_can || third_can) return fmt::format("{} could not be stopped on that node", name);
+        if (we_can || third_can)
+            return fmt::format("group {} could not be stopped on that node", name);
     }
     return {};
 }
@@ -146,11 +147,12 @@ std::string Fencing::progress(NodeId peer) const {
     if (!there_) return "hb-fence is being restarted";
     const Peer& p = peers_.at(peer);
     if (!p.wanted) return {};
-    if (!p.state) return p.delay > Duration::zero() ? "waiting for the fencing delay" : "";
+    if (!p.state)
+        return p.delay > Duration::zero() ? "waiting for the fencing delay to expire" : "";
     const ipc::FenceState& state = *p.state;
     if (state.needs_human) return state.text;
     const bool waits = state.phase == ipc::FencePhase::kWaiting;
-    if (waits && state.failed == 0) return "waiting for the fencing delay";
+    if (waits && state.failed == 0) return "waiting for the fencing delay to expire";
     std::string text = fmt::format("attempt {}", waits ? state.failed : state.failed + 1);
     if (!state.text.empty()) text += ": " + state.text;
     return text;
@@ -198,7 +200,8 @@ void Fencing::heard(const ipc::FenceState& m, MonoTime now) {
         p.wanted = false;
         maintenance_.release_keeper(m.peer);
         outbox_.say(Level::kInfo, "fence-confirmed",
-                    fmt::format("{} is off, confirmed by {}", node, m.text), {{"HB_NODE", node}});
+                    fmt::format("{} is powered off (confirmed by {})", node, m.text),
+                    {{"HB_NODE", node}});
     } else if (p.asked_by && m.failed >= kAskedTries) {
         outbox_.say(
             Level::kError, "fence-request-failed",
@@ -226,8 +229,8 @@ void Fencing::peer_changed(const PeerFacts& peer, const ipc::PeerStatus& before)
     if (newer) return;
     const std::string& node = known_.name_of(status.peer);
     outbox_.say(Level::kError, "fence-disproved",
-                fmt::format("{} is sending heartbeats, although its fence device or an admin "
-                            "confirmed that it is off",
+                fmt::format("{0} is still sending heartbeats, although a fence device or an admin "
+                            "confirmed that {0} was powered off",
                             node),
                 {{"HB_NODE", node}});
 }
@@ -240,7 +243,7 @@ void Fencing::request(const ipc::AdminRequest& r, MonoTime now) {
     const NodeId target = *r.target;
     if (target == known_.s.self)
         return outbox_.answer(r, false,
-                              "a node does not fence itself: run the command on another node");
+                              "a node cannot fence itself: run the command on another node");
     const std::string& node = known_.name_of(target);
     const bool confirms = r.kind == ipc::RequestKind::kFenceConfirm;
     if (confirms && !covers(target)) return confirm_without_device(r, now);
@@ -252,7 +255,10 @@ void Fencing::request(const ipc::AdminRequest& r, MonoTime now) {
     if (confirms) {
         if (peer.is_heard())
             return outbox_.answer(
-                r, false, fmt::format("{} is still sending heartbeats, so it is not off", node));
+                r, false,
+                fmt::format(
+                    "{} is still sending heartbeats, which shows that it is not powered off",
+                    node));
         maintenance_.release_keeper(target);  // a device may be asked besides (G5)
         if (is_fenced(target))
             return outbox_.answer(r, true, fmt::format("{} is off already", node));
@@ -261,8 +267,8 @@ void Fencing::request(const ipc::AdminRequest& r, MonoTime now) {
     if (peer.is_heard() && !r.force)
         return outbox_.answer(
             r, false,
-            fmt::format("{} is still running: use 'hactl standby' on it to move its groups away "
-                        "cleanly, or --force to switch it off anyway",
+            fmt::format("{} is still running. Run 'hactl standby' on that node to move its groups "
+                        "away cleanly, or use --force to power it off anyway",
                         node));
     if (!peer.is_heard() && is_fenced(target))
         return outbox_.answer(r, true, fmt::format("{} is off", node));
@@ -278,7 +284,9 @@ void Fencing::confirm_without_device(const ipc::AdminRequest& r, MonoTime now) {
     const std::string& node = known_.name_of(*r.target);
     if (peer.is_heard())
         return outbox_.answer(
-            r, false, fmt::format("{} is still sending heartbeats, so it is not off", node));
+            r, false,
+            fmt::format("{} is still sending heartbeats, which shows that it is not powered off",
+                        node));
     const bool kept = maintenance_.keeps_anything(*r.target);
     const bool other_groups = peer.report && peer.report->haresources != known_.s.haresources &&
                               !known_.in_view(*r.target);
@@ -292,8 +300,8 @@ void Fencing::confirm_without_device(const ipc::AdminRequest& r, MonoTime now) {
         fmt::format(
             "{} is off{}", node,
             kept ? ": other nodes may now start the groups that it was running in maintenance mode"
-            : other_groups ? ": you can now add groups again. This was blocked because that node "
-                             "had a different haresources file"
+            : other_groups ? ": you can now add groups again. Adding groups was blocked because "
+                             "that node had a different haresources file"
                            : ""));
 }
 

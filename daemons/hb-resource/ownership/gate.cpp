@@ -73,7 +73,9 @@ Duration longest_deadtime(const GateInput& in) {
 GateVerdict ask_old_heartbeat(const GatePeer& p, const GateInput& in) {
     if (p.old_heartbeat) return closed("G11", fmt::format("{} still runs Heartbeat", p.name));
     if (in.listens_since && in.now - *in.listens_since < longest_deadtime(in))
-        return closed("G11", fmt::format("checking whether {} runs Heartbeat", p.name));
+        return closed(
+            "G11",
+            fmt::format("checking whether {} is running the old Heartbeat software", p.name));
     return {};
 }
 
@@ -100,8 +102,8 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
     if (!left && !drop.g2_heard) {
         if (is_heard && !counts_as_silent(p, drop)) {
             if (p.status.connected && p.status.accepted && p.status.accepted->members.size() > 1)
-                return closed("G4", fmt::format("{} belongs to another partition of the cluster, "
-                                                "and that partition decides where groups run",
+                return closed("G4", fmt::format("the cluster is split, and the partition that "
+                                                "contains {} decides where groups run",
                                                 p.name));
             return closed(
                 "G2",
@@ -120,8 +122,8 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
     }
     // In maintenance no node has to let go, and an orderly stop stops nothing.
     if (p.keeps && p.fenced_generation != p.status.generation && !drop.m4_keepers)
-        return closed("G10", fmt::format("{} was running the group in maintenance mode, then left "
-                                         "the cluster and has not come back",
+        return closed("G10", fmt::format("{} left the cluster while it was running the group in "
+                                         "maintenance mode, and has not come back",
                                          p.name));
     const bool covered = p.fence_covered || in.watchdog;
     const bool off = p.fenced_generation == p.status.generation || watchdog_fired(p, in, drop);
@@ -143,7 +145,8 @@ GateVerdict ask_witness(const GateInput& in) {
     const bool a_moment =
         std::ranges::any_of(in.peers, [&](const GatePeer& p) { return is_just_lost(p, in); });
     GateVerdict verdict =
-        closed("Q6", a_moment ? "asking the witness" : "the witness has not voted for this node");
+        closed("Q6", a_moment ? "asking the witness"
+                              : "the witness has not voted for this node to take over");
     verdict.a_moment = a_moment;
     return verdict;
 }
@@ -153,10 +156,10 @@ GateVerdict ask_majority(const GateInput& in, const TestOnlyRulesDropped& drop) 
     if (!in.witness_allows && !in.quorum_ignored) return ask_witness(in);
     if (drop.g7) return {};
     if (in.quorum_applies && !in.quorum_ignored && 2 * in.view.members.size() <= in.nodes)
-        return closed("G7",
-                      fmt::format("no quorum: {} of {} nodes", in.view.members.size(), in.nodes));
+        return closed("G7", fmt::format("there is no quorum (only {} of {} nodes are connected)",
+                                        in.view.members.size(), in.nodes));
     if (in.pings_count && (!in.ping_answered || in.now - *in.ping_answered >= in.deadtime))
-        return closed("G7", "isolated: no ping node answers");
+        return closed("G7", "this node is isolated (no ping node answers)");
     return {};
 }
 
@@ -166,8 +169,8 @@ std::string asking_for(const GateInput& in) {
     const std::size_t more = in.probes.size() - 1;
     return more == 0 ? fmt::format("checking whether another host uses {}", first)
                      : fmt::format(
-                           "checking whether another host uses {} or any other address of the "
-                           "group ({} more)",
+                           "checking whether another host uses one of the group's addresses ({} "
+                           "and {} more)",
                            first, more);
 }
 
@@ -183,10 +186,13 @@ GateVerdict ask_address(const ipc::ProbeStatus& probe, const GateInput& in,
     const Duration hold =
         drop.g8_hold ? probe_window(in.deadtime) : longest_deadtime(in) + letting_go(in, drop);
     if (probe.answered && in.now - *probe.answered < hold)
-        return closed("G8", fmt::format("address {} is held by {}", address, holder_of(probe, in)));
+        return closed("G8",
+                      fmt::format("address {} is in use by {}", address, holder_of(probe, in)));
     if (!probe.carrier) return closed("G8", fmt::format("no carrier on {}", probe.where.interface));
     if (probe.crossed)
-        return closed("G8", fmt::format("another node is probing for {} too", address));
+        return closed(
+            "G8",
+            fmt::format("another node is also checking whether the address {} is free", address));
     const bool fresh = probe.window_complete &&
                        in.now - *probe.window_complete <= 2 * probe_window(in.deadtime) &&
                        (!probe.answered || *probe.window_complete > *probe.answered);
@@ -207,11 +213,9 @@ GateVerdict ask_strangers(const GateInput& in) {
     for (const ipc::ProbeStatus& probe : in.probes) {
         const std::string address = probe.where.address.to_string();
         if (probe.answered && in.now - *probe.answered < in.deadtime)
-            return closed(
-                "G8",
-                fmt::format(
-                    "address {} is held by {}, although no cluster node reports using this address",
-                    address, holder_of(probe, in)));
+            return closed("G8", fmt::format("address {} is in use by {}, although no cluster node "
+                                            "reports that it has this address",
+                                            address, holder_of(probe, in)));
         const bool enough = in.asked_since && in.now - *in.asked_since >= probe_window(in.deadtime);
         if (enough || !probe.carrier) continue;
         GateVerdict moment = closed("G8", asking_for(in));
@@ -229,8 +233,9 @@ GateVerdict ask_other_groups(const GateInput& in) {
             continue;
         if (const auto sign = in.signs.answered.find(p.status.peer);
             sign != in.signs.answered.end())
-            return closed("G12", fmt::format("{} is alive: it answers for {}", p.name,
-                                             sign->second.to_string()));
+            return closed(
+                "G12", fmt::format("{} is still alive: it answers on the network at the address {}",
+                                   p.name, sign->second.to_string()));
         // A group with addresses of its own has just spent a window on them.
         if (!in.signs.is_asking || !in.probes.empty()) continue;
         GateVerdict moment =

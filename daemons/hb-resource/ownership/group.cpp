@@ -57,7 +57,7 @@ void Group::note_cause(GroupState to, StateCause why, const std::string& detail)
             reason = detail;
             return;
         case StateCause::kCleanup:
-            reason = "cleanup: checking which resources are running";
+            reason = "checking which resources are running, after 'hactl cleanup'";
             return;
         case StateCause::kGainsResources:
             reason = "not checked yet";
@@ -70,20 +70,20 @@ void Group::note_cause(GroupState to, StateCause why, const std::string& detail)
             } else if (state_ == GroupState::kUnknown && !starts.failed) {
                 reason = "not started yet";
             } else if (state_ == GroupState::kStopping && gives_away_) {
-                reason = "released because an admin requested standby";
+                reason = "released because an admin asked this node to go on standby";
             }
             return;
         case StateCause::kStopFailed:
             reason = "stop failed: " + detail;
             return clear_trouble();
         case StateCause::kPartlyKept:
-            reason = "found partly running, and left alone";
+            reason = "only part of the group was running, and ha-suite left it unchanged";
             return note_trouble(TroubleKind::kFailed, detail);
         case StateCause::kMaintenanceEnds:
             clear_trouble();
             [[fallthrough]];
         case StateCause::kPartlyRepaired:
-            reason = "found partly running: repaired";
+            reason = "only part of the group was running, so ha-suite started the rest";
             return;
         case StateCause::kPartlyUnwanted:
         case StateCause::kSplitOff:

@@ -31,9 +31,9 @@ void Leaving::say_left() {
         if (g.state() == GroupState::kFailed) stuck += (stuck.empty() ? "" : ", ") + name;
     }
     if (!stuck.empty())
-        return outbox_.say(
-            Level::kError, "left",
-            "Not all HA resources could be relinquished: the stop of " + stuck + " failed.");
+        return outbox_.say(Level::kError, "left",
+                           "Not all HA resources could be relinquished: the attempt to stop " +
+                               stuck + " failed.");
     outbox_.say(
         Level::kInfo, "left",
         some_stay ? "All HA resources relinquished except those in maintenance, which keep running."

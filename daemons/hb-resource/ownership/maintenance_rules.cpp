@@ -70,7 +70,9 @@ void MaintenanceRules::set(const Group& g, const Maintenance& to, const std::str
     outbox_.say_group(Level::kNotice, to.on ? "maintenance-on" : "maintenance-off", g,
                       fmt::format("{} is {} maintenance ({}){}", g.settings.shown(),
                                   to.on ? "in" : "no longer in", why,
-                                  to.on ? ": left alone until 'hactl maintenance off'" : ""));
+                                  to.on ? ": ha-suite will not start, stop or move the group until "
+                                          "you run 'hactl maintenance off'"
+                                        : ""));
     // What was asked for and not done yet is off; what is under way goes to its end.
     if (to.on) wishes_.cancel(g);
 }
@@ -87,9 +89,10 @@ void MaintenanceRules::request(const ipc::AdminRequest& r, bool on) {
         changed++;
         for (const auto& [node, keeper] : g.keeping.keepers)
             if (!on && node != known_.s.self && !keeper.released && !known_.in_view(node))
-                kept +=
-                    fmt::format("; {} will not start anywhere until {} is back or known to be off",
-                                name, known_.name_of(node));
+                kept += fmt::format(
+                    "; {} will not start on any node until {} comes back or is confirmed to be "
+                    "powered off",
+                    name, known_.name_of(node));
     }
     if (changed == 0)
         return outbox_.answer(r, true, on ? "in maintenance already" : "not in maintenance");

@@ -207,7 +207,7 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
             g.enter(GroupState::kFailed, StateCause::kStopFailed, m.detail);
             outbox.say_group(Level::kCrit, "stop-failed", g,
                              fmt::format("Resource STOP failure in {}: {}. The group stays blocked "
-                                         "here until you run 'hactl cleanup'.",
+                                         "on this node until you run 'hactl cleanup'.",
                                          g.settings.shown(), m.detail));
             break;
     }
@@ -263,7 +263,7 @@ void Impl::on(const ipc::AdminRequest& r, MonoTime now) {
     // What was taken out of haresources and does not stop can be cleaned up, too.
     const bool is_retired = r.kind == ipc::RequestKind::kCleanup && known.retired.contains(r.group);
     if (r.scope == ipc::Scope::kGroup && !known.groups.contains(r.group) && !is_retired)
-        return outbox.answer(r, false, fmt::format("no group is named {}", r.group));
+        return outbox.answer(r, false, fmt::format("there is no group named {}", r.group));
     if (wishes.refuses_for_health(r)) return;
     switch (r.kind) {
         case ipc::RequestKind::kStandby:
@@ -301,7 +301,7 @@ void Impl::stand_by(const ipc::AdminRequest& r) {
         return outbox.answer(r, true, "this node is on standby already");
     outbox.say(Level::kInfo, "standby",
                fmt::format("{} wants to go standby [all]", known.name_of(known.s.self)));
-    outbox.answer(r, true, "on standby until 'hactl active'");
+    outbox.answer(r, true, "this node is on standby until you run 'hactl active'");
 }
 
 void Impl::end_standby(const ipc::AdminRequest& r) {

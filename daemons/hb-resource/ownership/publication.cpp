@@ -71,8 +71,9 @@ std::string Publication::leftover() const {
     for (const auto& [name, g] : known_.retired)
         if (g.state() == GroupState::kFailed)
             return fmt::format("{}: {}", g.settings.shown(), g.status().reason);
-    return maintenance_.keeps_removed_groups() ? "a group was in maintenance, and was left running"
-                                               : "";
+    return maintenance_.keeps_removed_groups()
+               ? "a group was left running because it was in maintenance"
+               : "";
 }
 
 Report Publication::make(MonoTime now) const {

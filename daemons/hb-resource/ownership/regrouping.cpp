@@ -28,18 +28,21 @@ std::string Regrouping::may_change(const GroupName& name) const {
         const bool lacks_group = known_.in_view(node) && peer != known_.peers.end() &&
                                  peer->second.report && !peer->second.report->groups.contains(name);
         return fmt::format(
-            "{} left the cluster while running {} in maintenance mode and {}", known_.name_of(node),
-            name,
-            lacks_group ? "came back without the group in its haresources. The group may still be "
-                          "running there; add it back and restart ha-suite on that node"
+            "{} left the cluster while it was running {} in maintenance mode. That node {}",
+            known_.name_of(node), name,
+            lacks_group ? "is back, but its haresources no longer lists the group, which may still "
+                          "be running there. Add the group to that file again and restart ha-suite "
+                          "on that node"
                         : "has not come back");
     }
     if (known_.removed_part_of(g) != nullptr)
         return fmt::format(
-            "an earlier reload removed resources from {}, and they have not stopped yet", name);
+            "an earlier reload removed resources from {}, and those resources have not stopped yet",
+            name);
     if (g.status().incomplete)
-        return fmt::format("an earlier reload added resources to {}, and they have not started yet",
-                           name);
+        return fmt::format(
+            "an earlier reload added resources to {}, and those resources have not started yet",
+            name);
     if (g.state() == GroupState::kRunning || g.state() == GroupState::kStopped) return {};
     return fmt::format("{} is {} here", name, to_string(g.state()));
 }
@@ -58,7 +61,7 @@ std::string Regrouping::may_add(const OwnershipCore::Conflict& conflict) const {
         if (!p.status.judged)
             return fmt::format("it is not known yet whether {} is up; try again", name);
         if (!p.report && p.is_heard())
-            return fmt::format("waiting for a report from {}; try again", name);
+            return fmt::format("{} has not reported its state yet; try again", name);
         if (!p.report) continue;
         const Report& r = *p.report;
         const std::uint64_t generation = std::max(p.status.generation, p.known_generation);
@@ -156,7 +159,7 @@ void Regrouping::add_by_reload(const GroupSettings& settings) {
     table_.recall_pin(g, maintenance_.recall(g));
     outbox_.after_publish(AskGroup{settings.name});
     outbox_.say_group(Level::kNotice, "group-added", g,
-                      fmt::format("{} is in haresources now", settings.shown()));
+                      fmt::format("{} has been added to haresources", settings.shown()));
 }
 
 // Found after a respawn. Of a group in maintenance nothing is touched (M2).
@@ -233,9 +236,10 @@ void Regrouping::blocked_by_part(const Group& g, const Group& part) {
     groups_.edit(g).enter(GroupState::kFailed, StateCause::kBlockedByPart, part.status().reason);
     outbox_.say_group(
         Level::kCrit, "stop-failed", g,
-        fmt::format("Resource STOP failure in {}: a resource that was removed from the group could "
-                    "not be stopped. The group stays blocked here until you run 'hactl cleanup'.",
-                    g.settings.shown()));
+        fmt::format(
+            "Resource STOP failure in {}: a resource that was removed from the group could not be "
+            "stopped. The group stays blocked on this node until you run 'hactl cleanup'.",
+            g.settings.shown()));
 }
 
 void Regrouping::part_failed(const Group& part, const std::string& why) {
@@ -243,8 +247,8 @@ void Regrouping::part_failed(const Group& part, const std::string& why) {
     if (g == nullptr) return;
     groups_.edit(*g).note_trouble(
         TroubleKind::kPartStays,
-        fmt::format("a removed resource could not be stopped ({}); the rest of the group is not "
-                    "monitored until you run 'hactl cleanup'",
+        fmt::format("a resource that was removed from the group could not be stopped ({}). The "
+                    "rest of the group is not monitored until you run 'hactl cleanup'",
                     why));
     const bool is_down = std::exchange(lines_[*g].held_back, std::nullopt).has_value();
     if (g->status().stop_waits || is_down) blocked_by_part(*g, part);

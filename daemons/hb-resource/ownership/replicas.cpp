@@ -58,8 +58,8 @@ void Replicas::take(const DataOperation& operation, MonoTime now) {
     const auto outcome = operation.operation == Operation::kStart  ? kFailed
                          : operation.operation == Operation::kStop ? kOk
                                                                    : kNotRunning;
-    outbox_.after_publish(
-        DataAnswer{{operation.id, outcome, outcome == kFailed ? "this node has no copy" : ""}});
+    outbox_.after_publish(DataAnswer{
+        {operation.id, outcome, outcome == kFailed ? "this node has no copy of the data" : ""}});
 }
 
 void Replicas::take(const DataOperationCancelled& cancelled) {
@@ -90,8 +90,8 @@ void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
         return outbox_.answer(r, false, "this node holds no replicated data for that group");
     if (is_force && contact_.has_no_majority())
         text +=
-            " This node has neither a majority nor the witness's vote, so the group will not start "
-            "until you run 'hactl quorum ignore'.";
+            " This node has no quorum and no vote from the witness. The group will therefore not "
+            "start until you run 'hactl quorum ignore'.";
     if (!r.force) return outbox_.after_publish(ipc::AdminAnswer{r.id, true, std::move(text), {}});
     for (Set* const set : meant)
         is_force ? set->data->force(facts_of(*set, now)) : set->data->rebuild();
@@ -225,8 +225,10 @@ std::string Replicas::why_let_go(MonoTime now) const {
         const DataReport* const said = last_report(other->node, name);
         if (set.data->is_owner() && facts.self < other->node) return {};
         if (!set.data->is_owner() && said != nullptr && said->role == DataRole::kPrimary)
-            why =
-                fmt::format("the primary of {} on {} needs the witness's vote", name, other->name);
+            why = fmt::format(
+                "{1} is the primary of {0} and cannot get the witness's vote while this node runs "
+                "any group",
+                name, other->name);
     }
     return why;
 }
@@ -245,7 +247,8 @@ void Replicas::judge(MonoTime now) {
         const auto set = sets_.find(spec.name);
         if (set == sets_.end()) {
             copies.no_data =
-                "the node has no copy of the data, because it is not listed in the nodes= option";
+                "the node has no copy of the data, because the resource's nodes= option does not "
+                "list that node";
             continue;
         }
         DataSet& data = *set->second.data;
@@ -260,8 +263,7 @@ void Replicas::judge(MonoTime now) {
                 spec.is_risky || data.report(facts).mirror.value_or(MirrorState{}).is_connected();
         if (data.is_owner() && data.goes_by_record(facts) && facts.record().exists() &&
             !facts.is_member() && !known_.s.dropped.data.d2_member)
-            copies.must_stop =
-                fmt::format("the local copy of {} is not known to be in sync", spec.name);
+            copies.must_stop = fmt::format("the local copy of {} may be out of date", spec.name);
     }
 }
 
@@ -286,7 +288,8 @@ void Replicas::ask_for_fencing(const Set& set, const DataFacts& facts) {
         !contact_.witness().counts() && !contact_.is_lost() && set.data->report(facts).asks_yield)
         fencing_.gate_wants(
             other->node,
-            fmt::format("writes to {} are blocked while waiting for that node", set.spec.name));
+            fmt::format("writes to {} are blocked because the primary is waiting for that node",
+                        set.spec.name));
 }
 
 void Replicas::act(MonoTime now) {

@@ -53,8 +53,9 @@ void Starting::start_what_may(MonoTime now) {
             v.a_moment = known_.view->members.size() == known_.s.config.nodes.size();
         }
         if (const auto member = v.open() ? serials_.prepare_start(g) : std::nullopt) {
-            gates_[g].reason = fmt::format("waiting for {} to confirm the metric of the new route",
-                                           known_.name_of(*member));
+            gates_[g].reason =
+                fmt::format("waiting for {} to confirm the metric of the group's new BGP route",
+                            known_.name_of(*member));
             continue;
         }
         v.open() ? start(g, v) : stay_closed(g, v);
@@ -68,11 +69,13 @@ std::string Starting::start_forbidden(const Group& g, MonoTime now) const {
     if (!s.dropped.l2_l3 && contact_.has_no_majority())
         return s.config.has_quorum()
                    ? "this node cannot reach a majority of the nodes"
-                   : "this node cannot reach its peer and does not have the witness's vote";
-    if (!known_.s.dropped.l2_l3 && contact_.is_isolated()) return "this node is isolated";
+                   : "this node cannot reach its peer, and the witness has not voted for this node";
+    if (!known_.s.dropped.l2_l3 && contact_.is_isolated())
+        return "this node is isolated (it cannot reach any peer or ping node)";
     if (!g.copies.no_data.empty()) return g.copies.no_data;
     if (!claims_.can_claim(g))
-        return "waiting until hb-comm can tell other nodes that the group's addresses are in use";
+        return "waiting until hb-comm is ready to tell other nodes that this node uses the group's "
+               "addresses";
     for (const Member& m : known_.view->members) {
         if (m.node == known_.s.self) continue;
         if (std::string why = forbidden_by(m.node, g, now); !why.empty()) return why;
@@ -84,13 +87,16 @@ std::string Starting::forbidden_by(NodeId member, const Group& g, MonoTime now) 
     const TestOnlyRulesDropped& drop = known_.s.dropped;
     const std::string& name = known_.name_of(member);
     const Report* const report = known_.report_of(member);
-    if (report == nullptr) return fmt::format("waiting for a report from {}", name);
+    if (report == nullptr) return fmt::format("waiting for {} to report its state", name);
     const GroupReport* const said = known_.said_by(member, g.settings.name);
     if (said == nullptr)
-        return fmt::format("{} does not have this group, because its haresources differs", name);
+        return fmt::format("{} has a different haresources file that does not contain this group",
+                           name);
     const bool is_stopped = said->state == GroupState::kStopped ||
                             (drop.t92_failed && said->state == GroupState::kFailed);
-    if (!is_stopped) return fmt::format("{} reports the group as {}", name, to_string(said->state));
+    if (!is_stopped)
+        return fmt::format("{} reports that the group's state on that node is '{}'", name,
+                           to_string(said->state));
     const bool has_promised =
         said->bar >= g.row()->pred || drop.t92_bar || (report->leaving && !drop.t92_leaving);
     if (!has_promised)
@@ -217,10 +223,11 @@ void Starting::start(const Group& g, const GateVerdict& v) {
                               fmt::format("Resources being acquired from {}.", known_.name_of(id)),
                               {{"HB_NODE", known_.name_of(id)}});
     if (v.weak)
-        outbox_.say_group(Level::kWarn, "weak-evidence", g,
-                          fmt::format("starting {} without confirming that its addresses are free, "
-                                      "because no network traffic was seen",
-                                      g.settings.shown()));
+        outbox_.say_group(
+            Level::kWarn, "weak-evidence", g,
+            fmt::format("starting {}, although this node could not confirm that the group's "
+                        "addresses are unused: it saw no traffic at all on the network",
+                        g.settings.shown()));
     outbox_.say_group(Level::kInfo, "group-starting", g,
                       fmt::format("acquiring {}: {}{}", g.settings.shown(), g.status().reason,
                                   in_brackets(g.transition)),

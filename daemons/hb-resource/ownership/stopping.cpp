@@ -17,16 +17,19 @@ void Stopping::after_pause(Duration gap, bool all_held) {
         end_start(g);
         if (g.state() == GroupState::kStopping || g.state() == GroupState::kFailed) continue;
         stop(g, StateCause::kMustStop,
-             fmt::format("this host paused for {} ms: another node may have taken over the group",
+             fmt::format("this host was unresponsive for {} ms, so another node may have taken "
+                         "over the group",
                          to_ms(gap)));
         end_start(g);
         groups_.edit(g).hide_stopping(known_.s.dropped.l5_before_frame);
     }
     if (any)
-        outbox_.say(Level::kWarn, "thawed",
-                    fmt::format("this host paused for {} ms, long enough to be declared dead: "
-                                "stopping the groups that another node may have taken over",
-                                to_ms(gap)));
+        outbox_.say(
+            Level::kWarn, "thawed",
+            fmt::format(
+                "this host was unresponsive for {} ms, which is long enough for its peers to "
+                "declare it dead. Stopping the groups that another node may have taken over",
+                to_ms(gap)));
 }
 
 void Stopping::stop(const Group& g, StateCause why, const std::string& reason) {
@@ -74,17 +77,17 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
     if (g.status().let_go_when_known && g.state() == GroupState::kRunning) {
         if (!maintenance_.may_keep(g))
             return stop(g, StateCause::kMustStop,
-                        "this host paused: another node may have taken over the group");
+                        "this host was unresponsive for a while, so another node may have taken "
+                        "over the group");
         groups_.edit(g).let_go_when_known(false);
     }
     if (is_leaving && !maintenance_.stays_on_leaving(g, now)) {
         const auto unaware = g.maintenance.on ? maintenance_.unaware_peer(g) : std::nullopt;
         return stop(g, StateCause::kLeave,
-                    unaware
-                        ? fmt::format("this node is leaving, and {} does not know that the group "
-                                      "is in maintenance",
-                                      known_.name_of(*unaware))
-                        : "this node is leaving");
+                    unaware ? fmt::format("this node is leaving the cluster, and {} has not yet "
+                                          "learned that the group is in maintenance",
+                                          known_.name_of(*unaware))
+                            : "this node is leaving the cluster");
     }
     // Also while this node leaves and waits until the others know: they rely on it no less.
     if (relies_on_contact && contact_.has_no_majority() && !maintenance_.may_keep(g))
@@ -93,14 +96,15 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
                         ? "this node cannot reach a majority of the nodes"
                         : "this node cannot reach its peer and does not have the witness's vote");
     if (relies_on_contact && contact_.is_isolated() && !maintenance_.may_keep(g))
-        return stop(g, StateCause::kMustStop, "this node is isolated");
+        return stop(g, StateCause::kMustStop,
+                    "this node is isolated (it cannot reach any peer or ping node)");
     if (!g.copies.must_stop.empty()) return stop(g, StateCause::kMustStop, g.copies.must_stop);
     // M2, M3
     if (is_leaving || (g.maintenance.on && !maintenance_.another_has_it(g))) return;
     if (g.row() && g.row()->owner != known_.s.self)
         return stop(g, StateCause::kMustStop,
-                    fmt::format("{} is the owner now: {}", known_.name_of(g.row()->owner),
-                                g.row()->reason));
+                    fmt::format("the group is now assigned to {}: {}",
+                                known_.name_of(g.row()->owner), g.row()->reason));
     const bool is_unwanted = known_.standby || g.wishes.move_away ||
                              (g.wishes.move_to && *g.wishes.move_to != known_.s.self);
     if (!is_unwanted || !known_.membership_there || !known_.view || known_.i_coordinate()) return;

@@ -18,7 +18,7 @@ std::string unknown(const char* what, const std::string& text,
                     const std::vector<std::string_view>& known) {
     if (text.empty() && known.empty()) return fmt::format("there is no {}", what);
     if (text.empty())
-        return fmt::format("name a {}; choose from: {}", what, fmt::join(known, ", "));
+        return fmt::format("you must specify a {}; choose from: {}", what, fmt::join(known, ", "));
     if (known.empty())
         return fmt::format("there is no {0} named {1}, because no {0} is configured", what, text);
     return fmt::format("there is no {} named {}; choose from: {}{}", what, text,
@@ -51,8 +51,8 @@ std::expected<const GroupSummary*, std::string> find_group(const ClusterStatus& 
         std::vector<std::string_view> names;
         for (const GroupSummary* group : meant)
             names.emplace_back(group->shown());
-        return std::unexpected(
-            fmt::format("{} is ambiguous: it could mean {}", text, fmt::join(names, " or ")));
+        return std::unexpected(fmt::format("the group name '{}' is ambiguous: it could mean {}",
+                                           text, fmt::join(names, " or ")));
     }
     return std::unexpected(unknown("group", text, known));
 }

@@ -90,7 +90,8 @@ Result<void> PrivateLine::flush(MonoTime deadline) {
             bytes.remove_prefix(static_cast<std::size_t>(sent));
             continue;
         }
-        if (errno != EAGAIN && errno != EINTR) return errno_failure("the other end");
+        if (errno != EAGAIN && errno != EINTR)
+            return errno_failure("the connection to the other host failed");
         if (auto ready = wait(socket(), POLLOUT, deadline); !ready) return ready;
     }
     return {};
@@ -102,7 +103,8 @@ Result<std::optional<std::string>> PrivateLine::read_some() {
         ::recv(socket(), bytes.data(), std::min(bytes.size(), cipher_.wanted()), MSG_DONTWAIT);
     if (got > 0) return cipher_.take({bytes.data(), static_cast<std::size_t>(got)});
     if (got == 0) return failure("the other host closed the connection");
-    if (errno != EAGAIN && errno != EINTR) return errno_failure("the other end");
+    if (errno != EAGAIN && errno != EINTR)
+        return errno_failure("the connection to the other host failed");
     return std::nullopt;
 }
 

@@ -54,18 +54,30 @@ std::string where_it_is(const GroupSummary& group, const ClusterStatus& now) {
     return fmt::format("{} runs on {}", group.shown(), now.nodes.at(rank(*group.owner)).name);
 }
 
+std::string state_and_reason(const GroupSummary& group, const ClusterStatus& now) {
+    std::string text = "the group " + group.shown();
+    if (group.state == GroupState::kFailed)
+        text += " has failed";
+    else if (group.state == GroupState::kUnknown)
+        text += " is in an unknown state";
+    else
+        text += fmt::format(" is {}", to_string(group.state));
+    if (group.owner) text += " on " + now.nodes.at(rank(*group.owner)).name;
+    return group.reason.empty() ? text : text + ". Reason: " + group.reason;
+}
+
 // What keeps the group from that node, as far as the status shows it. Empty: nothing.
 std::string obstacle(const GroupSummary& group, NodeId node, const ClusterStatus& now) {
     const NodeSummary& there = now.nodes.at(rank(node));
     if (!there.in_view) return there.name + " is not available";
-    if (there.leaving) return there.name + " is leaving";
+    if (there.leaving) return there.name + " is leaving the cluster";
     if (there.standby) return there.name + " is on standby";
     if (there.isolated) return there.name + " is isolated";
     if (const auto ill = group.ill.find(node); ill != group.ill.end())
-        return fmt::format("the health check fails on {}: {}", there.name, ill->second);
+        return fmt::format("a health check fails on {} ({})", there.name, ill->second);
     for (const auto* reasons : {&group.cannot_run, &group.cut_off})
         if (const auto reason = reasons->find(node); reason != reasons->end())
-            return fmt::format("{} cannot run the group: {}", there.name, reason->second);
+            return fmt::format("{} cannot run the group ({})", there.name, reason->second);
     return {};
 }
 
@@ -181,17 +193,17 @@ bool Wish::is_cancelled(const GroupSummary& group, const ClusterStatus& now) con
 }
 
 std::string Wish::why_cancelled(const GroupSummary& group, const ClusterStatus& now) const {
-    if (request_.stay) return "someone ran 'hactl active', which took this node off standby";
+    if (request_.stay) return "Someone ran 'hactl active', which took this node off standby";
     const std::optional<NodeId> to = destination(group, now.self);
     std::vector<std::string> obstacles;
     for (std::size_t r = 0; r < now.nodes.size(); ++r) {
         if (to ? node_id(r) != *to : node_id(r) == now.self) continue;
         obstacles.push_back(obstacle(group, node_id(r), now));
         if (obstacles.back().empty())
-            return fmt::format("run 'hactl why {}' to see what the cluster decided instead",
+            return fmt::format("Run 'hactl why {}' to see what the cluster decided instead",
                                group.shown());
     }
-    return fmt::format("{}", fmt::join(obstacles, "; "));
+    return fmt::format("Reason: {}", fmt::join(obstacles, "; "));
 }
 
 std::string Wish::failed(const ClusterStatus& now) const {
@@ -200,7 +212,7 @@ std::string Wish::failed(const ClusterStatus& now) const {
         if (!is_open(g, now.self)) continue;
         if (request_.kind == ipc::RequestKind::kCleanup &&
             state_here(g, now.self) == GroupState::kFailed)
-            return fmt::format("{} has failed again: {}", g.shown(), g.reason);
+            return fmt::format("the group {} has failed again: {}", g.shown(), g.reason);
         if (!moves_groups(request_.kind)) continue;
         for (const auto& [node, state] : g.by_node)
             if (state == GroupState::kFailed)
@@ -214,7 +226,7 @@ std::string Wish::failed(const ClusterStatus& now) const {
                 "off' first",
                 where_it_is(g, now));
         if (is_cancelled(g, now))
-            return fmt::format("the request was cancelled ({}): {}", where_it_is(g, now),
+            return fmt::format("the request was cancelled, and {}. {}", where_it_is(g, now),
                                why_cancelled(g, now));
     }
     return {};
@@ -225,20 +237,21 @@ std::vector<std::string> Wish::missing(const ClusterStatus& now) const {
     const bool is_on_standby = now.nodes.at(rank(now.self)).standby;
     if (request_.kind == ipc::RequestKind::kActive && is_on_standby)
         missing.emplace_back("this node is still on standby");
-    if (request_.stay && !is_on_standby) missing.emplace_back("this node is not on standby");
+    if (request_.stay && !is_on_standby)
+        missing.emplace_back("this node has not gone on standby yet");
     if (request_.kind == ipc::RequestKind::kFence && request_.target) {
         const NodeSummary& node = now.nodes.at(rank(*request_.target));
         if (node.status != NodeStatus::kDead)
-            missing.push_back(fmt::format("{} is still {}", node.name, to_string(node.status)));
+            missing.push_back(
+                fmt::format("the node {} has not been declared dead yet (its status is '{}')",
+                            node.name, to_string(node.status)));
     }
     if (std::string gone = removed(now); !gone.empty()) missing.push_back(std::move(gone));
     std::size_t still_known = 0;
     for (const GroupSummary& g : now.groups) {
         still_known += groups_.count(g.name);
         if (!is_open(g, now.self)) continue;
-        missing.push_back(fmt::format("{}: {}{}: {}", g.shown(), to_string(g.state),
-                                      g.owner ? " on " + now.nodes.at(rank(*g.owner)).name : "",
-                                      g.reason));
+        missing.push_back(state_and_reason(g, now));
     }
     if (request_.kind == ipc::RequestKind::kStandby && now.is_removing &&
         (request_.scope == ipc::Scope::kAll || still_known < groups_.size()))

@@ -35,7 +35,10 @@ Result<std::string> ask_driver(const char* action, const config::DataSpec& spec,
                                           }});
     if (!process) return std::unexpected(process.error());
     loop.run();
-    if (!end.ok()) return failure(last.empty() ? "its driver " + end.to_string() : last);
+    if (!end.ok())
+        return failure(last.empty() ? fmt::format("the replication driver {}{}",
+                                                  end.signalled ? "was " : "", end.to_string())
+                                    : last);
     return lines;
 }
 
@@ -48,8 +51,9 @@ void check_drbd_options(const config::Settings& settings, const std::string& con
             if (!spec || !spec->is_mirror()) continue;
             const Result<std::string> found = ask_driver("check", *spec, config_dir);
             if (!found)
-                diagnostics.warning(resource.position,
-                                    fmt::format("DRBD cannot start here: {}", found.error().text));
+                diagnostics.warning(
+                    resource.position,
+                    fmt::format("DRBD cannot start on this host: {}", found.error().text));
             const std::string lines = found.value_or("");
             for (const std::string_view line : split(lines, '\n'))
                 if (!line.empty()) diagnostics.warning(resource.position, std::string(line));

@@ -47,8 +47,8 @@ control::ExitCode run_bgp(const BgpOptions& options) {
             wishes.neighbors.push_back(*address);
         else
             fmt::print(stderr,
-                       "hactl bgp: --neighbor '{}' must be an IP address that is not link-local. "
-                       "Other kinds of BGP session must be configured by hand\n",
+                       "hactl bgp: cannot use '{}' as --neighbor. The value must be an IP address, "
+                       "and must not be link-local. Configure other kinds of BGP session by hand\n",
                        word);
     }
     if (wishes.neighbors.size() != options.neighbors.size()) return control::ExitCode::kUsage;

@@ -46,7 +46,7 @@ std::optional<NeededRight> right_needed_by(const config::HealthCheck& check) {
     }
     if (check.kind == config::CheckKind::kFile) {
         const std::string path = config::unquoted(check.target);
-        return NeededRight{"reach " + path, [=] { return is_denied_access(path, F_OK); }};
+        return NeededRight{"access " + path, [=] { return is_denied_access(path, F_OK); }};
     }
     // A named user sees its own processes, and those may be the ones that are meant.
     if (check.kind == config::CheckKind::kProcess && check.user.empty())
@@ -87,10 +87,11 @@ void check_rights_of_checks(const config::Settings& settings, config::Diagnostic
         as_root.user = "root";
         diagnostics.warning(
             check.position,
-            fmt::format("health: the user {} cannot {}, so this check can never pass. Give that "
-                        "user permission, or change the line to run the check as root: {}",
-                        check.user.empty() ? skeleton::kSuiteUser : check.user, right->what,
-                        suggested_line(as_root)));
+            fmt::format(
+                "this health check can never pass, because the user {} cannot {}. Give that user "
+                "permission, or run the check as root by changing the line to: {}",
+                check.user.empty() ? skeleton::kSuiteUser : check.user, right->what,
+                suggested_line(as_root)));
     }
 }
 

@@ -144,11 +144,12 @@ control::Outcome<void> wait(const RequestOptions& options, const Wish& wish, Cli
     if (!waited) return std::unexpected(waited.error());
     if (waited->missing.empty()) return {};
     if (!waited->failed.empty()) return std::unexpected(Trouble{ExitCode::kNotYet, waited->failed});
-    return std::unexpected(
-        Trouble{ExitCode::kNotYet,
-                fmt::format("the request was accepted, but did not complete within {}:\n"
-                            "  {}",
-                            people_time(options.timeout), fmt::join(waited->missing, "\n  "))});
+    return std::unexpected(Trouble{
+        ExitCode::kNotYet,
+        fmt::format(
+            "the request was accepted, but did not complete within {}. The current state is:\n"
+            "  {}",
+            people_time(options.timeout), fmt::join(waited->missing, "\n  "))});
 }
 
 // A change of all nodes needs maintenance and then ends it, and its restart ends a standby.

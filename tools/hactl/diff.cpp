@@ -120,7 +120,8 @@ ExitCode run_diff(const DiffOptions& options) {
             one.problem.empty() ? reader.open(one.sealed, keys.keys) : failure(one.problem);
         auto set = text ? config::parse_file_set(*text) : std::unexpected(text.error());
         if (!set) {
-            fmt::print(stderr, "{}: {}\n", sides.there, set.error().text);
+            fmt::print(stderr, "the files of {} could not be compared: {}\n", sides.there,
+                       set.error().text);
             not_compared.push_back(sides.there);
             same = false;
             continue;

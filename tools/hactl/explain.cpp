@@ -71,11 +71,11 @@ std::string entry(const config::Directive& d) {
     line("Value", values(d));
     line("Default", d.default_text());
     line("May be given", d.repeat == config::Repeat::kOften ? "more than once" : "once");
-    if (d.per_node) line("Every node", "may have its own value");
-    line("Changed by a reload", config::on_reload(d));
+    if (d.per_node) line("May differ between nodes", "yes");
+    line("If changed and reloaded", config::on_reload(d));
     if (d.is_idle())
-        line("In effect",
-             fmt::format("no, this directive is accepted only for compatibility with Heartbeat: {}",
+        line("No effect",
+             fmt::format("this directive is accepted only for compatibility with Heartbeat ({})",
                          d.idle));
     return text;
 }

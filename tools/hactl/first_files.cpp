@@ -87,7 +87,8 @@ Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here,
         const control::LocalInterface* const other = same_network(way, ways);
         if (other == nullptr && !wanted.heartbeats.empty())
             return failure(
-                fmt::format("--heartbeat {0}: {1} has no interface on the same network as {0}",
+                fmt::format("cannot use {0} for heartbeats (--heartbeat), because {1} has no "
+                            "interface on the same network",
                             way.name, there.name));
         if (other == nullptr) continue;
         ours.push_back(way.name);

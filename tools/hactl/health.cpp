@@ -119,8 +119,8 @@ ExitCode run_health_test(const HealthOptions& options) {
         if (!is_about(loaded.settings, check, options.group)) continue;
         if (is_for_another_node(loaded, check, options.run_dir)) {
             fmt::print(
-                "{}: this check (line {} of ha.cf) was skipped, because its group is not running "
-                "on this node\n",
+                "the health check '{}' (line {} of ha.cf) was skipped, because its group is not "
+                "running on this node\n",
                 to_string(check), check.position.line);
             has_left_out = true;
             continue;
@@ -148,18 +148,20 @@ ExitCode run_health_test(const HealthOptions& options) {
             .checks()
             .start(check, [&, began](const health::CheckResult& result) {
                 const std::chrono::duration<double, std::milli> took = runtime::now() - began;
-                const std::string how = !result.is_known ? "cannot be run: " + result.problem
-                                        : result.problem.empty() ? "passes"
-                                                                 : "fails: " + result.problem;
-                fmt::print("{}: {}, after {:.1f} ms (line {})\n", to_string(check), how,
-                           took.count(), check.position.line);
+                const std::string how =
+                    !result.is_known ? "could not be run: " + result.problem
+                    : result.problem.empty()
+                        ? fmt::format("passed in {:.1f} ms", took.count())
+                        : fmt::format("failed after {:.1f} ms: {}", took.count(), result.problem);
+                fmt::print("the health check '{}' (line {} of ha.cf) {}\n", to_string(check),
+                           check.position.line, how);
                 if (!result.problem.empty()) ++failed;
                 if (--running == 0) loop.stop();
             });
     }
     if (running == 0) {
         fmt::print("ha.cf has no health check{}\n",
-                   options.group.empty() ? "" : " of " + options.group);
+                   options.group.empty() ? "" : " for the group " + options.group);
         return options.group.empty() ? ExitCode::kDone : ExitCode::kRefused;
     }
     loop.run();

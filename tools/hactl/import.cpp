@@ -137,7 +137,8 @@ ExitCode write_imported(const keepalived::Imported& imported, const ImportOption
         return ExitCode::kBadConfig;
     }
     fmt::print(
-        "ha.cf, haresources and authkeys are in {}. Next, run 'hactl check', then {} to {}\n",
+        "ha.cf, haresources and authkeys have been written to {}. Next, run 'hactl check', then {} "
+        "to {}\n",
         options.config_dir,
         options.peers.size() == 1 ? "run 'hactl init --no-start' to send the files"
                                   : "copy the files",
@@ -171,8 +172,8 @@ ExitCode run_import(const ImportOptions& options) {
         const std::string name = config::to_lower(options.peers[i]);
         if (std::ranges::find(site.nodes, name, &keepalived::Node::name) != site.nodes.end()) {
             fmt::print(stderr,
-                       "hactl import: --peer {}: each --peer must name a different host, and must "
-                       "not name this host\n",
+                       "hactl import: '--peer {}' refers to this host, or was given twice. Give "
+                       "each of the other hosts once\n",
                        name);
             return ExitCode::kUsage;
         }

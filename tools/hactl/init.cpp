@@ -128,17 +128,20 @@ class FirstHost {
         for (const std::string& word : wanted.resources)
             if (word.find_first_of("#\n") != std::string::npos)
                 all.push_back(
-                    fmt::format("{}: a resource cannot contain '#' or a line break, because the "
-                                "rest of its line in haresources would be ignored",
+                    fmt::format("the resource '{}' must not contain '#' or a line break, because "
+                                "the rest of its line in haresources would be ignored",
                                 config::printable(word)));
         for (const std::string& word : {wanted.replicated, wanted.witness})
             if (word.find_first_of("#\n\t ") != std::string::npos)
-                all.push_back(fmt::format(
-                    "{}: the value of --replicated or --witness must not contain spaces or '#'",
-                    config::printable(word)));
+                all.push_back(
+                    fmt::format("the value '{}' is not valid: --replicated and --witness do not "
+                                "accept spaces or '#'",
+                                config::printable(word)));
         if (const auto address = config::parse_address_spec(wanted.address); !address) {
-            all.push_back(fmt::format("--address: {}. Write the address in the form 10.0.0.5/24",
-                                      address.error().text));
+            all.push_back(
+                fmt::format("the value of --address is not valid: {}. Write the address in the "
+                            "form 10.0.0.5/24",
+                            address.error().text));
             return all;
         }
         const auto files = compose(wanted, {"the-other-host", here_.interfaces});

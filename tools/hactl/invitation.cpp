@@ -39,7 +39,7 @@ Result<runtime::UniqueFd> listen_at(std::uint16_t port) {
             return fd;
         if (errno == EADDRINUSE) break;
     }
-    return errno_failure(fmt::format("tcp/{}", port));
+    return errno_failure(fmt::format("cannot listen on tcp/{}", port));
 }
 
 }  // namespace
@@ -78,7 +78,8 @@ bool Invitation::wait(const FilesFor& files_for, const Agreed& agreed) {
         // The socket takes both families, so an IPv4 caller has a mapped address.
         std::string name = host.to_string();
         if (name.contains('.')) name.erase(0, name.rfind(':') + 1);
-        fmt::print(stderr, "hactl {}: {}: {}\n", command_, name, why.text);
+        fmt::print(stderr, "hactl {}: the host at {} could not join: {}\n", command_, name,
+                   why.text);
     };
     unsigned strangers = 0;
     control::LineDoor door(std::move(listener_), secret_,
@@ -118,8 +119,8 @@ Result<void> Invitation::talk(control::PrivateLine& line, const FilesFor& files_
     const auto problems = answer ? parse_problems(*answer) : std::unexpected(answer.error());
     if (!problems) return std::unexpected(problems.error());
     if (!problems->empty())
-        return failure(
-            fmt::format("{} cannot use these files: {}", other->facts.name, problems->front()));
+        return failure(fmt::format("{} cannot use the configuration files ({})", other->facts.name,
+                                   problems->front()));
     if (!trial.empty())
         if (auto tried = try_links(line, files->first, trial, other->facts.name); !tried)
             return refuse(tried.error());

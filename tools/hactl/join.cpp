@@ -54,7 +54,9 @@ Result<runtime::UniqueFd> connect_to(const Place& place) {
     const addrinfo wanted{.ai_socktype = SOCK_STREAM};
     addrinfo* found = nullptr;
     const int rc = ::getaddrinfo(place.host.c_str(), place.port.c_str(), &wanted, &found);
-    if (rc != 0) return failure(fmt::format("{}: {}", place.host, ::gai_strerror(rc)));
+    if (rc != 0)
+        return failure(
+            fmt::format("cannot resolve the host '{}': {}", place.host, ::gai_strerror(rc)));
     const std::unique_ptr<addrinfo, void (*)(addrinfo*)> list(found, &::freeaddrinfo);
     int error = EADDRNOTAVAIL;
     for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {

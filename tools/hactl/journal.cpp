@@ -27,7 +27,7 @@ struct Close {
 using Journal = std::unique_ptr<sd_journal, Close>;
 
 Error trouble(const char* what, int error) {
-    return {fmt::format("the journal: {}: {}", what, std::strerror(-error))};
+    return {fmt::format("the systemd journal {}: {}", what, std::strerror(-error))};
 }
 
 std::optional<DaemonUser> daemon_user() {
@@ -84,7 +84,7 @@ Result<JournalPart> read_journal(std::int64_t since_ms, std::size_t most) {
     sd_journal* opened = nullptr;
     if (const int rc = ::sd_journal_open(&opened, SD_JOURNAL_LOCAL_ONLY | SD_JOURNAL_SYSTEM);
         rc < 0)
-        return std::unexpected(trouble("it cannot be opened", rc));
+        return std::unexpected(trouble("cannot be opened", rc));
     const Journal journal(opened);
     const std::optional<std::int64_t> oldest = oldest_ms(opened);
     if (!oldest)
@@ -95,10 +95,10 @@ Result<JournalPart> read_journal(std::int64_t since_ms, std::size_t most) {
     for (const JournalWriter& writer : kJournalWriters) {
         const std::string match = fmt::format("SYSLOG_IDENTIFIER={}", writer.identifier);
         if (const int rc = ::sd_journal_add_match(opened, match.data(), match.size()); rc < 0)
-            return std::unexpected(trouble("it cannot be searched", rc));
+            return std::unexpected(trouble("cannot be searched", rc));
     }
     if (const int rc = ::sd_journal_seek_tail(opened); rc < 0)
-        return std::unexpected(trouble("it cannot be read", rc));
+        return std::unexpected(trouble("cannot be read", rc));
     JournalPart part;
     if (*oldest > since_ms) part.begins_ms = oldest;
     const std::optional<DaemonUser> user = daemon_user();

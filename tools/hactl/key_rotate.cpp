@@ -103,7 +103,9 @@ class Rotation {
         const auto outcome =
             apply_proposal(client_, run_dir_, proposal, false, {config::kAuthkeysFile});
         wipe(proposal);
-        if (!outcome) return no(outcome.error().text + ": run the command again to continue");
+        if (!outcome)
+            return no(outcome.error().text +
+                      ". Run the command again to continue the key rotation");
         if (outcome->ok && outcome->findings.empty()) {
             fmt::print("{}\n", what);
             return true;

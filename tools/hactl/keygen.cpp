@@ -43,17 +43,17 @@ std::string new_authkeys(const std::string& method, unsigned id) {
 // A file that is there is never touched: the other nodes may have its key.
 ExitCode run_keygen(const KeygenOptions& options) {
     const std::string text = new_authkeys(options.method, options.id);
-    if (text.empty()) return cannot("libsodium");
+    if (text.empty()) return cannot("cannot initialise the cryptography library libsodium");
     if (options.output.empty()) {
         fmt::print("{}", text);
         return ExitCode::kDone;
     }
     const runtime::UniqueFd file(
         ::open(options.output.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600));
-    if (!file) return cannot(options.output);
+    if (!file) return cannot("cannot create " + options.output);
     if (::write(file.get(), text.data(), text.size()) != static_cast<ssize_t>(text.size()) ||
         ::fsync(file.get()) != 0)
-        return cannot(options.output);
+        return cannot("cannot write " + options.output);
     fmt::print(
         "a new key was written to {}. Copy this file to every node, with owner root and mode 600\n",
         options.output);

@@ -28,15 +28,14 @@ LinkVerdict judge_links(const config::Settings& settings, const HeardLinks& hear
             continue;
         }
         verdict.faults.push_back(
-            comes || goes
-                ? fmt::format("{0} of {1}: {2} receives no packets from {3}. Open this UDP port in "
-                              "the firewall of {4}",
-                              port_of_link(medium), here, comes ? there : here,
-                              comes ? here : there, comes ? there : here)
-                : fmt::format(
-                      "{0} of {1}: {1} and {2} receive no packets from each other. Open this UDP "
-                      "port in both firewalls, and check that the network carries broadcasts",
-                      port_of_link(medium), here, there));
+            comes || goes ? fmt::format("{0} receives no packets from {1} on udp/{2} (interface "
+                                        "{3} of {4}). Open this port in the firewall of {0}",
+                                        comes ? there : here, comes ? here : there, medium.port,
+                                        medium.interface, here)
+                          : fmt::format("{0} and {1} receive no packets from each other on udp/{2} "
+                                        "(interface {3} of {0}). Open this port in both firewalls, "
+                                        "and check that the network carries broadcasts",
+                                        here, there, medium.port, medium.interface));
     }
     verdict.is_hopeless = tried > 0 && tried == settings.media.size() && verdict.working.empty();
     return verdict;

@@ -137,7 +137,10 @@ void add_set_up(CLI::App& app, Arguments& arguments) {
                                         "add this host to a cluster; 'hactl init' or 'hactl node "
                                         "add' prints the full command to run");
     JoinOptions& j = arguments.join;
-    join->add_option("host", j.host, "HOST, or HOST:PORT")->required();
+    join->add_option(
+            "host", j.host,
+            "the host on which 'hactl init' or 'hactl node add' is waiting, as HOST or HOST:PORT")
+        ->required();
     join->add_option("secret", j.secret,
                      "the secret that 'hactl init' or 'hactl node add' printed; it is valid for "
                      "one host and expires after 15 minutes")
@@ -261,7 +264,8 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
     key->require_subcommand(1);
     key->add_subcommand("rotate",
                         "replace the key on all nodes without interrupting the heartbeats")
-        ->add_option("--config-dir", arguments.key_rotate.config_dir, "authkeys")
+        ->add_option("--config-dir", arguments.key_rotate.config_dir,
+                     "the directory that contains authkeys")
         ->capture_default_str();
 }
 
@@ -276,7 +280,8 @@ void add_data(CLI::App& app, DataOptions& o) {
           data->add_subcommand("force",
                                "force the cluster to continue with only this node's copy of the "
                                "data; recent writes may be lost")}) {
-        command->add_option("group", o.group, "which")->required();
+        command->add_option("group", o.group, "the group that contains the replicated data")
+            ->required();
         CLI::Option* yes = command->add_flag("--yes", o.is_sure, "do not ask for confirmation");
         command
             ->add_flag("--dry-run", o.dry_run, "only show which data may be lost; change nothing")
@@ -309,7 +314,8 @@ void add_notify(CLI::App& app, NotifyOptions& o) {
                                "tests every 'notify' line in ha.cf that uses hb-message");
     test->add_option("--libexec-dir", o.libexec_dir, "the directory that contains hb-notify")
         ->capture_default_str();
-    test->add_option("--config-dir", o.config_dir, "ha.cf")->capture_default_str();
+    test->add_option("--config-dir", o.config_dir, "the directory that contains ha.cf")
+        ->capture_default_str();
 }
 
 void add_wait(CLI::App& command, Arguments& arguments) {
@@ -394,7 +400,7 @@ int run(int argc, char** argv) {
     CLI::App* move = app.add_subcommand("move",
                                         "move a group to a node and keep it there (pin it); use "
                                         "--back to return the group to its preferred node");
-    move->add_option("group", arguments.scope.group, "which")->required();
+    move->add_option("group", arguments.scope.group, "the group to move")->required();
     CLI::Option* target =
         move->add_option("node", arguments.request.target, "the node to move the group to");
     bool back = false;
@@ -413,8 +419,8 @@ int run(int argc, char** argv) {
 
     CLI::App* cleanup =
         app.add_subcommand("cleanup",
-                           "after a repair, make this node forget that resources failed to start "
-                           "or stop, and check the resources again");
+                           "clear the start and stop failures that this node has recorded, and "
+                           "check the resources again; use this after a repair");
     cleanup->add_option("group", arguments.scope.group, "only this group (default: all)");
     add_wait(*cleanup, arguments);
 
@@ -501,7 +507,8 @@ int run(int argc, char** argv) {
 
     CLI::App* import = app.add_subcommand(
         "import", "convert a keepalived.conf into ha.cf, haresources and authkeys");
-    import->add_option("file", arguments.import.file, "which")->capture_default_str();
+    import->add_option("file", arguments.import.file, "the keepalived.conf to convert")
+        ->capture_default_str();
     import
         ->add_option("--peer", arguments.import.peers,
                      "the name of another host in the cluster, as 'uname -n' prints it; repeat the "
@@ -633,7 +640,8 @@ int run(int argc, char** argv) {
     }
 
     if (app.get_subcommands().empty()) {
-        std::fprintf(stderr, "hactl: which command?\n\n%s", help_of(app, {}).c_str());
+        std::fprintf(stderr, "hactl: specify one of the commands below\n\n%s",
+                     help_of(app, {}).c_str());
         return code(ExitCode::kUsage);
     }
     if (help->parsed()) {
@@ -694,7 +702,7 @@ int run(int argc, char** argv) {
                                  : history->parsed() ? ipc::RequestKind::kFenceHistory
                                                      : ipc::RequestKind::kFence;
         if (arguments.request.target.empty() && !history->parsed()) {
-            std::fprintf(stderr, "hactl fence: name a NODE\n");
+            std::fprintf(stderr, "hactl fence: specify the node to fence\n");
             return code(ExitCode::kUsage);
         }
         return code(run_request(arguments.request));

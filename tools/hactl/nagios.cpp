@@ -39,7 +39,7 @@ NagiosAnswer nagios(const ClusterStatus& status) {
     std::string text = fmt::format("HA {}: {} | {}\n", is_outage ? "CRITICAL" : "WARNING",
                                    plain(problems.front().text), numbers);
     for (const Problem& problem : problems)
-        text += fmt::format("{}: {}\n", plain(problem.text), plain(problem.remedy));
+        text += fmt::format("{}. What to do: {}\n", plain(problem.text), plain(problem.remedy));
     return {is_outage ? NagiosState::kCritical : NagiosState::kWarning, text};
 }
 

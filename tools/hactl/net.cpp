@@ -95,7 +95,7 @@ class NetLook {
         if (interface == nullptr) {
             a.not_asked = spec.interface.empty()
                               ? "this host has no interface in the same subnet as the address"
-                              : "there is no " + spec.interface + " here";
+                              : "this host has no interface named " + spec.interface;
             return;
         }
         if (!interface->up || !interface->carrier) {
@@ -140,13 +140,14 @@ class NetLook {
         auto listener = NetListener::open();
         auto keys = wire::KeyRing::make(loaded_.keys);
         if (!listener || !keys) {
-            const std::string why = !listener
-                                        ? "cannot open a packet socket: " + listener.error().text
-                                        : keys.error().text;
+            const std::string why =
+                !listener ? "a packet socket could not be opened (" + listener.error().text + ")"
+                          : keys.error().text;
             for (AddressFacts& a : facts_.addresses)
                 if (a.not_asked.empty()) a.not_asked = why;
             for (MediumFacts& m : facts_.media)
-                if (m.trouble.empty() && m.note.empty()) m.trouble = "cannot listen: " + why;
+                if (m.trouble.empty() && m.note.empty())
+                    m.trouble = "cannot capture heartbeats: " + why;
             return;
         }
         const auto heard = [&](const HeardPacket& packet) { take_packet(packet, *keys); };
@@ -257,7 +258,8 @@ class NetLook {
         while (!end)
             loop.wait();
         if (!end->ok()) {
-            facts_.no_filters = "nft list ruleset: " + text.substr(0, text.find('\n'));
+            facts_.no_filters =
+                "'nft list ruleset' failed (" + text.substr(0, text.find('\n')) + ")";
             return;
         }
         std::vector<std::uint16_t> ports;

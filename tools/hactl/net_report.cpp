@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "common/base/text.hpp"
 #include "common/status/passing.hpp"
 #include "common/status/route_problems.hpp"
 
@@ -61,7 +62,7 @@ void address(const NetFacts& facts, const AddressFacts& a, Writer& out) {
     }
     out.head(fmt::format("  {}: group {}{}", a.address, a.group, where));
     if (!a.here.empty()) {
-        const std::string here = "here, on " + join(a.here);
+        const std::string here = "the address is configured on this node, on " + join(a.here);
         if (elsewhere)
             out.trouble(here + ", although its group is running on another node");
         else
@@ -69,9 +70,10 @@ void address(const NetFacts& facts, const AddressFacts& a, Writer& out) {
     } else if (mine) {
         out.trouble("the address is missing from this node, although its group is running here");
     } else {
-        out.say("not here");
+        out.say("the address is not configured on this node");
     }
-    if (a.interface.empty()) return out.say("not probed: " + a.not_asked);
+    if (a.interface.empty())
+        return out.say("the network was not probed for this address: " + a.not_asked);
     if (!a.here.empty() && !a.answered.empty())
         return out.trouble(fmt::format("another host on {} is also using this address: {}",
                                        a.interface, macs(facts, a.answered)));
@@ -99,9 +101,10 @@ const LinkStatus* link_of(const NetFacts& facts, const std::string& peer, const 
 
 void sender(const NetFacts& facts, const MediumFacts& m, const SenderFacts& s, Writer& out) {
     for (const auto& [key, count] : s.keys)
-        out.say(fmt::format("{} from {} ({}), key {}", count, s.from, s.node, key));
+        out.say(fmt::format("{} received from {} ({}), signed with key {}",
+                            counted(count, "heartbeat"), s.from, s.node, key));
     for (const auto& [why, count] : s.refused)
-        out.trouble(fmt::format("{} from {}: {}", count, s.from, why));
+        out.trouble(fmt::format("rejected {} from {}: {}", counted(count, "packet"), s.from, why));
     if (s.keys.empty()) return;
     const LinkStatus* link = link_of(facts, s.node, m.interface);
     if (link != nullptr && !link->state.up && link->state.fault != ipc::LinkFault::kOneWayOut)
@@ -146,7 +149,7 @@ void medium(const NetFacts& facts, const MediumFacts& m, Writer& out) {
     if (!m.note.empty()) return out.say(m.note);
     if (!m.trouble.empty()) return out.trouble(m.trouble);
     if (m.sent > 0)
-        out.say(fmt::format("{} sent from here", m.sent));
+        out.say(fmt::format("{} sent by this node", counted(m.sent, "packet")));
     else if (facts.status)
         out.trouble("this node sent no heartbeats on this link");
     for (const SenderFacts& s : m.senders)
@@ -182,7 +185,7 @@ NetReport report(const NetFacts& facts) {
     out.head("\nAddresses");
     for (const AddressFacts& a : facts.addresses)
         address(facts, a, out);
-    if (facts.addresses.empty()) out.say("none in haresources");
+    if (facts.addresses.empty()) out.say("haresources contains no addresses");
     if (facts.status) routing(*facts.status, out);
     out.head(fmt::format("\nHeartbeat packets captured in {:.1f} s", facts.seconds));
     for (const MediumFacts& m : facts.media)
@@ -194,7 +197,7 @@ NetReport report(const NetFacts& facts) {
     for (const FilterLine& line : facts.filters)
         out.say(fmt::format("{}: {}", line.chain, line.text));
     if (!facts.no_filters.empty())
-        out.say("not known: " + facts.no_filters);
+        out.say("the firewall rules could not be read: " + facts.no_filters);
     else if (facts.filters.empty())
         out.say(
             "no nftables rule was found that mentions the heartbeat port or that drops all "

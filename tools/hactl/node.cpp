@@ -51,7 +51,8 @@ class NodeCommand {
           settings_(check_files(files_, options.config_dir).settings) {}
 
     [[nodiscard]] Outcome<void> add() {
-        if (control::find_node(status_, name_)) return nothing_to_do("a node already");
+        if (control::find_node(status_, name_))
+            return nothing_to_do("already a node of this cluster");
         if (name_.empty() || name_.find_first_of(" \t\n,#") != std::string::npos)
             return node_refusal("a node name must be a single word, as 'uname -n' prints it",
                                 ExitCode::kUsage);
@@ -96,7 +97,7 @@ class NodeCommand {
 
     [[nodiscard]] Outcome<void> remove() {
         const auto node = control::find_node(status_, name_);
-        if (!node) return nothing_to_do("not a node");
+        if (!node) return nothing_to_do("not a node of this cluster");
         if (*node == status_.self)
             return node_refusal(
                 "a node cannot remove itself: run this command on a node that stays in the "

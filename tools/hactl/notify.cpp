@@ -73,7 +73,8 @@ control::Outcome<std::vector<TestMessage>> send_test_messages(const NotifyOption
         client.start.environment = master::client_environment(suite, loaded);
         const config::Position& at = loaded.settings.notify.at(*client.message_line).position;
         messages.push_back(send_test_message(
-            std::move(client.start), fmt::format("{}:{}: {}", at.file, at.line, client.works_for)));
+            std::move(client.start),
+            fmt::format("'{}' (line {} of {})", client.works_for, at.line, at.file)));
     }
     return messages;
 }
@@ -89,8 +90,8 @@ ExitCode run_notify_test(const NotifyOptions& options) {
         return messages.error().code;
     }
     for (const TestMessage& message : *messages)
-        fmt::print("{}: {}\n{}", message.line, message.has_arrived ? "delivered" : "NOT delivered",
-                   message.output);
+        fmt::print("the test message for {} was {}\n{}", message.line,
+                   message.has_arrived ? "delivered" : "NOT delivered", message.output);
     return std::ranges::all_of(*messages, &TestMessage::has_arrived) ? ExitCode::kDone
                                                                      : ExitCode::kTrouble;
 }

@@ -16,7 +16,7 @@ struct NotifyOptions {
 };
 
 struct TestMessage {
-    std::string line;  // its place in ha.cf, and its receiver
+    std::string line;  // its receiver, and its place in ha.cf
     bool has_arrived = false;
     std::string output;
 };

@@ -125,10 +125,10 @@ std::string show_reload(const ReloadOutcome& outcome, bool dry_run) {
         text += in_words(change) + "\n";
     if (outcome.more > 0)
         text += fmt::format("and {} more; see the log for the full list\n", outcome.more);
-    const char* what = !outcome.ok               ? dry_run ? "would be refused: " : "refused: "
+    const char* what = !outcome.ok ? dry_run ? "the reload would be refused: " : "refused: "
                        : outcome.changes.empty() ? ""
-                       : dry_run                 ? "would take effect: "
-                                                 : "in effect: ";
+                       : dry_run                 ? "a reload would apply "
+                                                 : "the reload applied ";
     return text + what + outcome.text + "\n";
 }
 

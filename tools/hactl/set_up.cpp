@@ -126,8 +126,9 @@ std::vector<std::string> write_problems(const Files& files, const std::string& c
     while (!fs::exists(nearest, error) && nearest.has_relative_path())
         nearest = nearest.parent_path();
     if (::access((nearest / ".").c_str(), W_OK) != 0)
-        problems.push_back(fmt::format("{}: {}: the configuration directory must be writable",
-                                       nearest.string(), std::strerror(errno)));
+        problems.push_back(
+            fmt::format("cannot write to {}: {}. The configuration directory must be writable",
+                        nearest.string(), std::strerror(errno)));
     const Files there = read_files(config_dir);
     const auto is_there = [&](const Files::value_type& file) {
         const auto found = there.find(file.first);
@@ -148,7 +149,7 @@ Result<void> write_files(const Files& files, const std::string& config_dir) {
     ::umask(mask | S_IWGRP | S_IWOTH);
     fs::create_directories(config_dir, error);
     ::umask(mask);
-    if (error) return failure(config_dir + ": " + error.message());
+    if (error) return failure("cannot create the directory " + config_dir + ": " + error.message());
     for (const auto& [name, file] : files) {
         const std::string path = fmt::format("{}/{}", config_dir, name);
         const auto before = runtime::read_state_file(path);
@@ -156,7 +157,7 @@ Result<void> write_files(const Files& files, const std::string& config_dir) {
         if (auto done = runtime::replace_keeping(path, file.text, ".before-join", mode); !done)
             return done;
         if (before && *before && **before != file.text)
-            fmt::print("{0} is kept as {0}.before-join\n", path);
+            fmt::print("the previous {0} has been saved as {0}.before-join\n", path);
     }
     return {};
 }

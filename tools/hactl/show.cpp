@@ -48,10 +48,11 @@ std::string view_line(const ClusterStatus& status) {
     if (!status.view)
         return fmt::format("This node is {} ({}). It is not a cluster member yet.\n", self.name,
                            to_string(self.status));
-    return fmt::format("This is {0}: {1}. Members: {3} (view {2}), coordinator {4}{5}.\n",
-                       self.name, to_string(self.status), status.view->number, members,
-                       name_of(status, status.view->coordinator),
-                       status.installed ? "" : "; not all nodes have accepted this membership yet");
+    return fmt::format(
+        "This node is {0} ({1}). Members: {3} (view {2}). The coordinator is {4}.{5}\n", self.name,
+        to_string(self.status), status.view->number, members,
+        name_of(status, status.view->coordinator),
+        status.installed ? "" : " Not all nodes have accepted this list of members yet.");
 }
 
 std::string quorum_line(const ClusterStatus& status) {
@@ -106,16 +107,17 @@ std::string link_text(const LinkStatus& link) {
             text += ", no carrier";
             break;
         case ipc::LinkFault::kOneWayOut:
-            text += ", one way";
+            text += ", works in one direction only";
             break;
     }
     if (link.state.up) {
         if (link.quality.round_trip)
             text += fmt::format(", {:.1f} ms", to_us(*link.quality.round_trip) / 1000.0);
         if (link.quality.lost > 0)
-            text += fmt::format(", {} of {} lost", link.quality.lost, link.quality.judged);
+            text += fmt::format(", {} of {} incoming packets lost", link.quality.lost,
+                                link.quality.judged);
         if (link.quality.lost_there.value_or(0) > 0)
-            text += fmt::format(", {} % the other way", *link.quality.lost_there);
+            text += fmt::format(", {} % of outgoing packets lost", *link.quality.lost_there);
     }
     if (link.state.flaps >= ipc::kLinkFlaps)
         text += fmt::format(", flapping: down {} times", link.state.flaps);
@@ -278,7 +280,7 @@ std::string show_data(const ClusterStatus& status, const std::vector<Problem>& p
                       fmt::join(members, " and "), data.record.id.number);
         const auto group = std::ranges::find(status.groups, data.group, &GroupSummary::name);
         if (data.primary() == nullptr && group != status.groups.end())
-            text += fmt::format("  No primary runs: {}.\n", group->reason);
+            text += fmt::format("  No primary is running. Reason: {}.\n", group->reason);
         text += fmt::format(
             "  {}\n",
             members.size() == 1
@@ -301,7 +303,9 @@ std::vector<Event> waiting_groups(const ClusterStatus& before, const ClusterStat
         Event event{
             "group-waits",
             Level::kWarn,
-            fmt::format("group {}: {}: {}", group.name, to_string(group.state), group.reason),
+            fmt::format("the group {} is {}: {}", group.name,
+                        group.state == GroupState::kStopped ? "stopped" : "in an unknown state",
+                        group.reason),
             {{"HB_GROUP", group.name}, {"HB_STATE", to_string(group.state)}}};
         if (group.owner) event.fields.emplace_back("HB_NODE", name_of(after, *group.owner));
         if (group.transition)
@@ -324,8 +328,9 @@ std::string check_text(const CheckState& check, std::uint64_t now) {
     if (!check.answered)
         return check.said.empty() ? "no answer yet" : "no answer yet: " + check.said;
     const std::chrono::seconds since(now > check.since ? now - check.since : 1);
-    std::string text = fmt::format("{} for {}, takes {:.1f} ms", check.fails ? "fails" : "passes",
-                                   people_time(since), to_us(check.took) / 1000.0);
+    std::string text = fmt::format("has been {} for {} (the last run took {:.1f} ms)",
+                                   check.fails ? "failing" : "passing", people_time(since),
+                                   to_us(check.took) / 1000.0);
     if (!check.said.empty()) text += ": " + check.said;
     return text;
 }
@@ -361,8 +366,9 @@ std::string show_fence_history(const ClusterStatus& status,
     if (history.empty()) return "this node has not fenced any node since hb-fence started\n";
     std::string text;
     for (const FenceRecord& r : history)
-        text += fmt::format("{} ago  {}  {}  {}: {}\n", people_time(r.ago),
-                            name_of(status, r.target), r.ok ? "off" : "FAILED", r.by, r.text);
+        text += fmt::format("{} ago  {} {}\n", people_time(r.ago), name_of(status, r.target),
+                            r.ok ? fmt::format("was fenced (confirmed by {})", r.by)
+                                 : fmt::format("could NOT be fenced with {}: {}", r.by, r.text));
     return text;
 }
 

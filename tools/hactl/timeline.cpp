@@ -62,7 +62,7 @@ std::string report_summary(const std::vector<Episode>& episodes, Period period) 
     if (has_plain_lines)
         return text +
                "<p class=\"card pad\">Outages cannot be counted from a log file. "
-               "Only the journal has the fields for that.</p>\n";
+               "Only the systemd journal records the details that are needed.</p>\n";
     const std::vector<Downtime> downtimes = downtimes_of(episodes);
     return text +
            fmt::format(

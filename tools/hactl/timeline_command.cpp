@@ -76,11 +76,10 @@ ExitCode run_timeline(const TimelineOptions& options) {
     const runtime::WallTime now = runtime::wall_time();
     const auto since = parse_since(options.since, now.seconds * 1000);
     if (!since)
-        return fail(
-            fmt::format(
-                "--since {}: expected a time such as 90min, 12h, 7d or \"2026-12-24 03:00\"",
-                options.since),
-            ExitCode::kUsage);
+        return fail(fmt::format("'{}' is not a valid value for --since. Give a time such as 90min, "
+                                "12h, 7d or \"2026-12-24 03:00\"",
+                                options.since),
+                    ExitCode::kUsage);
     auto found = read_own_log(options, *since, now.seconds * 1000);
     if (!found) return fail(found.error().text, ExitCode::kRefused);
     const Period period{*since, now.seconds * 1000 + now.nanoseconds / 1'000'000};

@@ -113,8 +113,8 @@ std::vector<std::string> heartbeat_problems(const Wanted& wanted, const HostFact
     for (const std::string& name : wanted.heartbeats)
         if (std::ranges::find(ways, name, &control::LocalInterface::name) == ways.end())
             problems.push_back(
-                fmt::format("--heartbeat {}: specify an interface on {} that is up and can reach "
-                            "other hosts over IPv4 ({})",
+                fmt::format("cannot use {} for heartbeats. With --heartbeat, specify an interface "
+                            "on {} that is up and can reach other hosts over IPv4 ({})",
                             name, host.name, networks_of(host)));
     return problems;
 }

@@ -61,7 +61,9 @@ std::vector<std::string> data_problems_here(const config::Settings& settings,
                 "first host's data. To use this host's data, run 'hactl init' here instead. If you "
                 "do not need the data, remove the database. To decide later, join with "
                 "--keep-data. You can then replace the data with 'hactl data rebuild'";
-        if (!why.empty()) problems.push_back(fmt::format("{}: {}", spec.name, why));
+        if (!why.empty())
+            problems.push_back(
+                fmt::format("cannot set up the replication of {}: {}", spec.name, why));
     }
     return problems;
 }

@@ -99,7 +99,8 @@ ExitCode run_witness_add(const WitnessOptions& options) {
     for (const config::Diagnostic& d :
          config::parse_ha_cf(with_line("", line)).diagnostics.sorted())
         if (d.severity == config::Severity::kError)
-            return no(fmt::format("{}: {}", line, d.text), ExitCode::kUsage);
+            return no(fmt::format("the line '{}' would not be valid in ha.cf: {}", line, d.text),
+                      ExitCode::kUsage);
     const bool is_first_node = wanted->key.empty();
     const bool is_same_witness =
         loaded.settings.witness && loaded.settings.witness->host == wanted->host;
@@ -111,13 +112,13 @@ ExitCode run_witness_add(const WitnessOptions& options) {
     if (!has_new_key) return no(has_new_key.error().text, ExitCode::kRefused);
     const Result<bool> has_new_line = change_file(ha_cf, with_line(**text, line), ACCESSPERMS);
     if (!has_new_line) return no(has_new_line.error().text, ExitCode::kRefused);
-    if (*has_new_line) fmt::print("{}: {}\n", ha_cf, line);
+    if (*has_new_line) fmt::print("The line '{}' has been written to {}.\n", line, ha_cf);
     if (*has_new_key)
-        fmt::print("{}: wrote the secret key that the nodes share with the witness\n", key_file);
+        fmt::print("The secret key for the witness has been written to {}.\n", key_file);
     if (!*has_new_line && !*has_new_key)
         fmt::print("Nothing has changed: this witness is already configured on this node.\n");
     if (!is_first_node) {
-        fmt::print("Then run on each node: hactl reload\n");
+        fmt::print("Now run on each node: hactl reload\n");
         return ExitCode::kDone;
     }
     fmt::print(

@@ -78,7 +78,7 @@ hbparameter -p <parameter-name>
 	Retrieve the value of a cluster parameter.
 	As for the valid parameter names, please refer to the man page.
 
-Any of them with -m answers in sentences, for people.
+With the option -m, any sub-command prints its answer in human-readable form.
 )";
 }
 

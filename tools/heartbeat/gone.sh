@@ -3,18 +3,19 @@
 name=${0##*/}
 case $name in
     hb_setweight | hb_setsite)
-        echo "$name: weights and sites counted for a quorum server, which is not supported: every" \
-            "node has one vote (directive quorum of ha.cf)." ;;
+        echo "$name: ha-suite does not support node weights or sites, which Heartbeat's quorum" \
+            "server used. Every node has one vote; see the 'quorum' directive in ha.cf." ;;
     ha_propagate)
-        echo "$name: 'hactl apply' gives ha.cf, haresources and authkeys to all nodes, which run with" \
-            "them at once; 'hactl diff' shows how the files of the nodes differ." ;;
+        echo "$name: use 'hactl apply' instead. It copies ha.cf, haresources and authkeys to all" \
+            "nodes and puts them into effect. To compare the nodes' files, run 'hactl diff'." ;;
     ResourceManager)
-        echo "$name: groups are taken with 'hactl takeover --group KEY', given away with 'hactl standby" \
-            "--group KEY', shown by 'hactl status' and 'hactl check --print haresources'." ;;
+        echo "$name: use hactl instead. To move a group to this node, run 'hactl takeover GROUP'." \
+            "To move a group away, run 'hactl standby GROUP'. To list the groups, run" \
+            "'hactl status' or 'hactl check --print haresources'." ;;
     mach_down | req_resource)
-        echo "$name: part of Heartbeat's internals; ha-suite takes over by itself. By hand:" \
-            "hb_takeover, or 'hactl takeover'." ;;
+        echo "$name: this was an internal script of Heartbeat. ha-suite does not need it for a" \
+            "failover. To take over groups manually, run hb_takeover or 'hactl takeover'." ;;
     *)
-        echo "$name: a command of Heartbeat that ha-suite does not have." ;;
+        echo "$name: ha-suite does not provide this Heartbeat command." ;;
 esac >&2
 exit 1

@@ -84,7 +84,7 @@ Result<ArpJob> like_heartbeat(const Words& w) {
 }  // namespace
 
 const char* send_arp_usage() {
-    return R"(send_arp: tells the network at which MAC address an IP address is now.
+    return R"(send_arp: announces the MAC address that an IP address now belongs to.
   send_arp [-i MILLISECONDS] [-r COUNT] [-p PIDFILE] DEVICE IP MAC|auto BROADCAST NETMASK
   send_arp -U|-A [-c COUNT] [-w SECONDS] -I DEVICE [-s SOURCE] IP
 )";

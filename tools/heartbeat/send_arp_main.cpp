@@ -83,7 +83,8 @@ class PidFile {
             ::open(path_.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0644));
         const std::string text = fmt::format("{}\n", ::getpid());
         if (!file || ::write(file.get(), text.data(), text.size()) < 0)
-            fmt::print(stderr, "send_arp: {}: {}\n", path_, std::strerror(errno));
+            fmt::print(stderr, "send_arp: cannot write the PID file {}: {}\n", path_,
+                       std::strerror(errno));
     }
     ~PidFile() {
         long now = 0;
@@ -112,7 +113,9 @@ int announce(const ArpJob& job) {
     const auto device = look_up(job);
     if (!device) return send_arp_failed(device.error().text);
     const runtime::UniqueFd socket(::socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0));
-    if (!socket) return send_arp_failed(fmt::format("a packet socket: {}", std::strerror(errno)));
+    if (!socket)
+        return send_arp_failed(
+            fmt::format("cannot open a packet socket: {}", std::strerror(errno)));
     const MacAddress mac = job.mac.value_or(device->mac);
     const PidFile pid_file(job.pid_file);
     const auto round = packets(job, mac);
@@ -121,7 +124,8 @@ int announce(const ArpJob& job) {
     for (unsigned n = 0; (job.count == 0 || n < job.count) && !over(); n++)
         for (std::size_t i = 0; i < round.size() && !over(); i++) {
             if (const auto sent = send(socket.get(), *device, mac, round[i]); !sent)
-                return send_arp_failed(fmt::format("{}: {}", device->name, sent.error().text));
+                return send_arp_failed(
+                    fmt::format("cannot send on {}: {}", device->name, sent.error().text));
             const bool last = n + 1 == job.count && i + 1 == round.size();
             if (!last) pause(job.pause);
         }

@@ -56,7 +56,8 @@ int carry_out(Mover mover, const Move& move, Duration timeout) {
     if (!waited) return fail(mover, waited.error());
     if (waited->missing.empty()) return code(ExitCode::kDone);
     if (!waited->failed.empty()) return fail(mover, {ExitCode::kNotYet, waited->failed});
-    fmt::print(stderr, "{}: the request was accepted, but has not completed yet:\n",
+    fmt::print(stderr,
+               "{}: the request was accepted, but has not completed yet. The current state is:\n",
                name_of(mover));
     for (const std::string& line : waited->missing)
         fmt::print(stderr, "  {}\n", line);

@@ -22,7 +22,8 @@ class Planner {
 
     void add_questions() {
         if (status_.witness)
-            add({StepKind::kWitness, "ask the witness " + status_.witness->host, "it would vote"});
+            add({StepKind::kWitness, "query the witness " + status_.witness->host,
+                 "it is ready to vote"});
         for (const NodeId peer : peers_)
             if (settings_.fencing.covers(status_.self, peer))
                 add({StepKind::kFence, "query the fence device of " + name(peer), "it answers",
@@ -41,7 +42,7 @@ class Planner {
         }
         for (std::uint32_t link = 0; link < links.size(); ++link)
             add({.kind = StepKind::kLink,
-                 .title = "silence the link " + links[link].name,
+                 .title = "stop heartbeats on the link " + links[link].name,
                  .promise = kNoOutage,
                  .link = link});
     }

@@ -23,11 +23,12 @@ constexpr Duration kHostAnswersWithin = 100ms;
 constexpr Duration kListensWithin = 10s;  // a unit may count as started before it listens
 constexpr Duration kPortsRest = 500ms;
 constexpr Duration kForHands = 15min;
+constexpr const char* kSeeLog = "run 'journalctl -u ha-suite' to find the cause";
 constexpr std::size_t kMostProbed = 4;
 constexpr std::array<std::uint16_t, 3> kWebPorts = {80, 443, 8080};
 
 Finding finding_of(const control::Trouble& trouble) {
-    return {trouble.text, "journalctl -u ha-suite"};
+    return {trouble.text, kSeeLog};
 }
 
 bool have_all_checks_answered(const ClusterStatus& status) {
@@ -149,7 +150,8 @@ Player::Found Player::settle(Duration patience) {
         return std::nullopt;
     const Problems problems = all_findings(status_);
     if (problems.empty())
-        return Finding{"a health check has not returned a result yet", "hactl health"};
+        return Finding{"a health check has not returned a result yet",
+                       "run 'hactl health' to see the state of each check"};
     return Finding{problems.front().text, problems.front().remedy};
 }
 
@@ -159,7 +161,7 @@ Player::Found Player::any_moved(const ClusterStatus& before) const {
         if (was != before.groups.end() && was->owner != group.owner)
             return Finding{fmt::format("{} moved to another node unexpectedly during this step",
                                        group.shown()),
-                           "hactl why " + group.shown()};
+                           fmt::format("run 'hactl why {}' to find the cause", group.shown())};
     }
     return std::nullopt;
 }
@@ -229,13 +231,13 @@ Player::Found Player::silence_link(std::uint32_t link) {
 
 Player::Found Player::kill_daemon(const std::string& daemon) {
     const int old = daemons_of(master_)[daemon];
-    if (old <= 0 || ::kill(old, SIGKILL) != 0)
-        return Finding{daemon + " does not run", "journalctl -u ha-suite"};
+    if (old <= 0 || ::kill(old, SIGKILL) != 0) return Finding{daemon + " is not running", kSeeLog};
     const bool is_replaced = watch(patience_, [&] {
         const int fresh = daemons_of(master_)[daemon];
         return fresh > 0 && fresh != old;
     });
-    if (!is_replaced) return Finding{daemon + " was not restarted", "journalctl -u ha-suite"};
+    if (!is_replaced)
+        return Finding{daemon + " was not restarted after the rehearsal killed it", kSeeLog};
     // The peers would miss this node only after a deadtime.
     watch(settings_.deadtime + settings_.keepalive, [] { return false; });
     return settle(patience_);
@@ -306,7 +308,7 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
     if (service.is_probed && !host_answers(address, kListensWithin))
         return Finding{fmt::format("the address {} does not answer after its move to {}",
                                    address.to_string(), name(node)),
-                       "hactl net"};
+                       "run 'hactl net' to examine the network"};
     std::vector<std::string> ports;
     for (const auto& [port, first] : service.answers) {
         std::optional<int> answer;
@@ -331,7 +333,7 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
     }
     asked = ports.empty() ? "only the group's status was checked"
                           : fmt::format("{}", fmt::join(ports, ", "));
-    if (node == status_.self && !ports.empty()) asked += ", asked locally";
+    if (node == status_.self && !ports.empty()) asked += ", tested from the same node";
     return std::nullopt;
 }
 
@@ -370,9 +372,10 @@ Player::Found Player::by_hand(const Step& step) {
     const Problems problems = all_findings(status_);
     tell(undo);
     if (!has_failed_over)
-        return Finding{problems.empty() ? "there was no failover"
-                                        : "there was no failover: " + problems.front().text,
-                       problems.empty() ? "hactl why" : problems.front().remedy};
+        return Finding{
+            problems.empty() ? "there was no failover"
+                             : "there was no failover: " + problems.front().text,
+            problems.empty() ? "run 'hactl why' to find the cause" : problems.front().remedy};
     return settle(kForHands);
 }
 

@@ -97,7 +97,7 @@ class Undertaking {
                  .about = place.group,
                  .text = fmt::format("{} has not returned to {}, where it ran before the rehearsal",
                                      group->shown(), place.node),
-                 .remedy = "hactl why " + group->shown()});
+                 .remedy = fmt::format("run 'hactl why {}' to find the cause", group->shown())});
         }
         return problems;
     }

@@ -36,7 +36,7 @@ std::string table_of(const Report& report) {
         return fmt::format("{:{}}  {:>8}  {:{}}  {}\n", title, titles, outage, promise, promises,
                            verdict);
     };
-    std::string text = row("Step", "Outage", "Promise", "Verdict");
+    std::string text = row("Step", "Outage", "Expected", "Verdict");
     for (std::size_t i = 0; i < report.plan.steps.size(); ++i) {
         const StepResult result = result_of(report, i);
         text += row(

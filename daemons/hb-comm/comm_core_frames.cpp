@@ -19,7 +19,7 @@ const Heard* echo_of_us(const FrameBody& body, NodeId self, Session session) {
 }
 
 std::string from_where(const FrameArrived& arrived) {
-    return arrived.from ? fmt::format(" (from {})", arrived.from->to_string()) : "";
+    return arrived.from ? fmt::format(" (at {})", arrived.from->to_string()) : "";
 }
 
 }  // namespace
@@ -150,12 +150,13 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
     }
     if (judgement.verdict == PeerOrder::Verdict::kLostDisk)
         complain(node, "generation-fell",
-                 fmt::format("the generation number of {0}{2} should grow at every start, but has "
-                             "dropped from {3} to {1}. The node is accepted anyway, because its "
-                             "heartbeats are new and not replayed. Check whether its disk was "
-                             "replaced, its clock was set back, or two hosts have the same name",
-                             name(node), arrived.header.generation, from_where(arrived),
-                             peer->order.highest_generation()),
+                 fmt::format(
+                     "{0}{2} has sent the generation number {1}, which is lower than its earlier "
+                     "number {3}. This number should grow at every start. The node is accepted "
+                     "anyway, because its heartbeats are new and not replayed. Check whether its "
+                     "disk was replaced, its clock was set back, or two hosts have the same name",
+                     name(node), arrived.header.generation, from_where(arrived),
+                     peer->order.highest_generation()),
                  now, out);
     good_frame(node, arrived, echo, now, out);
 }
@@ -177,12 +178,11 @@ void CommCore::Impl::count_refused(const FrameArrived& arrived, PeerOrder::Verdi
     if (verdict == Verdict::kRefused)
         complain(
             node, "generation-refused",
-            fmt::format(
-                "{0}: dropped a packet from {1}{2}, because its generation number has gone "
-                "backwards from {4} to {3}. The packet may be a replay of an old one. Otherwise, "
-                "{1} has lost its saved state and is not yet receiving this node's heartbeats",
-                interface, name(node), from_where(arrived), arrived.header.generation,
-                peers.at(node).order.highest_generation()),
+            fmt::format("{0}: dropped a packet from {1}{2}, because its generation number has gone "
+                        "backwards from {4} to {3}. Either an old packet was replayed, or {1} has "
+                        "lost its saved state and is not yet receiving this node's heartbeats",
+                        interface, name(node), from_where(arrived), arrived.header.generation,
+                        peers.at(node).order.highest_generation()),
             now, out);
 }
 
@@ -357,7 +357,7 @@ void CommCore::Impl::take(const OldHeartbeatSeen& seen, MonoTime now, Out& out) 
     }
     const std::string& interface = settings.link_interfaces[index(seen.link)];
     const std::string where =
-        fmt::format("its frames come{} on {}",
+        fmt::format("its packets arrive{} on {}",
                     seen.from ? fmt::format(" from {}", seen.from->to_string()) : "", interface);
     if (seen.frame.node == settings.self) {
         if (!complaints.allow("old-heartbeat-here", now)) return;

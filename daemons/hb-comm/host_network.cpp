@@ -197,8 +197,9 @@ void HostNetwork::interface_changed(const std::string& name) {
             continue;
         process_.logger().log(
             Level::kWarn, "medium-other-name",
-            fmt::format("interface {} has appeared under the name {}: restarting hb-comm",
-                        plan.interface, name),
+            fmt::format(
+                "hb-comm is restarting, because interface {} has appeared under the name {}",
+                plan.interface, name),
             {{"HB_LINK", name}});
         return process_.exit(1);
     }

@@ -127,13 +127,14 @@ void FenceCore::on(const ipc::FenceWishes& in, MonoTime now, Out& out) {
                 if (device(d).serves(settings_.self, wish.peer))
                     delay = std::max(delay, device(d).delay);
             job.until = now + delay;
-            out.emplace_back(event(
-                Level::kWarn, "fencing-wanted", name_of(wish.peer),
-                fmt::format("{} has to be fenced{}: {}", name_of(wish.peer),
-                            delay > Duration::zero() ? fmt::format(", in {}", hb::to_string(delay))
-                                                     : std::string(),
-                            wish.why),
-                wish.why));
+            out.emplace_back(
+                event(Level::kWarn, "fencing-wanted", name_of(wish.peer),
+                      fmt::format("{} has to be fenced{}: {}", name_of(wish.peer),
+                                  delay > Duration::zero()
+                                      ? fmt::format(" after a delay of {}", hb::to_string(delay))
+                                      : std::string(),
+                                  wish.why),
+                      wish.why));
         }
         out.emplace_back(state_of(job));
     }
@@ -209,10 +210,12 @@ void FenceCore::try_failed(Job& job, MonoTime now, Out& out) {
         });
     const ipc::FenceState state = state_of(job);
     if (!only_humans)
-        out.emplace_back(event(Level::kError, "fencing-failed", node,
-                               fmt::format("STONITH of {} failed.  Retrying in {} (try {}: {})",
-                                           node, hb::to_string(pause), job.failed, state.text),
-                               state.text));
+        out.emplace_back(
+            event(Level::kError, "fencing-failed", node,
+                  fmt::format(
+                      "STONITH of {} failed.  Retrying in {}. Attempt {} ended with this error: {}",
+                      node, hb::to_string(pause), job.failed, state.text),
+                  state.text));
     out.emplace_back(state);
 }
 
@@ -249,10 +252,11 @@ void FenceCore::call_of_job(Job& job, const Call& call, const CallDone& done, Mo
 
 void FenceCore::device_failed(Job& job, std::size_t d, std::string why, MonoTime now, Out& out) {
     const std::string& node = name_of(job.wish.peer);
-    job.problem = fmt::format("{}: {}", device(d).type, why);
-    out.emplace_back(
-        event(Level::kError, "device-failed", node,
-              fmt::format("Host {} not reset! [{}] says: {}", node, device(d).type, why), why));
+    job.problem = fmt::format("fence device {} failed ({})", device(d).type, why);
+    out.emplace_back(event(
+        Level::kError, "device-failed", node,
+        fmt::format("Host {} not reset! Fence device [{}] reports: {}", node, device(d).type, why),
+        why));
     remember(job.wish.peer, false, device(d).type, std::move(why), now);
     next_level(job, now, out);
     if (job.stage != Stage::kPause) out.emplace_back(state_of(job));

@@ -30,7 +30,11 @@ void FenceCore::on(const ipc::FenceRequest& in, MonoTime now, Out& out) {
         out.emplace_back(std::move(answer));
         return;
     }
-    if (!in.peer || *in.peer == settings_.self || rank(*in.peer) >= settings_.node_names.size()) {
+    if (!in.peer || rank(*in.peer) >= settings_.node_names.size()) {
+        out.emplace_back(ipc::AdminAnswer{in.id, false, "no such node", {}});
+        return;
+    }
+    if (*in.peer == settings_.self) {
         out.emplace_back(ipc::AdminAnswer{
             in.id, false, "this node cannot fence itself: run the command on another node", {}});
         return;
@@ -97,14 +101,15 @@ void FenceCore::call_of_check(const Call& call, const CallDone& done, MonoTime n
     for (const config::FenceTarget& t : device(call.device).targets)
         nodes += (nodes.empty() ? "" : ", ") + name_of(t.node);
     const std::string trouble =
-        good ? std::string() : fmt::format("{} (for {}): {}", type, nodes, done.text);
+        good ? std::string() : fmt::format("{} for {} ({})", type, nodes, done.text);
     const bool news = trouble.empty() != d.trouble.empty();
     if (news && !good)
-        out.emplace_back(Event{
-            "device-not-operational",
-            Level::kError,
-            fmt::format("STONITH device {} (for {}) not operational!: {}", type, nodes, done.text),
-            {{"HB_REASON", done.text}}});
+        out.emplace_back(
+            Event{"device-not-operational",
+                  Level::kError,
+                  fmt::format("STONITH device {} (for {}) not operational! Its check failed: {}",
+                              type, nodes, done.text),
+                  {{"HB_REASON", done.text}}});
     if (good && (news || !d.checked))
         out.emplace_back(Event{"device-operational",
                                Level::kInfo,

@@ -138,8 +138,8 @@ class ChangeRules {
     [[nodiscard]] ChangeStep when_looking_back() const {
         if (!any_stays(goes_on) && !has_waited(1)) return {};
         return {kArrived,
-                "found no node that has rolled back the change; restarting ha-suite with the new "
-                "configuration"};
+                "ha-suite is restarting with the new configuration again, because it found no node "
+                "that had rolled back the change"};
     }
 
     [[nodiscard]] ChangeStep when_reverted() const {

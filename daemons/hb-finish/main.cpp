@@ -100,9 +100,11 @@ Result<void> end_rehearsal(const Errand& errand) {
                                                  fmt::format("{}\n", note.passed));
             !kept)
             fmt::print("{}\n", kept.error().text);
-    fmt::print("the rehearsal has {}, and {}\n", has_passed ? "passed" : "ended without passing",
-               away.empty() ? "every group is on its original node"
-                            : fmt::format("{} could not be moved back", fmt::join(away, ", ")));
+    fmt::print("the rehearsal has {}; {}\n", has_passed ? "passed" : "ended without passing",
+               away.empty()
+                   ? "every group is on its original node"
+                   : fmt::format("these groups could not be moved back to their original nodes: {}",
+                                 fmt::join(away, ", ")));
     return runtime::replace_state_file(path, "");
 }
 
@@ -129,7 +131,7 @@ int hb::finish_main(int argc, char** argv) {
     errand.deadtime = std::chrono::milliseconds(deadtime);
     const Result<void> done = is_change      ? finish::step_of_change(errand)
                               : is_rehearsal ? finish::end_rehearsal(errand)
-                                             : failure("say --change or --rehearsal");
+                                             : failure("specify --change or --rehearsal");
     if (!done) fmt::print("{}\n", done.error().text);
     return done ? 0 : 1;
 }

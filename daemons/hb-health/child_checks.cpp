@@ -62,7 +62,7 @@ CheckResult result_of_look(const config::HealthCheck& check, const runtime::Exit
     // A line that names a user means that user's processes, and those are visible.
     if (!check.user.empty())
         return {.problem = fmt::format("user {} has no process with that name", check.user)};
-    return {"/proc hides the processes of other users (hidepid): add user= to this health check",
+    return {"/proc hides the processes of other users (hidepid), so add user= to this health check",
             false};
 }
 
@@ -88,8 +88,8 @@ class ChildChecks::Child final : public RunningCheck {
 
     [[nodiscard]] CheckResult overdue() const override {
         if (process_) return {.problem = with_output(kNoAnswerInTime)};
-        return {.problem =
-                    fmt::format("{}: an earlier run of this check is still hung", kNoAnswerInTime)};
+        return {.problem = fmt::format("{}, because an earlier run of this check is still hung",
+                                       kNoAnswerInTime)};
     }
 
   private:

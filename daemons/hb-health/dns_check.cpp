@@ -30,7 +30,9 @@ class DnsCheck final : public RunningCheck {
         if (status == ARES_SUCCESS)
             ares_query(channel_.get(), server.rest.c_str(), ns_c_in, ns_t_a, on_answer, this);
         else
-            made_({fmt::format("c-ares cannot send the query: {}", ares_strerror(status)), false});
+            made_({fmt::format("the DNS library (c-ares) cannot send the query: {}",
+                               ares_strerror(status)),
+                   false});
     }
 
   private:

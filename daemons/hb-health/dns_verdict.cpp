@@ -46,7 +46,7 @@ std::string dns_problem(Packet answer) {
                                                    "the server reports a failure",
                                                    "the server does not know the name",
                                                    "the server does not support the query",
-                                                   "refused"};
+                                                   "the server refuses the query"};
     const unsigned char* const head = answer.data();
     if (answer.size() < NS_HFIXEDSZ || DNS_HEADER_QR(head) == 0)
         return "the reply is not valid DNS";

@@ -189,15 +189,17 @@ bool HealthCore::judge(const CheckDone& m, MonoTime now, std::vector<HealthActio
     kept.since = now;
     const std::string what = to_string(line);
     if (fails)
-        out.emplace_back(Event{"health-fails",
-                               Level::kWarn,
-                               fmt::format("{} fails: {}", what, m.result.problem),
-                               {{"HB_REASON", m.result.problem}}});
+        out.emplace_back(
+            Event{"health-fails",
+                  Level::kWarn,
+                  fmt::format("the health check '{}' fails: {}", what, m.result.problem),
+                  {{"HB_REASON", m.result.problem}}});
     else
-        out.emplace_back(Event{"health-passes",
-                               is_first ? Level::kInfo : Level::kNotice,
-                               fmt::format("{} passes{}", what, is_first ? "" : " again"),
-                               {}});
+        out.emplace_back(
+            Event{"health-passes",
+                  is_first ? Level::kInfo : Level::kNotice,
+                  fmt::format("the health check '{}' passes{}", what, is_first ? "" : " again"),
+                  {}});
     return true;
 }
 
@@ -205,14 +207,13 @@ void HealthCore::await(std::size_t check, const std::string& problem,
                        std::vector<HealthAction>& out) {
     if (std::exchange(states_[check].kept.is_awaited, true)) return;
     const config::HealthCheck& line = settings_.checks[check].line;
-    out.emplace_back(Event{
-        "health-awaited",
-        Level::kInfo,
-        fmt::format(
-            "{0} does not pass yet: {3}. Failures are ignored for the first {1} after {2} starts",
-            to_string(line), to_string(line.delay), line.on_owner ? "its group" : "the suite",
-            problem),
-        {{"HB_REASON", problem}}});
+    out.emplace_back(Event{"health-awaited",
+                           Level::kInfo,
+                           fmt::format("the health check '{0}' does not pass yet ({3}). Failures "
+                                       "are ignored for the first {1} after {2} starts",
+                                       to_string(line), to_string(line.delay),
+                                       line.on_owner ? "its group" : "the suite", problem),
+                           {{"HB_REASON", problem}}});
 }
 
 // The verdict stays, also when there is none.
@@ -222,10 +223,11 @@ void HealthCore::not_made(const CheckDone& m, std::vector<HealthAction>& out) {
     state.hindrance = state.kept.said;
     if (state.kept.not_made >= check.fall) return;
     if (++state.kept.not_made < check.fall) return;
-    out.emplace_back(Event{"health-unknown",
-                           Level::kWarn,
-                           fmt::format("{} cannot be run: {}", to_string(check), m.result.problem),
-                           {{"HB_REASON", m.result.problem}}});
+    out.emplace_back(Event{
+        "health-unknown",
+        Level::kWarn,
+        fmt::format("the health check '{}' cannot be run: {}", to_string(check), m.result.problem),
+        {{"HB_REASON", m.result.problem}}});
 }
 
 MonoTime HealthCore::stale_at(std::size_t check) const {
@@ -282,10 +284,11 @@ ipc::GroupsHealth HealthCore::of_groups() const {
         if (!kept.answered && !kept.idle)
             unchecked.insert(check.groups.begin(), check.groups.end());
         if (!kept.fails || kept.idle || check.groups.empty()) continue;
-        std::string why = fmt::format("{}: {}", to_string(check.line), kept.problem);
+        std::string why = fmt::format("'{}' ({})", to_string(check.line), kept.problem);
         if (!check.managed.empty())
             why += fmt::format(
-                " ({} is in haresources and runs on only one node, so add on=owner to the check)",
+                ". Add on=owner to this check, because {} is in haresources and runs on only one "
+                "node",
                 check.managed);
         if (check.line.on_owner) {
             health.failed.push_back({check.groups.front(), kept.run, why});

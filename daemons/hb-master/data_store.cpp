@@ -29,10 +29,11 @@ DataStore::DataStore(runtime::EventLoop& loop, log::Logger& log, Spec spec)
     const std::string path = data_path(spec_.state_dir);
     if (std::rename(path.c_str(), (path + ".unusable").c_str()) != 0)
         throw std::runtime_error(errno_failure(path).error().text);
-    log_.log(Level::kError, "data-records-lost",
-             fmt::format("{0} cannot be used: {1}. The file was renamed to {0}.unusable. This node "
-                         "will learn from the other nodes which copies of the data are in sync",
-                         path, loaded.error().text));
+    log_.log(
+        Level::kError, "data-records-lost",
+        fmt::format("{0} cannot be used ({1}). The file was renamed to {0}.unusable. This node "
+                    "will learn from the other nodes which copies of the data are in sync",
+                    path, loaded.error().text));
 }
 
 Result<void> DataStore::load() {

@@ -16,7 +16,7 @@ std::string history_path(const std::string& state_dir) {
 
 void warn_of_history(log::Logger& log, const std::string& why) {
     log.log(Level::kWarn, "history-not-kept",
-            fmt::format("the configuration history is incomplete: {}. As a result, 'hactl apply' "
+            fmt::format("the configuration history is incomplete ({}). As a result, 'hactl apply' "
                         "may treat an outdated file as if it had been edited on this node",
                         why));
 }

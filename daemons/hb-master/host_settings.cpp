@@ -29,7 +29,7 @@ void check_new_interfaces(const config::Settings& running, const config::Setting
                 spec && !spec->interface.empty() && ::if_nametoindex(spec->interface.c_str()) == 0)
                 to.error(resource.position,
                          fmt::format(
-                             "this host has no interface {} (needed by a new address in group {})",
+                             "this host has no interface {}, which a new address in group {} needs",
                              spec->interface, group.label));
     }
 }

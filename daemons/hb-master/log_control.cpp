@@ -56,9 +56,10 @@ void LogControl::set_debug(unsigned level, const std::string& by) noexcept {
     suite_.log.set_least(debug > 0 ? Level::kDebug : Level::kInfo);
     for (auto& [program, daemon] : suite_.daemons)
         daemon->send(ipc::LogLevel{debug});
-    suite_.log.log(Level::kInfo, "debug-level",
-                   fmt::format("the debug level is now {} ({}): debug messages are {}logged", debug,
-                               by, debug > 0 ? "" : "not "));
+    suite_.log.log(
+        Level::kInfo, "debug-level",
+        fmt::format("the debug level is now {} (set by {}), so debug messages are {}logged", debug,
+                    by, debug > 0 ? "" : "not "));
 }
 
 }  // namespace hb::master

@@ -24,7 +24,8 @@ bool LogFiles::open_for(log::Logger& log) {
                       debugfile_.fd ? std::move(fds.back()) : runtime::UniqueFd());
     }
     for (const std::string& problem : problems)
-        log.log(Level::kError, "logfile-not-open", fmt::format("cannot log to {}", problem));
+        log.log(Level::kError, "logfile-not-open",
+                fmt::format("cannot use the log file {}", problem));
     return is_new;
 }
 

@@ -112,7 +112,8 @@ End run(const Options& options) {
     ::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
     if (options.realtime)
         if (const std::string refused = runtime::lock_memory(); !refused.empty())
-            log.log(Level::kWarn, "realtime-refused", fmt::format("{}, ignoring", refused));
+            log.log(Level::kWarn, "realtime-refused",
+                    fmt::format("{}; continuing anyway", refused));
     End end;
     if (std::optional<Prepared> prepared = prepare(options, log, end.exit_code)) {
         MasterDaemon daemon(std::move(*prepared), log);

@@ -171,10 +171,11 @@ void MasterDaemon::act(const StartProgram& action) {
         return;
     }
     DaemonProcess& daemon = *(suite_.daemons[program] = std::move(*started));
-    suite_.log.log(Level::kInfo, "daemon-started",
-                   fmt::format("started {} (pid {}{})", name, daemon.pid(),
-                               action.respawn > 1 ? fmt::format(", start {}", action.respawn) : ""),
-                   {{"HB_PROGRAM", name}});
+    suite_.log.log(
+        Level::kInfo, "daemon-started",
+        fmt::format("started {} (pid {}{})", name, daemon.pid(),
+                    action.respawn > 1 ? fmt::format(", start number {}", action.respawn) : ""),
+        {{"HB_PROGRAM", name}});
     daemon.send(suite_.prepared.log_files.message(), suite_.prepared.log_files.descriptors());
     ipc::Setup setup = suite_.setup_for(program, action.respawn, settings_for(program));
     daemon.send(setup);
@@ -472,8 +473,8 @@ void MasterDaemon::is_kept(const std::string& text) noexcept {
 // If hb-master ends before they are on disk, the next one learns them from the peers.
 void MasterDaemon::is_not_kept(const std::string& why) noexcept {
     suite_.log.log(Level::kError, "generation-not-kept",
-                   fmt::format("cannot save the generation numbers of the other nodes to disk: {}. "
-                               "These numbers are used to detect replayed heartbeats",
+                   fmt::format("cannot save the generation numbers of the other nodes to disk "
+                               "({}). These numbers are used to detect replayed heartbeats",
                                why));
 }
 

@@ -36,8 +36,8 @@ void ReloadCore::prepared(Program program, const std::string& problem, MonoTime 
     if (phase_ != Phase::kPreparing || waiting_.erase(program) == 0) return;
     if (!problem.empty())
         return abandon(
-            false, fmt::format("{} rejects the new configuration: {}", to_string(program), problem),
-            out);
+            false,
+            fmt::format("{} rejects the new configuration ({})", to_string(program), problem), out);
     if (!waiting_.empty()) return;
     if (only_asked_) return abandon(true, {}, out);
     phase_ = Phase::kFirst;
@@ -54,7 +54,7 @@ void ReloadCore::died(Program program, MonoTime now, Out& out) {
     unanswered_.erase(program);
     if (phase_ == Phase::kPreparing && programs_.contains(program)) {
         programs_.erase(program);
-        return abandon(false, fmt::format("{} died meanwhile", to_string(program)), out);
+        return abandon(false, fmt::format("{} died during the reload", to_string(program)), out);
     }
     // Its successor may be started before the new ones are in force.
     if (phase_ == Phase::kFirst && program != Program::kResource && programs_.contains(program))

@@ -82,7 +82,8 @@ bool make_directory(const std::string& path, mode_t mode, log::Logger& log) {
         if (::stat(path.c_str(), &there) == 0 && S_ISDIR(there.st_mode)) return true;
         errno = ENOTDIR;
     }
-    fail(log, "no-directory", fmt::format("{}: {}", path, std::strerror(errno)));
+    fail(log, "no-directory",
+         fmt::format("cannot set up the directory {}: {}", path, std::strerror(errno)));
     return false;
 }
 
@@ -100,7 +101,8 @@ runtime::UniqueFd make_client_memory(const std::string& path, const skeleton::Ac
         if (there.st_uid != accounts.reader) give("incidents.json", AT_SYMLINK_NOFOLLOW);
         if (give("", AT_EMPTY_PATH)) return fd;
     }
-    fail(log, "no-directory", fmt::format("{}: {}", path, std::strerror(errno)));
+    fail(log, "no-directory",
+         fmt::format("cannot set up the directory {}: {}", path, std::strerror(errno)));
     return {};
 }
 
@@ -115,7 +117,7 @@ bool find_programs(const Options& options, bool ipfail, bool fence, bool health,
         if (program == ipc::Program::kHealth && !health) continue;
         if (!path.empty()) continue;
         fail(log, "no-program",
-             fmt::format("{}/{}: missing, or not executable", options.libexec_dir,
+             fmt::format("the program {}/{} is missing or not executable", options.libexec_dir,
                          to_string(program)));
         all = false;
     }
@@ -259,8 +261,8 @@ const char* program_file(const std::string& path) {
 static config::FileSet finish_files(const Options& options, log::Logger& log) {
     const auto cannot = [&log](const std::string& why) {
         fail(log, "files-not-kept",
-             fmt::format("cannot use the files that 'hactl apply' saved on this node: {}; reading "
-                         "the installed configuration instead",
+             fmt::format("cannot use the files that 'hactl apply' saved on this node ({}). "
+                         "ha-suite is reading the installed configuration instead",
                          why));
     };
     Result<config::FileSet> set = read_stored_files(host_disk(), options.state_dir);
@@ -312,9 +314,9 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     // N2: the other nodes may run with other files, and this node would take their groups over.
     if (!change) {
         fail(log, "change-unreadable",
-             fmt::format("{}. ha-suite will not start, because a cluster-wide configuration change "
-                         "may be unfinished. Copy the files in {} from a working node to this "
-                         "node, and then remove the unreadable file",
+             fmt::format("a state file cannot be read ({}). ha-suite will not start, because a "
+                         "cluster-wide configuration change may be unfinished. Copy the files in "
+                         "{} from a working node to this node, and then remove the unreadable file",
                          change.error().text, options.config_dir));
         return std::nullopt;
     }
@@ -369,7 +371,7 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     // On disk before anything is started: a frame of this generation may leave soon after.
     if (const Result<void> begun = store.begin(runtime::wall_time().seconds); !begun) {
         fail(log, "generation-not-kept",
-             fmt::format("cannot save this node's generation number to disk: {}. ha-suite must "
+             fmt::format("cannot save this node's generation number to disk ({}). ha-suite must "
                          "save this number so that it never uses the same number for two starts",
                          begun.error().text));
         return std::nullopt;

@@ -65,9 +65,10 @@ void SupervisorCore::on_deadline(MonoTime now, Out& out) {
     for (auto& [program, daemon] : daemons_) {
         if (daemon.give_up_at > now) continue;
         daemon.give_up_at = kForever;
-        out.emplace_back(event(Level::kError, "daemon-hangs", program,
-                               fmt::format("{} does not {}: killing it", to_string(program),
-                                           daemon.told_to_stop ? "end" : "become ready")));
+        out.emplace_back(
+            event(Level::kError, "daemon-hangs", program,
+                  fmt::format("killing {}, because it did not {} in time", to_string(program),
+                              daemon.told_to_stop ? "exit" : "become ready")));
         out.emplace_back(KillProgram{program});
     }
     if (calls_warning_ <= now) {
@@ -158,17 +159,17 @@ void SupervisorCore::bury_daemon(Daemon& dead, const ProgramExited& in, MonoTime
     const bool ends_all = !in.exit.signalled && in.exit.code == ipc::kNeverAgain;
     // Repeats are said now and then only: a daemon that dies at once must not fill the log.
     if (dead.short_lives <= kLoudLives || dead.short_lives % 64 == 0)
-        out.emplace_back(
-            event(Level::kError, "daemon-died", in.program,
-                  fmt::format("{} {}{}{}", to_string(in.program), in.exit.text,
-                              in.exit.signalled && in.exit.code == 31
-                                  ? ": it used a system call that is not in its seccomp allow list"
-                                  : "",
-                              is_over    ? ""
-                              : ends_all ? ": the suite stops"
-                              : pause > Duration::zero()
-                                  ? fmt::format(", respawning it in {} ms", to_ms(pause))
-                                  : ", respawning it")));
+        out.emplace_back(event(
+            Level::kError, "daemon-died", in.program,
+            fmt::format("{} {}{}{}", to_string(in.program), in.exit.text,
+                        in.exit.signalled && in.exit.code == 31
+                            ? " because it used a system call that is not in its seccomp allow list"
+                            : "",
+                        is_over    ? ""
+                        : ends_all ? "; ha-suite is shutting down"
+                        : pause > Duration::zero()
+                            ? fmt::format(", respawning it in {} ms", to_ms(pause))
+                            : ", respawning it")));
     if (is_over) return;
     if (!was_ready_ && !in.exit.signalled && in.exit.code == kExitPrivileges) {
         // It will never be otherwise: a start that cannot succeed ends here, loudly.

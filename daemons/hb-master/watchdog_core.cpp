@@ -10,8 +10,8 @@ std::vector<std::string> problems_of(const DeviceFacts& device, Duration deadtim
     std::vector<std::string> problems;
     if (!device.stays_armed)
         problems.emplace_back(
-            "this driver disarms the watchdog whenever the device is closed. If hb-master crashes, "
-            "the watchdog will therefore not reset the host");
+            "the watchdog driver disarms the watchdog whenever the device is closed. If hb-master "
+            "crashes, the watchdog will therefore not reset the host");
     const Duration wanted = watchdog_timeout(deadtime);
     if (!device.timeout)
         problems.push_back(fmt::format(
@@ -20,7 +20,7 @@ std::vector<std::string> problems_of(const DeviceFacts& device, Duration deadtim
     else if (*device.timeout > wanted)
         problems.push_back(fmt::format("the watchdog's timeout should be {}, but is {}{}{}",
                                        to_string(wanted), to_string(*device.timeout),
-                                       device.refusal.empty() ? "" : ": ", device.refusal));
+                                       device.refusal.empty() ? "" : ", because ", device.refusal));
     else if (*device.timeout < 2 * watchdog_report_interval(deadtime))
         problems.push_back(
             fmt::format("the watchdog's timeout of {} is too short, because ha-suite sends a "

@@ -19,20 +19,20 @@ std::string advice(int error) {
         case ENOENT:
         case ENODEV:
         case ENXIO:
-            return ": no watchdog driver is loaded (if the host has no watchdog hardware, run "
-                   "'modprobe softdog')";
+            return ". No watchdog driver is loaded. If the host has no watchdog hardware, run "
+                   "'modprobe softdog'";
         case EBUSY:
-            return ": another program is using the device (check for watchdogd, or for "
+            return ". Another program is using the device (check for watchdogd, or for "
                    "RuntimeWatchdogSec= in systemd)";
         case ENOTTY:
-            return ": it is not a watchdog device";
+            return ". This file is not a watchdog device";
         default:
             return {};
     }
 }
 
 std::unexpected<Error> cannot_open(const std::string& path, int error) {
-    return failure(fmt::format("Cannot open watchdog device: {}: {}{}", path, ::strerror(error),
+    return failure(fmt::format("Cannot open watchdog device: {} ({}){}", path, ::strerror(error),
                                advice(error)));
 }
 
@@ -51,7 +51,7 @@ Result<WatchdogDevice> WatchdogDevice::open(const std::string& path, Duration ti
     int seconds = static_cast<int>(std::chrono::ceil<std::chrono::seconds>(timeout).count());
     if (::ioctl(fd.get(), WDIOC_SETTIMEOUT, &seconds) != 0)
         facts.refusal =
-            fmt::format("its timeout cannot be set to {} s: {}", seconds, ::strerror(errno));
+            fmt::format("the device refuses a timeout of {} s ({})", seconds, ::strerror(errno));
     int granted = 0;
     if (::ioctl(fd.get(), WDIOC_GETTIMEOUT, &granted) == 0 && granted > 0)
         facts.timeout = std::chrono::seconds(granted);

@@ -115,9 +115,10 @@ std::string why_not_delivered(const Delivery& how, std::vector<std::string> outp
     if (!how.is_http || code / 100 == 2) return {};
     if (code / 100 == 3)
         return fmt::format(
-            "the server replied with a redirect (HTTP {}): configure the URL that it redirects to",
+            "the server replied with a redirect (HTTP {}). Put the URL that it redirects to into "
+            "the notify line",
             code);
-    return fmt::format("the server answers {}", code);
+    return fmt::format("the server replied with HTTP status {}", code);
 }
 
 }  // namespace hb::message

@@ -99,7 +99,8 @@ class Sender {
     void tried(const std::string& why_not) {
         outbox_.tried(why_not.empty(), loop_.now());
         if (why_not.empty()) return supervisor_.report(std::nullopt);
-        fmt::print(stderr, "{}: not delivered: {} ({})\n", words_[0], subject_, why_not);
+        fmt::print(stderr, "the {} message '{}' was not delivered: {}\n", words_[0], subject_,
+                   why_not);
         supervisor_.report(
             HostTrouble{.kind = HostTrouble::Kind::kNotDelivered, .detail = why_not});
     }

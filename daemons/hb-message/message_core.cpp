@@ -295,7 +295,8 @@ Message MessageCore::write(MonoTime now) {
         if (key.starts_with(kWithout))
             without_node_.at(key.substr(kWithout.size())).told = story.text;
     }
-    if (left_out_ > 0) message.body += fmt::format("and {} more before that\n", left_out_);
+    if (left_out_ > 0)
+        message.body += fmt::format("Earlier events that are not shown: {}\n", left_out_);
     message.health = health();
     sent_health_ = message.health;
     message.body += fmt::format(

@@ -65,7 +65,7 @@ Event GroupRoles::news(const GroupName& group, const std::string& label, const R
     Event event{
         "group-role",
         Level::kInfo,
-        fmt::format("group {}: the role of this node is {}{}{}", label.empty() ? group : label,
+        fmt::format("for group {}, this node has the role '{}'{}{}", label.empty() ? group : label,
                     role.word, role.reason.empty() ? "" : ": ", role.reason),
         {{"HB_GROUP", group}, {"HB_ROLE", role.word}}};
     if (!label.empty()) event.fields.emplace_back("HB_LABEL", label);

@@ -25,8 +25,8 @@ void HookRunner::run(HookCall call) {
     if (line.waiting.size() > kMostWaiting) {
         line.waiting.pop_front();
         say(Level::kWarn, "hook-lost",
-            fmt::format("{}/{} is too slow: dropping the oldest event in its queue", directory_,
-                        type));
+            fmt::format("the hook {}/{} is too slow, so the oldest event in its queue is dropped",
+                        directory_, type));
     }
     if (!line.process) next(type);
 }

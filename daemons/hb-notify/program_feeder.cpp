@@ -45,8 +45,8 @@ void ProgramFeeder::push(std::string line) {
     if (!queue_.push(std::move(line)))
         if (const auto more = losses_.allow("lost", runtime::now()))
             say(Level::kWarn, "notify-lost",
-                fmt::format("{} is not reading its standard input, so the oldest events are being "
-                            "dropped{}",
+                fmt::format("the notify program {} is not reading its standard input, so the "
+                            "oldest events are being dropped{}",
                             command_.program(), log::more_suffix(*more, 60s)));
     if (process_)
         writable_.watch(input_.get(), runtime::Interest::kWrite);

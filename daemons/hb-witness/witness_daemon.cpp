@@ -56,7 +56,7 @@ WitnessDaemon::WitnessDaemon(log::Logger& log, const std::string& directory, std
     look_at_clusters();
     event_.watch(port_.fd(), runtime::Interest::kRead);
     log_.log(Level::kInfo, "witness-ready",
-             fmt::format("listening at udp/{} for {} cluster{}", port, served_.size(),
+             fmt::format("listening on UDP port {} for {} cluster{}", port, served_.size(),
                          served_.size() == 1 ? "" : "s"));
 }
 
@@ -105,7 +105,8 @@ void WitnessDaemon::serve(const ServedCluster& cluster) {
     const auto ballot = store_.ballot(cluster.name);
     if (!ballot)
         log_.log(Level::kError, "witness-file",
-                 fmt::format("{}: {}. The witness will not vote until both nodes have contacted it",
+                 fmt::format("the saved vote for the cluster {} cannot be read ({}). The witness "
+                             "will not vote until both nodes have contacted it",
                              cluster.name, ballot.error().text));
     if (!keys) return log_.log(Level::kError, "witness-file", keys.error().text);
     const std::uint32_t id = wire::witness_cluster(cluster.key);
@@ -223,8 +224,8 @@ void WitnessDaemon::keep(Served& served, const Ballot& ballot) {
     if (!kept) {
         if (const auto more = complaints_.allow(served.name, runtime::now()))
             log_.log(Level::kError, "witness-disk",
-                     fmt::format("no vote for {}: {}{}", served.name, kept.error().text,
-                                 log::more_suffix(*more)));
+                     fmt::format("the witness cannot vote in the cluster {}: {}{}", served.name,
+                                 kept.error().text, log::more_suffix(*more)));
         return;
     }
     WitnessCore::Out actions;

@@ -30,7 +30,8 @@ runtime::UniqueFd listen_at(std::uint16_t port) {
         if (::bind(fd.get(), &any.any, size_of(any)) == 0) return fd;
         if (errno == EADDRINUSE) break;
     }
-    throw std::runtime_error(fmt::format("udp/{}: {}", port, std::strerror(errno)));
+    throw std::runtime_error(
+        fmt::format("cannot listen on UDP port {}: {}", port, std::strerror(errno)));
 }
 
 // The one control message of a datagram: the address of this host.

@@ -71,8 +71,9 @@ Result<std::vector<ServedCluster>> WitnessStore::clusters(
         if (config::is_witness_key(key))
             all.push_back({entry.path().stem().string(), key});
         else
-            problems.push_back(fmt::format("{}: {}", entry.path().string(),
-                                           text ? "has no key" : text.error().text));
+            problems.push_back(
+                fmt::format("{}: {}", entry.path().string(),
+                            text ? "the file does not contain a valid key" : text.error().text));
     }
     if (error) return failure(fmt::format("{}: {}", directory_, error.message()));
     std::ranges::sort(all, {}, &ServedCluster::name);

@@ -60,7 +60,7 @@ std::string operator_in(const std::string& command) {
 HealthTarget health_target(const CheckScript& script, const FindProgram& find_program) {
     const std::string& command = script.command;
     if (command.size() > kLongest)
-        return {"", "the command is too long: put it into a script of its own"};
+        return {"", "the command is too long. Put it into a script of its own"};
     std::vector<std::string> words = words_in(command);
     if (words.empty()) return {"", "it has no 'script' command"};
     // keepalived 2 still gives this form to a shell.
@@ -74,7 +74,8 @@ HealthTarget health_target(const CheckScript& script, const FindProgram& find_pr
     if (const auto built_in = built_in_for(quoted_command(words), script)) return *built_in;
     const std::string program = words.front();
     if (!program.contains('/')) words.front() = find_program(program);
-    if (!words.front().starts_with('/')) return {"", "there is no program '" + program + "' here"};
+    if (!words.front().starts_with('/'))
+        return {"", "there is no program '" + program + "' on this host"};
     const std::string target = quoted_command(words);
     if (const std::string_view why = why_unwritable(target); !why.empty())
         return {"", std::string(why)};

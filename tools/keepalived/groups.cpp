@@ -113,18 +113,18 @@ class Joiner {
         const Line* const theirs = group.lines[node];
         if (theirs == nullptr)
             return remarks_.warning(
-                ours.at,
-                fmt::format("after the import, {0} can also run {1}. The keepalived.conf of {0} "
-                            "had no instance with the same virtual_router_id and sync group",
-                            name_of(node), ours.name));
+                ours.at, fmt::format("after the import, the node {0} can also run '{1}', although "
+                                     "its keepalived.conf has no matching instance. Instances "
+                                     "match if they have the same virtual_router_id and sync group",
+                                     name_of(node), ours.name));
         for (const Instance& instance : ours.instances)
             if (const Instance* const other = same_router(instance, theirs);
                 other != nullptr && other->interface != instance.interface)
                 remarks_.warning(
                     other->at,
                     fmt::format(
-                        "{0} uses the interface {1} instead of {2}, so the imported files will not "
-                        "work on {0}. Give the interface the same name on all nodes",
+                        "the node {0} uses the interface {1} instead of {2}, so the imported files "
+                        "will not work on {0}. Give the interface the same name on all nodes",
                         name_of(node), other->interface, instance.interface));
         for (const Check* check : missing(theirs->checks, ours.checks, &Check::text))
             remarks_.warning(
@@ -142,7 +142,7 @@ class Joiner {
                  missing(from->resources, other->resources, &Resource::identity))
                 remarks_.warning(
                     one->at,
-                    fmt::format("in keepalived, {0} was configured on only some of the nodes. "
+                    fmt::format("in keepalived, '{0}' was configured on only some of the nodes. "
                                 "After the import, it is part of the group {1} on all nodes",
                                 one->identity, group.label));
     }
@@ -257,13 +257,14 @@ class Joiner {
                     remarks_.warning(
                         check.at,
                         fmt::format(
-                            "{} will now fail over when this check fails, because ha-suite does "
-                            "not support weights. keepalived might not have failed over ({})",
+                            "the group {} will now fail over when this check fails, because "
+                            "ha-suite does not support weights. keepalived might not have failed "
+                            "over, because {}",
                             group.label,
                             is_taken_away
-                                ? fmt::format("the weight is {}, and the priorities differ by {}",
+                                ? fmt::format("the weight is {} and the priorities differ by {}",
                                               check.weight, lead)
-                                : "nopreempt"));
+                                : "nopreempt is set"));
                 else
                     remarks_.note(check.at,
                                   "ha-suite does not support weights: when a check fails, the "

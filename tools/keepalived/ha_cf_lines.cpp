@@ -112,11 +112,12 @@ std::string timing_lines(const Groups& groups, Remarks& remarks) {
                                      "groups. In keepalived, the timeout of this instance was {}",
                                      time_of(deadtime), time_of(instance->deadtime)));
         if (returns && !group->returns)
-            remarks.warning(instance->at,
-                            fmt::format("{} will now fail back to its preferred node, which it did "
-                                        "not do in keepalived. Another group needs 'auto_failback "
-                                        "on', and that setting applies to all groups",
-                                        group->label));
+            remarks.warning(
+                instance->at,
+                fmt::format("the group {} will now fail back to its preferred node, which it did "
+                            "not do in keepalived. Another group needs 'auto_failback on', and "
+                            "that setting applies to all groups",
+                            group->label));
         if (!instance->preempt_delay) continue;
         if (returns)
             remarks.warning(

@@ -89,9 +89,9 @@ std::string haresources_of(const Groups& groups, const Site& site, Remarks& rema
             remarks.note(
                 group.first->at,
                 fmt::format(
-                    "{} has no floating address, so a node cannot probe the network to see whether "
-                    "a peer is running this group. If two nodes lose contact, both may run the "
-                    "group, as with keepalived. To prevent that, run 'hactl witness add'",
+                    "the group {} has no floating address, so a node cannot probe the network to "
+                    "see whether a peer is running this group. If two nodes lose contact, both may "
+                    "run the group, as with keepalived. To prevent that, run 'hactl witness add'",
                     group.label));
         }
         for (const Resource& resource : group.resources)

@@ -113,7 +113,7 @@ void report_statement(const Statement& statement, Ledger& ledger) {
                          "is left out, because the import does not recognise it");
     else
         ledger.leave_out(statement, reason->severity,
-                         fmt::format("has no counterpart: {}", reason->text));
+                         fmt::format("is not imported; {}", reason->text));
 }
 
 void report_block(const std::vector<Statement>& block, Ledger& ledger) {
@@ -137,7 +137,7 @@ void report_block(const std::vector<Statement>& block, Ledger& ledger) {
             if (!ledger.is_taken(statement, i)) rest.push_back(statement.words[i]);
         if (!rest.empty())
             ledger.remarks().warning(statement.at,
-                                     fmt::format("the extra text '{}' after {} is ignored",
+                                     fmt::format("the extra text '{}' after '{}' is ignored",
                                                  fmt::join(rest, " "), statement.name()));
         report_block(statement.block, ledger);
     }

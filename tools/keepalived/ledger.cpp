@@ -78,13 +78,12 @@ std::optional<double> Ledger::number_at(const Statement& statement, std::size_t 
                                               number, std::chars_format::fixed);
     const bool is_good = error == std::errc() && number >= least && number <= most;
     if (!is_good)
-        remarks_.warning(
-            statement.at,
-            fmt::format("{}: '{}' is not a number from {} to {}, so the default is used",
-                        statement.name(), text, least, most));
+        remarks_.warning(statement.at, fmt::format("{} has the value '{}', which is not a number "
+                                                   "from {} to {}, so the default is used",
+                                                   statement.name(), text, least, most));
     else if (end != last)
-        remarks_.warning(statement.at,
-                         fmt::format("{}: '{}' is read as {}", statement.name(), text, number));
+        remarks_.warning(statement.at, fmt::format("{} has the value '{}', which is read as {}",
+                                                   statement.name(), text, number));
     return is_good ? std::optional(number) : std::nullopt;
 }
 
@@ -145,10 +144,9 @@ void Ledger::leave_out(const Statement& statement, Severity severity, std::strin
     Extent extent{.last_line = statement.at.line};
     measure_block(statement, statement.at.file, extent);
     const std::string block =
-        extent.words == 0
-            ? ""
-            : fmt::format(" (including its block, which has {} {} and ends at line {})",
-                          extent.words, extent.words == 1 ? "word" : "words", extent.last_line);
+        extent.words == 0 ? ""
+                          : fmt::format(" (with its block of {} {}, up to line {})", extent.words,
+                                        extent.words == 1 ? "word" : "words", extent.last_line);
     const std::string shown = statement.name() == "auth_pass" ? "auth_pass" : statement.written;
     remarks_.add(severity, statement.at,
                  fmt::format("'{}'{} {}", statement.words.empty() ? "{" : shown, block, predicate));

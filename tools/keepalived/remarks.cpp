@@ -30,9 +30,9 @@ config::Diagnostics Remarks::all() const {
                 "{}{}",
                 file != remark.at.file ? file + ":" : (lines.size() > 1 ? "lines " : "line "),
                 fmt::join(lines, ", ")));
-        const std::string text =
-            places.empty() ? remark.text
-                           : fmt::format("{} (also {})", remark.text, fmt::join(places, "; "));
+        const std::string text = places.empty() ? remark.text
+                                                : fmt::format("{} (this also applies to {})",
+                                                              remark.text, fmt::join(places, "; "));
         if (remark.severity == Severity::kError)
             all.error(remark.at, text);
         else if (remark.severity == Severity::kWarning)

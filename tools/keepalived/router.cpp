@@ -144,8 +144,8 @@ class RouterReader {
         const Statement* const untracked = ledger_.setting(block, "dont_track_primary");
         if (untracked != nullptr)
             remarks().warning(untracked->at,
-                              "dont_track_primary: this option is ignored. A group always fails "
-                              "over when the interface that holds its address loses carrier");
+                              "dont_track_primary is ignored. A group always fails over when the "
+                              "interface that holds its address loses carrier");
         if (instance.interface.empty()) {
             instance.interface = has_address ? line.resources[first].interface : default_interface_;
             remarks().warning(

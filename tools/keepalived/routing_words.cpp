@@ -73,9 +73,9 @@ std::string RoutingWords::word_of(config::RoutingKind kind, const Statement& ent
     for (const char* order : {"add", "append"})
         if (std::ranges::find(entry.words, order) != entry.words.end())
             ledger_.remarks().warning(
-                entry.at, fmt::format("'{}' has no counterpart. If the host already has a route to "
-                                      "the same destination, the group's route overrides it. To "
-                                      "prevent this, give the group's route a higher metric",
+                entry.at, fmt::format("the keyword '{}' is ignored. If the host already has a "
+                                      "route to the same destination, the group's route overrides "
+                                      "it. To prevent this, give the group's route a higher metric",
                                       order));
     ledger_.remarks().note(
         entry.at,

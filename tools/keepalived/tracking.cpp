@@ -32,12 +32,12 @@ bool has_setting(const Statement& conf, std::string_view name, std::string_view 
 // Returns why keepalived ignores a weighted entry of `place`, or nothing if it counts.
 std::string_view why_weight_is_ignored(const Statement& place, const Block& places) {
     if (has_setting(place, "priority", "255"))
-        return "that has a weight when the instance's priority is 255";
+        return "the check has a weight and the instance's priority is 255";
     const Statement& first = *places.front();
     const bool is_in_sync_group = first.name() == "vrrp_sync_group" && &place != &first;
     if (is_in_sync_group && !has_setting(first, "sync_group_tracking_weight") &&
         !has_setting(first, "global_tracking"))
-        return "that has a weight when the instance is in a sync group";
+        return "the check has a weight and the instance is in a sync group";
     return {};
 }
 
@@ -120,13 +120,14 @@ void Tracking::add_tracked(Kind kind, const Statement& entry, const Statement& p
     std::string_view ignored = weight.value == 0 ? "" : why_weight_is_ignored(place, places);
     // Both are statements at the top of one tree, in the order in which keepalived reads them.
     if (kind == Kind::kScript && definition.conf > &place)
-        ignored = "that is used before it is defined";
+        ignored = "the check is used before it is defined";
     if (!ignored.empty())
         ledger_.remarks().warning(
             entry.at,
-            fmt::format("keepalived 2 ignores a check {0}, but ha-suite will use the check {1}. If "
-                        "you do not want this check, remove its 'health' line from ha.cf",
-                        ignored, name));
+            fmt::format(
+                "keepalived 2 ignores the check '{1}', because {0}. ha-suite will use it anyway. "
+                "If you do not want this check, remove its 'health' line from ha.cf",
+                ignored, name));
     check.adds_weight =
         kind != Kind::kFile && weight.value > 0 && !weight.is_reversed && ignored.empty();
     checks.push_back(kind == Kind::kFile ? check : usable(check, name, weight.is_reversed));
@@ -157,7 +158,8 @@ Check Tracking::usable(Check check, const std::string& name, bool is_reversed) {
             if (d.severity == Severity::kError) why = d.text;
     check.is_left_out = !why.empty();
     if (check.is_left_out)
-        ledger_.remarks().warning(check.at, fmt::format("{} is left out: {}", name, why));
+        ledger_.remarks().warning(check.at,
+                                  fmt::format("the check '{}' is left out: {}", name, why));
     return check;
 }
 
@@ -178,22 +180,25 @@ Check Tracking::script_check(const Statement& conf) {
         user ? health_target({command, user == "root", timeout}, site_.find_program)
              : HealthTarget{"", "its 'user' setting is not a valid user name"};
     if (timeout > interval)
-        remarks.note(conf.at, fmt::format("{} will run every {} instead of every {}, because the "
-                                          "interval of a check cannot be shorter than its timeout",
-                                          name, time_of(timeout), time_of(interval)));
+        remarks.note(conf.at,
+                     fmt::format("the check '{}' will run every {} instead of every {}, because "
+                                 "the interval of a check cannot be shorter than its timeout",
+                                 name, time_of(timeout), time_of(interval)));
     if (target.kind.empty())
-        remarks.warning(conf.at, fmt::format("{} is left out: {}", name, target.text));
+        remarks.warning(conf.at, fmt::format("the check '{}' is left out: {}", name, target.text));
     else if (!target.shell_sign.empty())
         remarks.warning(
             conf.at,
-            fmt::format("{0} contains the shell operator '{1}', so ha-suite will run it in a "
-                        "shell, as keepalived 1 did. keepalived 2 passes the operator to the "
-                        "program as plain text. Test the check with 'hactl health test'",
+            fmt::format("the check '{0}' contains the shell operator '{1}', so ha-suite will run "
+                        "it in a shell, as keepalived 1 did. keepalived 2 passes the operator to "
+                        "the program as plain text. Test the check with 'hactl health test'",
                         name, target.shell_sign));
     else if (target.kind != "script")
-        remarks.note(conf.at, fmt::format("{} becomes the built-in check '{} {}'{}", name,
-                                          target.kind, target.text,
-                                          target.kind == "process" ? ", which skips zombies" : ""));
+        remarks.note(
+            conf.at,
+            fmt::format("the script '{}' becomes the built-in check '{} {}'{}", name, target.kind,
+                        target.text,
+                        target.kind == "process" ? ", which ignores zombie processes" : ""));
     if (target.kind == "script") look_into(command, conf.at);
 
     // The other kinds give every user the same answer.
@@ -258,8 +263,8 @@ Check Tracking::file_check(const std::string& path, const Statement& entry, Weig
     const std::string awk = site_.find_program("awk");
     if (!path.starts_with('/') || path.find_first_of("\"\\") != std::string::npos || awk.empty()) {
         ledger_.remarks().warning(
-            entry.at, fmt::format("{} is left out, because it cannot be converted automatically. "
-                                  "Write a health check script that reads '{}'",
+            entry.at, fmt::format("the check '{}' is left out, because it cannot be converted "
+                                  "automatically. Write a health check script that reads '{}'",
                                   entry.name(), path));
         return {.text = {}, .at = entry.at, .is_left_out = true};
     }

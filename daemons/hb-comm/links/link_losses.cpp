@@ -30,11 +30,11 @@ std::optional<Event> LinkLosses::see(NodeId peer, LinkId link, const std::string
     }
     const bool one_direction = least <= kGood;
     l.detail = fmt::format(
-        "packet loss on {2} is {0} % from {1} to this node, and {3} % in the other direction: {4}",
+        "packet loss on {2} is {0} % from {1} to this node, and {3} % in the other direction. {4}",
         here, peer_name, interface, there,
-        one_direction ? "only one direction is bad, so check the cable, the switch port and the "
+        one_direction ? "Only one direction is bad, so check the cable, the switch port and the "
                         "duplex setting"
-                      : "check for a bad cable or a congested network");
+                      : "Check for a bad cable or a congested network");
     if (l.named || (l.said != kNever && now - l.said < kSayAgain)) return std::nullopt;
     l.said = now;
     l.named = true;

@@ -39,8 +39,8 @@ class Mcast final : public UdpMedium {
         group.gr_interface = static_cast<std::uint32_t>(interface().index);
         std::memcpy(&group.gr_group, &address, size_of(address));
         if (::setsockopt(socket, level, MCAST_JOIN_GROUP, &group, sizeof group) == 0) return {};
-        return failure(
-            fmt::format("join group {}: {}", plan().group.to_string(), std::strerror(errno)));
+        return failure(fmt::format("cannot join the multicast group {} ({})",
+                                   plan().group.to_string(), std::strerror(errno)));
     }
     std::vector<runtime::SocketAddress> destinations() const override { return {to(plan().group)}; }
 };

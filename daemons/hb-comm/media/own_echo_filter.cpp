@@ -37,7 +37,7 @@ Result<void> ignore_own_echo(int udp_socket, NodeId self, Session session) {
     });
     const sock_fprog filter{static_cast<unsigned short>(program.size()), program.data()};
     if (::setsockopt(udp_socket, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof filter) != 0)
-        return failure(fmt::format("filter: {}", std::strerror(errno)));
+        return failure(fmt::format("cannot attach a packet filter ({})", std::strerror(errno)));
     return {};
 }
 

@@ -124,8 +124,8 @@ void Serial::opened(runtime::UniqueFd fd, const std::string& problem) {
 void Serial::lost(const std::string& why) {
     if (!fd_) return;
     complain(Level::kWarn, "serial-lost", "lost",
-             fmt::format("serial line {} can no longer be used: {}; waiting for the line to become "
-                         "available again",
+             fmt::format("serial line {} can no longer be used ({}). This node is waiting for the "
+                         "line to become available again",
                          plan().interface, why));
     event_.cancel();
     pacing_.disarm();

@@ -84,8 +84,8 @@ void Ucast::resolved(std::size_t i, Result<IpAddress> answer) {
         if (peer.address || !peer.complained) {
             peer.complained = true;
             log(Level::kWarn, "ucast-unresolved",
-                fmt::format("{} {}: {} cannot be resolved: {}", kind(), plan().interface, peer.name,
-                            answer.error().text));
+                fmt::format("{} {}: the host name {} cannot be resolved ({})", kind(),
+                            plan().interface, peer.name, answer.error().text));
         }
     } else if (peer.address != *answer) {
         peer.address = *answer;

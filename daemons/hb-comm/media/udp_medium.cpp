@@ -74,7 +74,8 @@ runtime::SocketAddress UdpMedium::to(const IpAddress& address) const {
 
 Result<void> UdpMedium::set(int socket, int level, int option, int value, const char* what) const {
     if (::setsockopt(socket, level, option, &value, sizeof value) == 0) return {};
-    return failure(fmt::format("{}: {}", what, std::strerror(errno)));
+    return failure(
+        fmt::format("cannot set the socket option '{}' ({})", what, std::strerror(errno)));
 }
 
 // For broadcasts and multicasts the kernel would take the first address of the interface, which may
@@ -87,12 +88,13 @@ std::optional<IpAddress> UdpMedium::source() const {
 Result<runtime::UniqueFd> UdpMedium::open_socket(const IpAddress& local) {
     const runtime::SocketAddress at = to(local);
     runtime::UniqueFd fd(::socket(at.any.sa_family, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-    if (!fd) return failure(fmt::format("socket: {}", std::strerror(errno)));
+    if (!fd) return failure(fmt::format("cannot create a socket ({})", std::strerror(errno)));
     const int s = fd.get();
     const std::string& device = plan().interface;
     if (::setsockopt(s, SOL_SOCKET, SO_BINDTODEVICE, device.data(),
                      static_cast<socklen_t>(device.size())) != 0)
-        return failure(fmt::format("bind to device: {}", std::strerror(errno)));
+        return failure(
+            fmt::format("cannot bind a socket to the interface ({})", std::strerror(errno)));
     if (auto done = is_v6() ? set_options_v6(s) : set_options_v4(s); !done)
         return std::unexpected(done.error());
     for (const Result<void>& done :
@@ -103,7 +105,8 @@ Result<runtime::UniqueFd> UdpMedium::open_socket(const IpAddress& local) {
     ::setsockopt(s, SOL_SOCKET, SO_RCVBUF, &kMediumBytes, sizeof kMediumBytes);
     ::setsockopt(s, SOL_SOCKET, SO_SNDBUF, &kMediumBytes, sizeof kMediumBytes);
     if (::bind(s, &at.any, size_of(at)) != 0)
-        return failure(fmt::format("bind to port {}: {}", plan().port, std::strerror(errno)));
+        return failure(
+            fmt::format("cannot bind to port {} ({})", plan().port, std::strerror(errno)));
     return fd;
 }
 

@@ -85,7 +85,7 @@ void WitnessSocket::resolved(IpAddress::Family family,
     --questions_;
     if (!answer) {
         if (questions_ == 0 && !address_)
-            complain("its name cannot be resolved: " + answer.error().text);
+            complain("its name cannot be resolved (" + answer.error().text + ")");
         return;
     }
     const bool is_v4 = family == IpAddress::Family::kV4;

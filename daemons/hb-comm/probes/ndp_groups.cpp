@@ -90,8 +90,9 @@ void NdpGroups::join(const Group& group, const PlacedAddress& where) {
     if (!socket) return on_failure_(where, socket.error());
     const int error = change((*socket)->fd.get(), IPV6_JOIN_GROUP, group.first, group.second);
     if (error != 0)
-        return on_failure_(where, Error{fmt::format("join {}: {}", group.second.to_string(),
-                                                    std::strerror(error))});
+        return on_failure_(where,
+                           Error{fmt::format("cannot join the multicast group {} ({})",
+                                             group.second.to_string(), std::strerror(error))});
     (*socket)->joined++;
     joined_[group] = *socket;
 }
@@ -108,7 +109,7 @@ Result<NdpGroups::Socket*> NdpGroups::room() {
     for (const auto& socket : sockets_)
         if (socket->joined < kPerSocket) return socket.get();
     runtime::UniqueFd fd(::socket(AF_INET6, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-    if (!fd) return failure(fmt::format("socket: {}", std::strerror(errno)));
+    if (!fd) return failure(fmt::format("cannot create a socket ({})", std::strerror(errno)));
     sockets_.push_back(std::make_unique<Socket>(Socket{std::move(fd), 0}));
     return sockets_.back().get();
 }

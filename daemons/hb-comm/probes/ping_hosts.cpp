@@ -68,7 +68,7 @@ void PingHosts::resolved(std::size_t i, Result<IpAddress> answer) {
         if (!host.complained) {
             host.complained = true;
             log_.log(Level::kWarn, "ping-unresolved",
-                     fmt::format("ping {}: the name cannot be resolved: {}", host.name,
+                     fmt::format("the name of the ping node {} cannot be resolved: {}", host.name,
                                  answer.error().text),
                      {{"HB_NODE", host.name}});
         }
@@ -76,7 +76,7 @@ void PingHosts::resolved(std::size_t i, Result<IpAddress> answer) {
         host.address = *answer;
         host.complained = false;
         log_.log(Level::kInfo, "ping-resolved",
-                 fmt::format("ping {}: resolves to {}", host.name, answer->to_string()),
+                 fmt::format("the ping node {} resolves to {}", host.name, answer->to_string()),
                  {{"HB_NODE", host.name}});
         callbacks_.on_known(static_cast<std::uint32_t>(i));
     }

@@ -46,8 +46,8 @@ PingSocket::PingSocket(PingContext context, IpAddress::Family family)
                        is_v4_ ? int{IPPROTO_ICMP} : int{IPPROTO_ICMPV6})),
       event_(context_.loop, [this](runtime::Readiness) noexcept { (void)read_some(); }) {
     if (!socket_)
-        throw std::runtime_error(
-            fmt::format("{}: no ICMP socket: {}", kind_, std::strerror(errno)));
+        throw std::runtime_error(fmt::format(
+            "cannot open an ICMP socket for the '{}' directive: {}", kind_, std::strerror(errno)));
     is_v4_ ? prepare_v4() : prepare_v6();
     ::setsockopt(socket_.get(), SOL_SOCKET, SO_RCVBUF, &kPingBytes, sizeof kPingBytes);
     event_.watch(socket_.get(), runtime::Interest::kRead);
@@ -128,10 +128,12 @@ void PingSocket::packet(std::span<const std::uint8_t> bytes, const IpAddress& se
     if (asked.error() == EchoFault::kStranger) return;
     const std::string name = sender.to_string();
     if (const auto more = complaints_.allow("forged", runtime::now()))
-        context_.log.log(Level::kWarn, "ping-forged",
-                         fmt::format("dropped a reply from {} to a ping that was never sent{}",
-                                     name, log::more_suffix(*more)),
-                         {{"HB_NODE", name}});
+        context_.log.log(
+            Level::kWarn, "ping-forged",
+            fmt::format(
+                "dropped a ping reply from {}, because this node never sent the matching request{}",
+                name, log::more_suffix(*more)),
+            {{"HB_NODE", name}});
 }
 
 }  // namespace hb::comm

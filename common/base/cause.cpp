@@ -52,7 +52,7 @@ std::string describe(CauseKind kind, std::string_view node) {
          {kPreferredUnable, "the preferred node cannot run the group"},
          {kRunsThere, "the group already runs there"},
          {kNoOtherNode, "the group already runs there, and no other node can take it over"},
-         {kKept, "the group stayed on that node during maintenance"},
+         {kKept, "the group was in maintenance mode, so it was left where it was running"},
          {kMovedThere, "the group was moved there"},
          {kGivenAway, "another node was asked to release the group"},
          {kTakeover, "an admin requested a takeover"},

@@ -173,7 +173,7 @@ class Story {
     }
 
     [[nodiscard]] std::string table_says() const {
-        return fmt::format("{1} (decided by {0})", author_->name,
+        return fmt::format("{1} (owner chosen by the coordinator, {0})", author_->name,
                            row_->reason.empty() ? "no reason given" : row_->reason);
     }
 
@@ -222,8 +222,8 @@ class Story {
                        "check for a duplicate address received no network traffic at all");
         for (const Word& other : heard_)
             if (other.node != holder.node && holds(other.report->state))
-                add_remark(summary, fmt::format("also {} on {}", to_string(other.report->state),
-                                                other.node->name));
+                add_remark(summary, fmt::format("the group is also {} on {}",
+                                                to_string(other.report->state), other.node->name));
     }
 
     // To be known before they are needed.
@@ -276,8 +276,8 @@ class Story {
         const bool rests = kept.empty() && summary.state == GroupState::kStopped;
         if (rests) say(summary, CauseKind::kMaintenance, describe(CauseKind::kMaintenance, {}));
         add_remark(summary,
-                   "in maintenance: ha-suite does not start, stop or move the group until you run "
-                   "'hactl maintenance off'");
+                   "the group is in maintenance, so ha-suite does not start, stop or move it until "
+                   "you run 'hactl maintenance off'");
     }
 
     void asked(const Word& asking, GroupSummary& summary) const {
@@ -322,7 +322,9 @@ class Story {
             return fmt::format("{} may not start the group: {}", owner, r.gate_reason);
         if (r.reason.empty())
             return fmt::format("{} will start the group: {}", owner, table_says());
-        return fmt::format("{} has not started the group: {}; {}", owner, r.reason, table_says());
+        return fmt::format(
+            "{0} has not started the group ({1}). The coordinator {2} chose {0} as the owner{3}{4}",
+            owner, r.reason, author_->name, row_->reason.empty() ? "" : " because ", row_->reason);
     }
 
     // It failed wherever it was tried.
@@ -335,9 +337,9 @@ class Story {
                 continue;
             }
             given_up = given_up && word.report->given_up;
-            summary.reason +=
-                fmt::format("{}{}: {}", summary.reason.empty() ? "" : "; ", word.node->name,
-                            word.report->reason.empty() ? "start failed" : word.report->reason);
+            summary.reason += fmt::format("{}{} could not start the group",
+                                          summary.reason.empty() ? "" : "; ", word.node->name);
+            if (!word.report->reason.empty()) summary.reason += " (" + word.report->reason + ")";
         }
         if (!given_up) return;
         summary.state = GroupState::kFailed;

@@ -18,8 +18,8 @@ struct ReloadChange {
     std::string what;  // "keepalive", "group 10.0.0.5"
     std::string before;
     std::string after;
-    std::string refused;  // why that needs a restart; empty: it takes effect
-    std::string note;     // what that does, or what it does not touch; may be empty
+    std::string refused;          // why that needs a restart; empty: it takes effect
+    std::string note;             // what that does, or what it does not touch; may be empty
     bool is_new_address = false;  // a named group has another first resource
     // A group that may be running gets these addresses, for which no gate asks the network.
     std::vector<IpAddress> gained = {};
@@ -41,7 +41,7 @@ struct ReloadFinding {
               HB_F(text, Sentence{limits::kReloadTextBytes}))
 };
 
-// "ha.cf:2:10: deadtime: 10s -> 8s", "ha.cf:7:6: ping 10.0.0.3 is new"
+// "ha.cf:2:10: deadtime: 10s -> 8s", "ha.cf:7:6: the setting 'ping 10.0.0.3' is new"
 [[nodiscard]] std::string in_words(const ReloadChange& change);
 
 struct ReloadOutcome {

@@ -34,7 +34,7 @@ std::optional<std::uint64_t> RateLimiter::allow(std::string_view key, MonoTime n
 
 std::string more_suffix(std::uint64_t swallowed, Duration window) {
     if (swallowed == 0) return "";
-    return fmt::format(" ({} more in the last {} s)", swallowed,
+    return fmt::format(" ({} more like this in the last {} s)", swallowed,
                        std::chrono::round<std::chrono::seconds>(window).count());
 }
 

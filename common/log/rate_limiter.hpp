@@ -33,7 +33,7 @@ class RateLimiter {
     std::map<std::string, Entry, std::less<>> entries_;
 };
 
-// "" for 0, else " (N more in the last 10 s)".
+// "" for 0, else " (N more like this in the last 10 s)".
 [[nodiscard]] std::string more_suffix(std::uint64_t swallowed, Duration window = 10s);
 
 }  // namespace hb::log

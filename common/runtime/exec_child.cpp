@@ -85,7 +85,7 @@ void PreparedExec::wait_until_released() const noexcept {
 }
 
 void PreparedExec::reset_process() const noexcept {
-    struct sigaction standard {};
+    struct sigaction standard{};
     standard.sa_handler = SIG_DFL;
     for (int s = 1; s < NSIG; ++s)
         ::sigaction(s, &standard, nullptr);  // refused for SIGKILL and SIGSTOP: as they are
@@ -155,8 +155,10 @@ void PreparedExec::arrange_descriptors() const noexcept {
 void PreparedExec::confine() const noexcept {
     if (::geteuid() == 0)
         for (int capability = 0; ::prctl(PR_CAPBSET_READ, capability, 0, 0, 0) >= 0; ++capability)
-            if (::prctl(PR_CAPBSET_DROP, capability, 0, 0, 0) != 0) cannot("cannot confine", 126);
-    if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) cannot("cannot confine", 126);
+            if (::prctl(PR_CAPBSET_DROP, capability, 0, 0, 0) != 0)
+                cannot("cannot restrict the privileges of", 126);
+    if (::prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0)
+        cannot("cannot restrict the privileges of", 126);
 }
 
 void PreparedExec::become_user() const noexcept {

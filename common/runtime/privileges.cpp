@@ -111,7 +111,7 @@ Result<void> drop_privileges(const PrivilegePlan& plan) {
             missing.push_back(capability_name(c));
     if (!missing.empty())
         return failure(
-            fmt::format("the process lacks the following capabilities: {}. Grant them in the "
+            fmt::format("the process lacks the capabilities {}. Grant them in the "
                         "settings of the container or systemd unit",
                         fmt::join(missing, ", ")));
 
@@ -168,7 +168,7 @@ Result<void> check_status_text(std::string_view status, const PrivilegePlan& pla
             const auto gid = whole_number<std::uint64_t>(g);
             if (!gid || std::ranges::find(plan.identity.groups, static_cast<gid_t>(*gid)) ==
                             plan.identity.groups.end())
-                return failure(fmt::format("still in group {}", g));
+                return failure(fmt::format("the process is still in group {}", g));
         }
     }
     if (plan.no_new_privileges) {

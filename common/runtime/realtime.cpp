@@ -106,7 +106,7 @@ std::vector<std::string> apply_realtime(int priority) {
     wanted.sched_priority = priority;
     // Agents and whatever else is started from here run at normal priority.
     if (::sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &wanted) != 0)
-        refused.push_back(fmt::format("no real-time priority: {}", std::strerror(errno)));
+        refused.push_back(fmt::format("cannot set a real-time priority: {}", std::strerror(errno)));
     if (std::string problem = lock_memory(); !problem.empty()) refused.push_back(problem);
     return refused;
 }

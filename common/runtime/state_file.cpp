@@ -88,7 +88,7 @@ Result<std::optional<std::string>> read_state_file(const std::string& path) {
         if (n < 0) return errno_failure(path);
         if (n == 0) return text;
         text.append(part, static_cast<std::size_t>(n));
-        if (text.size() > kMostBytes) return failure(path + ": too long");
+        if (text.size() > kMostBytes) return failure(path + ": the file is too large");
     }
 }
 

@@ -68,7 +68,7 @@ class DataSearch {
             "the data of {} has only one up-to-date copy, which is on {}", shown_, name(member));
         for (const CopySummary& copy : data_.copies)
             if (copy.node != member)
-                text += fmt::format("; {}: {}", name(copy.node), copy_text(data_, copy));
+                text += fmt::format(". State of {}: {}", name(copy.node), copy_text(data_, copy));
         const bool needs_admin = std::ranges::any_of(data_.copies, [](const CopySummary& copy) {
             return copy.report && copy.report->needs_admin;
         });
@@ -153,7 +153,9 @@ class DataSearch {
                 fmt::format("run 'hactl data force {}' on the node that has the newer copy",
                             shown_));
         if (report.problem.empty()) return;
-        warn("data-trouble", fmt::format("{} on {}: {}", shown_, node, report.problem),
+        warn("data-trouble",
+             fmt::format("the replication of {} has a problem on {}: {}", shown_, node,
+                         report.problem),
              "repair the cause on that node; ha-suite will retry automatically");
         allow(fmt::format("retrying the last replication operation for {} on {}", shown_, node));
     }

@@ -73,7 +73,7 @@ class GroupSearch {
                 return true;
             case GroupState::kFailed:
                 outage("group-failed",
-                       fmt::format("{} has failed {}: {}", shown_, where(), group_.reason),
+                       fmt::format("{} has failed {}. Reason: {}", shown_, where(), group_.reason),
                        fmt::format("repair the cause, then run 'hactl cleanup {}' on that node",
                                    shown_));
                 return false;
@@ -87,7 +87,8 @@ class GroupSearch {
 
     void is_down() {
         outage("group-down",
-               fmt::format("{} is not running on any reachable node: {}", shown_, group_.reason),
+               fmt::format("{} is not running on any reachable node. Reason: {}", shown_,
+                           group_.reason),
                advice_for_down());
         if (group_.cannot_run.empty() && group_.failed_before.empty() &&
             std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
@@ -135,7 +136,8 @@ class GroupSearch {
                           fmt::format("{}, after a failed attempt: {}", step, failure->second),
                           "repair the cause on that node. The output of resource scripts is in "
                           "'journalctl -u ha-suite'");
-        std::string text = fmt::format("{}, for more than {}", step, to_string(kLongCall));
+        std::string text = fmt::format("{} has been {} {} for more than {}", shown_,
+                                       to_string(group_.state), where(), to_string(kLongCall));
         for (const GroupTroubleOn& trouble : group_.troubles)
             if (trouble.kind == TroubleKind::kSlow) text += ": " + trouble.text;
         outage("group-slow", text,
@@ -151,15 +153,17 @@ class GroupSearch {
                 fmt::format("{} runs {}, but clients cannot reach it: that node has no carrier "
                             "on the group's network interface",
                             shown_, where()),
-                "check the network cable, or move the group with: hactl move " + shown_ + " NODE");
+                "check the network cable, or move the group with 'hactl move " + shown_ + " NODE'");
         std::vector<std::string_view> running;
         // In a move the new owner begins only when the old one has stopped.
         for (const auto& [node, state] : group_.by_node)
             if (state == GroupState::kRunning || state == GroupState::kStopping)
                 running.push_back(name(node));
         if (running.size() > 1)
-            outage("group-twice", fmt::format("{} runs on {}", shown_, fmt::join(running, " and ")),
-                   "hactl why " + shown_);
+            outage(
+                "group-twice",
+                fmt::format("{} runs on {} at the same time", shown_, fmt::join(running, " and ")),
+                "hactl why " + shown_);
         if (!group_.owner) return;
         if (const auto ill = group_.ill.find(*group_.owner); ill != group_.ill.end())
             fails_on_owner(ill->second);
@@ -169,8 +173,8 @@ class GroupSearch {
     void fails_on_owner(const std::string& why) {
         const auto fails = [&](const std::string& how, std::string remedy) {
             outage("health-fails",
-                   fmt::format("{} is running {}, but its health check is failing{}: {}", shown_,
-                               where(), how, why),
+                   fmt::format("{} is running {}, but its health check is failing: {}. {}", shown_,
+                               where(), why, how),
                    std::move(remedy));
         };
         std::optional<NodeId> spare;
@@ -178,27 +182,26 @@ class GroupSearch {
             if (node_id(r) != group_.owner &&
                 obstacle(status_, group_, node_id(r)) == Obstacle::kNone)
                 spare = node_id(r);
-        if (!spare)
-            return fails(", and no healthy node is available to take over", "repair the service");
+        if (!spare) return fails("No healthy node is available to take over", "repair the service");
         const std::string move = fmt::format("hactl move {} {}", shown_, name(*spare));
         const GroupCourse course = group_.course.value_or(GroupCourse{});
         if (course.stays_by_request)
-            return fails("; the group stays on that node because an admin moved it there", move);
+            return fails("The group stays on that node because an admin moved it there", move);
         if (course.hold > Duration::zero())
             return fails(
-                fmt::format("; the group cannot move to {1} yet, because it has just moved and "
+                fmt::format("The group cannot move to {1} yet, because it has just moved and "
                             "must wait {0} between moves",
                             to_string(std::chrono::ceil<std::chrono::seconds>(course.hold)),
                             name(*spare)),
-                "to move it now: " + move);
-        fails(fmt::format("; the group has not moved to {} yet", name(*spare)), move);
+                "to move the group now, run '" + move + "'");
+        fails(fmt::format("The group has not moved to {} yet", name(*spare)), move);
     }
 
     void is_unchecked(NodeId node) {
         if (!group_.routed.empty() && !status_.nodes.at(rank(node)).routing.bgp) return;
         const std::string text =
             fmt::format("{} is waiting for a health check result on {}", shown_, name(node));
-        warn("health-unknown", text, fmt::format("on {}: hactl health", name(node)));
+        warn("health-unknown", text, fmt::format("run 'hactl health' on {}", name(node)));
         allow(kStepTime, text);
     }
 
@@ -206,7 +209,8 @@ class GroupSearch {
 
     void look_at(const GroupTroubleOn& trouble) {
         const std::string& node = name(trouble.node);
-        const std::string text = fmt::format("{} on {}: {}", shown_, node, trouble.text);
+        const std::string text =
+            fmt::format("{} has a problem on {}: {}", shown_, node, trouble.text);
         switch (trouble.kind) {
             case TroubleKind::kUnknown:
             case TroubleKind::kRestarted:
@@ -215,7 +219,7 @@ class GroupSearch {
             case TroubleKind::kRestarting:
                 if (group_.state != GroupState::kRunning) return;
                 outage("resource-restarting", text,
-                       fmt::format("on {}: journalctl -u ha-suite", node));
+                       fmt::format("run 'journalctl -u ha-suite' on {}", node));
                 return allow(kStepTime, fmt::format("a resource of {} is being restarted on {}",
                                                     shown_, node));
             case TroubleKind::kFailed:
@@ -287,7 +291,7 @@ class GroupSearch {
             case Obstacle::kNotReported:
                 if (status_.nodes.at(rank(node)).config_differs.haresources || runs_too(node))
                     return;
-                warn("not-ready", text, fmt::format("on {}: hactl status", there));
+                warn("not-ready", text, fmt::format("run 'hactl status' on {}", there));
                 return allow(
                     kStepTime,
                     fmt::format("{} is checking whether any resources of {} are running there",
@@ -305,9 +309,10 @@ class GroupSearch {
     void could_not_start(NodeId node) {
         const bool is_barred = group_.cannot_run.contains(node);
         warn("no-takeover",
-             fmt::format("{0} failed to start {1} earlier, so {0} {2} take over this group: {3}",
-                         name(node), shown_, is_barred ? "will not" : "may fail to",
-                         (is_barred ? group_.cannot_run : group_.failed_before).at(node)),
+             fmt::format(
+                 "{0} {2} take over {1}, because {0} failed to start this group earlier: {3}",
+                 name(node), shown_, is_barred ? "will not" : "may fail to",
+                 (is_barred ? group_.cannot_run : group_.failed_before).at(node)),
              fmt::format("repair the cause, then run 'hactl cleanup {1}' on {0}", name(node),
                          shown_));
     }

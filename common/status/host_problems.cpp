@@ -11,23 +11,24 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
         return Problem{.id = id,
                        .about = node,
                        .text = trouble.detail.empty() ? text : text + ": " + trouble.detail,
-                       .remedy = fmt::format("on {}: {}", node, advice)};
+                       .remedy = fmt::format("on {}, {}", node, advice)};
     };
     const std::string& about = trouble.about;
     using enum HostTrouble::Kind;
     switch (trouble.kind) {
         case kNotifyFails:
             return problem("notify-fails",
-                           fmt::format("the notify program {} keeps failing on {}", about, node),
+                           fmt::format("the notify program '{}' keeps failing on {}", about, node),
                            "run 'hactl check' and 'journalctl -u ha-suite' to find the cause");
         case kNotDelivered:
             return problem("messages-undelivered",
-                           fmt::format("{} on {} cannot deliver its messages", about, node),
+                           fmt::format("the notify program '{}' on {} cannot deliver its messages",
+                                       about, node),
                            "check the notify line in ha.cf and the destination that it specifies, "
                            "then run 'hactl notify test'");
         case kProgramFails:
             return problem(
-                "program-fails", fmt::format("{} keeps failing on {}", about, node),
+                "program-fails", fmt::format("the program '{}' keeps failing on {}", about, node),
                 "find the cause with 'journalctl -u ha-suite', repair it, then run 'hactl reload'");
         case kNoStatusPage:
             return problem("no-status-page",
@@ -39,25 +40,25 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
                            fmt::format("ha-suite would fail to restart on {}, because the "
                                        "configuration has an error at {}",
                                        node, about),
-                           "hactl check");
+                           "run 'hactl check'");
         case kFilesUnread:
             return problem("files-unreadable",
                            fmt::format("{} cannot read its configuration in {}", node, about),
-                           "check whether the disk that holds the configuration is hung, then run: "
-                           "hactl check");
+                           "check whether the disk that holds the configuration is hung, then run "
+                           "'hactl check'");
         case kRotationInterrupted:
             return problem(
                 "rotation-interrupted",
                 fmt::format("a key rotation was interrupted, and {} still accepts the old key",
                             node),
-                "hactl key rotate");
+                "run 'hactl key rotate'");
         case kDaemonSilent:
             return problem("daemon-silent", fmt::format("{} does not answer on {}", about, node),
                            "hb-master will restart the daemon; if the problem persists, check for "
                            "a hung disk");
         case kDaemonCrashes:
             return problem("daemon-crashes", fmt::format("{} keeps crashing on {}", about, node),
-                           "journalctl -u ha-suite");
+                           "run 'journalctl -u ha-suite'");
         case kChangeUnreadable:
             return problem(
                 "change-unreadable",
@@ -74,7 +75,7 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
                 fmt::format(
                     "{} reports a problem that this version of ha-suite does not recognise{}", node,
                     about.empty() ? "" : fmt::format(" ({})", about)),
-                "hactl status");
+                "run 'hactl status'");
     }
     HB_UNREACHABLE();
 }

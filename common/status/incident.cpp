@@ -86,11 +86,14 @@ std::vector<Event> news_of(const ClusterStatus& before, const ClusterStatus& aft
             continue;
         const bool runs =
             group.state == GroupState::kRunning || group.state == GroupState::kStarting;
-        Event event{
-            "group-reason",
-            runs ? Level::kInfo : Level::kWarn,
-            fmt::format("group {}: {}: {}", group.shown(), to_string(group.state), group.reason),
-            {{"HB_GROUP", group.name}, {"HB_STATE", to_string(group.state)}}};
+        const std::string state = group.state == GroupState::kFailed ? "has failed"
+                                  : group.state == GroupState::kUnknown
+                                      ? "is in an unknown state"
+                                      : fmt::format("is {}", to_string(group.state));
+        Event event{"group-reason",
+                    runs ? Level::kInfo : Level::kWarn,
+                    fmt::format("group {} {}. Reason: {}", group.shown(), state, group.reason),
+                    {{"HB_GROUP", group.name}, {"HB_STATE", to_string(group.state)}}};
         if (!group.label.empty()) event.fields.emplace_back("HB_LABEL", group.label);
         if (group.owner)
             event.fields.emplace_back("HB_NODE", after.nodes.at(rank(*group.owner)).name);

@@ -29,7 +29,7 @@ class NodeSearch {
         if (node_.status == NodeStatus::kDead) {
             if (node_.leaving)
                 return warn("node-stopped", fmt::format("ha-suite was stopped on {}", n),
-                            fmt::format("on {}: systemctl start ha-suite", n));
+                            fmt::format("run 'systemctl start ha-suite' on {}", n));
             return warn("node-dead", fmt::format("{} is unreachable{}", n, refused()),
                         "check that the unreachable node is powered on, and run 'systemctl status "
                         "ha-suite' there. To check the network, run 'hactl net' on this node");
@@ -61,7 +61,7 @@ class NodeSearch {
         if (node_.status == NodeStatus::kInit && !is_self_ && !refused().empty())
             return warn(
                 "node-dead", fmt::format("{} is unreachable{}", n, refused()),
-                "check that authkeys is the same on both nodes; for details, run: hactl net");
+                "check that authkeys is the same on both nodes; for details, run 'hactl net'");
         if (!status_.view || (node_.in_view && node_.status == NodeStatus::kActive)) return;
         warn("node-apart", fmt::format("{} has not joined this cluster yet", n),
              fmt::format("run 'hactl status' on {}, and 'hactl net' on this node", n));
@@ -77,32 +77,33 @@ class NodeSearch {
                  node_.leaving
                      ? fmt::format(
                            "to start ha-suite again later, run 'systemctl start ha-suite' on {}", n)
-                     : fmt::format("on {}: hactl active", n));
+                     : fmt::format("run 'hactl active' on {}", n));
         if (node_.isolated) {
             warn("node-isolated",
                  fmt::format("{} cannot reach any other node, and has stopped its groups", n),
-                 fmt::format("on {}: hactl net", n));
+                 fmt::format("run 'hactl net' on {}", n));
         } else if (node_.no_ping_answers) {
             warn("node-no-ping",
                  fmt::format("{} cannot reach any ping node, so it would not take over any group",
                              n),
-                 fmt::format("on {}: hactl net", n));
+                 fmt::format("run 'hactl net' on {}", n));
             allow(kStepTime, n + " is waiting for its ping nodes to answer");
         }
         if (!node_.fence_trouble.empty())
             warn("fence-trouble",
                  fmt::format("a fence device that {} uses is not responding: {}", n,
                              node_.fence_trouble),
-                 "hactl fence test NODE");
+                 "test the device with 'hactl fence test NODE', where NODE is the node that the "
+                 "device fences");
     }
 
     void look_at_checks() {
         for (const CheckState& check : node_.checks)
             if (!check.stale.empty())
                 warn("health-stale",
-                     fmt::format("the health check {} has no recent result on {}: {}", check.check,
-                                 node_.name, check.stale),
-                     fmt::format("on {}: hactl health test", node_.name));
+                     fmt::format("the health check '{}' has no recent result on {}: {}",
+                                 check.check, node_.name, check.stale),
+                     fmt::format("run 'hactl health test' on {}", node_.name));
     }
 
     void look_at_files() {
@@ -127,16 +128,19 @@ class NodeSearch {
         } else if (node_.is_removing) {
             const std::string step =
                 fmt::format("{} is stopping resources that were removed from haresources", n);
-            warn("leftover", fmt::format("{}, for more than {}", step, to_string(kLongCall)),
-                 fmt::format("on {}: journalctl -u ha-suite", n));
+            warn("leftover",
+                 fmt::format("{} has been stopping resources for more than {}. These resources "
+                             "were removed from haresources",
+                             n, to_string(kLongCall)),
+                 fmt::format("run 'journalctl -u ha-suite' on {}", n));
             allow(kLongCall, step);
         }
     }
 
-    // ": frames of 10.0.0.2 are refused: wrong key 1"; empty: none are.
+    // "; this node rejects the packets from 10.0.0.2: wrong key 1"; empty: it rejects none.
     [[nodiscard]] std::string refused() const {
         for (const LinkStatus& link : node_.links)
-            if (!link.refused.empty()) return ": " + link.refused;
+            if (!link.refused.empty()) return "; " + link.refused;
         return {};
     }
 
@@ -148,7 +152,7 @@ class NodeSearch {
                                             link.quality.lost_there.value_or(0));
         const std::string& why = link.refused.empty() ? link.state.detail : link.refused;
         if (!link.state.up)
-            warn("link-dead", fmt::format("{} is dead{}{}", what, why.empty() ? "" : ": ", why),
+            warn("link-dead", fmt::format("{} is dead{}{}", what, why.empty() ? "" : "; ", why),
                  "hactl net");
         else if (link.state.flaps >= kFlaps)
             warn("link-flaps",

@@ -62,15 +62,15 @@ class RouteSearch {
             fmt::format("on {}, compare the configuration of {} with the output of 'hactl bgp {}'",
                         node_.name, bgp_.daemon, bgp_.daemon == "FRR" ? "frr" : "bird");
         if (!bgp_.can_announce(address) && std::ranges::count(group.no_session, id_) > 0)
-            return Problem{
-                .id = "no-bgp-session",
-                .text = fmt::format(
-                    "{0} cannot announce {1} over BGP, so clients {2} {3} on that node: {4}",
-                    node_.name, text, runs ? "cannot reach" : "could not reach", group.shown(),
-                    why_no_session(bgp_, address)),
-                .remedy =
-                    fmt::format("repair the routing daemon or its BGP session on {}", node_.name),
-                .is_outage = runs};
+            return Problem{.id = "no-bgp-session",
+                           .text = fmt::format("{0} cannot announce {1} over BGP, so clients {2} "
+                                               "{3} on that node. Reason: {4}",
+                                               node_.name, text,
+                                               runs ? "cannot reach" : "would not be able to reach",
+                                               group.shown(), why_no_session(bgp_, address)),
+                           .remedy = fmt::format(
+                               "repair the routing daemon or its BGP session on {}", node_.name),
+                           .is_outage = runs};
         if (runs && route == nullptr)
             return Problem{
                 .id = "route-not-announced",
@@ -122,7 +122,7 @@ void add_route_problems(const ClusterStatus& status, Problems& out) {
             const std::string text =
                 fmt::format("the routing daemon of {} has not answered yet", node.name);
             out.push_back({"bgp-unknown", node.name, text,
-                           fmt::format("on {}: journalctl -u ha-suite", node.name), false,
+                           fmt::format("run 'journalctl -u ha-suite' on {}", node.name), false,
                            kStepTime, text});
         }
     }

@@ -153,17 +153,18 @@ class Search {
         };
         switch (witness.silence) {
             case WitnessSilence::kUnknown:
-                return lost("", "on the witness: systemctl status hb-witness");
+                return lost("", "run 'systemctl status hb-witness' on the witness");
             case WitnessSilence::kNoName:
                 return lost(": its name cannot be resolved",
-                            "on this node: getent hosts " + witness.host +
-                                "; or replace the name in ha.cf with the witness's IP address");
+                            "check the name with 'getent hosts " + witness.host +
+                                "' on this node, or replace the name in ha.cf with the witness's "
+                                "IP address");
             case WitnessSilence::kNoRoute:
                 return lost(": this node cannot send packets to it",
                             "look at the routes and the firewall of this node");
             case WitnessSilence::kNotListening:
                 return lost(": nothing is listening on the witness's port",
-                            "on the witness: systemctl status hb-witness");
+                            "run 'systemctl status hb-witness' on the witness");
             case WitnessSilence::kNoAnswer:
                 return lost(
                     ": either its host is down, a firewall is dropping the packets, or the witness "
@@ -184,7 +185,7 @@ class Search {
             return warn("witness-disk", witness.host,
                         fmt::format("the witness {} cannot write to its disk, so it cannot vote",
                                     witness.host),
-                        "on the witness: journalctl -u hb-witness");
+                        "run 'journalctl -u hb-witness' on the witness");
         switch (witness.doubt.value_or(WitnessDoubt::kNone)) {
             case WitnessDoubt::kNone:
                 if (witness.heard && !witness.counts() && status_.view &&
@@ -211,7 +212,7 @@ class Search {
                 return unfit(
                     "the other node receives the witness's replies too late, or does not receive "
                     "them at all",
-                    "on the other node: hactl status");
+                    "run 'hactl status' on the other node");
         }
     }
 

@@ -132,9 +132,10 @@ std::expected<HeartbeatFrame, std::string> open_heartbeat_frame(std::string_view
     const auto claim = claim_of(datagram.substr(covered.size()));
     if (!claim) return refused("without a signature");
     const auto method = keys.method(claim->key_index);
-    if (!method) return refused(fmt::format("unknown key {}", claim->key_index));
+    if (!method) return refused(fmt::format("signed with unknown key {}", claim->key_index));
     if (!is_authentic(*method, *claim, covered, keys))
-        return refused(fmt::format("wrong key {} ({})", claim->key_index, to_string(*method)));
+        return refused(
+            fmt::format("signed with the wrong key {} ({})", claim->key_index, to_string(*method)));
 
     HeartbeatFrame frame{.kind = HeartbeatFrame::Kind::kOther};
     std::string_view rest = covered.substr(kBegin.size(), end - kBegin.size());

@@ -113,8 +113,8 @@ void ControlDesk::said(ClientId id, const ipc::ToolToMembership& message, MonoTi
         const bool is_root = client.caller.uid == 0 && may_ask(client.caller, us_);
         if (is_root) out.emplace_back(link->silence);
         out.emplace_back(ToClient{
-            id,
-            ipc::AdminAnswer{link->id, is_root, is_root ? "accepted" : "only root can do that"}});
+            id, ipc::AdminAnswer{link->id, is_root,
+                                 is_root ? "accepted" : "this command must be run as root"}});
     } else {
         ask(id, client, std::get<ipc::AdminRequest>(message), now, out);
     }
@@ -267,7 +267,7 @@ MonoTime ControlDesk::look_due() const {
 }
 
 void ControlDesk::on_deadline(MonoTime now, std::vector<DeskAction>& out) {
-    if (now >= held_until_) refuse_waiting("hb-resource has not started: see its log", out);
+    if (now >= held_until_) refuse_waiting("hb-resource has not started; see its log", out);
     if (now >= look_due()) {
         changed_at_.reset();
         last_told_ = now;

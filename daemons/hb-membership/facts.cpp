@@ -179,15 +179,18 @@ Event witness_word(WitnessWord word, bool by_vote) {
 
 Event data_record(const DataEntry& entry, const std::vector<std::string>& nodes) {
     const DataRecord& record = entry.record;
-    std::string set;
-    for (const DataMember& member : record.set)
-        set +=
-            fmt::format("{}{}{}", set.empty() ? "" : " and ", nodes.at(rank(member.node)),
-                        record.yielded.contains(member.node) ? " (will not continue alone)" : "");
+    std::string set, promises;
+    for (const DataMember& member : record.set) {
+        const std::string& node = nodes.at(rank(member.node));
+        set += (set.empty() ? "" : " and ") + node;
+        if (record.yielded.contains(member.node))
+            promises += fmt::format(
+                "; {} has promised not to continue as the primary without its peer", node);
+    }
     return {"data-record",
             record.set.size() == 1 ? Level::kWarn : Level::kInfo,
-            fmt::format("the up-to-date copies of {} are on {}{} (list revision {})", entry.name,
-                        set, record.set.size() == 1 ? " only" : "", record.id.number),
+            fmt::format("the up-to-date copies of {} are on {}{} (list revision {}){}", entry.name,
+                        set, record.set.size() == 1 ? " only" : "", record.id.number, promises),
             {{"HB_DATA", entry.name}}};
 }
 
@@ -208,7 +211,8 @@ Event program_back(ipc::Program program) {
 Event frames_refused(const ipc::BadFramesSeen& bad) {
     return {"frames-refused",
             Level::kInfo,
-            fmt::format("{} frames refused: {}", bad.count, bad.reason),
+            fmt::format("this node rejected {} packet{}: {}", bad.count, bad.count == 1 ? "" : "s",
+                        bad.reason),
             {{"HB_REASON", bad.reason}, {"HB_COUNT", std::to_string(bad.count)}}};
 }
 

@@ -82,7 +82,7 @@ void FilesAgreement::ask(const FilesRequest& request, std::vector<FilesAction>& 
     if (request_) {
         out.emplace_back(FilesAnswer{
             request.id,
-            refusal("another configuration request is in progress on this node: try again"),
+            refusal("another configuration request is in progress on this node; try again"),
             std::nullopt});
         return;
     }
@@ -98,7 +98,7 @@ void FilesAgreement::answer(ReloadOutcome outcome, std::vector<FilesAction>& out
 }
 
 void FilesAgreement::refuse(std::string why, std::vector<FilesAction>& out) {
-    answer(refusal(std::move(why) + ": nothing has changed on any node"), out);
+    answer(refusal(std::move(why) + ". Nothing has changed on any node"), out);
 }
 
 // ---- hb-master
@@ -180,7 +180,7 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
         out.emplace_back(
             event("files-not-taken", Level::kError,
                   fmt::format("this node cannot use the configuration that 'hactl apply' sent from "
-                              "{}, and keeps its current configuration: {}",
+                              "{}, and keeps its current configuration. Reason: {}",
                               from, fmt::join(problems_in(done.outcome), "; "))));
 }
 
@@ -258,7 +258,7 @@ std::optional<ipc::FilesOrder> FilesAgreement::order_to_check() {
         });
         if (((has_offer || another) && !settings_.dropped.f2_one) || number <= memory_.seen) {
             topic_.judged = number;
-            topic_.problems = {"another 'hactl apply' is under way: try again"};
+            topic_.problems = {"another 'hactl apply' is under way; try again"};
             continue;
         }
         return ipc::FilesOrder{.task = FilesTask::kCheck,
@@ -336,7 +336,7 @@ void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<File
         request_begun_with_ = in_force();
     }
     if (request_->kind == Kind::kShow) return;
-    if (!judged) return refuse("the cluster is still starting: try again", out);
+    if (!judged) return refuse("the cluster is still starting; try again", out);
     if (in_force() != request_begun_with_ && !settings_.dropped.f2_one)
         return refuse(
             fmt::format("{} has just applied its configuration files to the whole cluster",
@@ -347,7 +347,7 @@ void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<File
         const std::string& name = settings_.node_names[rank(p.node)];
         if (!p.takes_files && p.head.received)
             return refuse(fmt::format("{} runs an older version of ha-suite that does not support "
-                                      "'hactl apply': upgrade that node first",
+                                      "'hactl apply'; upgrade that node first",
                                       name),
                           out);
         if (offer_of(p) && !settings_.dropped.f2_one)
@@ -398,7 +398,7 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
     }
     if (!refusing.empty()) {
         refused.text =
-            fmt::format("{} cannot run with these files: nothing has changed on any node",
+            fmt::format("{} cannot run with these files. Nothing has changed on any node",
                         fmt::join(refusing, " and "));
         return answer(std::move(refused), out);
     }
@@ -438,7 +438,7 @@ std::vector<std::string> FilesAgreement::reloads_that_failed() const {
 ReloadOutcome FilesAgreement::spread() const {
     if (const auto failed = reloads_that_failed(); !failed.empty())
         return refusal(fmt::format(
-            "the files were saved, but are not in effect on {}: run 'hactl apply' again",
+            "the files were saved, but are not in effect on {}. Run 'hactl apply' again",
             fmt::join(failed, ", ")));
     std::vector<std::string_view> have, lack, away;
     for (const Peer& p : peers_) {

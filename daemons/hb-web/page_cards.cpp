@@ -64,13 +64,13 @@ std::string group_title(const GroupSummary& group) {
 }
 
 Reading check_reading(const CheckState& check) {
-    if (check.idle)
-        return {"idle", check.check + " is checked only on the node that runs the group"};
+    const std::string what = fmt::format("The check '{}'", check.check);
+    if (check.idle) return {"idle", what + " runs only on the node that has the group"};
     if (!check.stale.empty())
-        return {"odd", fmt::format("{} has no recent result: {}", check.check, check.stale)};
-    if (check.fails) return {"bad", fmt::format("{} fails: {}", check.check, check.said)};
-    if (check.answered) return {"good", check.check + " passes"};
-    return {"idle", check.check + " has no result yet"};
+        return {"odd", fmt::format("{} has no recent result: {}", what, check.stale)};
+    if (check.fails) return {"bad", fmt::format("{} fails: {}", what, check.said)};
+    if (check.answered) return {"good", what + " passes"};
+    return {"idle", what + " has no result yet"};
 }
 
 bool is_good_copy(const DataSummary& data, const CopySummary& copy) {

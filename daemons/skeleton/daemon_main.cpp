@@ -191,7 +191,7 @@ void Skeleton::master_message(std::string_view bytes, std::vector<UniqueFd> fds)
     if (!master_greeted_) {
         const auto hello = proto::decode<ipc::Hello>(bytes);
         if (!hello || hello->program != to_string(Program::kMaster))
-            return give_up(fmt::format("no Hello from hb-master: {}",
+            return give_up(fmt::format("hb-master did not send a valid Hello message: {}",
                                        hello ? hello->program : hello.error().text));
         master_greeted_ = true;
         return;
@@ -233,7 +233,9 @@ void Skeleton::carry_out(ipc::SetupPart& part, std::vector<UniqueFd>&) {
     if (!part.last) return;
     auto setup = proto::decode<ipc::Setup>(setup_bytes_);
     wipe(setup_bytes_);
-    if (!setup) return give_up(fmt::format("Setup: {}", setup.error().text));
+    if (!setup)
+        return give_up(
+            fmt::format("hb-master sent an invalid Setup message: {}", setup.error().text));
     set_up(std::move(*setup));
 }
 
@@ -281,7 +283,8 @@ void Skeleton::carry_out(ipc::SettingsPart& part, std::vector<UniqueFd>&) {
     if (!part.last) return;
     auto fresh = proto::decode<ipc::Setup>(setup_bytes_);
     wipe(setup_bytes_);
-    if (!fresh) return give_up(fmt::format("Settings: {}", fresh.error().text));
+    if (!fresh)
+        return give_up(fmt::format("hb-master sent invalid settings: {}", fresh.error().text));
     prepared_ = std::move(*fresh);
     tell_master(ipc::SettingsPrepared{daemon_->prepare_settings(*prepared_)});
 }
@@ -488,7 +491,8 @@ int start(const DaemonSpec& spec, const Arguments& arguments) {
     log::Logger& log = skeleton.logger();
     if (const int priority = realtime_priority(spec.program, arguments.realtime); priority > 0)
         for (const std::string& refused : runtime::apply_realtime(priority))
-            log.log(Level::kWarn, "realtime-refused", fmt::format("{}, ignoring", refused));
+            log.log(Level::kWarn, "realtime-refused",
+                    fmt::format("{}; continuing anyway", refused));
 
     runtime::PrivilegePlan plan =
         privileges_of(role_of(spec.program), arguments.accounts, arguments.binds_low_port);

@@ -64,8 +64,9 @@ std::vector<std::string> weaknesses(const Options& options, bool is_drbd_9) {
     const auto expect = [&](const char* section, const char* key, const char* usual,
                             const char* right, const char* harm) {
         if (const std::string value = option_or(options, key, usual); value != right)
-            found.push_back(fmt::format("with '{0} {1}' {2}: write '{3} {{ {0} {4}; }}'", key,
-                                        value, harm, section, right));
+            found.push_back(fmt::format(
+                "the setting '{0} {1}' is unsafe, because {2}. Change it to '{3} {{ {0} {4}; }}'",
+                key, value, harm, section, right));
     };
     expect("net", "allow-two-primaries", "no", "no", "both nodes can write at once");
     expect("net", "protocol", "C", "C",

@@ -89,7 +89,8 @@ Result<void> follow_tool(const Words& command,
     if (!has_ended) ::kill(child, SIGKILL);
     int status = 0;
     if ((::waitpid(child, &status, 0) == child && status == 0) || !has_ended) return {};
-    return failure(fmt::format("{}: {}", fmt::join(command, " "), complaint_in(errors.get())));
+    return failure(
+        fmt::format("'{}' failed: {}", fmt::join(command, " "), complaint_in(errors.get())));
 }
 
 Result<std::string> run_tool(const Words& command) {

@@ -45,8 +45,8 @@ void Connection::fail_with(const char* message) const {
         if (const auto at = text.find(start); at != text.npos)
             text.remove_prefix(at + start.size());
     if (was_open_ && PQstatus(handle_.get()) == CONNECTION_BAD)
-        throw ConnectionLost(fmt::format("{}: {}", peer_, text));
-    fail("{}: {}", peer_, text);
+        throw ConnectionLost(fmt::format("the connection to {} was lost ({})", peer_, text));
+    fail("{} {} failed ({})", was_open_ ? "a query to" : "the connection to", peer_, text);
 }
 
 void Connection::send(const std::string& statements) {
@@ -95,7 +95,7 @@ Rows Connection::ask(const std::string& statements) {
 Row Connection::row(const std::string& statements, std::size_t columns) {
     auto rows = ask(statements);
     if (rows.empty() || rows[0].size() < columns)
-        fail("{} gave an incomplete answer to {}", peer_, statements);
+        fail("{} gave an incomplete answer to the query '{}'", peer_, statements);
     return std::move(rows[0]);
 }
 

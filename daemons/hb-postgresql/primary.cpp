@@ -239,7 +239,8 @@ void wait_for_replica(const Instance& instance, const std::string& name,
 
 void probe(const Instance& instance) {
     const Server server(instance);
-    if (!server.is_primary()) fail("{} is not a primary", instance.data.string());
+    if (!server.is_primary())
+        fail("the PostgreSQL server in {} is not a primary", instance.data.string());
     auto session = connect_patiently(server, kProbeName);
     end_other_probes(session);
     commit_probe(session);

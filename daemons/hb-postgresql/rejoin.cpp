@@ -124,7 +124,8 @@ bool repair_in_place(const Instance& instance, Upstream& primary, Connection& sq
         if (relate(history, *end, primary.history(), ~Lsn{0}) == Relation::kContained) return false;
     }
     if (!rewind_finds_fork(history, primary.history())) {
-        fmt::print("pg_rewind cannot tell the timelines of the two copies apart\n");
+        fmt::print(
+            "skipping pg_rewind, because it cannot tell the timelines of the two copies apart\n");
         return false;
     }
     if (const auto inner = instance.data / kInnerSpare; !names_in(inner).empty()) {

@@ -88,7 +88,8 @@ Upstream::Upstream(const Instance& instance, std::string host, Milliseconds conn
         *timeline, *timeline == 1
                        ? ""
                        : replication_->row(fmt::format("TIMELINE_HISTORY {}", *timeline), 2)[1]);
-    if (!history) fail("at {}, {}", host_, history.error().text);
+    if (!history)
+        fail("the timeline history file on {} is invalid, because {}", host_, history.error().text);
     history_ = std::move(*history);
     if (history_.back().token.empty() || replication_->value("SHOW in_hot_standby") != "off")
         fail("PostgreSQL at {} was not promoted to primary by ha-suite", host_);
@@ -101,8 +102,8 @@ void Upstream::require_can_serve(const History& copy, Lsn copy_end) {
     // The copy may have received more since the constructor asked.
     const auto end = parse_lsn(primary.row("IDENTIFY_SYSTEM", 3)[2]);
     if (!end) fail("{} gave a malformed answer to IDENTIFY_SYSTEM", host_);
-    const auto where =
-        fmt::format("up to {} on timeline {}", lsn_text(copy_end), copy.back().number);
+    const auto where = fmt::format("the local WAL ends at {} on timeline {}", lsn_text(copy_end),
+                                   copy.back().number);
     switch (relate(copy, copy_end, history_, *end)) {
         case Relation::kDiverged:
             throw Failure(

@@ -74,14 +74,15 @@ class Caller {
             {.on_exit = [this, id = call.id, program = call.argv.front()](
                             const runtime::ExitStatus& end) noexcept { ended(id, program, end); }});
         if (!child) {
-            fmt::print(stderr, "{}: {}\n", call.argv.front(), child.error().text);
+            fmt::print(stderr, "cannot run {}: {}\n", call.argv.front(), child.error().text);
             return scripts_.ended(call.id);
         }
         if (children_.size() == kMostRunning) children_.erase(children_.begin());
         children_[call.id] = std::move(*child);
     }
     void ended(std::uint64_t id, const std::string& program, const runtime::ExitStatus& end) {
-        if (!end.ok()) fmt::print(stderr, "{} {}\n", program, end.to_string());
+        if (!end.ok())
+            fmt::print(stderr, "{} {}{}\n", program, end.signalled ? "was " : "", end.to_string());
         scripts_.ended(id);
         children_.erase(id);  // with `program`
         go_on();

@@ -238,10 +238,11 @@ void AddressAgent::settle_restore(const Request& request, int error, MonoTime no
     const std::string interface = link_name(request.address.link);
     const auto held = held_.find(address);
     if (error == 0) {
-        out.emplace_back(address_event(
-            "address-restored", request.level,
-            fmt::format("Put {} back on {}: {}", address.to_string(), interface, request.restored),
-            address));
+        out.emplace_back(
+            address_event("address-restored", request.level,
+                          fmt::format("Restored the address {} on {}, because {}",
+                                      address.to_string(), interface, request.restored),
+                          address));
         if (held == held_.end()) return;
         held->second.problem.clear();
         announce_at(request.address, out);

@@ -37,7 +37,8 @@ Result<FoundInterface> find_interface(const config::AddressSpec& spec, const Ker
             fmt::format("{} is a link-local address, so you must specify its interface", name));
     if (!spec.interface.empty()) {
         link = kernel.link(spec.interface);
-        if (link == nullptr) return failure(fmt::format("{}: no such device", spec.interface));
+        if (link == nullptr)
+            return failure(fmt::format("the interface {} does not exist", spec.interface));
     }
     std::optional<unsigned> prefix = spec.prefix;
     if (link == nullptr || !prefix) {

@@ -260,7 +260,8 @@ std::optional<Answer> before_start(const Request& request, const Device& device,
                         "configured as a clone (a resource that runs on several nodes)",
                         request.device, request.fstype.empty() ? "a local disk" : request.fstype)};
     if (device.path.empty() && (is_local_disk(device) || device.kind == DeviceKind::kBind))
-        return Answer{Code::kNotInstalled, fmt::format("no device {}", request.device)};
+        return Answer{Code::kNotInstalled,
+                      fmt::format("the device {} does not exist", request.device)};
     return std::nullopt;
 }
 

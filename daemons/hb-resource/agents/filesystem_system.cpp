@@ -187,9 +187,9 @@ Answer check_and_repair(const Request& request, const Device& device, const std:
     const std::string fsck = runtime::find_in_path("fsck");
     if (fsck.empty() || (!fstype.empty() && runtime::find_in_path("fsck." + fstype).empty())) {
         const std::string text =
-            fmt::format("there is no fsck{}", fstype.empty() ? "" : "." + fstype);
+            fmt::format("the program fsck{} is not installed", fstype.empty() ? "" : "." + fstype);
         if (request.fsck == Fsck::kForce) return {Code::kNotInstalled, text};
-        say(text + ": not checked");
+        say(text + ", so the file system was not checked");
         return {};
     }
     say(fmt::format("checking {}", device.path));

@@ -67,9 +67,9 @@ Result<Situation> look(const Call& call) {
 
 std::string story(const SourceStep& step) {
     if (step.what == SourceStep::What::kAdd)
-        return fmt::format("{}: the route had disappeared and was restored", step.route.text);
-    return fmt::format("{}: had {}, has {} now", step.route.text, source_text(step.route.source),
-                       source_text(step.source));
+        return fmt::format("the route '{}' had disappeared and was restored", step.route.text);
+    return fmt::format("the route '{}' now has {} (previously {})", step.route.text,
+                       source_text(step.source), source_text(step.route.source));
 }
 
 Answer refused(const Error& error) {
@@ -88,9 +88,10 @@ Answer start_ip_srcaddr(const Call& call) {
             return refused(written.error());
     for (const SourceStep& step : plan->steps) {
         if (const auto done = carry_out(step); !done)
-            return {Code::kGenericError,
-                    fmt::format("{}: cannot set the source address {}: {}", step.route.text,
-                                now->question.address.to_string(), done.error().text)};
+            return {
+                Code::kGenericError,
+                fmt::format("cannot set the source address {1} on the route '{0}': {2}",
+                            step.route.text, now->question.address.to_string(), done.error().text)};
         say(story(step));
     }
     return {};
@@ -102,15 +103,15 @@ Answer start_ip_srcaddr(const Call& call) {
 void put_back(SourceStep step) {
     auto done = carry_out(step);
     if (!done && step.source) {
-        say(fmt::format("{}: cannot restore the source address {}: {}", step.route.text,
-                        step.source->to_string(), done.error().text));
+        say(fmt::format("cannot restore the source address {1} on the route '{0}': {2}",
+                        step.route.text, step.source->to_string(), done.error().text));
         step.source.reset();
         done = carry_out(step);
     }
     if (done)
         say(story(step));
     else
-        say(fmt::format("{}: cannot restore the original route: {}", step.route.text,
+        say(fmt::format("cannot restore the original route '{}': {}", step.route.text,
                         done.error().text));
 }
 
@@ -123,7 +124,7 @@ Answer stop_ip_srcaddr(const Call& call) {
     if (const auto looked = look_again(*now); !looked) return refused(looked.error());
     const SourceEnd end = source_end(now->question, now->present, now->remembered);
     if (!end.still.empty())
-        return {Code::kGenericError, fmt::format("{} is still the source address of the route {}",
+        return {Code::kGenericError, fmt::format("{} is still the source address of the route '{}'",
                                                  now->question.address.to_string(), end.still)};
     const auto written = now->memory(call).write({.left = end.left});
     if (!written) return refused(written.error());

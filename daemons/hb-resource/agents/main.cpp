@@ -36,7 +36,8 @@ Answer answer_to(const std::string& type, const std::string& action) {
         if (each.type == type)
             return run(
                 each, action, [](const char* name) { return std::getenv(name); }, runtime::now());
-    return {Code::kNotInstalled, "no agent '" + type + "': the agents are " + known_types()};
+    return {Code::kNotInstalled,
+            "there is no built-in agent '" + type + "'; the built-in agents are " + known_types()};
 }
 
 }  // namespace

@@ -119,7 +119,7 @@ std::optional<std::string> file_on_device(pid_t pid, std::uint64_t device) {
             return link_text(path);
     std::optional<std::string> result;
     each_mapped(pid, [&](const std::string& link, const std::string& path) {
-        if (is_there(link)) result = "maps " + path;
+        if (is_there(link)) result = "it has memory-mapped " + path;
         return !result;
     });
     return result;
@@ -175,7 +175,7 @@ std::optional<std::string> OpenFiles::among_open(pid_t pid, const std::set<int>&
 std::optional<std::string> OpenFiles::among_mapped(pid_t pid, const std::set<int>& ids) {
     std::optional<std::string> result;
     each_mapped(pid, [&](const std::string& link, const std::string& path) {
-        if (ids.contains(mount_behind(link, path))) result = "maps " + path;
+        if (ids.contains(mount_behind(link, path))) result = "it has memory-mapped " + path;
         return !result;
     });
     return result;

@@ -55,7 +55,8 @@ class RoutingEntry {
             return failure("the 'ip' command is missing: install the package iproute2");
         std::string output;
         if (runtime::run_program(std::move(words), &output) == 0) return output;
-        return failure(fmt::format("{}: {}", command, output.substr(0, output.find('\n'))));
+        return failure(
+            fmt::format("'{}' failed: {}", command, output.substr(0, output.find('\n'))));
     }
 
     // ip fails where the interface or the table does not exist; then the entry does not either.

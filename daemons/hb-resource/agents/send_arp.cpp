@@ -17,7 +17,7 @@ Result<resource::Announce> announcement(const Call& call) {
     const std::string& nic = call["nic"];
     const std::string device = nic.substr(0, nic.find(':'));
     const KernelLink* const link = (*here)->kernel().link(device);
-    if (link == nullptr) return failure(fmt::format("{}: no such device", device));
+    if (link == nullptr) return failure(fmt::format("the interface {} does not exist", device));
     if (!link->up) return failure(fmt::format("{} is down", device));
     if (!link->can_arp) return failure(fmt::format("the interface {} does not use ARP", device));
     const IpAddress address = *IpAddress::parse(call["ip"]);

@@ -75,7 +75,8 @@ std::string missing_text(const SourceQuestion& question, const SourceRoutes& pre
         fmt::format("there is no {} on {}, which is the interface that has the address {}",
                     destination_text(question), question.where, question.address.to_string());
     for (const SourceRoute& route : present)
-        if (is_to_destination(route, question)) return text + fmt::format(" (but {})", route.text);
+        if (is_to_destination(route, question))
+            return text + fmt::format(" (the existing route is '{}')", route.text);
     return text;
 }
 
@@ -101,7 +102,7 @@ SourceRoutes all_of(const SourceMemo& memo) {
 }  // namespace
 
 std::string source_text(const std::optional<IpAddress>& source) {
-    return source ? "source " + source->to_string() : std::string("no source");
+    return source ? "the source address " + source->to_string() : std::string("no source address");
 }
 
 Result<SourcePlan> plan_source_start(const SourceQuestion& question, const SourceRoutes& present,
@@ -137,11 +138,11 @@ Result<SourcePlan> plan_source_start(const SourceQuestion& question, const Sourc
     for (const SourceRoute& route : found.to_destination) {
         if (find_key(others, route) != nullptr && route.source != question.address)
             return failure(fmt::format(
-                "{}: another IPsrcaddr resource already manages the route (the route has {})",
+                "another IPsrcaddr resource already manages the route '{}', which has {}",
                 route.text, source_text(route.source)));
         if (route.is_advertised)
             return failure(
-                fmt::format("{}: the route comes from router advertisements, so the kernel may "
+                fmt::format("the route '{}' comes from router advertisements, so the kernel may "
                             "replace it at any time; IPsrcaddr needs a static route",
                             route.text));
         take(route);
@@ -203,8 +204,8 @@ SourceAnswer source_state(const SourceQuestion& question, const SourceRoutes& pr
                                                  question.address.to_string())};
     if (found.empty()) return {SourceState::kWrong, missing_text(question, present)};
     return {SourceState::kWrong,
-            fmt::format("{} has {}, not {}", other->text, source_text(other->source),
-                        question.address.to_string())};
+            fmt::format("the route '{}' has {}, but should have {}", other->text,
+                        source_text(other->source), question.address.to_string())};
 }
 
 }  // namespace hb::agent

@@ -21,16 +21,18 @@ void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput&
         if (ended.was_cancelled || ended.is_repeated_failure) return;
         const bool is_verdict =
             ended.end == DriverDone::End::kDiverged || ended.end == DriverDone::End::kAhead;
-        return say_of_data(
-            facts, is_verdict ? Level::kWarn : Level::kError, "data-call-failed",
-            fmt::format("{} of {} has failed: {}", to_string(action.verb), name, ended.text), out);
+        return say_of_data(facts, is_verdict ? Level::kWarn : Level::kError, "data-call-failed",
+                           fmt::format("the copy of {} on this node could not {}: {}", name,
+                                       purpose_of(action.verb), ended.text),
+                           out);
     }
     std::string text;
     if (action.verb == Verb::kPromote) text = "is the primary now";
     if (action.verb == Verb::kDemote) text = "is no longer the primary";
     if (action.verb == Verb::kStop) text = "is stopped";
     if (action.verb == Verb::kRejoin) text = "was resynchronized from " + action.host;
-    if (action.verb == Verb::kFollow && !action.host.empty()) text = "follows " + action.host;
+    if (action.verb == Verb::kFollow && !action.host.empty())
+        text = "now replicates from " + action.host;
     if (action.verb == Verb::kWait && action.name == kNoReplica)
         text = "now acknowledges writes without waiting for a replica";
     if (action.verb == Verb::kBringUp) text = "is up";

@@ -84,6 +84,23 @@ const char* to_string(Verb verb) {
                           {kAbandon, "abandon"}});
 }
 
+const char* purpose_of(Verb verb) {
+    using enum Verb;
+    return word_of(verb, {{kStatus, "report its status"},
+                          {kPromote, "be promoted to primary"},
+                          {kWait, "change its replication mode"},
+                          {kProbe, "complete a test write"},
+                          {kDemote, "be demoted"},
+                          {kFollow, "run as a replica"},
+                          {kStop, "be stopped"},
+                          {kRejoin, "be resynchronized"},
+                          {kDiscard, "delete the backup of its old data"},
+                          {kWatch, "be monitored for changes"},
+                          {kBringUp, "be brought up"},
+                          {kOutdate, "be marked as outdated"},
+                          {kAbandon, "abort its blocked writes"}});
+}
+
 std::vector<std::string> arguments_of(const DriverAction& action) {
     std::vector<std::string> words;
     if (action.verb == Verb::kDemote) words.emplace_back(action.is_drastic ? "now" : "clean");

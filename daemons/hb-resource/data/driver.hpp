@@ -36,6 +36,8 @@ enum class Verb : std::uint8_t {
 };
 HB_VALUES(Verb, kStatus, kAbandon)
 [[nodiscard]] const char* to_string(Verb verb);
+// Completes "could not ..." in a message: "be promoted to primary".
+[[nodiscard]] const char* purpose_of(Verb verb);
 
 struct DriverAction {
     Verb verb{};

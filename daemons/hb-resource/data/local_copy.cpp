@@ -127,7 +127,8 @@ std::string LocalCopy::problem() const {
     if (!status_problem_.empty())
         return "the replication driver could not report its status: " + status_problem_;
     if (!failure_) return status_.problem;
-    return fmt::format("{} has failed: {}", to_string(failure_->action.verb), failure_->text);
+    return fmt::format("the copy could not {} ({})", purpose_of(failure_->action.verb),
+                       failure_->text);
 }
 
 MonoTime LocalCopy::next_deadline(MonoTime from) const {

@@ -29,7 +29,7 @@ void CallCgroups::complain(const std::string& problem) {
         {"cgroup-failed",
          Level::kWarn,
          fmt::format(
-             "cannot create a cgroup for a resource operation ({}): falling back to process groups",
+             "cannot use a cgroup for a resource operation ({}): falling back to process groups",
              problem),
          {}});
 }
@@ -58,8 +58,7 @@ void CallCgroups::settle(const Place& place, std::string_view group) {
         if (!is_moved && ++call.tries < kMostMoves) return false;
         // If it cannot be moved it stays where it is: a finished call is not killed.
         if (!is_moved)
-            complain(fmt::format("{}: some processes cannot be moved out of this cgroup",
-                                 call.from->path()));
+            complain(fmt::format("some processes cannot be moved out of {}", call.from->path()));
         call.from->remove();
         ::rmdir(call.to.c_str());  // refused while a service lives in it
         return true;

@@ -252,8 +252,12 @@ void GroupRunner::note(std::size_t resource, const OperationDone& done) {
     const bool stopping =
         phase_ != Phase::kStarting && phase_ != Phase::kAsking && phase_ != Phase::kPuttingBack;
     std::string& problem = stopping ? stop_problem_ : problem_;
+    const char* const what = stopping                     ? "failed to stop"
+                             : phase_ == Phase::kStarting ? "failed to start"
+                             : phase_ == Phase::kAsking   ? "failed its status check"
+                                                          : "could not be restored";
     if (problem.empty())
-        problem = fmt::format("{}: {}", word(resource),
+        problem = fmt::format("{} {} ({})", word(resource), what,
                               done.detail.empty() ? to_string(done.outcome) : done.detail);
 }
 
@@ -336,8 +340,8 @@ void GroupRunner::ask_wave_ended(MonoTime now, std::vector<RunnerAction>& out) {
     if (found_.running == found_.shared && found_.unknown == 0)
         return finish(Answer::kStopped, false, now, out);
     if (problem_.empty())
-        problem_ =
-            fmt::format("{} of {} resources run", found_.running, settings_.resources.size());
+        problem_ = fmt::format("{} of {} resources are running", found_.running,
+                               settings_.resources.size());
     finish(Answer::kPartial, false, now, out);
 }
 
@@ -422,7 +426,7 @@ void GroupRunner::not_monitored(std::size_t resource, const OperationDone& done,
 
 void GroupRunner::did_not_come_up(std::size_t resource, const std::string& problem, MonoTime now,
                                   std::vector<RunnerAction>& out) {
-    problem_ = fmt::format("{}: {} right after its start", word(resource), problem);
+    problem_ = fmt::format("{} failed right after it was started ({})", word(resource), problem);
     out.emplace_back(Event{
         "resource-failed",
         Level::kError,
@@ -471,8 +475,8 @@ void GroupRunner::failed(std::size_t resource, const std::string& problem, MonoT
         return begin_restart(resource, out);
     }
     worn_out_ = true;
-    problem_ = fmt::format("{}: {}, after {} restart{}", word(resource), problem, count,
-                           count == 1 ? "" : "s");
+    problem_ = fmt::format("{} failed after {} restart{} ({})", word(resource), count,
+                           count == 1 ? "" : "s", problem);
     phase_ = Phase::kUndoing;
     begin_stop(waves_.size(), now, out);
 }
@@ -494,7 +498,7 @@ void GroupRunner::check_failed(MonoTime run, const std::string& why, MonoTime no
     if (phase_ == Phase::kPuttingBack)
         guard_.failed_check = why;
     else
-        failed(first_service(), "health check " + why, now, out);
+        failed(first_service(), "detected by the health check " + why, now, out);
 }
 
 // In a group without a service, the first resource that is more than an address stands in.
@@ -585,7 +589,7 @@ void GroupRunner::well_again(std::size_t resource, std::vector<RunnerAction>& ou
     if (ill_.erase(resource) == 0) return;
     out.emplace_back(Event{"resource-well-again",
                            Level::kInfo,
-                           fmt::format("{} runs again", word(resource)),
+                           fmt::format("{} is running again", word(resource)),
                            {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
     tell_remaining_trouble(out);
 }

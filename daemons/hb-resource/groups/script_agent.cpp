@@ -337,7 +337,8 @@ void ScriptAgent::exited(Call& call, const runtime::ExitStatus& status) {
     call.errors.reset();  // its last lines are logged now
     if (const std::uint64_t more = std::exchange(call.rate, {kLinesLogged, 1s}).swallowed())
         say(call, Level::kInfo, "script-output",
-            fmt::format("{}: ({} more lines were not logged)", call.operation.word, more));
+            fmt::format("{} printed {} more lines, which were not logged", call.operation.word,
+                        more));
     // The process object may go inside its own callback, but not before we are through with it.
     const std::unique_ptr<runtime::ChildProcess> process = std::move(call.process);
     if (!process->in_cgroup() || !(end.timed_out || call.is_cancelled) ||
@@ -379,7 +380,8 @@ void ScriptAgent::ended(Call& call, const runtime::ExitStatus& end) {
     if (!call.last_line.empty()) problem += fmt::format(" ({})", call.last_line);
     say(call, Level::kError, "script-failed",
         end.signalled || end.timed_out
-            ? fmt::format("{} {}", call.command(call.verb), end.to_string())
+            ? fmt::format("the command '{}' {}{}", call.command(call.verb),
+                          end.signalled ? "was " : "", end.to_string())
             : fmt::format("Return code {} from {}", end.code, call.operation.script));
     if (call.verb == Operation::kStart)
         return finish(call, end.timed_out ? Outcome::kTimeout : Outcome::kFailed, problem,
@@ -403,7 +405,7 @@ void ScriptAgent::ocf_ended(Call& call, const runtime::ExitStatus& status) {
     // A status that fails is judged, and logged, by the caller.
     if (bad && call.verb != Operation::kStatus)
         say(call, Level::kError, "script-failed",
-            fmt::format("{}: {}", call.command(call.verb), end.detail));
+            fmt::format("the command '{}' failed: {}", call.command(call.verb), end.detail));
     // Where its software is missing, many an agent fails to start and to stop with the same error.
     if (call.verb == Operation::kStop && end.outcome == Outcome::kFailed &&
         call.operation.never_came_up) {
@@ -447,7 +449,7 @@ void ScriptAgent::status_ended(Call& call, const runtime::ExitStatus& status) {
             return;
         case Operation::kStart:
             if (status.timed_out)
-                return finish(call, Outcome::kTimeout, "its status: " + status.to_string());
+                return finish(call, Outcome::kTimeout, "its 'status' action timed out");
             if (running) return finish(call, Outcome::kOk, "already running");
             return this->call(call, Operation::kStart);
         case Operation::kStop:

@@ -106,13 +106,14 @@ void StartedHere::judge(const std::string& word, const GroupName& group, Operati
             break;
     }
     if (!is_error || may_run(word)) return;
-    on_event_({"resource-cannot-tell",
-               Level::kWarn,
-               fmt::format("{}: the '{}' action failed ({}). ha-suite assumes that the resource is "
-                           "stopped, because it was not started on this node",
-                           word, to_string(operation),
-                           done.detail.empty() ? to_string(done.outcome) : done.detail),
-               {{"HB_GROUP", group}, {"HB_RESOURCE", word}}});
+    on_event_(
+        {"resource-cannot-tell",
+         Level::kWarn,
+         fmt::format("the '{1}' action of {0} failed ({2}). ha-suite assumes that the resource is "
+                     "stopped, because it was not started on this node",
+                     word, to_string(operation),
+                     done.detail.empty() ? to_string(done.outcome) : done.detail),
+         {{"HB_GROUP", group}, {"HB_RESOURCE", word}}});
     done.outcome = Outcome::kNotRunning;
 }
 

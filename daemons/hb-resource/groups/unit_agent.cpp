@@ -475,7 +475,7 @@ void UnitAgent::finish(std::uint64_t id, Outcome outcome, std::string detail,
     const bool asked = found->second->operation.operation == Operation::kStatus;
     if (!asked && (outcome == Outcome::kFailed || outcome == Outcome::kTimeout))
         say(*found->second, Level::kError, "unit-failed",
-            fmt::format("{} {}: {}", to_string(found->second->operation.operation),
+            fmt::format("cannot {} the unit {}: {}", to_string(found->second->operation.operation),
                         found->second->operation.unit, detail));
     finished_.push_back({.id = id,
                          .outcome = outcome,

@@ -55,8 +55,9 @@ void AddressClaims::heard(const ipc::ProbeStatuses& m, MonoTime now) {
 // the status for a while, in the log once in a deadtime.
 
 void AddressClaims::heard(const ipc::AddressConflict& m, MonoTime now) {
-    const std::string what = fmt::format("{} announces {} on {}", m.by.to_string(),
-                                         m.where.address.to_string(), m.where.interface);
+    const std::string what =
+        fmt::format("the host with the MAC address {} announces {} on {}", m.by.to_string(),
+                    m.where.address.to_string(), m.where.interface);
     for (const auto& [name, g] : known_.groups) {
         GroupAddresses& a = addresses_[g];
         if (!g.is_active() || std::ranges::find(a.places, m.where) == a.places.end()) continue;
@@ -66,7 +67,8 @@ void AddressClaims::heard(const ipc::AddressConflict& m, MonoTime now) {
             now - *a.conflict_logged < known_.s.config.deadtime)
             continue;
         a.conflict_logged = now;
-        outbox_.say_group(Level::kError, "address-conflict", g, what + ", which runs here",
+        outbox_.say_group(Level::kError, "address-conflict", g,
+                          what + ", but this node is using that IP address",
                           {{"HB_ADDRESS", m.where.address.to_string()},
                            {"HB_MAC", m.by.to_string()},
                            {"HB_LINK", m.where.interface}});

@@ -42,7 +42,7 @@ std::string AdminWishes::doubt_on(NodeId node, const Group& g) const {
     if (is_self ? connectivity_.has_no_session(g) : said->no_session)
         return "there is no BGP session for one of the group's addresses";
     if (const std::string ill = is_self ? connectivity_.illness(g) : said->ill; !ill.empty())
-        return fmt::format("a check fails ({})", ill);
+        return fmt::format("a health check fails: {}", ill);
     return (is_self ? connectivity_.is_unchecked(g) : said->unchecked)
                ? "a health check has no result yet"
                : "";
@@ -110,14 +110,15 @@ void AdminWishes::standby(const ipc::AdminRequest& r) {
             "this node cannot go on standby, because no other node can take over its resources");
     if (n.asked == 0 && not_stopped > 0)
         return outbox_.answer(r, true, "still stopping " + number_of_groups(not_stopped));
-    if (n.asked == 0) return outbox_.answer(r, true, fmt::format("no {} run here", resources(r)));
+    if (n.asked == 0)
+        return outbox_.answer(r, true, fmt::format("no {} are running on this node", resources(r)));
     outbox_.say(
         Level::kInfo, "standby",
         fmt::format("{} wants to go standby [{}]", known_.name_of(known_.s.self), word(r.scope)));
     std::string text = "releasing " + number_of_groups(n.asked);
     if (n.refused > 0)
         text += fmt::format("; keeping {} on this node, because no other node can take over",
-                            n.refused);
+                            number_of_groups(n.refused));
     outbox_.answer(r, true, std::move(text));
 }
 
@@ -162,8 +163,9 @@ void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
                               "this node cannot start the groups; 'hactl status' says why. After a "
                               "failed start, run 'hactl cleanup' to allow another attempt");
     outbox_.answer(r, true,
-                   n.asked == 0 ? fmt::format("all {} run here", resources(r))
-                                : "taking over " + number_of_groups(n.asked));
+                   n.asked == 0
+                       ? fmt::format("all {} are already running on this node", resources(r))
+                       : "taking over " + number_of_groups(n.asked));
 }
 
 // Why the node of this report cannot have the group; empty: it can.

@@ -30,8 +30,8 @@ std::string FailedStarts::failed(const Group& g, const GroupDone& m, MonoTime no
     if (m.worn_out) starts.failures = std::max(starts.failures, kQuickTries);
     const Duration pause = pause_after(starts.failures);
     starts.retry_at = now + pause;
-    starts.last_failure =
-        fmt::format("{}: {}", running_since ? "failed while running" : "start failed", m.detail);
+    const std::string cause = m.detail.empty() ? std::string("a resource failed") : m.detail;
+    starts.last_failure = running_since ? "the group was running, but then " + cause : cause;
     outbox_.say_group(Level::kError, "start-failed", g,
                       fmt::format("Giving up resources due to failure of {}: {}", name, m.detail));
     if (!is_given_up(g)) return starts.last_failure;

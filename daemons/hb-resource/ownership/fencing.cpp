@@ -298,9 +298,9 @@ void Fencing::confirm_without_device(const ipc::AdminRequest& r, MonoTime now) {
     outbox_.answer(
         r, true,
         fmt::format(
-            "{} is off{}", node,
-            kept ? ": other nodes may now start the groups that it was running in maintenance mode"
-            : other_groups ? ": you can now add groups again. Adding groups was blocked because "
+            "{} is now considered powered off{}", node,
+            kept ? ". Other nodes may now start the groups that it was running in maintenance mode"
+            : other_groups ? ". You can now add groups again. Adding groups was blocked because "
                              "that node had a different haresources file"
                            : ""));
 }

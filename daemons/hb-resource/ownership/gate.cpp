@@ -175,9 +175,10 @@ std::string asking_for(const GateInput& in) {
 }
 
 std::string holder_of(const ipc::ProbeStatus& probe, const GateInput& in) {
-    if (!probe.by) return "an unknown MAC";
+    if (!probe.by) return "a host with an unknown MAC address";
     const std::string node = in.node_with ? in.node_with(*probe.by) : std::string();
-    return probe.by->to_string() + (node.empty() ? "" : ", which is " + node);
+    return fmt::format("{} (MAC address {})", node.empty() ? std::string("another host") : node,
+                       probe.by->to_string());
 }
 
 GateVerdict ask_address(const ipc::ProbeStatus& probe, const GateInput& in,

@@ -74,7 +74,7 @@ void Group::note_cause(GroupState to, StateCause why, const std::string& detail)
             }
             return;
         case StateCause::kStopFailed:
-            reason = "stop failed: " + detail;
+            reason = detail.empty() ? std::string("a resource failed to stop") : detail;
             return clear_trouble();
         case StateCause::kPartlyKept:
             reason = "only part of the group was running, and ha-suite left it unchanged";

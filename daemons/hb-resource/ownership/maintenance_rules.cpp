@@ -97,8 +97,8 @@ void MaintenanceRules::request(const ipc::AdminRequest& r, bool on) {
     if (changed == 0)
         return outbox_.answer(r, true, on ? "in maintenance already" : "not in maintenance");
     outbox_.answer(r, true,
-                   fmt::format("{} group{} {} maintenance{}", changed, changed == 1 ? "" : "s",
-                               on ? "in" : "no longer in", kept));
+                   fmt::format("{} group{} {} maintenance{}", changed,
+                               changed == 1 ? " is" : "s are", on ? "in" : "no longer in", kept));
 }
 
 // M1, M4: of two words the newer one counts, whichever node says it. What the goodbye of this node

@@ -44,7 +44,7 @@ std::string Regrouping::may_change(const GroupName& name) const {
             "an earlier reload added resources to {}, and those resources have not started yet",
             name);
     if (g.state() == GroupState::kRunning || g.state() == GroupState::kStopped) return {};
-    return fmt::format("{} is {} here", name, to_string(g.state()));
+    return fmt::format("{} is in the state '{}' on this node", name, to_string(g.state()));
 }
 
 // What is added here may be, or have been, in another group on another node, where T9 does not look
@@ -74,7 +74,7 @@ std::string Regrouping::may_add(const OwnershipCore::Conflict& conflict) const {
             return fmt::format("{} still runs resources that were removed from its haresources",
                                name);
         if (const std::string why = conflict(r); !why.empty())
-            return fmt::format("{}: {}", name, why);
+            return fmt::format("{} prevents the change, because {}", name, why);
     }
     return {};
 }
@@ -247,8 +247,8 @@ void Regrouping::part_failed(const Group& part, const std::string& why) {
     if (g == nullptr) return;
     groups_.edit(*g).note_trouble(
         TroubleKind::kPartStays,
-        fmt::format("a resource that was removed from the group could not be stopped ({}). The "
-                    "rest of the group is not monitored until you run 'hactl cleanup'",
+        fmt::format("{}. That resource was removed from the group. The rest of the group is not "
+                    "monitored until you run 'hactl cleanup'",
                     why));
     const bool is_down = std::exchange(lines_[*g].held_back, std::nullopt).has_value();
     if (g->status().stop_waits || is_down) blocked_by_part(*g, part);

@@ -198,7 +198,9 @@ GateVerdict Starting::ask_gate(const Group& g, const SignsOfLife& signs, MonoTim
 
 void Starting::stay_closed(const Group& g, const GateVerdict& v) {
     for (const NodeId x : v.fence)
-        fencing_.gate_wants(x, fmt::format("to take over {}", g.settings.shown()));
+        fencing_.gate_wants(
+            x, fmt::format("the takeover of {} is waiting for that node to be powered off",
+                           g.settings.shown()));
     // The progress of a fencing changes often, and hb-fence logs it.
     const bool was_fencing = !g.gate.reason.empty() && g.gate.is_fencing;
     gates_[g].is_fencing = !v.fence.empty();

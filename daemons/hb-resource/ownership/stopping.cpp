@@ -103,7 +103,7 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
     if (is_leaving || (g.maintenance.on && !maintenance_.another_has_it(g))) return;
     if (g.row() && g.row()->owner != known_.s.self)
         return stop(g, StateCause::kMustStop,
-                    fmt::format("the group is now assigned to {}: {}",
+                    fmt::format("the group is now assigned to {} ({})",
                                 known_.name_of(g.row()->owner), g.row()->reason));
     const bool is_unwanted = known_.standby || g.wishes.move_away ||
                              (g.wishes.move_to && *g.wishes.move_to != known_.s.self);

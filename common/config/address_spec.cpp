@@ -46,7 +46,7 @@ bool is_usable(const IpAddress& a) {
 Result<unsigned> parse_mask(std::string_view text, const IpAddress& address) {
     if (text.find('.') == std::string_view::npos) {
         const Result<std::int64_t> bits = parse_number(text, 1, address.is_v4() ? 32 : 128);
-        if (!bits) return failure("bad netmask: " + bits.error().text);
+        if (!bits) return failure("the netmask " + bits.error().text);
         return static_cast<unsigned>(*bits);
     }
     const auto mask = IpAddress::parse(text);
@@ -189,9 +189,10 @@ Result<AddressSpec> parse_routed_address(std::string_view text) {
         return failure(fmt::format(
             "{} cannot be a routed address, because routers do not forward packets to it", bare));
     if (text != bare && text != fmt::format("{}/{}", bare, *spec->prefix))
-        return failure(fmt::format(
-            "'{}': a routed address must be given without a netmask or an interface; write {}::{}",
-            printable(text), kRoutedType, bare));
+        return failure(
+            fmt::format("'{}' is not valid as a routed address, which takes no netmask or "
+                        "interface; write {}::{}",
+                        printable(text), kRoutedType, bare));
     return spec;
 }
 

@@ -20,10 +20,6 @@ constexpr std::array kAgents = {
 #undef HB_BUILT_IN
 };
 
-std::string_view article_of(std::string_view word) {
-    return std::string_view("aeiou").find(word.front()) == std::string_view::npos ? "a" : "an";
-}
-
 void check_kind(const AgentParameter& parameter, const std::string& value,
                 ParameterProblems& problems) {
     switch (parameter.kind) {
@@ -121,13 +117,13 @@ Arguments built_in_arguments(const BuiltInAgent& agent, const std::vector<std::s
         std::string name = word.substr(0, equals);
         const bool is_named = equals != std::string::npos && find_parameter(agent, name) != nullptr;
         if (!is_named && position >= agent.positional) {
-            result.refused = {from, fmt::format("{} has no argument {}: '{}'", agent.type, i + 1,
-                                                printable(word))};
+            result.refused = {from, fmt::format("{} does not accept the extra argument '{}'",
+                                                agent.type, printable(word))};
             return result;
         }
         if (!is_named) name = agent.parameters[position++].name;
         if (!result.given.emplace(name, is_named ? word.substr(equals + 1) : word).second) {
-            result.refused = {from, fmt::format("{} is given twice", name)};
+            result.refused = {from, fmt::format("the parameter '{}' is given twice", name)};
             return result;
         }
         result.from.emplace(name, from);
@@ -142,10 +138,9 @@ ParameterProblems check_parameters(const BuiltInAgent& agent, const Parameters& 
         if (value != given.end() && !value->second.empty())
             check_kind(parameter, value->second, problems);
         else if (parameter.required)
-            problems.push_back(
-                {std::string(parameter.name),
-                 fmt::format("{} needs {} {}: {}", agent.type, article_of(parameter.name),
-                             parameter.name, parameter.brief)});
+            problems.push_back({std::string(parameter.name),
+                                fmt::format("{} needs the parameter '{}' ({})", agent.type,
+                                            parameter.name, parameter.brief)});
     }
     if (problems.empty() && agent.check != nullptr) agent.check(given, problems);
     return problems;

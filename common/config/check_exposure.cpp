@@ -15,8 +15,8 @@ void warn_if_all_can_write(const std::string& path, const Position& at, Diagnost
     if (::stat(path.c_str(), &status) != 0 || !S_ISREG(status.st_mode) ||
         (status.st_mode & S_IWOTH) == 0)
         return;
-    diagnostics.warning(at, fmt::format("this file is world-writable, so any user can make "
-                                        "ha-suite run arbitrary commands. Run: chmod o-w {}",
+    diagnostics.warning(at, fmt::format("{0} is world-writable, so any user can make ha-suite run "
+                                        "arbitrary commands. Run: chmod o-w {0}",
                                         path));
 }
 
@@ -26,7 +26,8 @@ void warn_of_open_keys(const Loaded& loaded, Diagnostics& diagnostics) {
         // The parser has warned of crc.
         if (const std::string_view why = why_public(key);
             !why.empty() && key.method != AuthMethod::kCrc)
-            diagnostics.warning(whole, fmt::format("key {} {}: {}", index, why, kHowToGetAKey));
+            diagnostics.warning(
+                whole, fmt::format("key {} {}. To fix this, {}", index, why, kHowToGetAKey));
     }
     const SharedFile* const file = loaded.texts.find(kAuthkeysFile);
     if (file != nullptr && file->text.contains(kRotationMark))

@@ -197,7 +197,7 @@ std::string constant_shell_warning(std::string_view script) {
             !script.substr(0, script.size() - end.size()).contains("exit") &&
             !script.contains("set -e"))
             return fmt::format(
-                "health: a command that ends with '{0}' can never fail: remove '{0}'", end);
+                "health: a command that ends with '{0}' can never fail; remove '{0}'", end);
     const bool greps_ps = (script.starts_with("ps ") || script.contains("/ps ")) &&
                           std::ranges::count(script, '|') == 1 && script.contains("grep ");
     const bool lists_arguments =

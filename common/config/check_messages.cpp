@@ -98,7 +98,8 @@ void check_message_line(const NotifyLine& line, Diagnostics& diagnostics) {
         reasons.push_back(fmt::format(
             "{} is missing; install a mail server or the package msmtp-mta", kSendmail));
     for (const std::string& reason : reasons)
-        diagnostics.warning(line.position, "notify: hb-message sends nothing: " + reason);
+        diagnostics.warning(line.position,
+                            "notify: hb-message cannot send messages, because " + reason);
 }
 
 void check_role_line(const NotifyLine& line, const Settings& settings, Diagnostics& diagnostics) {
@@ -108,7 +109,7 @@ void check_role_line(const NotifyLine& line, const Settings& settings, Diagnosti
         diagnostics.warning(line.position, "notify: hb-role " + text);
     };
     const auto scripts = read_role_words(std::span(command.words).subspan(1));
-    if (!scripts) return warn("calls nothing: " + scripts.error().text);
+    if (!scripts) return warn("will not run any program, because " + scripts.error().text);
     for (const RoleScript& script : *scripts) {
         const std::string& program = script.argv.front();
         const auto is_its_group = [&](const Group& group) {
@@ -122,7 +123,7 @@ void check_role_line(const NotifyLine& line, const Settings& settings, Diagnosti
                              script.node));
         // The program of another node need not be installed here.
         if (script.node.empty() && ::access(program.c_str(), X_OK) != 0)
-            warn(fmt::format("cannot call {}: it is not executable", program));
+            warn(fmt::format("cannot run {}, because that file is not executable", program));
     }
 }
 

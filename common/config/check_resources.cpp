@@ -127,7 +127,7 @@ void check_source_addresses(const Settings& settings, Diagnostics& diagnostics) 
                     return provides(other, source->address);
                 }))
                 diagnostics.warning(at->position,
-                                    fmt::format("{}: this resource needs the address {}, but no "
+                                    fmt::format("the resource {} needs the address {}, but no "
                                                 "earlier resource in the group adds that address",
                                                 word, source->address.to_string()));
             const Routes routes = {source->table.empty() ? "main" : source->table,
@@ -135,14 +135,14 @@ void check_source_addresses(const Settings& settings, Diagnostics& diagnostics) 
             const auto [first, is_new] = of_this.emplace(routes, at->position);
             if (!is_new)
                 diagnostics.error(at->position,
-                                  fmt::format("{}: another resource in this group (at {}) already "
-                                              "sets the source address of the same routes",
+                                  fmt::format("{} sets the source address of the same routes as "
+                                              "another resource in this group (see {})",
                                               word, to_string(first->second)));
             else if (const auto other = of_others.find(routes); other != of_others.end())
                 diagnostics.warning(
                     at->position,
-                    fmt::format("{}: a resource in another group (at {}) changes the same routes, "
-                                "so the two groups cannot run on the same node",
+                    fmt::format("{} changes the same routes as a resource in another group (see "
+                                "{}), so the two groups cannot run on the same node",
                                 word, to_string(other->second)));
         }
         of_others.merge(of_this);

@@ -124,7 +124,9 @@ std::string why_not_runnable(const std::string& command) {
     if (!is_executable_file(program) || ::access(program.c_str(), R_OK) != 0) return {};
     const Interpreter interpreter = interpreter_of(program);
     const bool lacks_first_line = interpreter.is_shell && !split_command(command).needs_shell();
-    return lacks_first_line ? "begin the script with the line #!/bin/sh" : interpreter.problem;
+    return lacks_first_line
+               ? "it does not name an interpreter. Begin the script with the line #!/bin/sh"
+               : interpreter.problem;
 }
 
 void check_health(const Settings& settings, const AgentDirectories& directories,
@@ -140,8 +142,9 @@ void check_health(const Settings& settings, const AgentDirectories& directories,
         if (const std::string problem = why_not_runnable(check.target); !problem.empty())
             diagnostics.warning(
                 check.position,
-                fmt::format("health: {} cannot be run, so this check can never pass: {}",
-                            first_program(check.target), problem));
+                fmt::format(
+                    "this health check can never pass, because the program {} cannot be run: {}",
+                    first_program(check.target), problem));
     }
 }
 
@@ -154,8 +157,9 @@ void check_hooks(const Settings& settings, const std::string& rc_directory,
                 fmt::format("notify: the user '{}' does not exist on this host", line.user));
         check_program("notify", line.command, line.position, diagnostics);
         if (const std::string problem = why_not_runnable(line.command); !problem.empty())
-            diagnostics.warning(line.position, fmt::format("notify: {} cannot be run: {}",
-                                                           first_program(line.command), problem));
+            diagnostics.warning(line.position,
+                                fmt::format("the notify program {} cannot be run: {}",
+                                            first_program(line.command), problem));
         check_message_line(line, diagnostics);
         check_role_line(line, settings, diagnostics);
     }
@@ -195,7 +199,9 @@ void check_driver(const Resource& resource, const Settings& settings,
         diagnostics.warning(resource.position, text);
     };
     if (!spec->link.empty() && ::if_nametoindex(spec->link.c_str()) == 0)
-        warn(fmt::format("link={}: this host has no such interface", spec->link));
+        warn(fmt::format(
+            "the option link={} refers to an interface that does not exist on this host",
+            spec->link));
     if (spec->driver != kPostgresqlDriver) return;
     if (!spec->instance.starts_with('/') &&
         ::access(("/etc/postgresql/" + spec->instance).c_str(), F_OK) != 0)
@@ -205,8 +211,9 @@ void check_driver(const Resource& resource, const Settings& settings,
                         spec->instance));
     if (const auto bindir = spec->options.find("bindir");
         bindir != spec->options.end() && !is_executable_file(bindir->second + "/postgres"))
-        warn(fmt::format("bindir={}: this directory does not contain the program 'postgres'",
-                         bindir->second));
+        warn(fmt::format(
+            "the directory in the option bindir={} does not contain the program 'postgres'",
+            bindir->second));
 }
 
 void check_agents(const Settings& settings, const AgentDirectories& directories,
@@ -262,7 +269,7 @@ void check_lines(const Settings& settings, Diagnostics& diagnostics) {
             diagnostics.warning(
                 medium.position,
                 fmt::format(
-                    "serial: '{}' does not exist on this host: ha-suite will wait for it to appear",
+                    "serial: '{}' does not exist on this host; ha-suite will wait for it to appear",
                     medium.interface));
         else if (!S_ISCHR(status.st_mode))
             diagnostics.error(medium.position, fmt::format("serial: '{}' is not a character device",

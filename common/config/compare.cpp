@@ -78,7 +78,7 @@ class Comparison {
                                 here_.node, there_.node));
             else
                 say(d.per_node ? Severity::kNote : Severity::kWarning, "ha.cf",
-                    fmt::format("{} is {}", name, both(a, b)));
+                    fmt::format("the setting '{}' is {}", name, both(a, b)));
         }
     }
 

@@ -68,7 +68,8 @@ Result<void> read_data_option(const std::string& key, const std::string& value,
 
 Result<void> check_postgresql_option(const std::string& key, const std::string& value) {
     if (std::ranges::find(kPostgresqlOptions, key) == kPostgresqlOptions.end())
-        return failure(fmt::format("the options are {}", fmt::join(kPostgresqlOptions, ", ")));
+        return failure(
+            fmt::format("the known options are {}", fmt::join(kPostgresqlOptions, ", ")));
     if (key == "bindir" && !value.starts_with('/')) return failure("write an absolute path");
     if (key == "user" && value == "root")
         return failure("PostgreSQL cannot run as root; choose another user");
@@ -120,7 +121,8 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
     const std::vector<std::string> args = data_arguments(resource);
     if (args.size() < 2 || !is_identifier(args[0]) || args[1].empty())
         return failure(
-            "write Replicated::DRIVER::INSTANCE, such as Replicated::postgresql::15/main");
+            "this resource needs a driver and an instance; write Replicated::DRIVER::INSTANCE, "
+            "such as Replicated::postgresql::15/main");
     DataSpec spec{.name = args[0] + "::" + args[1], .driver = args[0], .instance = args[1]};
     const bool is_postgresql = spec.driver == kPostgresqlDriver;
     std::vector<std::string> wrong;
@@ -149,15 +151,17 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
         const std::string value(rest);
         Result<void> read;
         if (!is_identifier(key) || value.empty()) read = failure("write OPTION=VALUE");
-        if (read && !given.insert(key).second) read = failure("this option is given twice");
+        if (read && !given.insert(key).second) read = failure("an option may be given only once");
         if (read && is_postgresql) read = check_postgresql_option(key, value);
         if (read && spec.is_mirror()) read = check_drbd_option(key);
         if (read) read = read_data_option(key, value, settings, spec);
-        if (!read) wrong.push_back(fmt::format("'{}': {}", printable(args[i]), read.error().text));
+        if (!read)
+            wrong.push_back(fmt::format("the option '{}' is not valid ({})", printable(args[i]),
+                                        read.error().text));
     }
     if (!given.contains("nodes") && settings.nodes.size() > kMostCopies)
         wrong.emplace_back(
-            "list the two or three nodes that should hold a copy of the data: "
+            "list the two or three nodes that should hold a copy of the data, by adding "
             "::nodes=NODE,NODE,NODE");
     if (!wrong.empty()) return failure(fmt::to_string(fmt::join(wrong, "; ")));
     for (std::size_t r = 0; !given.contains("nodes") && r < settings.nodes.size(); ++r)
@@ -226,8 +230,9 @@ void check_data_failover(const DataSpec& spec, const Resource& resource, const S
         diagnostics.warning(
             resource.position,
             fmt::format(
-                "failover=risky: the replica of {} takes over even if it may be out of date, so "
-                "acknowledged writes can be lost. For safe failover, remove this option and add {}",
+                "with failover=risky, the replica of {} takes over even if it may be out of date, "
+                "so acknowledged writes can be lost. For safe failover, remove this option and add "
+                "{}",
                 spec.name, better));
 }
 

@@ -70,8 +70,7 @@ constexpr OnReload kFencesAnew = {
 constexpr OnReload kHealthAnew = {
     true, "hb-health is restarted; health checks that you did not change keep their current state",
     kHealth};
-constexpr OnReload kOneProgram =
-    takes_effect("only the program on the changed line is started or stopped");
+constexpr OnReload kOneProgram = takes_effect("only the affected program is restarted");
 
 // ---- when a default is printed
 

@@ -132,7 +132,7 @@ Result<FileSet> parse_file_set(std::string_view text) {
         }
         if (kind == "in-place") {
             const auto count = next_number(line);
-            if (!count) return failure("in-place: no number");
+            if (!count) return failure("the line that begins with 'in-place' has no valid number");
             in_place = *count;
             set.is_forced = std::ranges::count(split(line, ' '), "forced=1") > 0;
             continue;

@@ -100,8 +100,9 @@ Result<FoundAgent> ocf_agent(const OcfName& name, const AgentDirectories& in) {
         .type = name.type};
     if (!is_executable_file(found.path)) {
         if (name.provider == kProvider && !has_resource_agents(in))
-            return failure(fmt::format("no OCF agent {}: {}", found.path, kInstallResourceAgents));
-        return failure(fmt::format("no OCF agent {}", found.path));
+            return failure(
+                fmt::format("the OCF agent {} is missing; {}", found.path, kInstallResourceAgents));
+        return failure(fmt::format("the OCF agent {} is missing or not executable", found.path));
     }
     if (std::ranges::find(kPromotableOnly, name.type) != kPromotableOnly.end())
         return failure(fmt::format(
@@ -219,8 +220,8 @@ std::optional<Result<FoundAgent>> named_ocf(const Resource& resource, const Agen
         if (auto good = check_own(*found); !good) return std::unexpected(good.error());
     if (is_address_type(found->type))
         found->warning = fmt::format(
-            "{}: with this syntax, ha-suite does not check whether another host already uses the "
-            "address. To enable the check, write {}::... instead",
+            "when an address is written as '{}', ha-suite does not check whether another host "
+            "already uses the address. To enable the check, write {}::... instead",
             resource.word, found->type);
     return found;
 }
@@ -235,8 +236,8 @@ std::optional<Result<FoundAgent>> wrapped_ocf(const Resource& resource,
         const std::string& arg = resource.args[i];
         const bool is_one_more = i >= wrapper->parameters.size() || wrapper->parameters[i].empty();
         if (is_one_more && !wrapper->is_list)
-            return failure(
-                fmt::format("{} has no argument {}: '{}'", resource.type, i + 1, printable(arg)));
+            return failure(fmt::format("{} does not accept the extra argument '{}'", resource.type,
+                                       printable(arg)));
         if (is_one_more)
             found->parameters.back().second += " " + arg;
         else
@@ -263,7 +264,8 @@ Result<FoundAgent> built_in(const BuiltInAgent& agent, const Resource& resource,
     if (const ParameterProblems problems = check_parameters(agent, arguments.given);
         !problems.empty())
         return failure(problems.front().text);
-    if (!is_executable_file(found.path)) return failure(fmt::format("no {}", found.path));
+    if (!is_executable_file(found.path))
+        return failure(fmt::format("the program {} is missing or not executable", found.path));
     if (const auto script = find_script(resource.type, in))
         found.warning = fmt::format("{} is built into ha-suite, so the script {} is not used",
                                     resource.type, *script);

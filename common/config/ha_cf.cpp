@@ -70,7 +70,8 @@ void HaCfParser::take_line(Line line) {
 
     if (s.words.empty()) {
         broken(s, s.name.at,
-               fmt::format("'{}' needs a value: {} {}", name, name, s.directive->syntax));
+               fmt::format("'{}' needs a value; the syntax is '{} {}'", name, name,
+                           s.directive->syntax));
         return;
     }
     if (!check_repetition(s)) return;
@@ -168,7 +169,8 @@ void HaCfParser::report_idle() {
             also += fmt::format("{}{}", i == 1 ? "" : ", ", places[i].line);
         if (places.size() > kMostLines) also += ", ...";
         if (!also.empty())
-            also = fmt::format(" (also on line{} {})", places.size() > 2 ? "s" : "", also);
+            also = fmt::format(" (the directive also appears on line{} {})",
+                               places.size() > 2 ? "s" : "", also);
         diagnostics_.warning(places[0], fmt::format("'{}' has no effect: {}{}", name,
                                                     find_directive(name)->idle, also));
     }

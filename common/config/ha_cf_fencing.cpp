@@ -108,7 +108,9 @@ bool FenceReader::positional(const FenceType& type, std::span<const Word>& words
             for (const FenceSlot& each : type.slots)
                 wanted +=
                     each.optional ? fmt::format(" [{}]", each.name) : fmt::format(" {}", each.name);
-            return fail(type_->at, fmt::format("'{}' is missing: {}{}", s.name, type.type, wanted));
+            return fail(type_->at,
+                        fmt::format("the parameter '{}' is missing; the syntax is '{}{}'", s.name,
+                                    type.type, wanted));
         }
         if (!slot(s, words[0])) return false;
         words = words.subspan(1);
@@ -148,13 +150,15 @@ bool FenceReader::slot(const FenceSlot& s, const Word& word) {
 bool FenceReader::named(const Word& word) {
     const std::size_t equals = word.text.find('=');
     if (equals == std::string_view::npos || equals == 0)
-        return fail(word.at, fmt::format("NAME=VALUE is expected here: {} {}", device_.type,
-                                         device_.is_human() ? "NODE... [level=N] [delay=TIME]"
-                                                            : kOwnSyntax));
+        return fail(
+            word.at,
+            fmt::format("this parameter must have the form NAME=VALUE; the syntax is '{} {}'",
+                        device_.type,
+                        device_.is_human() ? "NODE... [level=N] [delay=TIME]" : kOwnSyntax));
     const std::string name(word.text.substr(0, equals));
     const std::string_view value = word.text.substr(equals + 1);
     if (!seen_.insert(name).second)
-        return fail(word.at, fmt::format("'{}' is given twice", printable(name)));
+        return fail(word.at, fmt::format("the parameter '{}' is given twice", printable(name)));
     static constexpr std::string_view kOwn[] = {"nodes", "level", "delay"};
     if (std::ranges::find(kOwn, name) != std::end(kOwn)) return own(name, value, word.at);
     // hb-fence says these by itself.
@@ -164,8 +168,8 @@ bool FenceReader::named(const Word& word) {
                                          "plug or port of a node, write nodes=NODE:PLUG",
                                          name));
     if (device_.is_human())
-        return fail(word.at,
-                    fmt::format("'{}': manual fencing takes no parameter", printable(name)));
+        return fail(word.at, fmt::format("manual fencing does not accept the parameter '{}'",
+                                         printable(name)));
     device_.parameters.emplace_back(name, value);
     return true;
 }
@@ -194,8 +198,8 @@ bool FenceReader::nodes(std::string_view list, const Position& at) {
             colon == std::string_view::npos ? std::string_view() : one.substr(colon + 1);
         if (colon != std::string_view::npos && plug.empty())
             return fail(at,
-                        "nodes: expected an outlet number or port name after the ':', as in "
-                        "nodes=NODE:PLUG");
+                        "in the option nodes=, an outlet number or port name must follow the ':', "
+                        "as in nodes=NODE:PLUG");
         if (!add_node(one.substr(0, colon), plug, at)) return false;
         if (comma == std::string_view::npos) return true;
         list.remove_prefix(comma + 1);
@@ -238,11 +242,9 @@ bool FenceReader::finish(const FenceType* known) {
         for (std::size_t r = 0; r < settings_.nodes.size(); r++)
             device_.targets.push_back({node_id(r), settings_.nodes[r]});
     if (device_.targets.empty())
-        return fail(
-            type_->at,
-            fmt::format(
-                "'nodes=' is missing: list the nodes that this device can power off. Usage: {} {}",
-                device_.type, kOwnSyntax));
+        return fail(type_->at, fmt::format("the option nodes= is missing. Use it to list the nodes "
+                                           "that this device can power off. The syntax is '{} {}'",
+                                           device_.type, kOwnSyntax));
     if (!device_.is_human() && !check_plugs()) return false;
     if (device_.from && device_.targets.size() == 1 && device_.targets[0].node == *device_.from)
         diagnostics_.warning(
@@ -302,8 +304,9 @@ void HaCfParser::take_stonith(const Statement& s) {
 void HaCfParser::take_stonith_host(const Statement& s) {
     const std::vector<Word> words = split_words(s.rest, kBlanks);
     if (words.size() < 2)
-        return broken(s, words[0].at,
-                      fmt::format("too few arguments: stonith_host {}", s.directive->syntax));
+        return broken(
+            s, words[0].at,
+            fmt::format("too few arguments; write 'stonith_host {}'", s.directive->syntax));
     fence_lines_.push_back(s);
 }
 

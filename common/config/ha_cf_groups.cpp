@@ -39,7 +39,8 @@ void HaCfParser::take_monitor(const Statement& s) {
     if (parse_boolean(time.text) != false) {
         const Result<Duration> value = parse_time(time.text);
         if (!value)
-            return bad_value(s, time.at, value.error().text + "; give a time or the word 'off'");
+            return bad_value(s, time.at,
+                             value.error().text + ". To disable monitoring, write 'off'");
         if (*value < kLeastInterval)
             return bad_value(
                 s, time.at,
@@ -50,8 +51,9 @@ void HaCfParser::take_monitor(const Statement& s) {
     Monitoring& monitoring = out_.settings.monitoring;
     if (words.size() == 1) {
         if (monitor_at_) {
-            const std::string twice = fmt::format(
-                "'monitor' for all resources is given twice, first at {}", to_string(*monitor_at_));
+            const std::string twice =
+                fmt::format("the 'monitor' interval for all resources is given twice, first at {}",
+                            to_string(*monitor_at_));
             if (monitoring.interval == interval)
                 return diagnostics_.warning(s.name.at, twice + ": one line is enough");
             return broken(s, s.name.at, twice + ", with a different value: keep only one line");
@@ -81,14 +83,15 @@ void HaCfParser::take_agent_timeout(const Statement& s) {
                          fmt::format("the action must be start, stop or status, not '{}'",
                                      printable(words[0].text)));
     if (words.size() < 2)
-        return broken(
-            s, words[0].at,
-            fmt::format("'agent_timeout' needs a time: agent_timeout {}", s.directive->syntax));
+        return broken(s, words[0].at,
+                      fmt::format("'agent_timeout' needs a time; the syntax is 'agent_timeout {}'",
+                                  s.directive->syntax));
     const Result<Duration> time = parse_time(words[1].text);
     if (!time) return bad_value(s, words[1].at, time.error().text);
     if (*time < kLeastInterval)
-        return bad_value(s, words[1].at,
-                         fmt::format("less than {}", hb::to_string(kLeastInterval)));
+        return bad_value(
+            s, words[1].at,
+            fmt::format("the timeout must be at least {}", hb::to_string(kLeastInterval)));
     const auto kind = static_cast<CallKind>(found - std::begin(kCalls) + 1);
     std::vector<CallTimeOverride>& all = out_.settings.call_times;
     if (words.size() == 2) all.push_back({kind, {}, *time, words[0].at});
@@ -108,15 +111,15 @@ void print_agent_timeout(const Settings& s, CanonicalText& text) {
 void HaCfParser::take_restarts(const Statement& s) {
     if (s.words.size() > 2)
         return broken(s, s.words[2].at,
-                      fmt::format("unexpected '{}': restarts {}", printable(s.words[2].text),
-                                  s.directive->syntax));
+                      fmt::format("unexpected word '{}'; the syntax is 'restarts {}'",
+                                  printable(s.words[2].text), s.directive->syntax));
     const auto count = parse_number(s.words[0].text, 0, kMostRestarts);
     if (!count) return bad_value(s, s.words[0].at, count.error().text);
     out_.settings.monitoring.restarts = static_cast<unsigned>(*count);
     if (s.words.size() < 2) return;
     const Result<Duration> window = parse_time(s.words[1].text);
     if (!window) return bad_value(s, s.words[1].at, window.error().text);
-    if (*window < 1s) return bad_value(s, s.words[1].at, "less than 1s");
+    if (*window < 1s) return bad_value(s, s.words[1].at, "the time must be at least 1s");
     out_.settings.monitoring.restart_window = *window;
 }
 

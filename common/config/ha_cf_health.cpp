@@ -144,7 +144,9 @@ std::string_view wrong_target(const HealthCheck& check) {
                        : "ADDRESS[:PORT] NAME, such as 127.0.0.1 www.example.org";
         }
         case CheckKind::kProcess:
-            return target.find_first_of(" \t/") == std::string_view::npos ? "" : "one name";
+            return target.find_first_of(" \t/") == std::string_view::npos
+                       ? ""
+                       : "a single process name, without spaces or slashes";
     }
     return "";
 }
@@ -210,14 +212,17 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
     const std::string_view written = word.text.substr(equals + 1);
     const std::string value = unquoted(written);
     explain_words(s, {word.text, word.at}, false);
+    const auto refuse = [&](const std::string& why) {
+        bad_value(s, word.at, fmt::format("in the option {}=, {}", name, why));
+    };
     const auto time = [&](Duration& to) {
         const auto read = parse_time(value);
-        if (!read) return bad_value(s, word.at, read.error().text);
+        if (!read) return refuse(read.error().text);
         to = *read;
     };
     const auto count = [&](std::uint32_t& to) {
         const auto read = parse_number(value, 1, kMostInARow);
-        if (!read) return bad_value(s, word.at, read.error().text);
+        if (!read) return refuse(read.error().text);
         to = static_cast<std::uint32_t>(*read);
     };
     constexpr std::array<std::string_view, 14> kOptions = {
@@ -272,10 +277,11 @@ void HaCfParser::take_health_option(const Statement& s, const Word& word, Health
     else if (name == "verify" && parse_boolean(value))
         check.unverified = !*parse_boolean(value);
     else if (std::ranges::find(kOptions, name) != kOptions.end())
-        bad_value(
-            s, word.at,
-            fmt::format("'{}' is not {}", printable(value),
-                        name == "verify" ? "yes or no" : fmt::format("the name of a {}", name)));
+        bad_value(s, word.at,
+                  fmt::format("the option {}= must be {}, not '{}'", name,
+                              name == "verify" ? std::string("yes or no")
+                                               : fmt::format("the name of a {}", name),
+                              printable(value)));
     else
         broken(s, word.at,
                fmt::format("health checks have no option '{}'{}", printable(name),
@@ -317,7 +323,7 @@ void HaCfParser::take_health(const Statement& s) {
     if (const std::string_view wanted = wrong_target(check);
         check.target.empty() || !wanted.empty())
         return broken(s, rest.text.empty() ? word.at : rest.at,
-                      fmt::format("health {} needs {}", word.text,
+                      fmt::format("a health check of the kind '{}' needs {}", word.text,
                                   wanted.empty() ? "a target to check" : wanted));
     if (check.kind == CheckKind::kUnit) check.target = unit_name(check.target);
     if (check.interval < kLeastCheckInterval)

@@ -53,7 +53,7 @@ void HaCfParser::take_nodes(const Statement& s) {
             continue;
         }
         if (settings.nodes.size() == limits::kNodes) {
-            limit(s, word.at, fmt::format("more than {} nodes", limits::kNodes));
+            limit(s, word.at, fmt::format("too many nodes: the limit is {}", limits::kNodes));
             return;
         }
         settings.nodes.push_back(to_lower(word.text));
@@ -72,7 +72,7 @@ void HaCfParser::add_ping(PingNode node) {
         if (first->members == node.members && first->v6 == node.v6)
             diagnostics_.warning(node.position, twice + ": it is pinged only once");
         else
-            diagnostics_.error(node.position, twice + ", with other hosts");
+            diagnostics_.error(node.position, twice + ", with different hosts");
         return;
     }
     if (pings.size() == limits::kPingNodes) {
@@ -121,8 +121,8 @@ void HaCfParser::take_ping_group(const Statement& s) {
     }
     if (s.words.size() < 2) {
         broken(s, s.words[0].at,
-               fmt::format("ping_group '{}' has no hosts: ping_group {}", group.name,
-                           s.directive->syntax));
+               fmt::format("the ping group '{}' has no hosts; the syntax is 'ping_group {}'",
+                           group.name, s.directive->syntax));
         return;
     }
     for (std::size_t i = 1; i < s.words.size(); i++) {
@@ -133,7 +133,9 @@ void HaCfParser::take_ping_group(const Statement& s) {
         else if (std::ranges::find(group.members, host) != group.members.end())
             diagnostics_.warning(word.at, fmt::format("'{}' appears twice in this group", host));
         else if (group.members.size() == limits::kNodes)
-            return limit(s, word.at, fmt::format("ping_group: more than {} hosts", limits::kNodes));
+            return limit(
+                s, word.at,
+                fmt::format("too many hosts in this ping group: the limit is {}", limits::kNodes));
         else
             group.members.push_back(host);
     }
@@ -197,12 +199,12 @@ void HaCfParser::take_witness(const Statement& s) {
     if (bad_host) bad_value(s, s.words[0].at, bad_host->text);
     if (s.words.size() > 2)
         broken(s, s.words[2].at,
-               fmt::format("unexpected '{}': witness {}", printable(s.words[2].text),
-                           s.directive->syntax));
+               fmt::format("unexpected word '{}'; the syntax is 'witness {}'",
+                           printable(s.words[2].text), s.directive->syntax));
     if (bad_host || s.words.size() > 2) return;
     if (s.words.size() == 2) {
         const auto port = parse_number(s.words[1].text, 1, 65535);
-        if (!port) return broken(s, s.words[1].at, "bad port: " + port.error().text);
+        if (!port) return broken(s, s.words[1].at, "the port " + port.error().text);
         witness.port = static_cast<std::uint16_t>(*port);
     }
     out_.settings.witness = std::move(witness);
@@ -314,7 +316,7 @@ void HaCfParser::explain_words(const Statement& s, const Line& text, bool is_com
     for (const std::string& path : words.files)
         if (!path.starts_with('/'))
             broken(s, text.at,
-                   fmt::format("{}: ${{file:PATH}} needs a path that begins with /", directive));
+                   fmt::format("{}: the path in ${{file:PATH}} must begin with /", directive));
     if (words.has_open_quote)
         diagnostics_.warning(
             text.at,
@@ -362,12 +364,13 @@ void HaCfParser::take_apiauth(const Statement& s) {
         const std::size_t before = names.size();
         if (user || word.text.starts_with("gid=")) add_names(word.text.substr(4), names);
         if (names.size() > before) continue;
-        return broken(
-            s, word.at,
-            fmt::format("unexpected '{}': apiauth {}", printable(word.text), s.directive->syntax));
+        return broken(s, word.at,
+                      fmt::format("unexpected word '{}'; the syntax is 'apiauth {}'",
+                                  printable(word.text), s.directive->syntax));
     }
     if (client.users.empty() && client.groups.empty())
-        return broken(s, words[0].at, "apiauth needs uid= or gid=");
+        return broken(s, words[0].at,
+                      "an 'apiauth' line must list users with uid=, or groups with gid=");
     std::vector<ApiClient>& all = out_.settings.apiauth;
     const auto first = std::ranges::find(all, client.name, &ApiClient::name);
     if (first != all.end()) {
@@ -399,12 +402,13 @@ void HaCfParser::take_env(const Statement& s) {
                              return c == '_' || (c >= '0' && c <= '9') || (c >= 'a' && c <= 'z') ||
                                     (c >= 'A' && c <= 'Z');
                          });
-    if (!is_name) return broken(s, s.words[0].at, "env needs NAME=VALUE");
+    if (!is_name) return broken(s, s.words[0].at, "'env' must be followed by NAME=VALUE");
     const std::string value(s.rest.text.substr(equals + 1));
     const bool is_new = out_.settings.env.insert_or_assign(name, value).second;
     if (!is_new)
-        diagnostics_.warning(s.words[0].at,
-                             fmt::format("env: {} is given twice: the last value is used", name));
+        diagnostics_.warning(
+            s.words[0].at,
+            fmt::format("env: the variable {} is set twice; the last value is used", name));
 }
 
 void print_env(const Settings& s, CanonicalText& text) {

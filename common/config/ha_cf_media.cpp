@@ -193,7 +193,7 @@ void HaCfParser::take_ucast(const Statement& s) {
     if (percent != std::string_view::npos && (!address || text.substr(percent + 1) != device.text))
         return bad_value(
             s, word.at,
-            fmt::format("'{}' has a '%' suffix that is not valid for this link; write: {} {} {}",
+            fmt::format("'{}' has a '%' suffix that is not valid for this link; write '{} {} {}'",
                         printable(text), kind, device.text, printable(host)));
     Medium medium;
     medium.kind = kind_of(*s.directive);
@@ -213,14 +213,15 @@ void HaCfParser::take_mcast(const Statement& s) {
                                                     "loop"};
     if (s.words.size() < fields.size()) {
         broken(s, s.words.back().at,
-               fmt::format("{} [{}] missing {}: {} {}", kind, printable(s.words[0].text),
-                           fields[s.words.size()], kind, s.directive->syntax));
+               fmt::format("{} [{}] missing {}; the syntax is '{} {}'", kind,
+                           printable(s.words[0].text), fields[s.words.size()], kind,
+                           s.directive->syntax));
         return;
     }
     if (s.words.size() > fields.size()) {
         broken(s, s.words[5].at,
-               fmt::format("unexpected '{}': {} {}", printable(s.words[5].text), kind,
-                           s.directive->syntax));
+               fmt::format("unexpected word '{}'; the syntax is '{} {}'",
+                           printable(s.words[5].text), kind, s.directive->syntax));
         return;
     }
     const auto interface_error = bad_interface(s.words[0].text);
@@ -235,13 +236,13 @@ void HaCfParser::take_mcast(const Statement& s) {
                    v6 ? "use a multicast address from ff02:: to ff0e:: or from ff12:: to ff1e::"
                       : "use a multicast address from 224.0.0.0 to 239.255.255.255"));
     const auto port = parse_number(s.words[2].text, 1, 65535);
-    if (!port) broken(s, s.words[2].at, "bad port: " + port.error().text);
+    if (!port) broken(s, s.words[2].at, "the port " + port.error().text);
     const auto ttl = parse_number(s.words[3].text, 0, 255);
     if (!ttl)
         broken(s, s.words[3].at,
                fmt::format("bad {} [{}]: {}", limit, printable(s.words[3].text), ttl.error().text));
     const auto loop = parse_number(s.words[4].text, 0, 1);
-    if (!loop) broken(s, s.words[4].at, "bad loop: " + loop.error().text);
+    if (!loop) broken(s, s.words[4].at, "the loop value " + loop.error().text);
     if (interface_error || !group_ok || !port || !ttl || !loop) return;
     if (*ttl == 0)
         diagnostics_.warning(s.words[3].at,
@@ -269,7 +270,7 @@ void HaCfParser::take_serial(const Statement& s) {
         if (word.text.size() > limits::kLinkNameBytes) {
             bad_value(s, word.at,
                       fmt::format(
-                          "'{}' is longer than {} characters: use a shorter symbolic link in /dev",
+                          "'{}' is longer than {} characters; use a shorter symbolic link in /dev",
                           printable(word.text), limits::kLinkNameBytes));
             continue;
         }

@@ -31,8 +31,8 @@ std::string Directive::default_text() const {
 std::optional<Word> HaCfParser::one_word(const Statement& s) {
     if (s.words.size() == 1) return s.words[0];
     broken(s, s.words[1].at,
-           fmt::format("unexpected '{}': {} {}", printable(s.words[1].text), s.directive->name,
-                       s.directive->syntax));
+           fmt::format("unexpected word '{}'; the syntax is '{} {}'", printable(s.words[1].text),
+                       s.directive->name, s.directive->syntax));
     return std::nullopt;
 }
 
@@ -47,9 +47,9 @@ void HaCfParser::read(const Statement& s, Duration& to) {
     const bool is_decimal =
         behind.size() > 1 && behind[0] == ',' && behind[1] >= '0' && behind[1] <= '9';
     if (s.words.size() > 2 && !is_decimal)
-        return broken(
-            s, s.words[2].at,
-            fmt::format("unexpected '{}': {} {}", printable(s.words[2].text), d.name, d.syntax));
+        return broken(s, s.words[2].at,
+                      fmt::format("unexpected word '{}'; the syntax is '{} {}'",
+                                  printable(s.words[2].text), d.name, d.syntax));
     std::string text(is_decimal ? s.rest.text : s.words[0].text);
     if (s.words.size() == 2 && !is_decimal) text += " " + std::string(s.words[1].text);
     const Result<Duration> value = parse_time(text);
@@ -60,8 +60,8 @@ void HaCfParser::read(const Statement& s, Duration& to) {
         broken(s, s.words[0].at, std::string(d.refusal));
     else
         bad_value(s, s.words[0].at,
-                  fmt::format("less than {}{}", hb::to_string(d.shortest),
-                              d.none.empty() ? "" : "; use off to disable it"));
+                  fmt::format("the time must be at least {}{}", hb::to_string(d.shortest),
+                              d.none.empty() ? "" : ", or the word 'off'"));
 }
 
 void HaCfParser::read(const Statement& s, unsigned& to) {

@@ -241,7 +241,8 @@ bool HaresourcesParser::check_type(const Word& word, const Resource& resource) {
         return false;
     }
     if (type.empty()) {
-        diagnostics_.error(word.at, fmt::format("'{}' names no script", printable(word.text)));
+        diagnostics_.error(
+            word.at, fmt::format("'{}' has no script name before the '::'", printable(word.text)));
         return false;
     }
     if (looks_like_ipv4(type)) {
@@ -273,8 +274,9 @@ std::optional<Position> HaresourcesParser::line_that_names(const IpAddress& addr
 bool HaresourcesParser::check_address(const Word& word, const Resource& resource) {
     const bool is_routed = resource.type == kRoutedType;
     if (is_routed && resource.args.empty()) {
-        diagnostics_.error(word.at,
-                           fmt::format("{0} needs an address: {0}::192.0.2.10", kRoutedType));
+        diagnostics_.error(
+            word.at,
+            fmt::format("the resource {0} needs an address, as in {0}::192.0.2.10", kRoutedType));
         return false;
     }
     if (is_routed && ++routed_ > limits::kRoutedAddresses) {
@@ -284,9 +286,11 @@ bool HaresourcesParser::check_address(const Word& word, const Resource& resource
         return false;
     }
     if (resource.args.size() != 1) {
-        diagnostics_.error(word.at,
-                           fmt::format("{} needs one argument: {}::ip/mask/interface/broadcast",
-                                       resource.type, resource.type));
+        diagnostics_.error(
+            word.at,
+            fmt::format(
+                "{} takes exactly one argument; the syntax is {}::ip/mask/interface/broadcast",
+                resource.type, resource.type));
         return false;
     }
     const Result<AddressSpec> spec =
@@ -313,7 +317,8 @@ bool HaresourcesParser::check_address(const Word& word, const Resource& resource
         addresses_.emplace(spec->address, Place{word.at, std::string(word.text), *spec, group_});
     if (is_new && addresses_.size() <= limits::kAddresses) return true;
     if (is_new) {
-        diagnostics_.error_once(word.at, fmt::format("more than {} addresses", limits::kAddresses));
+        diagnostics_.error_once(
+            word.at, fmt::format("too many addresses: the limit is {}", limits::kAddresses));
         return false;
     }
     if (first->second.group == group_ && first->second.spec == *spec)
@@ -339,8 +344,8 @@ void HaresourcesParser::refuse_address(const Word& word, const Place& first) {
     if (first.group == group_ || group == settings_.groups.end() || settings_.nodes.empty())
         return diagnostics_.error(word.at, text);
     diagnostics_.error(
-        word.at, fmt::format("{}: an address can belong to only one group. Put all resources that "
-                             "need the address on one line: {} {} ...",
+        word.at, fmt::format("{}. An address can belong to only one group. Put all resources that "
+                             "need the address on one line, as in '{} {} ...'",
                              text, settings_.node_name(group->preferred), printable(first.word)));
 }
 
@@ -384,11 +389,13 @@ std::optional<Resource> HaresourcesParser::resource_of(const Word& word) {
     resource.word = without_data_options(word.text);
     resource.position = word.at;
     if (word.text.size() > limits::kGroupNameBytes) {
-        diagnostics_.error(word.at, fmt::format("longer than {} bytes", limits::kGroupNameBytes));
+        diagnostics_.error(
+            word.at, fmt::format("the text of this resource is longer than the limit of {} bytes",
+                                 limits::kGroupNameBytes));
         return std::nullopt;
     }
     if (has_backslash(word.text)) {
-        diagnostics_.error(word.at, fmt::format("'{}': a backslash cannot be part of a word",
+        diagnostics_.error(word.at, fmt::format("the resource '{}' must not contain a backslash",
                                                 printable(word.text)));
         return std::nullopt;
     }
@@ -401,7 +408,8 @@ std::optional<Resource> HaresourcesParser::resource_of(const Word& word) {
         // Heartbeat's shell lost them in splitting; a script must not see its arguments shifted.
         if (std::erase(resource.args, "") > 0)
             diagnostics_.warning(
-                word.at, fmt::format("'{}': empty arguments are ignored", printable(word.text)));
+                word.at, fmt::format("the resource '{}' has an empty argument, which is ignored",
+                                     printable(word.text)));
     }
     const BuiltInAgent* const agent = find_built_in(resource.type);
     if (is_address_type(resource.type)) {
@@ -482,7 +490,8 @@ void HaresourcesParser::take_group(std::vector<Word> words) {
     group_++;
     resources_ += words.size() - 1;
     if (resources_ > kMostResources) {
-        diagnostics_.error_once(words[0].at, fmt::format("more than {} resources", kMostResources));
+        diagnostics_.error_once(words[0].at,
+                                fmt::format("too many resources: the limit is {}", kMostResources));
         return;
     }
     Group group;
@@ -514,7 +523,8 @@ void HaresourcesParser::take_group(std::vector<Word> words) {
         return;
     }
     if (settings_.groups.size() == limits::kGroups) {
-        diagnostics_.error_once(words[0].at, fmt::format("more than {} groups", limits::kGroups));
+        diagnostics_.error_once(words[0].at,
+                                fmt::format("too many groups: the limit is {}", limits::kGroups));
         return;
     }
     settings_.groups.push_back(std::move(group));

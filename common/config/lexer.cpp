@@ -31,14 +31,15 @@ bool is_text(std::string_view line, const Position& at, Comments comments,
     };
     for (std::size_t i = 0; i < line.size();) {
         if (is_control(line[i])) {
-            diagnostics.error(place(i), fmt::format("control character 0x{:02x}",
-                                                    static_cast<unsigned char>(line[i])));
+            diagnostics.error(place(i),
+                              fmt::format("this line contains a control character (0x{:02x})",
+                                          static_cast<unsigned char>(line[i])));
             return false;
         }
         const std::size_t length =
             comments == Comments::kWholeLine ? 1 : character_at(line, i).bytes;
         if (length == 0) {
-            diagnostics.error(place(i), "this is not UTF-8 text");
+            diagnostics.error(place(i), "this line is not valid UTF-8 text");
             return false;
         }
         i += length;

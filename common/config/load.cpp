@@ -202,7 +202,7 @@ void read_secrets_of(std::string_view text, const Position& at, SecretTexts& to,
         struct stat status{};
         if (::stat(path.c_str(), &status) == 0 && (status.st_mode & S_IROTH) != 0)
             diagnostics.warning(
-                at, fmt::format("any user can read this secret. Run: chmod 600 {}", path));
+                at, fmt::format("any user can read the secret in {0}. Run: chmod 600 {0}", path));
     }
 }
 

@@ -74,11 +74,12 @@ void name_look_alikes(const std::vector<Line>& lines, Comments comments, Diagnos
         at.column += static_cast<unsigned>(found.offset);
         const std::string what =
             fmt::format("{} (U+{:04X})", found.kind->name, static_cast<unsigned>(found.code));
-        if (diagnostics.explain(at, fmt::format("found {}: {}", what, found.kind->remedy)))
+        if (diagnostics.explain(at,
+                                fmt::format("this line contains {}; {}", what, found.kind->remedy)))
             continue;
         if (found.kind->is_blank && !has_keys)
-            diagnostics.warning(at,
-                                fmt::format("found {}, which is treated as part of a word", what));
+            diagnostics.warning(
+                at, fmt::format("this line contains {}, which is treated as part of a word", what));
     }
 }
 

@@ -31,11 +31,11 @@ const char* code_name(int code) {
         case 8:
             return "running, but unexpectedly promoted";
         case 9:
-            return "failed, promoted";
+            return "failed while promoted";
         case 190:
             return "degraded";
         case 191:
-            return "degraded, promoted";
+            return "degraded while promoted";
         default:
             return "unknown return code";
     }

@@ -76,7 +76,7 @@ class Planner {
         for (const Line& line : after)
             for (const auto& [path, text] : line.secrets)
                 if (known.contains(path) && known.at(path) != text)
-                    add(directive, line.position, "the secret in " + path, "a different one",
+                    add(directive, line.position, "the old secret in " + path, "a new secret",
                         changes);
         for (auto& [at, change] : changes)
             found_.push_back(std::move(change));
@@ -108,6 +108,16 @@ class Planner {
                             .after = std::move(after)};
         classify(name, change);
         to.emplace_back(at, std::move(change));
+    }
+
+    // What happens to the program of a `respawn` or `notify` line that is added or removed.
+    [[nodiscard]] const char* program_note(const ReloadChange& change) const {
+        const bool is_new = change.before.empty();
+        const std::string& line = is_new ? change.after : change.before;
+        for (const RespawnLine& r : (is_new ? fresh_ : running_).settings.respawn)
+            if (r.is_heartbeat_client && line == fmt::format("{} {}", r.user, r.command))
+                return "ha-suite does not run this Heartbeat program";
+        return is_new ? "its program is started" : "its program is stopped";
     }
 
     // A line that has hb-ipfail started, which is a daemon of the suite.
@@ -153,6 +163,13 @@ class Planner {
         }
         (d.on_reload.takes_effect ? change.note : change.refused) = d.on_reload.text;
         const Settings& s = running_.settings;
+        if (change.before.empty() != change.after.empty()) {
+            if (name == "respawn" || name == "notify") change.note = program_note(change);
+            if (name == "status_page")
+                change.note = change.before.empty()
+                                  ? "the status page is served on this address"
+                                  : "the status page is no longer served on this address";
+        }
         if (name == "respawn" && (is_ipfail(change.before) || is_ipfail(change.after)))
             change.refused = "hb-ipfail can be turned on or off only when the suite starts";
         if (d.on_reload.replaced(ipc::Program::kFence) && running_.self && fresh_.self &&
@@ -272,8 +289,10 @@ class Planner {
                 if (has_changed_its_agent(resource))
                     found_.push_back({.at = "haresources",
                                       .what = resource.word,
-                                      .before = resource.is_drbd ? "a script" : "built in",
-                                      .after = resource.is_drbd ? "built in" : "a script",
+                                      .before = resource.is_drbd ? "run by a script"
+                                                                 : "run by the built-in driver",
+                                      .after = resource.is_drbd ? "run by the built-in driver"
+                                                                : "run by a script",
                                       .refused = "a resource cannot be switched to a different "
                                                  "agent while ha-suite is running"});
         const std::vector<DataSpec> before = data_specs(running_.settings);
@@ -284,7 +303,7 @@ class Planner {
                 continue;
             found_.push_back({.at = "haresources",
                               .what = fmt::format("data {}", spec.name),
-                              .before = fmt::format("in group {}", old->group),
+                              .before = fmt::format("the current options in group {}", old->group),
                               .after = "different options or a different group",
                               .refused = "the group, nodes and driver options of a replicated "
                                          "resource cannot be changed while ha-suite is running"});
@@ -314,8 +333,8 @@ class Planner {
         if (before.witness != after.witness && !before.witness.empty() && !after.witness.empty())
             found_.push_back({.at = kWitnessKeyFile,
                               .what = "witness",
-                              .before = "a key",
-                              .after = "a different one",
+                              .before = "the old key",
+                              .after = "a new key",
                               .note = "hb-comm is restarted without losing any heartbeats"});
         if (before.sign_with != after.sign_with)
             add_key("auth", fmt::format("{}", before.sign_with),

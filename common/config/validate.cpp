@@ -54,7 +54,7 @@ class Validator {
         return is_given(other) ? places_.directives.at(other) : whole_file();
     }
     [[nodiscard]] std::string cite(const std::string& name) const {
-        return is_given(name) ? to_string(places_.directives.at(name)) : "the default";
+        return is_given(name) ? "set at " + to_string(places_.directives.at(name)) : "the default";
     }
     [[nodiscard]] std::size_t ping_hosts() const {
         std::size_t hosts = 0;
@@ -157,17 +157,18 @@ void Validator::check_lease() {
                                          hb::to_string(s.keepalive), cite("keepalive"));
     if (s.nodes.size() >= kQuorumNodes && s.has_quorum())
         diagnostics_.error(place("deadtime", "keepalive"),
-                           text + ". The cluster has three or more nodes (" +
+                           text + ". The cluster has three or more nodes (see " +
                                to_string(places_.nodes[2]) +
                                "), so it uses quorum. With this deadtime, a single lost heartbeat "
                                "would make a node stop its resources");
     else if (!s.pings.empty() && s.isolation_stop)
         diagnostics_.warning(
             place("deadtime", "keepalive"),
-            fmt::format("{}, so a single lost heartbeat could stop groups. To prevent this, "
-                        "ha-suite pings the ping nodes ({}) every {}. The groups keep running as "
-                        "long as a ping node answers",
-                        text, to_string(s.pings[0].position), hb::to_string(ping_pace())));
+            fmt::format(
+                "{}, so a single lost heartbeat could stop groups. To prevent this, "
+                "ha-suite pings the ping nodes (see {}) every {}. The groups keep running as "
+                "long as a ping node answers",
+                text, to_string(s.pings[0].position), hb::to_string(ping_pace())));
 }
 
 void Validator::check_media() {
@@ -195,20 +196,20 @@ void Validator::check_lines() {
     };
     const auto least = [](const auto& bad) -> std::string {
         for (const unsigned baud : {9600U, 19200U, 38400U, 57600U, 115200U, 230400U, 460800U})
-            if (!bad(baud)) return fmt::format("baud {}, or a longer deadtime", baud);
+            if (!bad(baud)) return fmt::format("'baud {}' or a longer deadtime", baud);
         return "a longer deadtime";
     };
     for (const Medium& m : s.media) {
         if (m.kind != MediumKind::kSerial) continue;
         const Duration frame = line_frame_time(s.nodes.size(), s.media.size(), m.baud);
-        const std::string costs =
-            fmt::format("{} takes {} to send a heartbeat of {} bytes at {} baud", m.interface,
-                        hb::to_string(std::chrono::ceil<std::chrono::milliseconds>(frame)),
-                        line_heartbeat_bytes(s.nodes.size(), s.media.size()) + kLineRoom, m.baud);
+        const std::string costs = fmt::format(
+            "the serial link {} takes {} to send a heartbeat of {} bytes at {} baud", m.interface,
+            hb::to_string(std::chrono::ceil<std::chrono::milliseconds>(frame)),
+            line_heartbeat_bytes(s.nodes.size(), s.media.size()) + kLineRoom, m.baud);
         const std::string dead =
             fmt::format("deadtime [{}] ({})", hb::to_string(s.deadtime), cite("deadtime"));
         if (too_slow(m.baud))
-            diagnostics_.error(m.position, fmt::format("{}, which is too slow for {}: use {}",
+            diagnostics_.error(m.position, fmt::format("{}, which is too slow for {}. Use {}",
                                                        costs, dead, least(too_slow)));
         else if (late(m.baud))
             diagnostics_.warning(
@@ -268,11 +269,11 @@ void Validator::check_quorum() {
     if (s.quorum == true && s.nodes.size() < kQuorumNodes)
         diagnostics_.error(
             places_.directives.at("quorum"),
-            fmt::format("'quorum majority' needs at least three nodes, but the cluster has {} "
-                        "node{} ({}). After a node failure there would be no majority, and so no "
-                        "failover. With two nodes, use ping nodes or fencing instead",
-                        s.nodes.size(), s.nodes.size() == 1 ? "" : "s",
-                        to_string(places_.nodes[0])));
+            fmt::format(
+                "'quorum majority' needs at least three nodes, but the cluster has {} "
+                "node{} (see {}). After a node failure there would be no majority, and so no "
+                "failover. With two nodes, use ping nodes or fencing instead",
+                s.nodes.size(), s.nodes.size() == 1 ? "" : "s", to_string(places_.nodes[0])));
     if (s.quorum == false && s.nodes.size() >= kQuorumNodes)
         diagnostics_.warning(places_.directives.at("quorum"),
                              "with 'quorum off', a network failure can split the cluster into "

@@ -56,9 +56,11 @@ Result<std::int64_t> unit_micros(std::string_view name) {
     for (const Unit& u : kUnits)
         if (u.name == unit) return u.micros;
     if (unit == "m")
-        return failure("unit 'm' could be minutes or milliseconds: write 'min' or 'ms'");
-    return failure(fmt::format("unknown unit '{}': use us, ms, s or min (the default is seconds)",
-                               printable(name)));
+        return failure("the unit 'm' could mean minutes or milliseconds; write 'min' or 'ms'");
+    return failure(
+        fmt::format("'{}' is not a known unit of time; write 'us', 'ms', 's' or 'min', or omit the "
+                    "unit for seconds",
+                    printable(name)));
 }
 
 // `digits` as a whole number; more than fits counts as the most.
@@ -90,19 +92,20 @@ Result<Duration> parse_time(std::string_view text) {
         rest.remove_prefix(fraction.size());
     }
     if (rest.size() > 1 && rest[0] == ',' && is_digit(rest[1]) && fraction.empty())
-        return failure(fmt::format("use a decimal point instead of a comma: write {}.{}",
-                                   whole.empty() ? "0" : whole, printable(rest.substr(1))));
+        return failure(
+            fmt::format("a time must have a decimal point instead of a comma; write {}.{}",
+                        whole.empty() ? "0" : whole, printable(rest.substr(1))));
     if (whole.empty() && fraction.empty())
         return failure(
-            fmt::format("'{}' is not a time: write a number followed by us, ms, s or min (the "
-                        "default is seconds)",
+            fmt::format("'{}' is not a time; write a number of seconds, or a number followed by "
+                        "'us', 'ms', 's' or 'min'",
                         printable(text)));
     rest.remove_prefix(std::min(rest.find_first_not_of(kBlanks), rest.size()));
     const Result<std::int64_t> unit = unit_micros(rest);
     if (!unit) return std::unexpected(unit.error());
 
     const std::int64_t units = saturating(whole);
-    if (units > kLongestMicros / *unit) return failure("more than a day");
+    if (units > kLongestMicros / *unit) return failure("a time cannot be longer than one day");
     // Nine digits of the fraction are more than a microsecond of a minute; the tenth cannot matter.
     std::int64_t part = 0;
     std::int64_t scale = 1;
@@ -111,7 +114,7 @@ Result<Duration> parse_time(std::string_view text) {
         scale *= 10;
     }
     const std::int64_t micros = units * *unit + (part * *unit + scale / 2) / scale;
-    if (micros > kLongestMicros) return failure("more than a day");
+    if (micros > kLongestMicros) return failure("a time cannot be longer than one day");
     return std::chrono::microseconds(micros);
 }
 
@@ -129,7 +132,7 @@ Result<std::int64_t> parse_number(std::string_view text, std::int64_t least, std
     if (code == std::errc::invalid_argument || end != text.data() + text.size())
         return failure(fmt::format("'{}' is not a whole number", printable(text)));
     if (code != std::errc() || value < least || value > most)
-        return failure(fmt::format("{} is out of range: the value must be from {} to {}",
+        return failure(fmt::format("{} is out of range; the value must be from {} to {}",
                                    printable(text), least, most));
     return value;
 }
@@ -221,15 +224,15 @@ std::optional<Error> bad_ping_host(std::string_view text, PingFamily family) {
     if (!address) {
         if (text.find('%') != std::string_view::npos && text.find(':') != std::string_view::npos)
             return Error{fmt::format(
-                "'{}' must not include an interface (%): use an address that every node can reach",
+                "'{}' must not include an interface (%); use an address that every node can reach",
                 printable(text))};
         return bad_host(text);
     }
     if (family == PingFamily::kV4 && !address->is_v4())
         return Error{
-            fmt::format("'{}' is an IPv6 address: use 'ping6' or a ping_group", printable(text))};
+            fmt::format("'{}' is an IPv6 address; use 'ping6' or a ping_group", printable(text))};
     if (family == PingFamily::kV6 && address->is_v4())
-        return Error{fmt::format("'{}' is an IPv4 address: use 'ping'", printable(text))};
+        return Error{fmt::format("'{}' is an IPv4 address; use 'ping'", printable(text))};
     return std::nullopt;
 }
 

@@ -38,7 +38,8 @@ std::optional<IpAddress> prefix_address(std::string_view word) {
 }
 
 std::unexpected<Error> no_prefix(const std::string& keyword, const std::string& value) {
-    return failure(fmt::format("{}: '{}' is not an address or network", keyword, printable(value)));
+    return failure(fmt::format("'{}' must be followed by an address or a network, not by '{}'",
+                               keyword, printable(value)));
 }
 
 // As the first word says, else as the first address is.
@@ -103,8 +104,8 @@ void check_routing(const Parameters& given, ParameterProblems& problems) {
     const char* const name = Kind == RoutingKind::kRoute ? "route" : "rule";
     const std::string& text = value_of(given, name);
     if (const auto commands = routing_commands(Kind, text); !commands)
-        problems.push_back(
-            {name, fmt::format("{} '{}': {}", name, printable(text), commands.error().text)});
+        problems.push_back({name, fmt::format("the {} '{}' is not valid: {}", name, printable(text),
+                                              commands.error().text)});
 }
 
 constexpr AgentParameter kOptionalEntry = {

@@ -23,13 +23,16 @@ struct ReloadChange {
     bool is_new_address = false;  // a named group has another first resource
     // A group that may be running gets these addresses, for which no gate asks the network.
     std::vector<IpAddress> gained = {};
+    // The difference as a sentence, for a change that is not a plain setting; otherwise empty.
+    std::string wording = {};
     HB_FIELDS(ReloadChange, HB_F(at, Sentence{limits::kReloadTextBytes}),
               HB_F(what, Sentence{limits::kReloadTextBytes}),
               HB_F(before, Sentence{limits::kReloadTextBytes}),
               HB_F(after, Sentence{limits::kReloadTextBytes}),
               HB_F(refused, Sentence{limits::kReloadTextBytes}),
               HB_F(note, Sentence{limits::kReloadTextBytes}), HB_F(is_new_address),
-              HB_F(gained, Most{limits::kResourcesPerGroup}))
+              HB_F(gained, Most{limits::kResourcesPerGroup}),
+              HB_F(wording, Sentence{limits::kReloadTextBytes}))
 };
 
 // What the reading of the files found.

@@ -61,8 +61,10 @@ class Planner {
         for (auto& [at, change] : changes)
             found_.push_back(std::move(change));
         if (running_.settings.udpport == fresh_.settings.udpport)  // else every medium differs
-            order(running_.settings.media, fresh_.settings.media, ipc::Program::kComm, "bcast");
-        order(running_.settings.pings, fresh_.settings.pings, ipc::Program::kIpfail, "ping");
+            order(running_.settings.media, fresh_.settings.media, ipc::Program::kComm, "bcast",
+                  "heartbeat links");
+        order(running_.settings.pings, fresh_.settings.pings, ipc::Program::kIpfail, "ping",
+              "ping nodes");
     }
 
     // The line is the same, and the file that it names has another secret.
@@ -86,7 +88,7 @@ class Planner {
     // `as`: a directive with the same consequences.
     template <typename One>
     void order(const std::vector<One>& before, const std::vector<One>& after, ipc::Program replaced,
-               const char* as) {
+               const char* as, const char* things) {
         const auto same = [](One a, One b) {
             a.position = b.position = {};
             return a == b;
@@ -97,6 +99,7 @@ class Planner {
         Changes changes;
         add(as, at, "", "in another order", changes);
         found_.push_back(std::move(changes.front().second));
+        found_.back().wording = fmt::format("the order of the {} has changed", things);
     }
 
     using Changes = std::vector<std::pair<Position, ReloadChange>>;
@@ -211,11 +214,16 @@ class Planner {
         const Settings& after = fresh_.settings;
         const auto add_group = [&](const GroupName& name, const Position& at, std::string was,
                                    std::string is, const char* note) {
+            std::string wording;
+            if (was.empty()) wording = fmt::format("group {} is new; its line is '{}'", name, is);
+            if (is.empty())
+                wording = fmt::format("group {} was removed; its line was '{}'", name, was);
             found_.push_back({.at = place_of(at),
                               .what = fmt::format("group {}", name),
                               .before = std::move(was),
                               .after = std::move(is),
-                              .note = note});
+                              .note = note,
+                              .wording = std::move(wording)});
         };
         const Layout layout_before = layout_of(before);
         const Layout layout_after = layout_of(after);
@@ -315,20 +323,25 @@ class Planner {
     void keys() {
         const AuthKeys& before = running_.keys;
         const AuthKeys& after = fresh_.keys;
-        const auto add_key = [&](std::string what, std::string was, std::string is) {
+        const auto add_change = [&](std::string what, std::string was, std::string is) {
             found_.push_back({.at = "authkeys",
                               .what = std::move(what),
                               .before = std::move(was),
                               .after = std::move(is)});
         };
+        // A key is never shown, so `was` and `is` only say whether there is one.
+        const auto add_key = [&](auto index, const char* was, const char* is, const char* verb) {
+            add_change(fmt::format("key {}", index), was, is);
+            found_.back().wording = fmt::format("key {} {}", index, verb);
+        };
         for (const auto& [index, key] : before.keys)
-            if (!after.keys.contains(index)) add_key(fmt::format("key {}", index), "there", "");
+            if (!after.keys.contains(index)) add_key(index, "there", "", "was removed");
         for (const auto& [index, key] : after.keys) {
             const auto old = before.keys.find(index);
             if (old == before.keys.end())
-                add_key(fmt::format("key {}", index), "", "there");
+                add_key(index, "", "there", "is new");
             else if (old->second != key)
-                add_key(fmt::format("key {}", index), "there", "a different one");
+                add_key(index, "there", "a different one", "has changed");
         }
         if (before.witness != after.witness && !before.witness.empty() && !after.witness.empty())
             found_.push_back({.at = kWitnessKeyFile,
@@ -337,8 +350,8 @@ class Planner {
                               .after = "a new key",
                               .note = "hb-comm is restarted without losing any heartbeats"});
         if (before.sign_with != after.sign_with)
-            add_key("auth", fmt::format("{}", before.sign_with),
-                    fmt::format("{}", after.sign_with));
+            add_change("auth", fmt::format("{}", before.sign_with),
+                       fmt::format("{}", after.sign_with));
     }
 
     const Loaded& running_;

@@ -34,6 +34,7 @@ class FenceReader {
         diagnostics_.error(at, std::move(text));
         return false;
     }
+    void log_in_by_ssh(const FenceType& type);
     bool unknown_type();
     bool positional(const FenceType& type, std::span<const Word>& words);
     bool slot(const FenceSlot& slot, const Word& word);
@@ -72,9 +73,8 @@ bool FenceReader::read(const Word& type, std::optional<NodeId> from, std::span<c
     }
     for (const Word& word : words)
         if (!named(word)) return false;
-    if (known != nullptr && !seen_.contains("password"))
-        for (const auto& [name, value] : known->without_password)
-            if (!seen_.contains(std::string(name))) device_.parameters.emplace_back(name, value);
+    if (known != nullptr && !seen_.contains("password") && !seen_.contains("password_script"))
+        log_in_by_ssh(*known);
     if (known != nullptr && known->checks_certificate && !seen_.contains("ssl_insecure"))
         diagnostics_.warning(type.at,
                              fmt::format("{} verifies the certificate of the management card, but "
@@ -82,6 +82,21 @@ bool FenceReader::read(const Word& type, std::optional<NodeId> from, std::span<c
                                          "does, add ssl_insecure=1. Otherwise, add ssl_insecure=0",
                                          known->agent));
     return finish(known);
+}
+
+// Heartbeat ran its plugins as root, and some used root's ssh key. Our agents cannot read it.
+void FenceReader::log_in_by_ssh(const FenceType& type) {
+    for (const auto& [name, value] : type.without_password) {
+        if (seen_.contains(std::string(name))) continue;
+        device_.parameters.emplace_back(name, value);
+        if (name == std::string_view("identity_file"))
+            diagnostics_.warning(
+                type_->at,
+                fmt::format("without a password, {} logs in with the ssh key {}, which the user "
+                            "hacluster normally cannot read. Add a password, or add "
+                            "identity_file=PATH with a key that hacluster can read",
+                            type.agent, value));
+    }
 }
 
 bool FenceReader::unknown_type() {

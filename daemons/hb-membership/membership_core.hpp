@@ -28,7 +28,7 @@
 
 namespace hb::membership {
 
-// Each drops one rule (docs/protocol.md, section "Rules found necessary"). For the simulator only:
+// Each drops one rule (docs/protocol.md, section 11). For the simulator only:
 // no configuration and no command line can set them.
 struct TestOnlyRulesDropped {
     bool v1_wait = false;    // judge only after waiting

@@ -74,8 +74,8 @@ void Narrator::measure_outage(Duration promised) {
     Deed& deed = deeds_.back();
     deed.outage = report.outage;
     deed.promised = promised;
-    print("    the client: {} of {} requests answered, longest outage {:.1f} ms, promised {:.0f}\n",
-          report.answered, report.sent, to_ms(report.outage), to_ms(promised));
+    print("    the longest outage for the client was {:.1f} ms (the limit is {:.0f} ms)\n",
+          to_ms(report.outage), to_ms(promised));
 }
 
 void Narrator::nothing_moved() {
@@ -84,7 +84,7 @@ void Narrator::nothing_moved() {
     Deed& deed = deeds_.back();
     deed.outage = report.lost() == 0 ? Duration::zero() : report.outage;
     if (report.lost() != 0) deed.broken.emplace_back("the client missed answers");
-    print("    the client: {} of {} requests answered\n", report.answered, report.sent);
+    print("    the client got answers to {} of its {} requests\n", report.answered, report.sent);
 }
 
 void Narrator::nothing_moved_since(std::size_t mark) {

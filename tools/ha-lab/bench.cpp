@@ -22,7 +22,7 @@ class Bench {
         planned_moves();
         power_off("power-off, deadtime 1 s", 2, "250ms", "1s", 1020);
         power_off("power-off, deadtime 100 ms", 2, "25ms", "100ms", 120);
-        // A view of the two that are left (docs/protocol.md, 13), that is frames, not time. With a
+        // A view of the two that are left (docs/protocol.md, 12), that is frames, not time. With a
         // majority to lose, deadtime has to be five keepalives.
         power_off("power-off, deadtime 1 s, 3 nodes", 3, "200ms", "1s", 1020);
         for (const char* daemon : {"hb-comm", "hb-membership", "hb-resource", "hb-ipfail"})
@@ -157,7 +157,7 @@ class Bench {
     }
 
     // Not an outage: from the healing of all networks, both nodes having the address, until one has
-    // it alone and has announced that. By docs/protocol.md, 13: at most a keepalive until a frame
+    // it alone and has announced that. By docs/protocol.md, 12: at most a keepalive until a frame
     // comes through, then heard, propose, accept, the table, and a stop: a few frames, for which
     // there is a keepalive more. The runs are spread over the second after the takeover: what one
     // takes depends on how soon the next heartbeat or announcement is due.

@@ -115,8 +115,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .on_reload = kMediaAnew,
      .per_node = true,
-     .help = "Sends heartbeats by UDP to an IPv4 multicast group. TTL is a number from 0 to 255, "
-             "and LOOP is 0 or 1."},
+     .help = "Sends heartbeats by UDP to an IPv4 multicast group. TTL is the time to live of the "
+             "packets, from 0 to 255. LOOP is 1 if the sending host should also receive its own "
+             "packets, and 0 if not."},
     {.name = "ucast6",
      .syntax = "INTERFACE HOST",
      .form = lines(&HaCfParser::take_ucast, printed_by_another, kMedium),
@@ -132,8 +133,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .on_reload = kMediaAnew,
      .per_node = true,
-     .help = "Sends heartbeats by UDP to an IPv6 multicast group. HOPS is a number from 0 to 255, "
-             "and LOOP is 0 or 1."},
+     .help = "Sends heartbeats by UDP to an IPv6 multicast group. HOPS is the hop limit of the "
+             "packets, from 0 to 255. LOOP is 1 if the sending host should also receive its own "
+             "packets, and 0 if not."},
     {.name = "serial",
      .syntax = "DEVICE...",
      .form = lines(&HaCfParser::take_serial, printed_by_another, kMedium),
@@ -173,7 +175,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = lines(&HaCfParser::take_nice_failback, printed_by_another, kChoice),
      .repeat = kLastCounts,
      .on_reload = takes_effect(),
-     .help = "Obsolete: `on` is `auto_failback off`, `off` is `auto_failback on`."},
+     .help = "This directive is obsolete. `nice_failback on` means `auto_failback off`, and "
+             "`nice_failback off` means `auto_failback on`."},
     {.name = "crm",
      .syntax = "off",
      .form = lines(&HaCfParser::take_crm, printed_by_another, kWord),
@@ -186,7 +189,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = lines(&HaCfParser::take_crm, printed_by_another, kWord),
      .fallback = "off",
      .on_reload = takes_effect(),
-     .help = "Another name of `crm`."},
+     .help = "This is another name for the directive `crm`."},
 
     // ---- programs
     {.name = "respawn",

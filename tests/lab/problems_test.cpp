@@ -129,6 +129,13 @@ TEST_F(Problems, of_a_standby_without_its_service_cable) {
     named(1, "no-carrier");
 }
 
+TEST_F(Problems, of_a_node_without_any_cable) {
+    run();
+    node(2).pull(Cable::kService, Carrier::kLost);
+    node(2).pull(Cable::kHeartbeat, Carrier::kLost);
+    named(2, "node-unplugged");
+}
+
 TEST_F(Problems, of_a_standby_where_a_check_fails) {
     prepare({.more = {"health all interval=500ms fall=2 rise=2 file /run/ok"}});
     touch(1, "/run/ok");

@@ -26,13 +26,10 @@ std::string why_plain_script(const Resource& resource, const Settings& settings,
                              const AgentDirectories& directories) {
     if (const auto path = find_script(resource.type, directories); path && !is_stock_script(*path))
         return fmt::format(
-            "{} is not the standard script from drbd-utils; remove it to use the built-in DRBD "
-            "driver",
+            "{} is not the standard script from drbd-utils. Remove that script to use the driver",
             *path);
-    if (settings.nodes.size() != 2)
-        return "the built-in DRBD driver works only in a cluster of two nodes";
-    return resource.args.size() > 1 ? "the built-in DRBD driver accepts only one resource name"
-                                    : "";
+    if (settings.nodes.size() != 2) return "the cluster does not have exactly two nodes";
+    return resource.args.size() > 1 ? "the resource has more than one argument" : "";
 }
 
 }  // namespace
@@ -57,10 +54,9 @@ void check_drbd_words(const Settings& settings, const AgentDirectories& director
             else if (is_drbd_word(resource) && !resource.is_drbd)
                 diagnostics.warning(
                     resource.position,
-                    fmt::format("{} is run as an ordinary script instead of by the built-in DRBD "
-                                "driver. The group may therefore start with outdated data. In "
-                                "addition, drbd-peer-outdater will block any takeover from a dead "
-                                "node. The driver is not used because {}",
+                    fmt::format("{} cannot use the built-in DRBD driver, because {}. Without the "
+                                "driver, the group might start with outdated data, and "
+                                "drbd-peer-outdater will block any takeover from a dead node",
                                 resource.type, why_plain_script(resource, settings, directories)));
     if (std::ranges::any_of(data_specs(settings), &DataSpec::is_mirror)) return;
     for (const RespawnLine& line : settings.respawn)

@@ -78,8 +78,7 @@ Result<TextHistory> parse_text_history(std::string_view text) {
     while (!text.empty()) {
         const auto digest = whole_number<std::uint64_t>(take_until(text, ','), 16);
         if (!digest || history.size() == kMostEarlierTexts)
-            return failure(
-                "the file's checksum history is too long or contains an invalid checksum");
+            return failure("the list of checksums is damaged");
         history.push_back(*digest);
     }
     return history;
@@ -117,8 +116,7 @@ std::string to_text(const FileSet& set) {
 Result<FileSet> parse_file_set(std::string_view text) {
     FileSet set;
     std::uint64_t in_place = 0;
-    if (take_until(text, '\n') != kFirstLine)
-        return failure("the first line of the file is not a recognised header");
+    if (take_until(text, '\n') != kFirstLine) return failure("the file has an unknown format");
     while (!text.empty()) {
         std::string_view line = take_until(text, '\n');
         const std::string_view kind = take_until(line, ' ');
@@ -126,13 +124,12 @@ Result<FileSet> parse_file_set(std::string_view text) {
         if (kind == "seen" && read_number(line, set.seen)) continue;
         if (kind == "change") {
             set.change = read_change_words(line);
-            if (!set.change)
-                return failure("the line that describes the configuration change is damaged");
+            if (!set.change) return failure("the file is damaged");
             continue;
         }
         if (kind == "in-place") {
             const auto count = next_number(line);
-            if (!count) return failure("the line that begins with 'in-place' has no valid number");
+            if (!count) return failure("the file is damaged");
             in_place = *count;
             set.is_forced = std::ranges::count(split(line, ' '), "forced=1") > 0;
             continue;
@@ -143,9 +140,7 @@ Result<FileSet> parse_file_set(std::string_view text) {
         file.is_pending = count > in_place;
         if (kind != "file" || !is_known || !count || !size || *size >= text.size() ||
             text[*size] != '\n' || !read_file_words(line, file))
-            return failure(kind == "file"
-                               ? "the entry for one of the configuration files is damaged"
-                               : "one of the lines has an unknown format");
+            return failure("the file is damaged");
         file.count = *count;
         file.text = text.substr(0, *size);
         text.remove_prefix(*size + 1);

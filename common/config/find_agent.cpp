@@ -306,7 +306,7 @@ std::optional<Result<FoundAgent>> unit(const Resource& resource, const AgentDire
 std::string suggest_type(const std::string& type, const AgentDirectories& in) {
     if (std::ranges::find(kWrappers, type, &Wrapper::type) != kWrappers.end() &&
         !has_resource_agents(in))
-        return fmt::format("; to use the OCF agent with this name, {}", kInstallResourceAgents);
+        return fmt::format(". To use the OCF agent with this name, {}", kInstallResourceAgents);
     std::vector<std::string> scripts;
     for (const std::string& directory : {in.resource_d, in.init_d}) {
         std::error_code none;  // a directory that is not there has no scripts
@@ -399,8 +399,8 @@ Result<FoundAgent> find_agent(const Resource& resource, const AgentDirectories& 
     if (auto found = unit(resource, directories)) return *found;
     if (own != nullptr) return built_in(*own, resource, directories);
     return failure(
-        fmt::format("Cannot locate resource script {} (not in {}, not in {}; no systemd unit "
-                    "has that name){}",
+        fmt::format("Cannot locate resource script {}. It is not in {} or {}, and no systemd unit "
+                    "has that name{}",
                     resource.type, directories.resource_d, directories.init_d,
                     suggest_type(resource.type, directories)));
 }

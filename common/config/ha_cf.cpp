@@ -199,11 +199,11 @@ void HaCfParser::settle_failback() {
             if (at.line > given->second.line) out_.settings.auto_failback = AutoFailback::kOff;
             const bool is_off = out_.settings.auto_failback == AutoFailback::kOff;
             diagnostics_.warning(
-                at,
-                fmt::format(
-                    "'nice_failback' is obsolete, and contradicts auto_failback at {}. As in "
-                    "Heartbeat, the two lines together mean 'auto_failback {}'. Remove this line",
-                    to_string(given->second), is_off ? "off" : "on"));
+                at, fmt::format(
+                        "'nice_failback' is obsolete, and contradicts auto_failback at {}. As in "
+                        "Heartbeat, the result is 'auto_failback {}'. Remove the 'nice_failback' "
+                        "line, and set auto_failback to the value that you want",
+                        to_string(given->second), is_off ? "off" : "on"));
             return;
         }
         diagnostics_.warning(

@@ -17,8 +17,6 @@ namespace hb::config {
 namespace {
 
 constexpr std::int64_t kMostLevels = 9;
-constexpr std::string_view kOwnSyntax =
-    "nodes=NODE[:PLUG][,NODE[:PLUG]...] [level=N] [delay=TIME] NAME=VALUE...";
 
 // One device out of its words. What is wrong is said once, and the device is left out.
 class FenceReader {
@@ -106,11 +104,11 @@ bool FenceReader::unknown_type() {
         names.push_back(t.type);
         list += fmt::format("{}{}", list.empty() ? "" : ", ", t.type);
     }
-    return fail(
-        type_->at,
-        fmt::format("Invalid Stonith type [{}]{}: the supported types are {}. To use an agent from "
-                    "the package fence-agents, write fence_NAME {}",
-                    printable(type_->text), did_you_mean(type_->text, names), list, kOwnSyntax));
+    const std::string hint = did_you_mean(type_->text, names);
+    return fail(type_->at,
+                fmt::format("Invalid Stonith type [{}]{} The supported types are {}. You can also "
+                            "name an agent from the package fence-agents, such as fence_ipmilan",
+                            printable(type_->text), hint.empty() ? std::string(".") : hint, list));
 }
 
 // Heartbeat's parameters, in their order; name=value words of ours may follow.
@@ -165,11 +163,9 @@ bool FenceReader::slot(const FenceSlot& s, const Word& word) {
 bool FenceReader::named(const Word& word) {
     const std::size_t equals = word.text.find('=');
     if (equals == std::string_view::npos || equals == 0)
-        return fail(
-            word.at,
-            fmt::format("this parameter must have the form NAME=VALUE; the syntax is '{} {}'",
-                        device_.type,
-                        device_.is_human() ? "NODE... [level=N] [delay=TIME]" : kOwnSyntax));
+        return fail(word.at,
+                    fmt::format("this parameter of {} must have the form NAME=VALUE, as in {}",
+                                device_.type, device_.is_human() ? "delay=5s" : "nodes=node1"));
     const std::string name(word.text.substr(0, equals));
     const std::string_view value = word.text.substr(equals + 1);
     if (!seen_.insert(name).second)
@@ -257,16 +253,17 @@ bool FenceReader::finish(const FenceType* known) {
         for (std::size_t r = 0; r < settings_.nodes.size(); r++)
             device_.targets.push_back({node_id(r), settings_.nodes[r]});
     if (device_.targets.empty())
-        return fail(type_->at, fmt::format("the option nodes= is missing. Use it to list the nodes "
-                                           "that this device can power off. The syntax is '{} {}'",
-                                           device_.type, kOwnSyntax));
+        return fail(
+            type_->at,
+            "the option nodes= is missing. Use it to list the nodes "
+            "that this device can power off, as in nodes=node1. If the device has an outlet or "
+            "port for each node, add it after a colon, as in nodes=node1:1,node2:2");
     if (!device_.is_human() && !check_plugs()) return false;
     if (device_.from && device_.targets.size() == 1 && device_.targets[0].node == *device_.from)
-        diagnostics_.warning(
-            type_->at,
-            fmt::format("this fence device will never be used. Only {0} may use the device, but "
-                        "the device can power off only {0} itself, and a node never fences itself",
-                        settings_.node_name(*device_.from)));
+        diagnostics_.warning(type_->at,
+                             fmt::format("this fence device will never be used. It is set up only "
+                                         "for {0} to power off {0}, and a node never fences itself",
+                                         settings_.node_name(*device_.from)));
     if (settings_.fencing.devices.size() == limits::kFenceDevices) {
         diagnostics_.error_once(type_->at, fmt::format("too many fence devices: the limit is {}",
                                                        limits::kFenceDevices));

@@ -305,7 +305,7 @@ void HaCfParser::take_health(const Statement& s) {
     const auto kind = std::ranges::find(kCheckKinds, word.text);
     if (kind == kCheckKinds.end())
         return broken(s, word.text.empty() ? groups.at : word.at,
-                      fmt::format("'{}' is not a known kind of health check; the kinds are {}{}",
+                      fmt::format("'{}' is not a known kind of health check. The kinds are {}{}",
                                   printable(word.text), fmt::join(kCheckKinds, ", "),
                                   did_you_mean(word.text, kCheckKinds)));
     check.kind = static_cast<CheckKind>(kind - kCheckKinds.begin() + 1);

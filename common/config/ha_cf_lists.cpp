@@ -330,15 +330,16 @@ void HaCfParser::explain_words(const Statement& s, const Line& text, bool is_com
     if (!is_command) return;
     if (words.needs_shell())
         diagnostics_.note(
-            text.at, fmt::format("{}: this command is run by /bin/sh, because it contains '{}'. To "
-                                 "pass that text to the program literally, put it in single quotes",
-                                 directive, words.shell_sign));
+            text.at,
+            fmt::format("{}: this command is run by /bin/sh, because it contains '{}'. If you do "
+                        "not mean this as shell syntax, put the argument in single quotes",
+                        directive, words.shell_sign));
     else if (words.doubtful_sign == '"')
         diagnostics_.warning(
-            text.at,
-            fmt::format("{}: an argument looks like JSON, so its double quotes are passed to the "
-                        "program. If this is intended, put the argument in single quotes",
-                        directive));
+            text.at, fmt::format("{}: an argument looks like JSON, so ha-suite does not remove its "
+                                 "double quotes. If the program should receive them, put the whole "
+                                 "argument in single quotes to avoid this warning",
+                                 directive));
     else if (words.doubtful_sign != 0)
         diagnostics_.warning(
             text.at,

@@ -94,9 +94,10 @@ void HaCfParser::take_udpport(const Statement& s) {
     }
     diagnostics_.warning(
         s.name.at,
-        fmt::format("'udpport' applies only to the links that come after it in ha.cf. The link "
-                    "'{}' at {} comes before this line, but already uses the same port",
-                    describe(*early), to_string(early->position)));
+        fmt::format(
+            "'udpport' does not apply to the link '{}' at {}, because the link comes earlier in "
+            "the file. This does no harm now, because the link already uses the same port",
+            describe(*early), to_string(early->position)));
 }
 
 void HaCfParser::settle_udpport() {
@@ -193,8 +194,10 @@ void HaCfParser::take_ucast(const Statement& s) {
     if (percent != std::string_view::npos && (!address || text.substr(percent + 1) != device.text))
         return bad_value(
             s, word.at,
-            fmt::format("'{}' has a '%' suffix that is not valid for this link; write '{} {} {}'",
-                        printable(text), kind, device.text, printable(host)));
+            fmt::format(
+                "in '{}', the '%' must follow an IPv6 address and name the same interface as the "
+                "rest of the line. The '%' part is optional, so you can write '{} {} {}'",
+                printable(text), kind, device.text, printable(host)));
     Medium medium;
     medium.kind = kind_of(*s.directive);
     medium.interface = device.text;

@@ -195,7 +195,7 @@ bool HaresourcesParser::is_cut_off(const LogicalLine& line) {
         {line.open->file, line.open->line + 1, 1},
         fmt::format(
             "a comment or an empty line splits a group definition. Line {} ends with a backslash, "
-            "so '{}' on line {} must follow it directly. Remove the lines in between",
+            "but the group does not continue until '{}' on line {}. Remove the lines in between",
             line.open->line, printable(line.words[0].text), line.words[0].at.line));
     return true;
 }
@@ -302,9 +302,10 @@ bool HaresourcesParser::check_address(const Word& word, const Resource& resource
     if (const auto line = is_routed ? line_that_names(spec->address) : std::nullopt) {
         diagnostics_.error(
             word.at,
-            fmt::format("{} already belongs to a host (see {}). Announcing a route to this address "
-                        "would make that host unreachable, so choose an unused address",
-                        spec->address.to_string(), to_string(*line)));
+            fmt::format(
+                "{} is already the address of the host named at {}. Using it as a routed address "
+                "would make that host unreachable. Choose an unused address",
+                spec->address.to_string(), to_string(*line)));
         return false;
     }
     if (!is_routed && spec->address.is_v4() == (resource.type == "IPv6addr")) {

@@ -32,8 +32,8 @@ constexpr auto kIdle = std::to_array<Directive>({
      .syntax = "none",
      .form = kAnyChoice,
      .repeat = kLastCounts,
-     .refusal = "R1 style resource management conflicts with autojoin set: only nodes listed in "
-                "node lines can join",
+     .refusal = "R1 style resource management conflicts with autojoin set. ha-suite does not "
+                "support autojoin. Remove this line, and list every node in a 'node' line",
      .fallback = "none",
      .idle = "a node can join the cluster only if a 'node' line in ha.cf lists it",
      .help = "Whether nodes that are not listed in ha.cf may join the cluster."},
@@ -73,8 +73,7 @@ constexpr auto kIdle = std::to_array<Directive>({
      .idle = "fibre channel adapters are not monitored",
      .help = "A fibre channel device to use as a ping node."},
     idle("hbgenmethod", "file|time", kAnyChoice, "file",
-         "ha-suite always keeps its generation number (a counter that grows at each start) on "
-         "disk. The number is never lower than the Unix time",
+         "ha-suite always uses its own method to count the restarts of a node",
          "How Heartbeat chose its generation number, a counter that grows at each start."),
     {.name = "hopfudge",
      .syntax = "HOPS",

@@ -241,9 +241,9 @@ void check_key_of_data(const Loaded& loaded, Diagnostics& diagnostics) {
     if (const std::string_view why = why_public(key->second); !why.empty())
         diagnostics.error(
             {"authkeys", 0, 0},
-            fmt::format(
-                "key {} {}. An attacker could therefore read the replicated data. To fix this, {}",
-                key->first, why, kHowToGetAKey));
+            fmt::format("key {} {}. The replication password is derived from this key, so an "
+                        "attacker could read the replicated data. To fix this, {}",
+                        key->first, why, kHowToGetAKey));
 }
 
 bool no_errors(const std::vector<Diagnostic>& diagnostics) {

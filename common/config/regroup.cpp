@@ -165,10 +165,10 @@ std::string why_not_by_restart(Settings before, const Settings& after) {
     for (const Group& group : before.groups)
         if (find(after, group.name) == nullptr)
             return fmt::format(
-                "this change would remove the group {} while it is still running. If you want to "
-                "remove the group, run 'hactl apply haresources' with no other changes. If you "
-                "want to replace the group's first resource, first give the group a name and run "
-                "'hactl apply'. Then replace the resource in a second step",
+                "this change would remove the group {} while it is still running. To remove the "
+                "group, run 'hactl apply haresources' with no other changes. If you only meant to "
+                "replace its first resource, undo that edit, give the group a name and run 'hactl "
+                "apply'. Then replace the resource",
                 group.shown());
     const Layout layout_before = layout_of(before);
     const Layout layout_after = layout_of(after);
@@ -177,7 +177,7 @@ std::string why_not_by_restart(Settings before, const Settings& after) {
             return fmt::format(
                 "this change would move {} from one group to another, so the resource could run on "
                 "two nodes at once. First remove the resource from its old group and run 'hactl "
-                "apply'. Then add it to {}",
+                "apply'. Then add the resource to the group {}",
                 moved->word, group.shown());
     return {};
 }

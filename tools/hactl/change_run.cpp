@@ -65,8 +65,8 @@ std::string why_no_change(const ClusterStatus& status, const config::ChangeNotic
             return fmt::format("{} runs ha-suite 0.1.0 and must be upgraded first", node.name);
         if (node.standby && node.name != notice.leaving)
             return fmt::format(
-                "{} is on standby. This change restarts ha-suite, which would take the node off "
-                "standby. Run 'hactl active' on that node first",
+                "{0} is on standby, and this change would end the standby by restarting ha-suite. "
+                "Run 'hactl active' on {0} first",
                 node.name);
     }
     for (const GroupSummary& group : status.groups)
@@ -105,11 +105,10 @@ control::Outcome<ClusterStatus> ChangeRun::wait() const {
     auto status = end_of_change(run_dir_, id());
     if (!status || status->nodes.at(rank(status->self)).record.change_phase == ChangePhase::kDone)
         return status;
-    return std::unexpected(
-        Trouble{ExitCode::kRefused,
-                "the change was rolled back, because a node did not start with the new files. The "
-                "old configuration is back in effect, and the new files were saved with the suffix "
-                ".not-applied. See the log to find out which node failed"});
+    return std::unexpected(Trouble{ExitCode::kRefused,
+                                   "the change was rolled back, because ha-suite did not start "
+                                   "with the new files on one of the nodes. The log shows which "
+                                   "node. The new files were saved with the suffix .not-applied"});
 }
 
 control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_sure) {
@@ -128,7 +127,8 @@ control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_
     if (const auto written = runtime::replace_state_file(path, "cancel\n"); !written)
         return std::unexpected(Trouble{ExitCode::kRefused, written.error().text});
     // The suite of a node that was joining stops for good, so there is no status to wait for.
-    return "This node is restoring its previous configuration. To wait for the result, run 'hactl "
+    return "This node is restoring its previous configuration. To wait until it has finished, run "
+           "'hactl "
            "status --check --wait'.";
 }
 

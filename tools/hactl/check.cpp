@@ -69,10 +69,10 @@ void say_what_is_not_covered(const config::Loaded& loaded, Report& report) {
             report.say({.at = group.position,
                         .severity = config::Severity::kWarning,
                         .text = fmt::format(
-                            "if the nodes lose contact with each other, both may run {}. This "
-                            "group has a routed address, so a node cannot use ARP to check whether "
-                            "the address is already in use. Add a witness ('hactl witness add "
-                            "HOST'), a third node with quorum, or fencing",
+                            "if the nodes lose contact with each other, both may run {}. A node "
+                            "cannot detect that the group's routed address is already in use. To "
+                            "keep the group on one node, add a witness ('hactl witness add HOST'), "
+                            "fencing, or a third node with quorum",
                             group.shown())});
             continue;
         }

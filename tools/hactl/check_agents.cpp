@@ -54,13 +54,14 @@ void report(const config::Resource& resource, const AgentOutcome& outcome,
             config::Diagnostics& diagnostics) {
     const runtime::ExitStatus& end = outcome.status;
     if (end.ok() || (!end.signalled && end.code == config::kOcfNotImplemented)) return;
-    const std::string how = end.timed_out   ? "timed out"
-                            : end.signalled ? "was " + end.to_string()
-                                            : "returned " + config::ocf_code_text(end.code);
+    const std::string how =
+        end.timed_out   ? "timed out"
+        : end.signalled ? "was " + end.to_string()
+                        : "failed with the result '" + config::ocf_code_text(end.code) + "'";
     diagnostics.warning(
         resource.position,
-        fmt::format("the parameter check ({}) of the resource '{}' {}{}{}", kAction, resource.word,
-                    how, outcome.reason.empty() ? "" : ": ", outcome.reason));
+        fmt::format("the {} action of the resource '{}' {}{}{}", kAction, resource.word, how,
+                    outcome.reason.empty() ? "" : ": ", outcome.reason));
 }
 
 }  // namespace

@@ -55,10 +55,10 @@ void check_pings(const config::Settings& settings, config::Diagnostics& diagnost
             if (!answered.contains(host++))
                 diagnostics.warning(
                     ping.position,
-                    fmt::format(
-                        "the ping node {} does not answer this host, and will be ignored until it "
-                        "does. Check that the address is correct and that no firewall blocks ICMP",
-                        member));
+                    fmt::format("the ping node {} does not answer pings from this host. It will be "
+                                "ignored until it answers. Check that the address is correct and "
+                                "that no firewall blocks ICMP",
+                                member));
 }
 
 }  // namespace hb::hactl

@@ -133,7 +133,9 @@ void name_failures_elsewhere(const ClusterStatus& status) {
         for (const auto& [node, state] : group.by_node)
             if (node != status.self &&
                 (state == GroupState::kFailed || group.cannot_run.contains(node)))
-                fmt::print(stderr, "hactl: {} has failed on {}: run 'hactl cleanup' on that node\n",
+                fmt::print(stderr,
+                           "hactl: {0} has failed on {1}. To clear the failure, run 'hactl "
+                           "cleanup' on {1}\n",
                            group.shown(), name_of(status, node));
 }
 
@@ -146,10 +148,9 @@ control::Outcome<void> wait(const RequestOptions& options, const Wish& wish, Cli
     if (!waited->failed.empty()) return std::unexpected(Trouble{ExitCode::kNotYet, waited->failed});
     return std::unexpected(Trouble{
         ExitCode::kNotYet,
-        fmt::format(
-            "the request was accepted, but did not complete within {}. The current state is:\n"
-            "  {}",
-            people_time(options.timeout), fmt::join(waited->missing, "\n  "))});
+        fmt::format("the request was accepted, but did not complete within {}. Still pending:\n"
+                    "  {}",
+                    people_time(options.timeout), fmt::join(waited->missing, "\n  "))});
 }
 
 // A change of all nodes needs maintenance and then ends it, and its restart ends a standby.

@@ -51,12 +51,12 @@ ExitCode wait_for_force(control::Client& client, const ClusterStatus& before,
         }
         if (runtime::now() < until) continue;
         return data_fails(
-            {ExitCode::kNotYet,
-             is_written
-                 ? fmt::format("this node's copy of the data is now marked as up to date, "
-                               "but {} is not running yet: {}",
-                               group.shown(), now->reason)
-                 : "the change has not been saved to disk yet: see 'journalctl -u ha-suite'"});
+            {ExitCode::kNotYet, is_written
+                                    ? fmt::format("this node's copy of the data is now marked as "
+                                                  "up to date. The group {} is not running yet: {}",
+                                                  group.shown(), now->reason)
+                                    : "the decision to use this node's copy of the data has not "
+                                      "been saved to disk yet. See 'journalctl -u ha-suite'"});
     }
 }
 

@@ -87,8 +87,8 @@ Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here,
         const control::LocalInterface* const other = same_network(way, ways);
         if (other == nullptr && !wanted.heartbeats.empty())
             return failure(
-                fmt::format("cannot use {0} for heartbeats (--heartbeat), because {1} has no "
-                            "interface on the same network",
+                fmt::format("'--heartbeat {0}' cannot be used, because {1} is not connected to the "
+                            "same network as {0}",
                             way.name, there.name));
         if (other == nullptr) continue;
         ours.push_back(way.name);

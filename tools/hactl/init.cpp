@@ -52,7 +52,8 @@ class FirstHost {
             return cannot_init(opened.error().text, ExitCode::kRefused);
         for (const config::DataSpec& data : config::data_specs(settings_)) {
             fmt::print(
-                "For replication, each host must be able to connect to {} on the other host.\n",
+                "To replicate {}, the two hosts must be able to connect to each other's "
+                "database.\n",
                 data.name);
             if (config::failover_of(data, settings_, node_id(0)) == DataFailover::kByAdmin)
                 fmt::print(
@@ -198,8 +199,9 @@ class FirstHost {
         }
         const config::Loaded loaded = config::load_directory(options_.config_dir);
         if (!loaded.settings.find_node(other.name))
-            return failure(fmt::format("ha.cf on this host lists the nodes {}, but not {}",
-                                       fmt::join(loaded.settings.nodes, ", "), other.name));
+            return failure(fmt::format("{} is not listed in ha.cf on {}. The listed nodes are {}",
+                                       other.name, here_.name,
+                                       fmt::join(loaded.settings.nodes, ", ")));
         return std::pair(files_, files_);
     }
 
@@ -225,7 +227,7 @@ class FirstHost {
                 fmt::print(
                     stderr,
                     "hactl init: {0} runs an older version of ha-suite, which leaves the file {1} "
-                    "readable by all users. To fix this, run on that host: chmod 600 {2}/{1}*\n",
+                    "readable by all users. To fix this, run 'chmod 600 {2}/{1}*' on {0}\n",
                     host, name, options_.config_dir);
     }
 

@@ -82,16 +82,16 @@ bool Invitation::wait(const FilesFor& files_for, const Agreed& agreed) {
                    why.text);
     };
     unsigned strangers = 0;
-    control::LineDoor door(std::move(listener_), secret_,
-                           [&](const IpAddress& host, const Error& why) {
-                               if (strangers == kMostStrangersNamed) return;
-                               complain(host, why);
-                               if (++strangers == kMostStrangersNamed)
-                                   fmt::print(stderr,
-                                              "hactl {}: further connections with a wrong or "
-                                              "missing secret will not be reported\n",
-                                              command_);
-                           });
+    control::LineDoor door(
+        std::move(listener_), secret_, [&](const IpAddress& host, const Error& why) {
+            if (strangers == kMostStrangersNamed) return;
+            complain(host, why);
+            if (++strangers == kMostStrangersNamed)
+                fmt::print(stderr,
+                           "hactl {}: too many attempts to join had a wrong or missing secret. "
+                           "Further such attempts will not be reported\n",
+                           command_);
+        });
     while (auto caller = door.next(until)) {
         const Result<void> done = talk(caller->line, files_for, agreed);
         if (done) return true;
@@ -119,8 +119,8 @@ Result<void> Invitation::talk(control::PrivateLine& line, const FilesFor& files_
     const auto problems = answer ? parse_problems(*answer) : std::unexpected(answer.error());
     if (!problems) return std::unexpected(problems.error());
     if (!problems->empty())
-        return failure(fmt::format("{} cannot use the configuration files ({})", other->facts.name,
-                                   problems->front()));
+        return failure(fmt::format("{} cannot use the configuration. It reports: {}",
+                                   other->facts.name, problems->front()));
     if (!trial.empty())
         if (auto tried = try_links(line, files->first, trial, other->facts.name); !tried)
             return refuse(tried.error());
@@ -137,8 +137,8 @@ Result<void> Invitation::try_links(control::PrivateLine& line, const Files& file
     const LinkVerdict verdict = judge_links(settings, *heard, here_.name, other);
     if (verdict.is_hopeless)
         return failure(
-            fmt::format("none of the heartbeat links works in both directions. {}. Nothing was "
-                        "changed, and you can run the same 'hactl join' command again",
+            fmt::format("no heartbeat link works in both directions. {}. Then run the same 'hactl "
+                        "join' command again",
                         fmt::join(verdict.faults, ". ")));
     print_verdict(verdict, command_);
     return {};

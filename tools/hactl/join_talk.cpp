@@ -75,7 +75,8 @@ Result<Joiner> parse_joiner(std::string_view message) try {
                   talk.value("tries_links", false),
                   talk.value("follows_changes", false)};
     if (!is_one_word(joiner.facts.name))
-        return failure("the other host's name must be a single word (check it with 'uname -n')");
+        return failure(
+            "the name of the joining host must be a single word. Check it with 'uname -n'");
     for (const Talk& one : talk.at("interfaces")) {
         auto interface = interface_in(one);
         if (!interface) return std::unexpected(interface.error());

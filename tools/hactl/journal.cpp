@@ -89,9 +89,9 @@ Result<JournalPart> read_journal(std::int64_t since_ms, std::size_t most) {
     const std::optional<std::int64_t> oldest = oldest_ms(opened);
     if (!oldest)
         return failure(::geteuid() == 0
-                           ? "the journal has no entries: is systemd-journald running on this host?"
-                           : "you are not allowed to read any entries in the journal: run this "
-                             "command as root, or add your user to the group systemd-journal");
+                           ? "the journal has no entries. Check that systemd-journald is running"
+                           : "you are not allowed to read the journal. Run this command as root, "
+                             "or add your user to the group systemd-journal");
     for (const JournalWriter& writer : kJournalWriters) {
         const std::string match = fmt::format("SYSLOG_IDENTIFIER={}", writer.identifier);
         if (const int rc = ::sd_journal_add_match(opened, match.data(), match.size()); rc < 0)

@@ -110,10 +110,10 @@ class Rotation {
             fmt::print("{}\n", what);
             return true;
         }
-        std::string why =
-            outcome->ok ? "some nodes have not completed this step of the key rotation. The nodes "
-                          "can still communicate. Run the command again when all nodes are up"
-                        : outcome->text;
+        std::string why = outcome->ok
+                              ? "the key rotation is unfinished on some nodes. The nodes "
+                                "can still communicate. Run the command again when all nodes are up"
+                              : outcome->text;
         for (const ReloadFinding& f : outcome->findings)
             if (outcome->ok || f.severity == Severity::kError)
                 why += fmt::format("\n  {}: {}", f.at, f.text);

@@ -36,7 +36,7 @@ struct ScopeArguments {
             command.add_option("group", word,
                                "which groups to move: a group name, 'all', 'local' (groups that "
                                "prefer this node) or 'foreign' (groups that prefer another node)");
-        scope->type_name("GROUP or one of {all,local,foreign}");
+        scope->type_name("GROUP|all|local|foreign");
         command.add_option("--group", group, "only this group")->excludes(scope);
     }
     void fill(RequestOptions& request) const {
@@ -186,10 +186,9 @@ void add_nodes(CLI::App& app, NodeOptions& o) {
 }
 
 void add_rehearse(CLI::App& app, rehearsal::Options& o) {
-    CLI::App* rehearse =
-        app.add_subcommand("rehearse",
-                           "test how this cluster handles group moves, daemon crashes and link "
-                           "failures; also test the witness, fencing and notifications");
+    CLI::App* rehearse = app.add_subcommand("rehearse",
+                                            "test the cluster: group moves, daemon crashes, link "
+                                            "failures, the witness, fencing and notifications");
     rehearse->add_flag("--dry-run", o.dry_run, "only print the plan");
     rehearse->add_flag("--yes", o.is_sure, "do not ask for confirmation");
     CLI::Option* json =
@@ -236,9 +235,9 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}));
     apply->add_flag("--dry-run", arguments.apply.dry_run,
                     "check that all nodes would accept the files; change nothing");
-    apply->add_flag(
-        "--force", arguments.apply.force,
-        "overwrite files that were edited on other nodes, and do not check new addresses");
+    apply->add_flag("--force", arguments.apply.force,
+                    "overwrite files that were edited on other nodes, and do not check whether new "
+                    "addresses are already in use");
     apply->add_flag("--json", arguments.apply.json, "print JSON (docs/hactl-status-json.md)");
     CLI::Option* restart = apply->add_flag("--restart", arguments.apply.restart,
                                            "restart ha-suite on all nodes if a changed setting "
@@ -484,9 +483,9 @@ int run(int argc, char** argv) {
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}))
         ->needs("path");
     check
-        ->add_flag(
-            "--alone", arguments.check.alone,
-            "ignore the installed haresources file (useful if you are about to replace it as well)")
+        ->add_flag("--alone", arguments.check.alone,
+                   "check the new file without the installed haresources; use this if you are "
+                   "about to replace both files")
         ->needs("--as");
     check->add_option(
         "--node", arguments.check.node,
@@ -499,8 +498,8 @@ int run(int argc, char** argv) {
                      "are in effect")
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}));
     check->add_option("--peer", arguments.check.peer,
-                      "NODE=DIRECTORY: compare this node's configuration with that of NODE, whose "
-                      "files you have copied to DIRECTORY");
+                      "compare the local configuration with a copy of another node's files, given "
+                      "as NODE=DIRECTORY (such as node2=/tmp/node2)");
     check->add_flag("--json", arguments.check.json, "print JSON (docs/hactl-status-json.md)")
         ->excludes("--print")
         ->excludes("--peer");
@@ -588,9 +587,10 @@ int run(int argc, char** argv) {
                      "the directory that contains ha.cf and witness.key")
         ->capture_default_str();
     witness_add
-        ->add_option("host", arguments.witness.words,
-                     "HOST [PORT] of the witness. On the second node, use the arguments that this "
-                     "command printed on the first node")
+        ->add_option(
+            "host", arguments.witness.words,
+            "the witness's host name or address, optionally followed by its port. When you run "
+            "this command on the first node, it prints the arguments to use on the second node")
         ->required();
 
     CLI::App* net =

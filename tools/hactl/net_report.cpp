@@ -72,8 +72,7 @@ void address(const NetFacts& facts, const AddressFacts& a, Writer& out) {
     } else {
         out.say("the address is not configured on this node");
     }
-    if (a.interface.empty())
-        return out.say("the network was not probed for this address: " + a.not_asked);
+    if (a.interface.empty()) return out.say("other hosts were not probed: " + a.not_asked);
     if (!a.here.empty() && !a.answered.empty())
         return out.trouble(fmt::format("another host on {} is also using this address: {}",
                                        a.interface, macs(facts, a.answered)));
@@ -127,9 +126,7 @@ void silent_peers(const NetFacts& facts, const MediumFacts& m, Writer& out) {
         const bool seen = std::ranges::any_of(m.senders, [&](const SenderFacts& s) {
             return s.node == node.name && !s.keys.empty();
         });
-        if (link->state.fault == ipc::LinkFault::kOneWayOut)
-            out.trouble(fmt::format("{} does not receive this node's heartbeats on {}: {}",
-                                    node.name, m.interface, link->state.detail));
+        if (link->state.fault == ipc::LinkFault::kOneWayOut) out.trouble(link->state.detail);
         if (seen) continue;
         if (link->state.up)
             out.say(
@@ -200,8 +197,7 @@ NetReport report(const NetFacts& facts) {
         out.say("the firewall rules could not be read: " + facts.no_filters);
     else if (facts.filters.empty())
         out.say(
-            "no nftables rule was found that mentions the heartbeat port or that drops all "
-            "packets");
+            "found no nftables rule for the heartbeat port, and no rule that drops all packets");
     out.say("this check does not examine nftables sets, maps, or jumps to other chains");
     return out.take();
 }

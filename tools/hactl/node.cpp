@@ -69,7 +69,7 @@ class NodeCommand {
             if (proposal_of(now, {}) != proposal_of(files_, {}) && !drafts().empty())
                 return failure(
                     fmt::format("the configuration files on {0} have changes that are not applied "
-                                "yet: run 'hactl apply' on {0} first",
+                                "yet. Run 'hactl apply' on {0} first",
                                 here_.name));
             files_ = now;
             settings_ = check_files(files_, options_.config_dir).settings;
@@ -100,7 +100,7 @@ class NodeCommand {
         if (!node) return nothing_to_do("not a node of this cluster");
         if (*node == status_.self)
             return node_refusal(
-                "a node cannot remove itself: run this command on a node that stays in the "
+                "a node cannot remove itself. Run this command on a node that stays in the "
                 "cluster");
         for (const DataSummary& data : status_.data)
             if (data.record.names(*node))

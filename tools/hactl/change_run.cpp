@@ -128,8 +128,7 @@ control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_
         return std::unexpected(Trouble{ExitCode::kRefused, written.error().text});
     // The suite of a node that was joining stops for good, so there is no status to wait for.
     return "This node is restoring its previous configuration. To wait until it has finished, run "
-           "'hactl "
-           "status --check --wait'.";
+           "'hactl status --check --wait'.";
 }
 
 }  // namespace hb::hactl

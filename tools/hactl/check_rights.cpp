@@ -88,7 +88,7 @@ void check_rights_of_checks(const config::Settings& settings, config::Diagnostic
         diagnostics.warning(
             check.position,
             fmt::format("this health check can never pass, because the user {} cannot {}. Grant "
-                        "this access, or run the check as root by changing the line to '{}'",
+                        "this access, or run the check as root by changing the line to: {}",
                         check.user.empty() ? skeleton::kSuiteUser : check.user, right->what,
                         suggested_line(as_root)));
     }

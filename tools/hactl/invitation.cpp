@@ -88,7 +88,7 @@ bool Invitation::wait(const FilesFor& files_for, const Agreed& agreed) {
             complain(host, why);
             if (++strangers == kMostStrangersNamed)
                 fmt::print(stderr,
-                           "hactl {}: too many attempts to join had a wrong or missing secret. "
+                           "hactl {}: several attempts to join had a wrong or missing secret. "
                            "Further such attempts will not be reported\n",
                            command_);
         });

@@ -237,7 +237,7 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
                     "check that all nodes would accept the files; change nothing");
     apply->add_flag("--force", arguments.apply.force,
                     "overwrite files that were edited on other nodes, and do not check whether new "
-                    "addresses are already in use");
+                    "addresses are valid and unused");
     apply->add_flag("--json", arguments.apply.json, "print JSON (docs/hactl-status-json.md)");
     CLI::Option* restart = apply->add_flag("--restart", arguments.apply.restart,
                                            "restart ha-suite on all nodes if a changed setting "

@@ -258,7 +258,8 @@ class NetLook {
         while (!end)
             loop.wait();
         if (!end->ok()) {
-            facts_.no_filters = "'nft list ruleset' failed: " + text.substr(0, text.find('\n'));
+            facts_.no_filters = "'nft list ruleset' failed with the message \"" +
+                                text.substr(0, text.find('\n')) + "\"";
             return;
         }
         std::vector<std::uint16_t> ports;

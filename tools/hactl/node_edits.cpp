@@ -148,8 +148,8 @@ NodeEffects effects_of(const config::Settings& before, const config::Settings& a
             "Groups will run only while at least {} of the {} nodes can reach each other.",
             nodes / 2 + 1, nodes));
     } else if (!after.witness && !fences_all(after)) {
-        say("The cluster will have no quorum, witness or fencing to protect it. If all heartbeat "
-            "links fail, a split brain can occur. To protect a two-node cluster, run 'hactl "
+        say("If all heartbeat links fail, a split brain can occur, because the cluster will have "
+            "no quorum, witness or fencing. To protect a two-node cluster, run 'hactl "
             "witness add HOST'.",
             before.has_quorum() || before.witness);
     } else if (before.has_quorum()) {

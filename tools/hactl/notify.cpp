@@ -45,9 +45,7 @@ TestMessage send_test_message(runtime::ChildSpec start, const std::string& line)
 
 control::Outcome<std::vector<TestMessage>> send_test_messages(const NotifyOptions& options) {
     if (::geteuid() != 0)
-        return cannot_test_messages(ExitCode::kRefused,
-                                    "this test must be run as root, because it sends each message "
-                                    "as the user that is named in the 'notify' line");
+        return cannot_test_messages(ExitCode::kRefused, "this test must be run as root");
     config::Loaded loaded = config::load_directory(options.config_dir);
     config::wipe(loaded);
     if (!loaded.ok())

@@ -72,10 +72,10 @@ std::optional<ReloadOutcome> refuse_addresses(const ReloadOutcome& trial,
     const bool is_sent =
         options.names.empty() || std::ranges::count(options.names, "haresources") > 0;
     if (options.force || !is_sent) return std::nullopt;
-    ReloadOutcome refusal{.text =
-                              "a new address in haresources is already in use, or is not valid on "
-                              "this host's networks; use "
-                              "--force to apply the configuration anyway"};
+    ReloadOutcome refusal{
+        .text =
+            "a new address in haresources is already in use, or is not valid on "
+            "this host's networks. Use --force to apply the configuration anyway"};
     for (std::string& problem : problems_of_gained(trial.changes, options.config_dir))
         refusal.findings.push_back({Severity::kError, "haresources", std::move(problem)});
     return refusal.findings.empty() ? std::nullopt : std::optional(refusal);
@@ -104,7 +104,7 @@ control::Outcome<ReloadOutcome> ask_to_apply(control::Client& client, const Clus
         return apply_by_restart(options);
     if (std::ranges::any_of(outcome->changes, needs_restart) &&
         std::ranges::count(outcome->changes, "node", &ReloadChange::what) == 0)
-        outcome->text += "; try 'hactl apply --restart', which keeps the groups running";
+        outcome->text += ". Try 'hactl apply --restart', which keeps the groups running";
     return outcome;
 }
 

@@ -49,8 +49,8 @@ std::string view_line(const ClusterStatus& status) {
         return fmt::format("This node is {} ({}). It is not a cluster member yet.\n", self.name,
                            to_string(self.status));
     return fmt::format(
-        "This node is {0} ({1}). Members: {3} (view {2}). The coordinator is {4}.{5}\n", self.name,
-        to_string(self.status), status.view->number, members,
+        "This node is {0} ({1}). Members: {3} (membership view {2}). The coordinator is {4}.{5}\n",
+        self.name, to_string(self.status), status.view->number, members,
         name_of(status, status.view->coordinator),
         status.installed ? "" : " Not all nodes have accepted this list of members yet.");
 }
@@ -231,9 +231,10 @@ std::string show(const ClusterStatus& status, const Look& look) {
         if (!node.fence_trouble.empty())
             add("", "fence device does not answer: " + node.fence_trouble);
         if (node.config_differs.any())
-            add("", fmt::format("this peer's configuration differs from the local one in {} (see "
-                                "'hactl diff {}')",
-                                to_string(node.config_differs), node.name));
+            add("", fmt::format("the configuration differs between {1} and {2} ({0}). Run 'hactl "
+                                "diff {1}' to see how",
+                                to_string(node.config_differs), node.name,
+                                name_of(status, status.self)));
         for (const LinkStatus& link : node.links)
             add("", fmt::format("link {} {}", link.name, link_text(link)));
     }
@@ -276,7 +277,7 @@ std::string show_data(const ClusterStatus& status, const std::vector<Problem>& p
             members.empty()
                 ? std::string("  No copy of the data is known to be in sync yet.\n")
                 : fmt::format(
-                      "  Nodes whose data is recorded as in sync: {} (revision {} of this list).\n",
+                      "  The data on {} is recorded as in sync. This record is at revision {}.\n",
                       fmt::join(members, " and "), data.record.id.number);
         const auto group = std::ranges::find(status.groups, data.group, &GroupSummary::name);
         if (data.primary() == nullptr && group != status.groups.end())
@@ -324,7 +325,7 @@ std::string check_text(const CheckState& check, std::uint64_t now) {
         return fmt::format("no recent result{}: {}", check.answered ? last : "", check.stale);
     }
     if (check.idle)
-        return "skipped, because the group is in maintenance or is not running on this node";
+        return "skipped, because the group is in maintenance or is not running on the node";
     if (!check.answered)
         return check.said.empty() ? "no answer yet" : "no answer yet: " + check.said;
     const std::chrono::seconds since(now > check.since ? now - check.since : 1);

@@ -46,8 +46,8 @@ const control::LocalAddress* network_with(const IpAddress& address,
 std::string no_interface(const config::AddressSpec& spec, const HostFacts& host) {
     if (!spec.interface.empty())
         return fmt::format(
-            "{0} has no interface named {1}, so the address {2} cannot be added ({3})", host.name,
-            spec.interface, spec.address.to_string(), networks_of(host));
+            "{0} has no interface named {1}, so the address {2} cannot be added. Currently, {3}",
+            host.name, spec.interface, spec.address.to_string(), networks_of(host));
     return fmt::format(
         "{0} is not in any network of {1} ({2}). Choose an address in one of these networks, or "
         "specify the prefix length and the interface: {0}/BITS/INTERFACE",
@@ -81,8 +81,8 @@ std::vector<std::string> address_problems(const config::AddressSpec& spec, const
     if (interface == nullptr) return {no_interface(spec, host)};
     if (interface->name == "lo")
         return {
-            fmt::format("{} would be on the loopback interface, where clients cannot reach it: "
-                        "specify the interface that faces the clients ({})",
+            fmt::format("{} would be on the loopback interface, where clients cannot reach it. "
+                        "Specify the interface that faces the clients. Currently, {}",
                         address, networks_of(host))};
     std::vector<std::string> problems;
     if (!interface->up)
@@ -114,7 +114,7 @@ std::vector<std::string> heartbeat_problems(const Wanted& wanted, const HostFact
         if (std::ranges::find(ways, name, &control::LocalInterface::name) == ways.end())
             problems.push_back(
                 fmt::format("cannot use {} for heartbeats. With --heartbeat, specify an interface "
-                            "on {} that is up and can reach other hosts over IPv4 ({})",
+                            "on {} that is up and can reach other hosts over IPv4. Currently, {}",
                             name, host.name, networks_of(host)));
     return problems;
 }

@@ -58,9 +58,11 @@ std::vector<std::string> data_problems_here(const config::Settings& settings,
         if (is_good && !is_first_host && !status->is_empty)
             why =
                 "the database on this host contains user data, which would be replaced with the "
-                "first host's data. To use this host's data, run 'hactl init' here instead. If you "
-                "do not need the data, remove the database. To decide later, join with "
-                "--keep-data. You can then replace the data with 'hactl data rebuild'";
+                "first host's data. Choose one of the following:\n"
+                "  - To use this host's data for the cluster, run 'hactl init' here instead.\n"
+                "  - To discard this host's data, remove the database and join again.\n"
+                "  - To decide later, join with --keep-data. 'hactl data rebuild' can replace this "
+                "host's data afterwards";
         if (!why.empty())
             problems.push_back(
                 fmt::format("cannot set up the replication of {}: {}", spec.name, why));

@@ -82,8 +82,9 @@ ExitCode run_witness_add(const WitnessOptions& options) {
     std::optional<NewWitness> wanted = understand(options.words);
     if (!wanted)
         return no(
-            "specify the witness as HOST [PORT]. On the second node, use the arguments that this "
-            "command printed on the first node",
+            "specify the witness's host name or address, optionally followed by a port. If you "
+            "have already added the witness on the other node, use the 'hactl witness add' command "
+            "that was printed there",
             ExitCode::kUsage);
     const std::string ha_cf = options.config_dir + "/ha.cf";
     const auto text = runtime::read_state_file(ha_cf);
@@ -123,12 +124,12 @@ ExitCode run_witness_add(const WitnessOptions& options) {
     }
     fmt::print(
         "\nInstall the package ha-suite-witness on the witness host, then run there as root:\n\n"
-        "  hb-witness add {}{}{} {} {}\n\n"
-        "Then run on this node: hactl apply ha.cf\n"
-        "If you keep a different ha.cf on each node, skip 'hactl apply'. Instead, run 'hactl "
-        "witness add'\n"
-        "on the other node with the arguments shown above, then run 'hactl reload' on both "
-        "nodes.\n",
+        "  hb-witness add {0}{1}{2} {3} {4}\n\n"
+        "If both nodes use the same ha.cf, finish by running on this node:\n\n"
+        "  hactl apply ha.cf\n\n"
+        "If each node has a different ha.cf, run this command on the other node instead:\n\n"
+        "  hactl witness add {0}{1}{2} {3} {4}\n\n"
+        "That command tells you how to finish.\n",
         wanted->host, wanted->port.empty() ? "" : ",", wanted->port,
         fmt::join(loaded.settings.nodes, ","), wanted->key);
     return ExitCode::kDone;
@@ -150,7 +151,7 @@ ExitCode run_witness_remove(const WitnessOptions& options) {
     ::unlink((options.config_dir + "/" + config::kWitnessKeyFile).c_str());
     fmt::print(
         "The witness has been removed from {}, and the witness key has been deleted.\n"
-        "Then run on this node: hactl apply ha.cf\n"
+        "Now run on this node: hactl apply ha.cf\n"
         "Wait until the witness has disappeared from 'hactl status' on both nodes. Then, on the "
         "witness\n"
         "host, look up this cluster's name with 'hb-witness list' and run: hb-witness remove "

@@ -75,10 +75,12 @@ int move_groups(Mover mover, int argc, char** argv) {
            "resources", word,
            "which groups to move: all, local (those that prefer this node), foreign (those that "
            "prefer another node) or failback (those that would return to their preferred node)")
+        ->type_name("")
         ->capture_default_str();
-    app.add_option("--timeout", timeout, "the maximum time to wait, in seconds")
+    app.add_option("--timeout", timeout, "the maximum time to wait, in seconds (1 to 86400)")
+        ->type_name("SECONDS")
         ->capture_default_str()
-        ->check(CLI::Range(1U, 86400U));
+        ->check(CLI::Range(1U, 86400U).description(""));
     try {
         app.parse(argc, argv);
     } catch (const CLI::ExtrasError&) {

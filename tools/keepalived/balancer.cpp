@@ -63,8 +63,7 @@ std::string balancer_conf(const Block& top, const Block& globals, Ledger& ledger
         ledger.remarks().warning(
             server->at,
             fmt::format("virtual_server blocks are not converted, so keep running keepalived for "
-                        "load balancing. The import writes a configuration for keepalived to {}, "
-                        "in the same directory as ha.cf",
+                        "load balancing. Use the new {} that the import writes next to ha.cf",
                         kBalancerFile));
     return text;
 }

@@ -113,10 +113,11 @@ class Joiner {
         const Line* const theirs = group.lines[node];
         if (theirs == nullptr)
             return remarks_.warning(
-                ours.at, fmt::format("after the import, the node {0} can also run '{1}', although "
-                                     "its keepalived.conf has no matching instance. Instances "
-                                     "match if they have the same virtual_router_id and sync group",
-                                     name_of(node), ours.name));
+                ours.at,
+                fmt::format(
+                    "the keepalived.conf of {0} has no instance with the same virtual_router_id "
+                    "and sync group as '{1}'. After the import, {0} can run '{1}' anyway",
+                    name_of(node), ours.name));
         for (const Instance& instance : ours.instances)
             if (const Instance* const other = same_router(instance, theirs);
                 other != nullptr && other->interface != instance.interface)
@@ -220,10 +221,9 @@ class Joiner {
             group.preferred = static_cast<std::size_t>(unknown - site_.nodes.begin());
         remarks_.note(
             leader.at,
-            fmt::format(
-                "the import had to guess that {} is the preferred node. Pass the keepalived.conf "
-                "of {} with --peer-file, so that the import can compare the priorities",
-                name_of(group.preferred), unknown->name));
+            fmt::format("the import guessed that {0} is the preferred node, because the priority "
+                        "of {1} is unknown. Pass the keepalived.conf of {1} with --peer-file",
+                        name_of(group.preferred), unknown->name));
     }
 
     // A single weight that lets the next node win means what a check means here.
@@ -241,10 +241,9 @@ class Joiner {
             for (const Check& check : line->checks) {
                 if (check.is_left_out) continue;
                 if (check.weight == 0)
-                    remarks_.note(
-                        check.at,
-                        "if the checks fail on all nodes, ha-suite keeps the group running. In "
-                        "that case keepalived would have removed the addresses");
+                    remarks_.note(check.at,
+                                  "if the checks fail on all nodes, ha-suite keeps the group "
+                                  "running, whereas keepalived would have removed the addresses");
                 else if (weighted.size() > 1)
                     remarks_.warning(
                         check.at,
@@ -262,7 +261,8 @@ class Joiner {
                             "over, because {}",
                             group.label,
                             is_taken_away
-                                ? fmt::format("the weight is {} and the priorities differ by {}",
+                                ? fmt::format("the weight ({}) does not outweigh the difference "
+                                              "between the nodes' priorities ({})",
                                               check.weight, lead)
                                 : "nopreempt is set"));
                 else

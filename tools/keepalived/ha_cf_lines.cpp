@@ -65,11 +65,13 @@ void add_unicast(const Group& group, const Instance& instance, const Site& site,
     for (const auto& [host, at] : named)
         if (!of_nodes.contains(host))
             remarks.warning(
-                at, fmt::format(
-                        "{} may be missing from the new cluster: keepalived runs on {} hosts, but "
-                        "the cluster has only {} nodes. Specify every other host with --peer. A "
-                        "host that keeps running keepalived would also take the floating addresses",
-                        host, count, site.nodes.size()));
+                at,
+                fmt::format(
+                    "{} might be missing from the new cluster: keepalived runs on {} hosts, but "
+                    "the cluster has only {} nodes. Specify each peer with --peer. A host that "
+                    "keeps running keepalived would compete with the cluster for the floating "
+                    "addresses",
+                    host, count, site.nodes.size()));
 }
 
 }  // namespace
@@ -122,11 +124,12 @@ std::string timing_lines(const Groups& groups, Remarks& remarks) {
         if (returns)
             remarks.warning(
                 *instance->preempt_delay,
-                fmt::format("preempt_delay is ignored: a group fails back as soon as its preferred "
-                            "node is up again. If a failed health check or network link caused the "
-                            "move, the group fails back {} after the repair. To choose the time "
-                            "yourself, set 'auto_failback off' and run 'hactl failback'",
-                            time_of(2 * deadtime)));
+                fmt::format(
+                    "preempt_delay is ignored. After a node failure, a group fails back as soon as "
+                    "its preferred node is up again. After a health check or network link has "
+                    "failed, the group fails back {} after the repair. To choose the time "
+                    "yourself, set 'auto_failback off' and run 'hactl failback'",
+                    time_of(2 * deadtime)));
         else
             remarks.note(*instance->preempt_delay,
                          "preempt_delay is not needed, because no group fails back automatically");

@@ -32,9 +32,9 @@ void report_host_lines(const Site& site, Remarks& remarks) {
             if (!in_effect.contains(line.text))
                 remarks.warning(
                     line.at,
-                    fmt::format("'{}' is left out, because it is meant for a host that is not "
-                                "among those imported ({}). Specify every other host with --peer. "
-                                "If you run keepalived with -i, pass the same ID with --instance",
+                    fmt::format("'{}' is left out, because it is meant for a host other than the "
+                                "imported ones ({}). Specify each peer with --peer. If you start "
+                                "keepalived with '-i ID', run the import with '--instance ID'",
                                 line.text.contains("auth_pass") ? "@" + line.host : line.text,
                                 fmt::join(instances, ", ")));
     }

@@ -71,7 +71,7 @@ constexpr auto kReasons = std::to_array<Reason>({
     {"vrrp_startup_delay", kNote,
      "to set how long a starting node waits for its peers, use 'initdead' in ha.cf"},
     {"linkbeat_*", kWarning,
-     "ha-suite does not poll interfaces; it reacts as soon as the kernel reports a link going up "
+     "ha-suite does not poll interfaces. It reacts as soon as the kernel reports a link going up "
      "or down"},
     {"notify_fifo* vrrp_notify_fifo* fifo_write_vrrp_states_on_reload", kWarning,
      "use a 'notify' line in ha.cf to pass every event to a program as JSON"},
@@ -88,7 +88,7 @@ constexpr auto kReasons = std::to_array<Reason>({
     {"notify_deleted", kWarning,
      "when you remove a group from haresources, your notify scripts receive the state FAULT"},
     {"track_bfd bfd_instance", kWarning,
-     "ha-suite's heartbeats can detect a dead peer as fast as BFD does; set 'deadtime' in ha.cf"},
+     "to detect a dead peer as fast as BFD does, lower 'deadtime' in ha.cf"},
     {"track_src_ip", kWarning, "write a health check instead"},
     {"quorum quorum_max", kWarning, "the check passes if at least one matching process is running"},
     {"delay fork_delay terminate_delay", kWarning,

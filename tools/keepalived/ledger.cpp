@@ -144,9 +144,7 @@ void Ledger::leave_out(const Statement& statement, Severity severity, std::strin
     Extent extent{.last_line = statement.at.line};
     measure_block(statement, statement.at.file, extent);
     const std::string block =
-        extent.words == 0 ? ""
-                          : fmt::format(" (with its block of {} {}, up to line {})", extent.words,
-                                        extent.words == 1 ? "word" : "words", extent.last_line);
+        extent.words == 0 ? "" : fmt::format(" (with its block, up to line {})", extent.last_line);
     const std::string shown = statement.name() == "auth_pass" ? "auth_pass" : statement.written;
     remarks_.add(severity, statement.at,
                  fmt::format("'{}'{} {}", statement.words.empty() ? "{" : shown, block, predicate));

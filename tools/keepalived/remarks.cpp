@@ -26,13 +26,13 @@ config::Diagnostics Remarks::all() const {
     for (const Remark& remark : remarks_) {
         std::vector<std::string> places;
         for (const auto& [file, lines] : remark.further_lines)
-            places.push_back(fmt::format(
-                "{}{}",
-                file != remark.at.file ? file + ":" : (lines.size() > 1 ? "lines " : "line "),
-                fmt::join(lines, ", ")));
-        const std::string text = places.empty() ? remark.text
-                                                : fmt::format("{} (this also applies to {})",
-                                                              remark.text, fmt::join(places, "; "));
+            places.push_back(fmt::format("{} {}{}", lines.size() > 1 ? "lines" : "line",
+                                         fmt::join(lines, ", "),
+                                         file != remark.at.file ? " of " + file : std::string()));
+        const std::string text = places.empty()
+                                     ? remark.text
+                                     : fmt::format("{} (this also applies to {})", remark.text,
+                                                   fmt::join(places, " and to "));
         if (remark.severity == Severity::kError)
             all.error(remark.at, text);
         else if (remark.severity == Severity::kWarning)

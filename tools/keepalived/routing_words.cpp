@@ -73,10 +73,12 @@ std::string RoutingWords::word_of(config::RoutingKind kind, const Statement& ent
     for (const char* order : {"add", "append"})
         if (std::ranges::find(entry.words, order) != entry.words.end())
             ledger_.remarks().warning(
-                entry.at, fmt::format("the keyword '{}' is ignored. If the host already has a "
-                                      "route to the same destination, the group's route overrides "
-                                      "it. To prevent this, give the group's route a higher metric",
-                                      order));
+                entry.at,
+                fmt::format(
+                    "the keyword '{}' is ignored. If the host already has a "
+                    "route to the same destination, the group's route overrides "
+                    "it. To keep using the host's route, give the group's route a higher metric",
+                    order));
     ledger_.remarks().note(
         entry.at,
         "as with keepalived, a group starts even if a route or rule cannot be added. To make a "

@@ -75,8 +75,8 @@ void Scripts::add_notify(const Statement& conf, const char* type, double priorit
         std::string_view why = why_unwritable(command);
         if (is_misread)
             why =
-                "one of the script's arguments has a special meaning to hb-role, which runs the "
-                "notify scripts. Put the command into a wrapper script";
+                "ha-suite would misread an argument such as 'STATE' or '@NAME:VALUE'. Put the "
+                "command into a wrapper script";
         if (!words.front().starts_with('/')) why = "the program was not found on this host";
         if (!user)
             why =
@@ -90,10 +90,11 @@ void Scripts::add_notify(const Statement& conf, const char* type, double priorit
         const bool knows_all =
             std::ranges::all_of(site_.nodes, [](const Node& node) { return node.conf != nullptr; });
         if (is_any && priority > 0 && !knows_all)
-            ledger_.remarks().note(script->at,
-                                   "on every node, this script will receive this host's keepalived "
-                                   "priority as an argument. To give each peer its own priority, "
-                                   "pass the peer's keepalived.conf with --peer-file");
+            ledger_.remarks().note(
+                script->at,
+                "this script will receive the same priority argument on every node, taken from "
+                "this host's keepalived.conf. To use a peer's own priority, pass the peer's "
+                "keepalived.conf with --peer-file");
     }
 }
 

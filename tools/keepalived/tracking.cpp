@@ -272,8 +272,7 @@ Check Tracking::file_check(const std::string& path, const Statement& entry, Weig
     if (weight.value != 0) is_bad = (weight.value < 0) != weight.is_reversed ? ">0" : "<0";
     ledger_.remarks().note(
         entry.at,
-        fmt::format("ha-suite moves the group to another node when the number in {} {}. Other "
-                    "values have no effect",
+        fmt::format("ha-suite moves the group to another node when {} contains a number that {}",
                     path,
                     weight.value != 0 ? "would have lowered the node's priority in keepalived"
                                       : (weight.is_reversed ? "is 0" : "is not 0")));

@@ -66,7 +66,7 @@ class Planner {
             way.push_back(*group.owner);
             for (const NodeId node : way)
                 add({StepKind::kMove, fmt::format("move {} to {}", group.shown(), name(node)),
-                     "the service answers on that node", node, group.name});
+                     "the service answers on " + std::string(name(node)), node, group.name});
         }
         plan_.remarks.push_back(fmt::format(
             "Expect {}. In each outage, one group is stopped and then started on another node, and "

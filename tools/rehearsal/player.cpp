@@ -183,8 +183,8 @@ Player::Found Player::ask_witness() {
         fmt::format(
             "either the witness does not answer {}, or the witness cannot vote at the moment",
             name(status_.self)),
-        "check that hb-witness is running on the witness host, and that the firewall there allows "
-        "incoming UDP; see also 'hactl net'"};
+        "check that hb-witness is running and that the witness host's firewall allows incoming "
+        "UDP. For details, run 'hactl net'"};
 }
 
 Player::Found Player::ask_fence_device(NodeId node) {
@@ -266,7 +266,8 @@ void Player::note_ports(const GroupSummary& group) {
 Player::Found Player::move(const GroupName& group, NodeId node) {
     const auto found = std::ranges::find(status_.groups, group, &GroupSummary::name);
     if (found == status_.groups.end())
-        return Finding{group + " is no longer in haresources", "run the rehearsal again"};
+        return Finding{fmt::format("the group {} is no longer in haresources", group),
+                       "run the rehearsal again"};
     note_ports(*found);
     restart_meters();
     const std::string shown = found->shown();
@@ -278,8 +279,8 @@ Player::Found Player::move(const GroupName& group, NodeId node) {
     const auto answer = ask(request);
     if (!answer) return finding_of(answer.error());
     const std::string repair = fmt::format(
-        "repair {0} on {1}, then run 'hactl cleanup' on {1}. To find the cause, run 'hactl check' "
-        "and 'journalctl -u ha-suite' on that node",
+        "on {1}, run 'hactl check' and 'journalctl -u ha-suite' to find out why {0} did not move. "
+        "Fix the cause, then run 'hactl cleanup' on {1}",
         shown, name(node));
     if (!answer->ok) return Finding{answer->text, repair};
     watch(patience_,
@@ -333,7 +334,8 @@ Player::Found Player::ask_service(const GroupName& group, NodeId node, std::stri
     }
     asked = ports.empty() ? "only the group's status was checked"
                           : fmt::format("{}", fmt::join(ports, ", "));
-    if (node == status_.self && !ports.empty()) asked += ", tested from the same node";
+    if (node == status_.self && !ports.empty())
+        asked += fmt::format(", tested from {} itself", name(node));
     return std::nullopt;
 }
 

@@ -61,7 +61,7 @@ class Undertaking {
         if (!runtime::replace_state_file(path_, to_text(note_)) || master <= 0 ||
             ::kill(master, SIGURG) != 0)
             return cannot_rehearse(
-                "this command could not notify the hb-master daemon of the rehearsal");
+                "the rehearsal could not be registered with the hb-master daemon");
         if (auto alone = expect_no_rival(run_dir_); !alone) return alone;
         for (const GroupSummary& group : status.groups)
             if (group.owner)

@@ -75,7 +75,9 @@ int hb::bgp_main(int argc, char** argv) {
     std::vector<std::string> words;
     const runtime::CommandLine line = {
         .program = "hb-bgp",
-        .about = "hb-bgp is an internal program of ha-suite, started by hb-resource.",
+        .about =
+            "hb-bgp is an internal program of ha-suite, started by hb-resource.\n"
+            "Each word is an IP address whose BGP announcement hb-bgp checks.",
         .options = {{"socket", "the value of bgp_socket in ha.cf", &socket},
                     {"neighbors", "the value of bgp_neighbors in ha.cf", &named}},
         .rest = &words};

@@ -173,7 +173,7 @@ void CommCore::Impl::take(const FramesRefused& m, MonoTime now, Out& out) {
         const auto known = peer.sends_from.find(m.link);
         if (known == peer.sends_from.end() || known->second.to_string() == m.from)
             peer.refused[m.link] = {
-                fmt::format("this node rejects the packets from {}: {}", m.from, m.reason), now};
+                fmt::format("packets from {} are rejected ({})", m.from, m.reason), now};
     }
     if (m.count > 0) to_membership(ipc::BadFramesSeen{m.reason, m.count}, out);
 }

@@ -151,10 +151,9 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
     if (judgement.verdict == PeerOrder::Verdict::kLostDisk)
         complain(node, "generation-fell",
                  fmt::format(
-                     "{0}{2} has sent the generation number {1}, which is lower than its earlier "
-                     "number {3}. This number should grow at every start. The node is accepted "
-                     "anyway, because its heartbeats are new and not replayed. Check whether its "
-                     "disk was replaced, its clock was set back, or two hosts have the same name",
+                     "the generation number of {0}{2} should grow at every start, but has gone "
+                     "down from {3} to {1}. Its heartbeats are still accepted. Check whether {0} "
+                     "has a new disk, had its clock set back, or shares its name with another host",
                      name(node), arrived.header.generation, from_where(arrived),
                      peer->order.highest_generation()),
                  now, out);
@@ -176,14 +175,14 @@ void CommCore::Impl::count_refused(const FrameArrived& arrived, PeerOrder::Verdi
                              interface, name(node), from_where(arrived)),
                  now, out);
     if (verdict == Verdict::kRefused)
-        complain(
-            node, "generation-refused",
-            fmt::format("{0}: dropped a packet from {1}{2}, because its generation number has gone "
-                        "backwards from {4} to {3}. Either an old packet was replayed, or {1} has "
-                        "lost its saved state and is not yet receiving this node's heartbeats",
-                        interface, name(node), from_where(arrived), arrived.header.generation,
-                        peers.at(node).order.highest_generation()),
-            now, out);
+        complain(node, "generation-refused",
+                 fmt::format(
+                     "{0}: dropped a packet from {1}{2}, because the packet looks old (generation "
+                     "number {3}, expected at least {4}). Either someone replayed it, or {1} has "
+                     "lost its saved state and is not yet receiving this node's heartbeats",
+                     interface, name(node), from_where(arrived), arrived.header.generation,
+                     peers.at(node).order.highest_generation()),
+                 now, out);
 }
 
 void CommCore::Impl::complain(NodeId of, const char* id, std::string text, MonoTime now, Out& out) {

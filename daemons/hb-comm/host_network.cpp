@@ -272,9 +272,8 @@ void HostNetwork::old_heartbeat(LinkId link, std::string_view bytes,
         return ::strcasecmp(name.c_str(), frame->node.c_str()) == 0;
     });
     if (named == node_names_.end())
-        return bad_frame(
-            link, from,
-            "the old Heartbeat software sent this frame from a node that is not in ha.cf");
+        return bad_frame(link, from,
+                         "the sender runs the old Heartbeat software and is not listed in ha.cf");
     on_input_(OldHeartbeatSeen{
         .frame = {.node = node_id(static_cast<std::size_t>(named - node_names_.begin())),
                   .generation = frame->generation,
@@ -300,10 +299,9 @@ void HostNetwork::part(LinkId link, std::optional<IpAddress> from, wire::OpenedP
     }
     auto body = proto::decode<FrameBody>(whole->body);
     if (!body)
-        return bad_frame(
-            link, from,
-            fmt::format("the signature is correct, but the contents of the frame are invalid: {}",
-                        body.error().text));
+        return bad_frame(link, from,
+                         fmt::format("the frame is correctly signed, but cannot be decoded ({})",
+                                     body.error().text));
     on_input_(FrameArrived{link, whole->header, std::move(*body), from});
 }
 

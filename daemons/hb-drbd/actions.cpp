@@ -50,15 +50,13 @@ std::string weakness_line(const Words& resources) {
 std::string problem_line(const Words& resources, const State& state) {
     if (state.behind > 0)
         return fmt::format(
-            "problem='drbdadm verify' has found {} KiB of out-of-sync data; to resynchronize from "
+            "problem='drbdadm verify' has found {} KiB of out-of-sync data. To resynchronize from "
             "the primary, run 'drbdadm disconnect' and then 'drbdadm connect'\n",
             state.behind / 1024);
     for (const std::string& resource : resources)
         if (const Result<void> read = drbdadm({"sh-dev"}, resource); !read)
-            return fmt::format(
-                "problem=a failover would fail, because drbdadm reports an error in drbd.conf: "
-                "{}\n",
-                read.error().text);
+            return fmt::format("problem=an error in drbd.conf would make a failover fail. {}\n",
+                               read.error().text);
     return {};
 }
 
@@ -151,7 +149,7 @@ Result<void> demote(const std::string& resource) {
         if (done) return {};
         if (tries == kTriesToDemote)
             return failure(fmt::format(
-                "{} ('fuser -vm $(drbdadm sh-dev {})' shows which processes use the device)",
+                "{}. To see which processes use the device, run 'fuser -vm $(drbdadm sh-dev {})'",
                 done.error().text, resource));
     }
 }
@@ -179,7 +177,7 @@ Result<void> abandon(const std::string& resource) {
     const Result<void> detached = tell_kernel({"detach", "--force"}, resource);
     if (!comes_to_hold(resource, kLooksForDetach,
                        [](const State& state) { return state.is_detached; }))
-        return detached ? failure("the disk is still attached") : detached;
+        return detached ? failure("DRBD did not detach the disk in time") : detached;
     return tell_kernel({"resume-io"}, resource);
 }
 

@@ -31,8 +31,10 @@ int run_handler(const Words& arguments) {
     const std::string resource = asked_resource(arguments);
     if (resource.empty() || resource.contains('/')) {
         fmt::print(stderr,
-                   "usage: drbd-peer-outdater [-t SECONDS] [-p PEER] [-r RESOURCE]; this program "
-                   "is normally run by DRBD, which passes the resource name in DRBD_RESOURCE\n");
+                   "usage: drbd-peer-outdater [-t SECONDS] [-p PEER] [-r RESOURCE]\n"
+                   "This program is normally run by DRBD.\n"
+                   "  -r RESOURCE  the DRBD resource (default: $DRBD_RESOURCE)\n"
+                   "  -t, -p       ignored; accepted for compatibility with Heartbeat\n");
         return 1;
     }
     for (;;) {

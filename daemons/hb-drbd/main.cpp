@@ -14,9 +14,25 @@ namespace hb::drbd {
 namespace {
 
 constexpr const char* kDriverUsage =
-    "usage: hb-drbd ACTION RESOURCE [ARGUMENT], where the action is status, check, watch STATE, "
-    "up, "
-    "wait VERDICT, promote [force], demote, outdate [force], abandon or rejoin";
+    "usage: hb-drbd ACTION RESOURCE [ARGUMENT]\n"
+    "  status RESOURCE           print the state of the DRBD resource\n"
+    "  check RESOURCE            list unsafe settings in drbd.conf\n"
+    "  watch RESOURCE STATE      wait until 'status' no longer prints state=STATE\n"
+    "  up RESOURCE               bring the resource up and connect to the peer\n"
+    "  promote RESOURCE [force]  make the local copy primary\n"
+    "  demote RESOURCE           make the local copy secondary\n"
+    "  outdate RESOURCE [force]  mark the local copy as outdated\n"
+    "  abandon RESOURCE          make blocked writes fail\n"
+    "  rejoin RESOURCE           discard local changes and resync from the peer\n"
+    "  wait RESOURCE VERDICT     set whether writes must wait for the peer\n"
+    "VERDICTs that keep writes waiting: peer, stale, abandoned\n"
+    "VERDICTs that let writes continue: inconsistent, outdated, unreachable, fenced\n";
+
+// The table is printed here, because main() puts the text of a failure on one line.
+Result<std::string> usage() {
+    fmt::print("{}", kDriverUsage);
+    return failure("hb-drbd is an internal program that ha-suite runs for you.");
+}
 
 using Step = std::function<Result<void>(const std::string& resource)>;
 
@@ -38,12 +54,12 @@ Step step_named(const std::string& action, const std::string& argument) {
 
 Result<std::string> run_action(const Words& words) {
     if (words.size() < 2 || words.size() > 3 || words[1].contains('/') || words[1].starts_with('-'))
-        return failure(kDriverUsage);
+        return usage();
     const std::string& action = words[0];
     const std::string argument = words.size() == 3 ? words[2] : "";
     if (action == "status") return status_of(words[1]);
     const Step step = step_named(action, argument);
-    if (!step && action != "check" && action != "watch") return failure(kDriverUsage);
+    if (!step && action != "check" && action != "watch") return usage();
     const Result<Words> resources = resources_of(words[1]);
     if (!resources) return std::unexpected(resources.error());
     if (action == "check") return check_options(*resources);

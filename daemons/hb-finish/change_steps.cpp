@@ -130,16 +130,16 @@ class ChangeRules {
         if (facts_.dropped.n4_arrived) return {kReverted};
         if (notice_.joining == facts_.self || facts_.dropped.n5_look) return {};
         return {kLookingBack,
-                "a node is unreachable, possibly because it has rolled back the change. ha-suite "
-                "is restarting with the old configuration to try to reach that node"};
+                "a peer is unreachable and might have rolled back the change. To look for the "
+                "peer, ha-suite is restarting temporarily with the old configuration"};
     }
 
     // The look is shorter than the wait, so two nodes that both look meet with the new files.
     [[nodiscard]] ChangeStep when_looking_back() const {
         if (!any_stays(goes_on) && !has_waited(1)) return {};
         return {kArrived,
-                "ha-suite is restarting with the new configuration again, because it found no node "
-                "that had rolled back the change"};
+                "no peer was found to have rolled back the change, so ha-suite is restarting with "
+                "the new configuration again"};
     }
 
     [[nodiscard]] ChangeStep when_reverted() const {

@@ -122,8 +122,8 @@ int hb::finish_main(int argc, char** argv) {
         .options = {
             {"change", "continue the unfinished configuration change", &is_change},
             {"rehearsal", "wait for the end of the rehearsal, and clean up", &is_rehearsal},
-            {"state-dir", "as for hb-master", &errand.state_dir, true},
-            {"run-dir", "as for hb-master", &errand.run_dir, true},
+            {"state-dir", "the state directory of ha-suite", &errand.state_dir, true},
+            {"run-dir", "the runtime directory of ha-suite", &errand.run_dir, true},
             {"node", "name of this node", &errand.node, true},
             {"deadtime-ms", "the deadtime from ha.cf, in milliseconds", &deadtime},
         }};

@@ -48,7 +48,8 @@ int run_checker(const std::vector<std::string>& arguments) {
         const auto check = mine.find(line);
         if (check == mine.end())
             return answer(
-                {id, "this health check was added or changed after the checker process started",
+                {id,
+                 "it is new or has changed, and the process that runs the checks has not loaded it",
                  false});
         checks.start(check->second, [id, answer](const CheckResult& result) {
             answer({id, result.problem, result.is_known, result.output});

@@ -287,8 +287,8 @@ ipc::GroupsHealth HealthCore::of_groups() const {
         std::string why = fmt::format("'{}' ({})", to_string(check.line), kept.problem);
         if (!check.managed.empty())
             why += fmt::format(
-                ". Add on=owner to this check, because {} is in haresources and runs on only one "
-                "node",
+                ". {} is in haresources and runs on only one node, so this check needs the option "
+                "on=owner",
                 check.managed);
         if (check.line.on_owner) {
             health.failed.push_back({check.groups.front(), kept.run, why});
@@ -311,7 +311,7 @@ void HealthCore::on_deadline(MonoTime now, std::vector<HealthAction>& out) {
         State& state = states_[i];
         if (stale_at(i) <= now) {
             state.kept.stale =
-                state.hindrance.empty() ? "the result of the check is overdue" : state.hindrance;
+                state.hindrance.empty() ? "the check did not finish on schedule" : state.hindrance;
             has_news = true;
         }
         if (state.running || state.kept.idle || state.due > now) continue;

@@ -67,8 +67,7 @@ Result<std::string> data_text(const ipc::DataFile& file, const std::vector<std::
                             entry.is_relearned, entry.is_preserved);
         for (const DataMember& member : r.set) {
             if (rank(member.node) >= nodes.size())
-                return failure(fmt::format(
-                    "the file lists an unknown node as having an in-sync copy of {}", entry.name));
+                return failure(fmt::format("the entry for {} names an unknown node", entry.name));
             text += fmt::format(" {} {} {:d}", nodes[rank(member.node)], member.copy,
                                 r.yielded.contains(member.node));
         }

@@ -45,8 +45,7 @@ Result<void> DataStore::load() {
     // This release writes a word here first. An earlier one takes steps without the records (D5).
     if (spec_.word > file->word)
         return failure(
-            "the file may be out of date, because an older release of ha-suite ran on this node "
-            "after the file was written");
+            "an older release of ha-suite has run on this node without updating the file");
     spec_.word = file->word;
     memory_.kept = std::move(file->entries);
     return {};

@@ -115,7 +115,7 @@ std::string why_keys_do_not_fit(const SharedFile& authkeys, const config::AuthKe
         const auto known = in_effect.keys.find(signing->first);
         if (known == in_effect.keys.end() || known->second != signing->second)
             why = fmt::format(
-                "the new authkeys signs with key {}, but this node does not have that key yet. Add "
+                "the new authkeys signs with key {}, which is not installed on every node yet. Add "
                 "the key on all nodes before you make it the signing key, or use 'hactl key "
                 "rotate'",
                 signing->first);
@@ -165,22 +165,21 @@ Result<FileHistory> FileHistory::parse(std::string_view text) {
 Result<FilesPlan> plan_files(FileSet offered, const OwnFiles& own, bool is_trial) {
     // F6
     if (offered.in_force <= own.stored.in_force)
-        return failure("these files are older than those in effect on this node");
+        return failure("the files being applied are older than the files already in use");
     FilesPlan plan;
     for (SharedFile& file : offered.files) {
         const Fate fate = fate_of(file, offered, own, is_trial);
         if (fate == Fate::kConflict)
-            return failure(
-                fmt::format("{0} was edited on this node, and the edit would be lost. Run 'hactl "
-                            "diff' to see the differences. To overwrite the edit, run 'hactl apply "
-                            "--force {1}' on the node that has the correct file",
-                            file.name, file.name == config::kWitnessKeyFile ? "ha.cf" : file.name));
+            return failure(fmt::format(
+                "{0} has a local edit that would be lost. Run 'hactl diff' to see it. To overwrite "
+                "the edit, run 'hactl apply --force {1}' on the node that has the correct file",
+                file.name, file.name == config::kWitnessKeyFile ? "ha.cf" : file.name));
         file.is_pending = fate == Fate::kWritten;
         if (file.is_pending && !own.accepts_files)
-            return failure(
-                fmt::format("this node has 'accept_files off', so you must change its {} by hand "
-                            "or with your configuration management tool",
-                            file.name));
+            return failure(fmt::format(
+                "the node is set to 'accept_files off', so you must change its {} by hand "
+                "or with your configuration management tool",
+                file.name));
         if (fate == Fate::kLeftAlone) continue;
         if (file.name == config::kAuthkeysFile)
             if (std::string why = why_keys_do_not_fit(file, own.keys); !why.empty())
@@ -253,7 +252,7 @@ Result<std::string> seal_files(FileSet set, const config::AuthKeys& keys,
         const SharedFile* const authkeys = set.find(config::kAuthkeysFile);
         if (authkeys != nullptr && authkeys->text.contains(config::kRotationMark))
             return failure(
-                "a node still runs ha-suite 0.1.0: upgrade that node first. With version 0.1.0, an "
+                "upgrade all nodes that still run ha-suite 0.1.0 first. With that version, an "
                 "eavesdropper who knows the old key could read the new key");
         // Such a seal opens for ever, so it must not be one that overwrites anything.
         set.is_forced = false;

@@ -67,8 +67,8 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
     // What hb-resource's agents leave behind becomes our child, so that we can tell what it is.
     if (::prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0)
         suite_.log.log(Level::kWarn, "no-subreaper",
-                       "cannot adopt orphaned processes of resource agents (PR_SET_CHILD_SUBREAPER "
-                       "failed); continuing anyway");
+                       "ha-suite cannot adopt the processes that resource agents leave behind "
+                       "(PR_SET_CHILD_SUBREAPER failed). Startup continues");
     suite_.data.when_kept([this](const ipc::DataFile& file) noexcept { is_kept(file); });
     logs_.look_at_files();
     open_control_socket();

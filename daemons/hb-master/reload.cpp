@@ -139,7 +139,7 @@ void Reload::act(const std::vector<ReloadAction>& actions) {
         },
         [this](const ReloadEnded& a) {
             fresh_.outcome.ok = a.ok;
-            if (!a.ok) fresh_.outcome.text = a.why + "; the running configuration is unchanged";
+            if (!a.ok) fresh_.outcome.text = a.why + ". The running configuration is unchanged";
             end();
         },
     };

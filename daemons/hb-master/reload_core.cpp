@@ -35,9 +35,10 @@ void ReloadCore::prepared(Program program, const std::string& problem, MonoTime 
     }
     if (phase_ != Phase::kPreparing || waiting_.erase(program) == 0) return;
     if (!problem.empty())
-        return abandon(
-            false,
-            fmt::format("{} rejects the new configuration ({})", to_string(program), problem), out);
+        return abandon(false,
+                       fmt::format("{} rejects the new configuration. Reason: {}",
+                                   to_string(program), problem),
+                       out);
     if (!waiting_.empty()) return;
     if (only_asked_) return abandon(true, {}, out);
     phase_ = Phase::kFirst;

@@ -288,8 +288,8 @@ Result<config::ClusterChange> settle_change(const Options& options) {
     // A node that ran with the files of another phase could arrive where it is not (N3).
     if (!done)
         throw std::runtime_error(
-            "cannot install the files of a cluster-wide configuration change: " +
-            done.error().text);
+            fmt::format("cannot install the files of a cluster-wide configuration change ({})",
+                        done.error().text));
     return change;
 }
 
@@ -371,8 +371,8 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     // On disk before anything is started: a frame of this generation may leave soon after.
     if (const Result<void> begun = store.begin(runtime::wall_time().seconds); !begun) {
         fail(log, "generation-not-kept",
-             fmt::format("cannot save this node's generation number to disk ({}). ha-suite must "
-                         "save this number so that it never uses the same number for two starts",
+             fmt::format("ha-suite will not start, because it cannot save this node's generation "
+                         "number to disk ({}). This number protects against replayed heartbeats",
                          begun.error().text));
         return std::nullopt;
     }

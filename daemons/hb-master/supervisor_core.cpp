@@ -248,7 +248,7 @@ void SupervisorCore::on(const FaultFound& in, MonoTime now, Out& out) {
     }
     if (at == daemons_.end() || !at->second.alive) return;
     out.emplace_back(event(Level::kError, "daemon-faulty", in.program,
-                           fmt::format("killing and restarting {}, because {} reported a fault: {}",
+                           fmt::format("killing and restarting {}, which {} found to be faulty: {}",
                                        to_string(in.program), to_string(in.by), in.reason)));
     out.emplace_back(KillProgram{in.program});
 }

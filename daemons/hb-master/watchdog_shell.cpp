@@ -41,7 +41,8 @@ std::optional<ArmedWatchdog> arm_watchdog(const config::Settings& settings,
         // Others would count on a reset that comes later than they think, or not at all.
         if (!after_a_death) (void)device->disarm();
         return refuse(problem +
-                      "; the setting 'watchdog_evidence on' requires a reliable watchdog");
+                      ". ha-suite refuses to use this watchdog, because 'watchdog_evidence on' "
+                      "requires a reliable one");
     }
     return ArmedWatchdog{std::move(*device), mark, after_a_death};
 }
@@ -80,7 +81,7 @@ void Watchdog::turn() noexcept {
     if (!may || armed_.device.feed() || has_said_refused_) return;
     has_said_refused_ = true;
     log_.log(Level::kError, "watchdog-not-fed",
-             "the watchdog device rejects the keepalive: this host may be reset");
+             "the watchdog device rejects the keepalive, so the watchdog might reset this host");
 }
 
 void Watchdog::resources_ended(ResourcesEnded::Rest rest) {

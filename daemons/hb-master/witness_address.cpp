@@ -26,7 +26,7 @@ WitnessAddress::WitnessAddress(runtime::EventLoop& loop, log::Logger& log,
               {.on_failed = [&log](const std::string& why) noexcept {
                   log.log(
                       Level::kWarn, "witness-address-not-kept",
-                      fmt::format("the address of the witness cannot be saved to disk: {}", why));
+                      fmt::format("the address of the witness cannot be saved to disk ({})", why));
               }}) {}
 
 std::optional<IpAddress> WitnessAddress::of(const std::string& host) const {

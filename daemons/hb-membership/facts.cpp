@@ -101,26 +101,26 @@ Event view_accepted(const View& view, const std::string& members, const std::str
 Event view_installed(const View& view) {
     return {"view-installed",
             Level::kInfo,
-            fmt::format("view {}: every member has accepted this list of cluster members",
+            fmt::format("all members have accepted the new list of cluster members (view {})",
                         view.id.number),
             {{"HB_VIEW", to_string(view.id)}}};
 }
 
 Event left_out(const std::string& node, const View& view, Duration hold) {
-    return {
-        "node-left-out",
-        Level::kWarn,
-        fmt::format("node {} did not confirm membership change {} before the deadtime expired. The "
-                    "node is excluded from the cluster until it has stayed connected for {}",
-                    node, view.id.number, to_string(hold)),
-        {{"HB_NODE", node}, {"HB_VIEW", to_string(view.id)}}};
+    return {"node-left-out",
+            Level::kWarn,
+            fmt::format(
+                "node {0} did not confirm the new list of cluster members (view {1}) within the "
+                "deadtime. {0} is excluded from the cluster until it has stayed connected for {2}",
+                node, view.id.number, to_string(hold)),
+            {{"HB_NODE", node}, {"HB_VIEW", to_string(view.id)}}};
 }
 
 Event goodbye_unanswered(const View& view) {
     return {"goodbye-unanswered",
             Level::kNotice,
-            fmt::format("membership change {}: a node left before the other nodes had taken over "
-                        "all of its groups. The cluster continues without that node",
+            fmt::format("a node left the cluster before all of its groups had been taken over. The "
+                        "remaining nodes continue without it (view {})",
                         view.id.number),
             {{"HB_VIEW", to_string(view.id)}}};
 }

@@ -110,19 +110,18 @@ ipc::LinkChanged LinkWatch::change(NodeId peer, std::size_t link) const {
         case LinkFault::kNoCarrier:
             c.state.detail =
                 port == 0 ? fmt::format("{} could not be opened, or has disappeared", interface)
-                : missing_[link]
-                    ? fmt::format("there is no interface {} on this host", interface)
-                    : fmt::format("{} has no carrier: is its cable unplugged?", interface);
+                : missing_[link] ? fmt::format("there is no interface {} on this host", interface)
+                                 : fmt::format("{} detects no signal. Check its cable", interface);
             break;
         case LinkFault::kOneWayOut:
-            c.state.detail = port == 0 ? fmt::format(
-                                             "{} does not receive this node's heartbeats on {}: is "
-                                             "the cable intact in that direction?",
-                                             name, interface)
-                                       : fmt::format(
-                                             "{0} does not receive this node's heartbeats on {1}: "
-                                             "is udp/{2} open in the firewall on {0}?",
-                                             name, interface, port);
+            c.state.detail =
+                port == 0 ? fmt::format(
+                                "{} does not receive this node's heartbeats on {}. Check the cable",
+                                name, interface)
+                          : fmt::format(
+                                "{0} does not receive this node's heartbeats on {1}. Check that "
+                                "udp/{2} is open in the firewall on {0}",
+                                name, interface, port);
             break;
     }
     return c;

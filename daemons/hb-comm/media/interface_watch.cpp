@@ -34,7 +34,8 @@ InterfaceWatch::InterfaceWatch(runtime::EventLoop& loop, const config::Settings&
     // The media want to know their interfaces before anything else happens.
     while (!table_.synced())
         if (!kernel_->wait(kFirstAnswer))
-            throw std::runtime_error("netlink: the kernel does not answer");
+            throw std::runtime_error(
+                "the kernel does not answer the netlink request for the network interfaces");
     table_.set_group_addresses(addresses_of_groups(settings));
     table_.refresh();
 }

@@ -11,8 +11,8 @@ std::optional<Event> IgnoredAnswers::note(const PlacedAddress& where, const MacA
     return Event{
         "gate-ignored",
         Level::kWarn,
-        fmt::format("the device with MAC address {} answers for {} on {}. ha-suite ignores these "
-                    "answers, because that MAC address is listed in gate_ignore",
+        fmt::format("the device with MAC address {} claims to have the address {} on {}. ha-suite "
+                    "ignores this device, because that MAC address is listed in gate_ignore",
                     by.to_string(), where.address.to_string(), where.interface),
         {{"HB_LINK", where.interface}}};
 }

@@ -141,7 +141,7 @@ ipc::PingStatus PingWatch::status(const Node& node) const {
         s.quality.detail =
             fmt::format("{} of {} host names cannot be resolved", unknown, node.hosts);
     else if (node.state == PingState::kDead && !node.answered)
-        s.quality.detail = "no reply so far: does a firewall block ICMP?";
+        s.quality.detail = "check whether a firewall blocks ICMP";
     return s;
 }
 

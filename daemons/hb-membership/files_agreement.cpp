@@ -167,8 +167,8 @@ void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
                                                 "which 'hactl apply' sent from {0}",
                                                 from, done.number.count))
                             : event("files-need-restart", Level::kError,
-                                    fmt::format("this node has saved the configuration that 'hactl "
-                                                "apply' sent from {}, but is not using it yet: {}",
+                                    fmt::format("the configuration that 'hactl apply' sent from {} "
+                                                "was saved, but is not in effect yet. Reason: {}",
                                                 from, done.outcome.text)));
         return;
     }
@@ -338,10 +338,10 @@ void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<File
     if (request_->kind == Kind::kShow) return;
     if (!judged) return refuse("the cluster is still starting; try again", out);
     if (in_force() != request_begun_with_ && !settings_.dropped.f2_one)
-        return refuse(
-            fmt::format("{} has just applied its configuration files to the whole cluster",
-                        author_of(in_force())),
-            out);
+        return refuse(fmt::format("{} has just applied its own configuration files to the whole "
+                                  "cluster, so your files might be out of date",
+                                  author_of(in_force())),
+                      out);
     for (const Peer& p : peers_) {
         if (p.node == settings_.self || !p.heard()) continue;
         const std::string& name = settings_.node_names[rank(p.node)];
@@ -355,7 +355,10 @@ void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<File
         // Files that this node has refused do not keep it from offering its own.
         if (files_of(p) > in_force() && !(failure_ && failure_->number == files_of(p)))
             return refuse(
-                fmt::format("{} has newer files, which this node is about to fetch", name), out);
+                fmt::format(
+                    "{} has newer configuration files, which will soon replace the local files",
+                    name),
+                out);
         if (!reader_of(p) && now >= *requested_at_ + kAnswerWithin)
             return refuse(fmt::format("{} does not answer", name), out);
     }
@@ -377,9 +380,9 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
     const auto away = names_of([](const Peer& p) { return !p.heard(); });
     if (offer_->made.needs_all && !away.empty())
         return refuse(
-            fmt::format("cannot reach {}. If you removed a key or a heartbeat link now, an "
-                        "unreachable node would be locked out of the cluster. Wait until all nodes "
-                        "are back. To apply only haresources, run 'hactl apply haresources'",
+            fmt::format("cannot reach {}. Wait until all nodes are back, because removing a key or "
+                        "a heartbeat link would lock an unreachable node out of the cluster. To "
+                        "apply only haresources, run 'hactl apply haresources'",
                         fmt::join(away, " and ")),
             out);
     std::vector<std::string_view> silent;
@@ -397,9 +400,8 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
             refused.findings.push_back({.severity = Severity::kError, .at = name, .text = problem});
     }
     if (!refusing.empty()) {
-        refused.text =
-            fmt::format("{} cannot run with these files. Nothing has changed on any node",
-                        fmt::join(refusing, " and "));
+        refused.text = fmt::format("{} did not accept these files. Nothing has changed on any node",
+                                   fmt::join(refusing, " and "));
         return answer(std::move(refused), out);
     }
     if (!silent.empty()) {
@@ -454,8 +456,8 @@ ReloadOutcome FilesAgreement::spread() const {
         outcome.findings.push_back(
             {.severity = Severity::kWarning,
              .at = std::string(name),
-             .text =
-                 "the new files are not in effect on that node yet; see its log for the reason"});
+             .text = fmt::format(
+                 "the new files are not in effect yet. See the log on {} for the reason", name)});
     for (const std::string_view name : away)
         outcome.findings.push_back(
             {.severity = Severity::kNote, .at = std::string(name), .text = "is unreachable"});

@@ -409,8 +409,8 @@ std::string MembershipDaemon::prepare_settings(const ipc::Setup& fresh) noexcept
         core_.witness_word().step() == WitnessWord::Step::kWithout ||
         std::ranges::none_of(own->groups, is_here))
         return {};
-    return "the peer is unreachable, so changing the witness now would stop the groups on this "
-           "node. Try again when both nodes are connected";
+    return "changing the witness while the peer is unreachable would stop the local groups. Try "
+           "again when both nodes are connected";
 }
 
 void MembershipDaemon::adopt_settings(const ipc::Setup& before) noexcept {

@@ -60,7 +60,7 @@ Result<History> parse_history(std::uint32_t timeline, std::string_view text) {
             const auto token = take_field(line);
             const auto node = take_field(line);
             if (!is_name(token) || node.empty() || previous == 0)
-                return refuse("has a malformed comment line where ha-suite records a promotion");
+                return refuse("has a malformed ha-suite comment line");
             history.back().token = token;
             history.back().node = plain_text(node, 255);
             continue;

@@ -23,13 +23,13 @@ Path without_last_slash(const Path& path) {
 std::string missing_programs(const Instance& instance) {
     if (instance.options.bindir.empty() && instance.version == 0)
         return names_in(kVersionsDirectory).empty()
-                   ? "PostgreSQL is not installed: run apt install postgresql"
+                   ? "PostgreSQL is not installed. Run 'apt install postgresql'"
                    : "";
     if (is_present(instance.program("postgres"))) return "";
     if (instance.options.bindir.empty())
-        return fmt::format("PostgreSQL {0} is not installed: run apt install postgresql-{0}",
+        return fmt::format("PostgreSQL {0} is not installed. Run 'apt install postgresql-{0}'",
                            instance.version);
-    return fmt::format("{} is missing: install PostgreSQL, or correct the bindir= option",
+    return fmt::format("{} is missing. Install PostgreSQL, or correct the bindir= option",
                        instance.program("postgres").string());
 }
 
@@ -38,7 +38,7 @@ bool enter_user(Instance& instance, const std::vector<Path>& directories) {
     if (instance.user.empty()) instance.user = owner_of({instance.config, instance.own});
     if (become(instance.user, directories)) return true;
     instance.missing = fmt::format(
-        "the user {} does not exist: run 'apt install postgresql', or correct the user= option",
+        "the user {} does not exist. Run 'apt install postgresql', or correct the user= option",
         instance.user);
     return false;
 }
@@ -56,7 +56,7 @@ void enter_cluster(Instance& instance, const std::string& name, Access access) {
     if (!is_present(instance.config / "postgresql.conf")) {
         if (instance.missing.empty())
             instance.missing = fmt::format(
-                "the PostgreSQL cluster {} does not exist: create it with 'pg_createcluster {} {}'",
+                "the PostgreSQL cluster {} does not exist. Create it with 'pg_createcluster {} {}'",
                 name, parts[0], parts[1]);
         return;
     }
@@ -88,7 +88,7 @@ void enter_directory(Instance& instance, const std::string& name, Access access)
     if (::stat(instance.data.c_str(), &found) == 0 ? found.st_uid != ::geteuid()
                                                    : errno == EACCES) {
         instance.missing =
-            fmt::format("the user {0} cannot use the data directory {1}: run 'chown {0}: {1}'",
+            fmt::format("the user {0} cannot use the data directory {1}. Run 'chown {0}: {1}'",
                         instance.user, instance.data.string());
         return;
     }
@@ -151,7 +151,7 @@ Instance enter_instance(const std::string& name, const Options& options, Access 
     else
         enter_cluster(instance, name, access);
     if (instance.version != 0 && instance.version < kOldestVersion) {
-        instance.missing = fmt::format("{} uses PostgreSQL {}: upgrade it to {} or later", name,
+        instance.missing = fmt::format("{} uses PostgreSQL {}. Upgrade it to {} or later", name,
                                        instance.version, kOldestVersion);
         instance.is_entered = false;
     }

@@ -134,7 +134,7 @@ void swap_in(const Instance& instance, const Path& copy, std::uint64_t lineage) 
 
 void discard_kept_data(const Instance& instance) {
     if (instance.data_state() != Data::kGood)
-        fail("the backup of the old data was not deleted, because the database in {} is incomplete",
+        fail("the current database in {} is incomplete, so the backup might still be needed",
              instance.data.string());
     const auto own_lineage = fmt::format("kept-{}-", lineage_of_data(instance));
     for (const auto& spare : {outer_spare(instance), instance.data / kInnerSpare})

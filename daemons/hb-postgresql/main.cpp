@@ -17,9 +17,11 @@ namespace hb::postgresql {
 namespace {
 
 constexpr const char* kUsage =
-    "usage: hb-postgresql ACTION INSTANCE [ARGUMENT]..., where the action is status, promote TOKEN "
-    "NAME, wait NAME, probe, demote clean|now, follow [HOST NAME], stop, rejoin HOST [full] or "
-    "discard; TOKEN and NAME have up to 63 lower-case letters, digits and underscores";
+    "usage: hb-postgresql ACTION INSTANCE [ARGUMENT]... The actions are status, promote TOKEN "
+    "NAME, wait NAME, probe, demote clean|now, follow [HOST NAME], stop, rejoin HOST [full] and "
+    "discard. INSTANCE is a cluster name (such as 15/main) or a data directory. HOST is the "
+    "primary's address. NAME identifies the replica, and TOKEN identifies the promotion. Both have "
+    "up to 63 lower-case letters, digits and underscores";
 
 struct Call {
     std::string action;
@@ -130,7 +132,7 @@ void change_or_explain(const Call& call, const Instance& instance) {
     } catch (const ConnectionLost&) {
         const Server server(instance);
         if (call.action != "follow" || !wait_until(1s, [&] { return !server.find(); })) throw;
-        fail("the local server has stopped: {}", server.complaint());
+        fail("the local server has stopped. Its last error was: {}", server.complaint());
     }
 }
 

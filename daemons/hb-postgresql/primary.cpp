@@ -41,7 +41,7 @@ void commit_probe(Connection& session) {
     session.ask(kProbeWrite);
     // A commit whose wait was cancelled succeeds with a warning.
     if (!session.warning().empty())
-        fail("the replica has not confirmed the test write: {}", session.warning());
+        fail("the replica sent no confirmation. PostgreSQL reported '{}'", session.warning());
 }
 
 void set_up_roles(Connection& session, const Instance& instance, const std::string& stream_role,
@@ -167,7 +167,7 @@ void begin_timeline(const Server& server, const Instance& instance, const std::s
     write_text(instance.data / "standby.signal", "");
     mark_new_timeline(instance);
     if (instance.history().back().token != token)
-        fail("the PostgreSQL server in {} was promoted to primary by a program other than ha-suite",
+        fail("a program other than ha-suite has already promoted the server in {}",
              instance.data.string());
 }
 
@@ -186,8 +186,7 @@ void settle_killed_promotion(const Instance& instance) {
 void promote(const Instance& instance, const std::string& token, const std::string& name,
              const std::string& password) {
     if (instance.data_state() != Data::kGood)
-        fail("cannot promote PostgreSQL, because the database in {} is missing or incomplete",
-             instance.data.string());
+        fail("the database in {} is missing or incomplete", instance.data.string());
     const Server server(instance);
     if (const auto note = server.note();
         note && note->token == token && server.require_running().phase == Phase::kOpen) {
@@ -215,8 +214,10 @@ void wait_for_replica(const Instance& instance, const std::string& name,
     const Server server(instance);
     auto note = server.note();
     if (!note || note->token.empty())
-        fail("the PostgreSQL server in {} was not promoted to primary by ha-suite",
-             instance.data.string());
+        fail(
+            "ha-suite manages only a primary that it has promoted, and it did not promote "
+            "the server in {}",
+            instance.data.string());
     const auto part = primary_part(note->token, name);
     const auto before = value_of(effective_settings(instance), "synchronous_standby_names");
     if (part.waits_for.empty() || before.empty()) {

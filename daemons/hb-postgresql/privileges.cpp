@@ -46,8 +46,8 @@ void make_as_root(const Path& directory, const passwd& user) {
         runtime::UniqueFd next(::openat(parent.get(), name.c_str(), kFlags | links));
         if (!next)
             fail(
-                "{} either is not a directory, or is a symbolic link that a non-root user could "
-                "change. Create the directory {} and make the user {} its owner",
+                "{} must be a directory, not a file or a symbolic link that a non-root user could "
+                "change. Create {} as a directory owned by {}",
                 walked.string(), directory.string(), user.pw_name);
         if (made && ((is_last ? ::fchown(next.get(), user.pw_uid, user.pw_gid)
                               : ::fchmod(next.get(), 0755)) != 0 ||
@@ -86,7 +86,7 @@ bool become(const std::string& user, const std::vector<Path>& directories) {
     std::string name = user;  // the next lookup overwrites the texts of `found`
     account.pw_name = name.data();
     if (account.pw_uid == 0)
-        fail("PostgreSQL cannot run as root: set the option user= to an unprivileged account");
+        fail("PostgreSQL cannot run as root. Set the user= option to an unprivileged account");
     if (::geteuid() == account.pw_uid) return true;
     if (::initgroups(user.c_str(), account.pw_gid) != 0) fail_with_errno("become the user", user);
     for (const auto& directory : directories)

@@ -72,7 +72,7 @@ void prove_and_finish(const Instance& instance, const Upstream& primary) {
         Upstream(instance, primary.host(), kRejoinConnectLimit)
             .require_can_serve(instance.history(), *end);
     } catch (const Failure& refusal) {
-        fail("the new copy cannot replicate from the primary: {}",
+        fail("the new copy cannot replicate from the primary. Reason: {}",
              refusal.what());  // with exit code 1
     }
     server.stop(Stop::kClean);
@@ -111,8 +111,9 @@ bool repair_in_place(const Instance& instance, Upstream& primary, Connection& sq
             server.restart(Purpose::kTrial);
         end = end_of_local_wal(instance);
     } catch (const Failure& trouble) {
-        fmt::print("skipping pg_rewind, because the old database could not be examined: {}\n",
-                   trouble.what());
+        fmt::print(
+            "skipping pg_rewind, because the old database could not be examined. Reason: {}\n",
+            trouble.what());
         return false;
     }
     try {
@@ -212,10 +213,8 @@ void rejoin(Instance instance, const std::string& host, bool full) {
     if (instance.data_state() != Data::kGood) server.stop(Stop::kNow);
     // The primary's own address as HOST must not cost the only copy.
     if (const auto note = server.note(); note && note->token == primary.history().back().token)
-        fail(
-            "cannot copy the database from itself: {} is the local server. Give the address of "
-            "another node",
-            host);
+        fail("the source address {} belongs to the local server. Give the address of another node",
+             host);
     settle_killed_promotion(instance);
     clear_killed_swap(instance);
     if (instance.data_state() == Data::kGood) {

@@ -100,7 +100,8 @@ void attach(const Instance& instance, const Upstream& primary, const std::string
         return now[0] == "t";
     });
     if (!receives)
-        fail("the local replica receives no WAL from {}: {}", primary.host(), server.complaint());
+        fail("no WAL arrives from {}. PostgreSQL's last error was: {}", primary.host(),
+             server.complaint());
 }
 
 }  // namespace
@@ -118,10 +119,7 @@ std::optional<Lsn> end_of_local_wal(const Instance& instance) {
 
 void follow_nobody(const Instance& instance) {
     if (instance.data_state() != Data::kGood)
-        fail(
-            "cannot run PostgreSQL as a replica, because the database in {} is missing or "
-            "incomplete",
-            instance.data.string());
+        fail("the database in {} is missing or incomplete", instance.data.string());
     detach(instance);
 }
 
@@ -139,15 +137,13 @@ void follow(const Instance& instance, const std::string& host, const std::string
     const auto end = end_of_local_wal(instance);
     Upstream primary(instance, host, kFollowConnectLimit);
     if (const auto lineage = instance.control().value().lineage; lineage != primary.lineage())
-        throw Failure(fmt::format("the primary {} has a different database: the local system "
-                                  "identifier is {}, but the primary's is {}",
+        throw Failure(fmt::format("the primary {} has a different database. The system identifiers "
+                                  "are {} (local) and {} (primary)",
                                   host, lineage, primary.lineage()),
                       Exit::kNeedsRejoin);
     if (!end)
-        throw Failure(
-            "cannot compare the local database with the primary, because the local database lacks "
-            "the WAL that it needs to start",
-            Exit::kNeedsRejoin);
+        throw Failure("the local database lacks the WAL that it needs to start",
+                      Exit::kNeedsRejoin);
     primary.require_can_serve(instance.history(), *end);
     remove_file(instance.outside_marker());
     attach(instance, primary, name);

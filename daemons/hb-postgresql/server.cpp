@@ -191,7 +191,7 @@ void Server::restart(Purpose purpose, const Part& part) const {
     const pid_t child = launch(words, environment(), instance_.data, instance_.log);
     wait_until(kUnlimited, [&] {
         if (::waitpid(child, nullptr, WNOHANG) != 0)
-            fail("PostgreSQL failed to start: {} (see {})",
+            fail("PostgreSQL failed to start ({}). See {}",
                  last_complaint(read_text(instance_.log, started.log_start).value_or("")),
                  instance_.log.string());
         const auto running = find();

@@ -101,8 +101,8 @@ Words problems_of(const Instance& instance, const std::optional<ServerView>& vie
     for (const auto& [name, value] : admin_settings(instance))
         if (weakens_commits(name, value))
             problems.push_back(
-                fmt::format("the setting {} = {} can cause committed transactions to be lost: "
-                            "remove that line from the PostgreSQL configuration",
+                fmt::format("the setting {} = {} can cause committed transactions to be lost. "
+                            "Remove that line from the PostgreSQL configuration",
                             name, value));
     if (view && !view->weak_setting.empty())
         problems.push_back(
@@ -173,7 +173,8 @@ std::string status_text(const Instance& instance, const std::string& problem) {
         if (auto answer = ask_server(server, note ? note->token : "", may_be_empty))
             view = std::move(*answer);
         else
-            silence = "PostgreSQL is running, but does not answer: " + answer.error().text;
+            silence = "PostgreSQL is running, but its status query failed. Reason: " +
+                      answer.error().text;
     }
     auto text = role_lines(instance, server, note, view);
     if (is_good)

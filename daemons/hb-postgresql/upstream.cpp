@@ -62,7 +62,10 @@ Connection Upstream::connect(const Settings& more) const {
                 "rotate' to reset it",
                 peer, kPeerRole);
         if (reason.contains("pg_hba.conf"))
-            fail("{} was not promoted to primary by ha-suite", peer);
+            fail(
+                "{} does not allow the connection in pg_hba.conf. Only a primary that ha-suite has "
+                "promoted can be replicated",
+                peer);
         throw;
     }
 }
@@ -92,7 +95,10 @@ Upstream::Upstream(const Instance& instance, std::string host, Milliseconds conn
         fail("the timeline history file on {} is invalid, because {}", host_, history.error().text);
     history_ = std::move(*history);
     if (history_.back().token.empty() || replication_->value("SHOW in_hot_standby") != "off")
-        fail("PostgreSQL at {} was not promoted to primary by ha-suite", host_);
+        fail(
+            "ha-suite replicates only from a primary that it has promoted, and it did not promote "
+            "the server at {}",
+            host_);
 }
 
 void Upstream::require_can_serve(const History& copy, Lsn copy_end) {
@@ -102,18 +108,18 @@ void Upstream::require_can_serve(const History& copy, Lsn copy_end) {
     // The copy may have received more since the constructor asked.
     const auto end = parse_lsn(primary.row("IDENTIFY_SYSTEM", 3)[2]);
     if (!end) fail("{} gave a malformed answer to IDENTIFY_SYSTEM", host_);
-    const auto where = fmt::format("the local WAL ends at {} on timeline {}", lsn_text(copy_end),
-                                   copy.back().number);
+    const auto where =
+        fmt::format("position {} on timeline {}", lsn_text(copy_end), copy.back().number);
     switch (relate(copy, copy_end, history_, *end)) {
         case Relation::kDiverged:
-            throw Failure(
-                fmt::format("the local database contains writes that are missing on {} ({})", host_,
-                            where),
-                Exit::kNeedsRejoin);
+            throw Failure(fmt::format("the local database contains writes that are missing on {}. "
+                                      "The local WAL ends at {}",
+                                      host_, where),
+                          Exit::kNeedsRejoin);
         case Relation::kPrimaryLost:
             throw Failure(
-                fmt::format("the primary {} has lost writes that were already replicated to this "
-                            "node ({}); the primary may have been restored from a backup",
+                fmt::format("the primary {} has lost writes that it had already replicated. It "
+                            "might have been restored from a backup. The local WAL ends at {}",
                             host_, where),
                 Exit::kPrimaryLostWrites);
         case Relation::kContained:
@@ -127,8 +133,8 @@ void Upstream::require_can_serve(const History& copy, Lsn copy_end) {
                                  segment - kWalPageBytes)
                            .value_or(""),
                        copy_end, segment))
-        throw Failure(fmt::format("the local WAL ends with an incomplete record that the primary "
-                                  "{} does not have ({})",
+        throw Failure(fmt::format("the last record in the local WAL is incomplete, and the primary "
+                                  "{} does not have the rest of it. The record is at {}",
                                   host_, where),
                       Exit::kNeedsRejoin);
     // A standby asks for the whole segment in which its WAL ends.

@@ -119,8 +119,8 @@ void AddressAgent::vanished(const KernelAddress& address, MonoTime now, Out& out
     const auto bystander = bystanders_.find(address.key());
     if (bystander != bystanders_.end()) {
         const std::string why = fmt::format(
-            "the kernel removed the address when {} was deleted "
-            "(net.ipv4.conf.{}.promote_secondaries is off)",
+            "the kernel had removed it together with {}. This happens when "
+            "net.ipv4.conf.{}.promote_secondaries is off",
             bystander->second.primary.to_string(), link_name(address.link));
         bystanders_.erase(bystander);
         KernelAddress again = address;

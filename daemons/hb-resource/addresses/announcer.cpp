@@ -87,11 +87,14 @@ Result<std::unique_ptr<Announcer>> Announcer::open(runtime::EventLoop& loop, OnF
     // Protocol 0: nothing is received. The kernel writes the link-layer header.
     runtime::UniqueFd socket(::socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0));
     if (!socket)
-        return failure(fmt::format("cannot open a packet socket: {}", std::strerror(errno)));
+        return failure(
+            fmt::format("cannot open the packet socket that announces floating addresses: {}",
+                        std::strerror(errno)));
     const int size = kSendBuffer;
     if (setsockopt(socket.get(), SOL_SOCKET, SO_SNDBUF, &size, sizeof size) != 0)
-        return failure(
-            fmt::format("cannot set the size of the send buffer: {}", std::strerror(errno)));
+        return failure(fmt::format(
+            "cannot set the buffer size of the socket that announces floating addresses: {}",
+            std::strerror(errno)));
     return std::unique_ptr<Announcer>(
         new Announcer(loop, std::move(socket), std::move(on_failure)));
 }

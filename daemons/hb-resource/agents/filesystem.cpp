@@ -41,8 +41,7 @@ Answer take_back(const Request& request, const MountTable& before, Duration pati
     const Result<MountTable> table = read_mount_table();
     if (!table || !is_new(request.directory, before, *table)) return failed;
     if (unmount(request.directory, false, patience) != Unmounted::kYes)
-        failed.reason +=
-            fmt::format("; unmounting {} after this error also failed", request.directory);
+        failed.reason += fmt::format(". The attempt to unmount {} also failed", request.directory);
     return failed;
 }
 
@@ -77,8 +76,9 @@ Answer start_filesystem(const Call& call) {
     Answer seen = filesystem::monitor(request, find_device(request, *table, {}), *table);
     if (seen.code == Code::kNotRunning)
         seen = {Code::kGenericError,
-                fmt::format("{} was mounted at {}, but does not appear in the mount table",
-                            request.device, request.directory)};
+                fmt::format(
+                    "mounting {} at {} seemed to succeed, but the mount is not in the mount table",
+                    request.device, request.directory)};
     return seen.code == Code::kSuccess ? seen : fail(std::move(seen));
 }
 

@@ -257,7 +257,7 @@ std::optional<Answer> before_start(const Request& request, const Device& device,
         return Answer{
             Code::kNotConfigured,
             fmt::format("{} ({}) can be mounted by only one host at a time, so it must not be "
-                        "configured as a clone (a resource that runs on several nodes)",
+                        "configured as a clone that runs on several nodes",
                         request.device, request.fstype.empty() ? "a local disk" : request.fstype)};
     if (device.path.empty() && (is_local_disk(device) || device.kind == DeviceKind::kBind))
         return Answer{Code::kNotInstalled,
@@ -270,8 +270,8 @@ Answer monitor(const Request& request, const Device& device, const MountTable& t
     if (entry != nullptr && may_be(*entry, device)) {
         if (!is_broken(*entry, device, request)) return {};
         return {Code::kGenericError,
-                fmt::format("the kernel made {} (mounted at {}) read-only after an error",
-                            named(*entry), request.directory)};
+                fmt::format("the kernel made {} at {} read-only after an error", named(*entry),
+                            request.directory)};
     }
     const Answer rest = after_stop(request, device, table);
     return rest.code == Code::kSuccess ? Answer{Code::kNotRunning, {}} : rest;

@@ -111,7 +111,7 @@ class Stop {
             said_ = text;
             say(holders.empty()
                     ? fmt::format("{} is busy, but no process appears to be using it", entry.target)
-                    : fmt::format("{} is busy: it is in use by {}", entry.target, text));
+                    : fmt::format("{} is in use by {}", entry.target, text));
         }
         if (request_.force == ForceUnmount::kNo) return;
         const bool kill = runtime::now() >= half_;

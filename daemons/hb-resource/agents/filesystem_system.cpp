@@ -230,8 +230,8 @@ void follow_source(const std::string& directory) {
     for (const unsigned long how : {MS_SLAVE, MS_SHARED})
         if (::mount(nullptr, directory.c_str(), nullptr, how | MS_REC, nullptr) != 0)
             say(
-                fmt::format("cannot stop mounts under the bind mount {} from propagating to its "
-                            "source directory: {}",
+                fmt::format("cannot change the mount propagation of {} ({}). Anything mounted "
+                            "below this bind mount might also appear in its source directory",
                             directory, std::strerror(errno)));
 }
 
@@ -298,8 +298,10 @@ Answer accepts_writes(const MountEntry& entry) {
     if (errors == 0) return {};
     const UniqueFd fd(::open(entry.target.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
     if (fd || (errno != EROFS && errno != EIO)) return {};
-    return {Code::kGenericError, fmt::format("the kernel made {} read-only after an error: {}",
-                                             entry.target, std::strerror(errno))};
+    return {
+        Code::kGenericError,
+        fmt::format("the kernel made {} read-only after an error. A test write failed with '{}'",
+                    entry.target, std::strerror(errno))};
 }
 
 Answer write_status_file(const std::string& path, const std::string& text, bool is_local) {

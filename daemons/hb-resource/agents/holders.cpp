@@ -295,7 +295,7 @@ std::vector<Copy> find_copies(const std::function<bool(const MountEntry&)>& is_m
 std::string describe(const std::vector<Holder>& holders) {
     std::string text;
     for (std::size_t i = 0; i < std::min(holders.size(), kMostNamed); i++)
-        text += fmt::format("{}{} (pid {}, user {}: {})", i == 0 ? "" : ", ", holders[i].command,
+        text += fmt::format("{}{} (pid {}, user {}; {})", i == 0 ? "" : ", ", holders[i].command,
                             holders[i].pid, holders[i].user, holders[i].how);
     if (holders.size() > kMostNamed)
         text += fmt::format(" and {} more", holders.size() - kMostNamed);

@@ -68,8 +68,8 @@ Result<Situation> look(const Call& call) {
 std::string story(const SourceStep& step) {
     if (step.what == SourceStep::What::kAdd)
         return fmt::format("the route '{}' had disappeared and was restored", step.route.text);
-    return fmt::format("the route '{}' now has {} (previously {})", step.route.text,
-                       source_text(step.source), source_text(step.route.source));
+    return fmt::format("the route '{}' had {}, and now has {}", step.route.text,
+                       source_text(step.route.source), source_text(step.source));
 }
 
 Answer refused(const Error& error) {

@@ -72,11 +72,11 @@ std::string destination_text(const SourceQuestion& question) {
 
 std::string missing_text(const SourceQuestion& question, const SourceRoutes& present) {
     std::string text =
-        fmt::format("there is no {} on {}, which is the interface that has the address {}",
-                    destination_text(question), question.where, question.address.to_string());
+        fmt::format("the address {2} is on {1}, but {1} has no {0}", destination_text(question),
+                    question.where, question.address.to_string());
     for (const SourceRoute& route : present)
         if (is_to_destination(route, question))
-            return text + fmt::format(" (the existing route is '{}')", route.text);
+            return text + fmt::format(". The existing route is '{}'", route.text);
     return text;
 }
 

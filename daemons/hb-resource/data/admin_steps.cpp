@@ -16,12 +16,14 @@ std::string stake_at(const DataFacts& facts, const DataPeer& peer) {
         !facts.entry.is_relearned)
         return {};
     return fmt::format(
-        " {0} may have kept running after it stopped replicating to this node. Any data written on "
-        "{0} since then will be lost.{1}",
+        " {0} might have kept running after it stopped replicating to this node. Any data written "
+        "on {0} since then will be lost.{1}",
         peer.name,
-        peer.is_absent ? " Make sure that the other node is powered off; otherwise two primaries "
-                         "will accept writes."
-                       : "");
+        peer.is_absent
+            ? fmt::format(
+                  " Make sure that {} is powered off. Otherwise two primaries will accept writes.",
+                  peer.name)
+            : std::string());
 }
 
 }  // namespace
@@ -42,10 +44,11 @@ Result<std::string> stake_of_rebuild(const DataFacts& facts, const DataReport& o
         return failure(fmt::format(
             "there is nothing to copy from, because no other node is the primary of {}", name));
     if (facts.entry.is_relearned && facts.record().names(facts.self))
-        return failure(fmt::format(
-            "this node has lost track of which copies of {} are up to date, and its own copy may "
-            "be the newest. First run 'hactl data force' on the node that has the newer copy",
-            name));
+        return failure(
+            fmt::format("the local copy of {} might be the newest, but the record of which copies "
+                        "are up to date was lost. Find out which node has the newest data, and run "
+                        "'hactl data force' on it first",
+                        name));
     const char* const fate =
         own.state == CopyState::kForeign ? " The existing local database will be moved aside."
         : own.state == CopyState::kSplit
@@ -75,7 +78,7 @@ Result<std::string> stake_of_force(const DataFacts& facts, const DataReport& own
         return failure(fmt::format("this node already has the only up-to-date copy of {}", name));
     std::string text = fmt::format(
         "The copy of {} on this node will be declared the only up-to-date copy.{}", name,
-        own.state == CopyState::kForeign ? " The database on this node is not the same database "
+        own.state == CopyState::kForeign ? " This copy holds a different database from the one "
                                            "that the cluster has been serving."
                                          : "");
     for (const DataPeer& peer : facts.peers) {

@@ -41,7 +41,8 @@ void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput&
     if (action.verb == Verb::kRejoin && action.host.empty())
         text = "is being resynchronized from the peer";
     if (action.verb == Verb::kWait && releases(mirror_value<PeerVerdict>(action.name)))
-        text = "may now accept writes without replicating them, because the peer is " + action.name;
+        text = "is now allowed to accept writes without replicating them, because the peer is " +
+               action.name;
     if (text.empty()) return;
     say_of_data(facts, Level::kInfo, "data-role",
                 fmt::format("the copy of {} on this node {}", name, text), out);

@@ -129,8 +129,7 @@ std::string DatabaseSet::unfit(const DataFacts& facts) const {
         return fmt::format("its database is not replicating from the primary on {}", primary->name);
     }
     return facts.entry.is_relearned && facts.record().names(self_)
-               ? "the node has lost its saved replication state and cannot tell whether its data "
-                 "is up to date"
+               ? "its saved replication state was lost, so its data might be out of date"
                : "its copy of the data may be out of date";
 }
 
@@ -334,7 +333,8 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
                       .problem = copy_.problem().substr(0, limits::kDataProblemBytes)};
     if (!facts.spec.link.empty() && copy_.is_known() && !IpAddress::parse(copy_.host()))
         report.problem = fmt::format(
-            "the replication interface (link={}) is missing or down, or has no fixed IP address",
+            "the replication interface (link={}) cannot be used. Check that it exists, is up and "
+            "has a fixed IP address",
             facts.spec.link);
     if (own.state == CopyState::kRebuilding) report.progress = status.progress;
     if (serves()) {

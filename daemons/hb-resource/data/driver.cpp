@@ -150,8 +150,8 @@ Result<DriverStatus> parse_driver_status(std::string_view text) {
             "the driver's status output must include data=good, data=none or data=broken");
     if (status.data == CopyState::kGood && status.lineage.empty())
         return failure(
-            fmt::format("the driver's status output must include lineage=WORD, where WORD has at "
-                        "most {} characters",
+            fmt::format("the driver's status output must include lineage= followed by a database "
+                        "identifier of at most {} characters",
                         limits::kDataWordBytes));
     return status;
 }

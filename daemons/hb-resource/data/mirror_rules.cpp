@@ -135,7 +135,7 @@ std::string MirrorRules::unfit_alone() const {
         if (is_current()) return {};
     } else if (facts_.has_yielded(facts_.self)) {
         return fmt::format(
-            "{} may have newer data, because it may have kept running without replicating",
+            "{} might have kept running without replicating, so its data could be newer",
             peer_.name);
     } else if (facts_.has_yielded(peer_.node) || facts_.witness_counts || is_current()) {
         return {};

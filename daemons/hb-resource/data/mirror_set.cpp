@@ -18,10 +18,9 @@ constexpr Duration kPauseWithWatch = 20s;
 void log_mirror(const MirrorState& mirror, const DataFacts& facts, DataOutput& out) {
     say_of_data(
         facts, mirror.is_in_sync() ? Level::kInfo : Level::kWarn, "data-role",
-        fmt::format(
-            "the DRBD connection of {} is {}, the local disk is {}, and the peer's disk is {}{}",
-            facts.spec.name, to_string(mirror.link), to_string(mirror.disk),
-            to_string(mirror.peer_disk), mirror.is_frozen ? "; writes are frozen" : ""),
+        fmt::format("the state of {} is now: connection {}, local disk {}, peer disk {}{}",
+                    facts.spec.name, to_string(mirror.link), to_string(mirror.disk),
+                    to_string(mirror.peer_disk), mirror.is_frozen ? "; writes are frozen" : ""),
         out);
 }
 

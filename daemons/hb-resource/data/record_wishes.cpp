@@ -111,8 +111,8 @@ std::string promotion_waits(const DataFacts& facts) {
     if (facts.has_yielded(facts.self) && !facts.dropped.d3_own)
         return other->is_absent
                    ? fmt::format(
-                         "{} may have newer data, because it may have kept running without "
-                         "replicating",
+                         "{} might have kept running without replicating, so its data could be "
+                         "newer",
                          other->name)
                    : fmt::format("waiting for {} to record which copies are in sync", other->name);
     if (facts.has_yielded(other->node) || facts.dropped.d3_yield) return {};
@@ -128,7 +128,7 @@ std::string first_record_waits(const DataFacts& facts, const OwnStanding& own) {
         const DataReport* const report = peer.report;
         if (report == nullptr || report->state == CopyState::kUnknown)
             return fmt::format(
-                "this node does not know which copies are in sync, and {} has not reported its "
+                "it is not known which copies are in sync, because {} has not reported its "
                 "replication state",
                 peer.name);
         if (report->entry.record.exists())

@@ -25,13 +25,12 @@ CallCgroups::CallCgroups(std::string tree, OnEvent on_event)
 
 void CallCgroups::complain(const std::string& problem) {
     if (std::exchange(has_complained_, true)) return;
-    on_event_(
-        {"cgroup-failed",
-         Level::kWarn,
-         fmt::format(
-             "cannot use a cgroup for a resource operation ({}): falling back to process groups",
-             problem),
-         {}});
+    on_event_({"cgroup-failed",
+               Level::kWarn,
+               fmt::format("cannot track the processes of a resource script with a cgroup, so a "
+                           "process group is used instead. Reason: {}",
+                           problem),
+               {}});
 }
 
 CallCgroups::Place CallCgroups::make() {

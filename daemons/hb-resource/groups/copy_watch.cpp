@@ -237,8 +237,8 @@ void CopyWatch::asked(const GroupName& name, Group& group, std::size_t index,
         r.trouble = word + " still reports that it is running, although ha-suite has stopped it";
         out.emplace_back(copy_event(
             "copy-stays", Level::kWarn,
-            r.trouble + "; ha-suite will not try to stop it again until its status changes", name,
-            word));
+            r.trouble + ". No further attempt to stop it will be made until its status changes",
+            name, word));
     }
     if ((is_only_asked && !r.can_say_stopped) || is_needed(name, r, out)) return;
     if (group.left_alone) {  // C2
@@ -274,9 +274,9 @@ bool CopyWatch::is_needed(const GroupName& name, Resource& r, Out& out) {
     if (r.needed_by.empty()) return false;
     out.emplace_back(
         copy_event("copy-left-alone", Level::kWarn,
-                   fmt::format("{0} is running on this node, although its own group is stopped "
-                               "here. Group {1} may need this resource, because the two started "
-                               "together. ha-suite will leave the resource running until {1} stops",
+                   fmt::format("{0} is running on this node, although its own group is stopped. It "
+                               "started together with group {1}, which might need it. ha-suite "
+                               "will leave {0} running until group {1} stops",
                                r.settings.word, *r.needed_by.begin()),
                    name, r.settings.word));
     return true;

@@ -129,8 +129,9 @@ void GroupRunner::end_start(std::vector<RunnerAction>& out) {
             out.emplace_back(Event{
                 "resource-start-ended",
                 Level::kWarn,
-                fmt::format("Aborting the start of {}: another node may take over its group soon",
-                            word(resource)),
+                fmt::format(
+                    "Aborting the start of {}, because another node might soon take over its group",
+                    word(resource)),
                 {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
         out.emplace_back(CancelOperation{id, settings_.group});
     }
@@ -418,8 +419,8 @@ void GroupRunner::not_monitored(std::size_t resource, const OperationDone& done,
     out.emplace_back(
         Event{"resource-not-monitored",
               Level::kWarn,
-              fmt::format("{} will not be monitored: it started successfully, but its 'status' "
-                          "action does not report that it is running (result: {})",
+              fmt::format("{} started successfully, but the result of its 'status' action is '{}'. "
+                          "The resource will therefore not be monitored",
                           word(resource), to_string(done.outcome)),
               {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}}});
 }

@@ -93,8 +93,8 @@ Result<std::vector<config::Group>> read_groups(const std::string& run_dir,
     auto groups = parse_groups(**text, nodes);
     if (!groups)
         return failure(
-            fmt::format("cannot parse {} ({}). If resources that were removed from haresources are "
-                        "still running, ha-suite will not detect them",
+            fmt::format("cannot parse {}: {}. As a result, ha-suite will not notice if a resource "
+                        "that was removed from haresources is still running",
                         path, groups.error().text));
     return groups;
 }

@@ -101,14 +101,13 @@ std::string KnownGroups::conflict(const Report& peer, const config::Settings& fr
     const std::optional<config::Layout> there =
         known != had_.end() ? known->second : reported_layout(peer);
     if (!there)
-        return "that node has a different haresources; make the file the same on all nodes before "
-               "you add resources";
+        return "its haresources is different. Make the file the same on all nodes before you add "
+               "resources";
     const config::Layout wanted = config::layout_of(fresh);
     for (const config::Group& group : fresh.groups)
         if (const auto moved = config::moved_into(group, *there, wanted))
             return fmt::format(
-                "that node may still be running {} as part of group {}; reload the configuration "
-                "on that node first",
+                "it might still be running {} in group {}. Reload its configuration first",
                 moved->word, moved->from);
     return {};
 }

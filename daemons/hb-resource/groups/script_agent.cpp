@@ -422,8 +422,8 @@ void ScriptAgent::ocf_stop_judged(Call& call, const runtime::ExitStatus& status,
     if (status.timed_out || status.signalled || !(means_stopped(status.code) || as_before))
         return finish(call, Outcome::kFailed, std::move(call.stop_problem));
     say(call, Level::kWarn, "resource-cannot-tell",
-        fmt::format("{} failed to stop: {}. ha-suite assumes that the resource is stopped anyway, "
-                    "because it never started successfully on this node (its status is {})",
+        fmt::format("{} failed to stop: {}. ha-suite treats the resource as stopped, because it "
+                    "never started successfully on this node. Its status check returned '{}'",
                     call.operation.word, call.stop_problem, config::ocf_code_text(status.code)));
     finish(call, Outcome::kNotRunning, "");
 }

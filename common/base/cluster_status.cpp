@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <cctype>
 #include <utility>
 
 namespace hb {
@@ -45,6 +46,12 @@ void say(GroupSummary& summary, CauseKind kind, std::string reason) {
     summary.cause = {kind};
     summary.reason = std::move(reason);
     summary.remarks.clear();
+}
+
+// Like add_remark, for a text that begins with the name of a node, which must keep its case.
+void add_remark_on_node(GroupSummary& group, const std::string& text) {
+    for (std::string* to : {&group.reason, &group.remarks})
+        *to += (to->empty() ? "" : ". ") + text;
 }
 
 // Tells the story of one group.
@@ -172,13 +179,35 @@ class Story {
         return names_stranger ? Cause{} : row_->cause;
     }
 
+    // The row's own sentence is written to follow "web goes to node2:". Here it stands alone, so it
+    // has to name the owner.
     [[nodiscard]] std::string table_says() const {
-        return fmt::format("{1} (owner chosen by the coordinator, {0})", author_->name,
-                           row_->reason.empty() ? "no reason given" : row_->reason);
+        const std::string owner = name(row_->owner);
+        const CauseKind kind = row_->cause.kind;
+        if (kind == CauseKind::kPreferred) return owner + " is the group's preferred node";
+        if (kind == CauseKind::kRunsThere)
+            return fmt::format("the group stayed on {} when a node last joined or left the cluster",
+                               owner);
+        if (kind == CauseKind::kNoOtherNode)
+            return "no other node can take the group over from " + owner;
+        if (kind == CauseKind::kKept)
+            return fmt::format("the group was left on {} while it was in maintenance mode", owner);
+        if (kind == CauseKind::kMovedThere)
+            return "the group was moved to " + owner + " on request";
+        if (kind == CauseKind::kGivenAway)
+            return fmt::format("{} got the group when another node was asked to release it", owner);
+        if (kind == CauseKind::kPingNodes)
+            return owner + " reaches more ping nodes than the previous owner";
+        if (kind == CauseKind::kLetGo)
+            return owner +
+                   " stopped the group as a precaution, and was then told to start it again";
+        return row_->reason.empty() ? "the coordinator assigned the group to " + owner
+                                    : row_->reason;
     }
 
     void held(const Word& holder, GroupSummary& summary) const {
         const GroupReport& r = *holder.report;
+        const std::string& owner = holder.node->name;
         summary.owner = holder.node->node;
         summary.state = r.state;
         summary.unreachable = r.no_carrier;
@@ -190,11 +219,12 @@ class Story {
                             group_.shown()));
         } else if (row_ != nullptr && !by_table && !view_.accepted->contains(holder.node->node)) {
             say(summary, CauseKind::kOutsideView,
-                fmt::format("{0} is reachable, but {1} does not list {0} as a cluster member; {2}",
-                            holder.node->name, author_->name, owner_says()));
+                fmt::format("{0} holds the group and is reachable, but the coordinator {1} does "
+                            "not list {0} as a cluster member. {2}",
+                            owner, author_->name, owner_says()));
         } else if (row_ != nullptr && !by_table) {
             summary.cause = cause_of_row();
-            summary.reason = fmt::format("{} is releasing the group to {}: {}", holder.node->name,
+            summary.reason = fmt::format("{} is releasing the group to {}, because {}", owner,
                                          name(row_->owner), table_says());
         } else if (r.state == GroupState::kStopping) {
             say(summary, CauseKind::kStopping,
@@ -205,21 +235,26 @@ class Story {
             summary.reason = table_says();
         } else {
             say(summary, CauseKind::kUndecided,
-                fmt::format("{}; a node has joined or left, and the coordinator has not reassigned "
-                            "the groups yet",
-                            r.reason.empty() ? "the group already runs there" : r.reason));
+                fmt::format(
+                    "{}. A node has joined or left, and the coordinator has not reassigned "
+                    "the groups yet",
+                    r.reason.empty() ? "the group stays on " + owner + " for now" : r.reason));
         }
-        if (!r.trouble.empty()) add_remark(summary, r.trouble);
+        if (!r.trouble.empty()) add_remark(summary, fmt::format("on {}, {}", owner, r.trouble));
         if (!r.last_failure.empty())
-            add_remark(summary, "at the last attempt on that node, " + r.last_failure);
+            add_remark(summary,
+                       fmt::format("at an earlier attempt on {}, {}", owner, r.last_failure));
         if (r.no_carrier)
-            add_remark(summary,
-                       "the owner " + lacks_network(r) + ", so clients cannot reach the group");
-        if (!r.ill.empty()) add_remark(summary, "the health check fails on the owner: " + r.ill);
+            add_remark(summary, fmt::format("clients cannot reach the group, because {} {}", owner,
+                                            lacks_network(r)));
+        if (!r.ill.empty())
+            add_remark(summary, fmt::format("the health check fails on {} ({})", owner, r.ill));
         if (r.weak_evidence)
-            add_remark(summary,
-                       "the group was started, but another host may be using its address: the "
-                       "check for a duplicate address received no network traffic at all");
+            add_remark(
+                summary,
+                fmt::format("another host might be using the group's address. {} could not rule "
+                            "this out, because it received no network traffic during its check",
+                            owner));
         for (const Word& other : heard_)
             if (other.node != holder.node && holds(other.report->state))
                 add_remark(summary, fmt::format("the group is also {} on {}",
@@ -231,16 +266,16 @@ class Story {
         for (const Word& word : heard_) {
             const GroupReport& r = *word.report;
             if (r.port_silent && !r.no_carrier && r.state == GroupState::kStopped)
-                add_remark(summary, fmt::format("the group will move back to {} when that node's "
-                                                "switch port starts forwarding packets",
+                add_remark(summary, fmt::format("the group will move back to {0} when the switch "
+                                                "port of {0} starts forwarding packets",
                                                 word.node->name));
             if (r.state == GroupState::kStopped && !r.trouble.empty())
                 add_remark(summary, fmt::format("on {}, {}", word.node->name, r.trouble));
             const bool is_said =
                 word.node->node == summary.owner || summary.cause.kind == CauseKind::kStartFailed;
             if (r.start_failed && !r.reason.empty() && !is_said)
-                add_remark(summary,
-                           fmt::format("{} cannot run the group: {}", word.node->name, r.reason));
+                add_remark_on_node(
+                    summary, fmt::format("{} cannot run the group: {}", word.node->name, r.reason));
         }
     }
 
@@ -266,7 +301,7 @@ class Story {
             kept += fmt::format(
                 "{}{} left the cluster while it was running the group in maintenance mode, and has "
                 "not come back",
-                kept.empty() ? "" : "; ", n->name);
+                kept.empty() ? "" : ". ", n->name);
         }
         if (!kept.empty() && find_holder() == nullptr) {
             summary.state = GroupState::kUnknown;
@@ -274,10 +309,13 @@ class Story {
         }
         if (!newest.on) return;
         const bool rests = kept.empty() && summary.state == GroupState::kStopped;
-        if (rests) say(summary, CauseKind::kMaintenance, describe(CauseKind::kMaintenance, {}));
-        add_remark(summary,
-                   "the group is in maintenance, so ha-suite does not start, stop or move it until "
-                   "you run 'hactl maintenance off'");
+        const std::string left_alone =
+            "the group is in maintenance, so ha-suite does not start, stop or move it until you "
+            "run 'hactl maintenance off'";
+        if (rests)
+            say(summary, CauseKind::kMaintenance, left_alone);
+        else
+            add_remark(summary, left_alone);
     }
 
     void asked(const Word& asking, GroupSummary& summary) const {
@@ -308,7 +346,7 @@ class Story {
             say(summary, CauseKind::kWaits, owner_says());
         if (word != nullptr && !word->report->gate_reason.empty())
             summary.blocked_by = word->report->gate_rule.empty() ? "T9" : word->report->gate_rule;
-        if (!silent_holders_.empty()) add_remark(summary, silent_says());
+        if (!silent_holders_.empty()) add_remark_on_node(summary, silent_says());
     }
 
     // Why the node that the table names has not started it.
@@ -319,12 +357,11 @@ class Story {
             return fmt::format("hb-resource on {} has not reported the group's state", owner);
         const GroupReport& r = *word->report;
         if (!r.gate_reason.empty())
-            return fmt::format("{} may not start the group: {}", owner, r.gate_reason);
+            return fmt::format("{} is not allowed to start the group yet: {}", owner,
+                               r.gate_reason);
         if (r.reason.empty())
-            return fmt::format("{} will start the group: {}", owner, table_says());
-        return fmt::format(
-            "{0} has not started the group ({1}). The coordinator {2} chose {0} as the owner{3}{4}",
-            owner, r.reason, author_->name, row_->reason.empty() ? "" : " because ", row_->reason);
+            return fmt::format("{} will start the group, because {}", owner, table_says());
+        return fmt::format("{} should run the group, but has not started it ({})", owner, r.reason);
     }
 
     // It failed wherever it was tried.
@@ -338,19 +375,19 @@ class Story {
             }
             given_up = given_up && word.report->given_up;
             summary.reason += fmt::format("{}{} could not start the group",
-                                          summary.reason.empty() ? "" : "; ", word.node->name);
+                                          summary.reason.empty() ? "" : ". ", word.node->name);
             if (!word.report->reason.empty()) summary.reason += " (" + word.report->reason + ")";
         }
         if (!given_up) return;
         summary.state = GroupState::kFailed;
         summary.reason += fmt::format(
-            "; the start is retried every few minutes (run 'hactl cleanup {}' to retry now)",
+            ". The start is retried every few minutes. To retry now, run 'hactl cleanup {}'",
             group_.shown());
     }
 
     void name_unfit_nodes(GroupSummary& summary) const {
         for (const auto& [id, why] : summary.no_data)
-            add_remark(summary, fmt::format("{} cannot run the group: {}", name(id), why));
+            add_remark_on_node(summary, fmt::format("{} cannot run the group: {}", name(id), why));
     }
 
     // Nobody that is heard has it, and no table names anybody.
@@ -381,8 +418,8 @@ class Story {
     [[nodiscard]] std::string silent_says() const {
         std::string text;
         for (const Word& word : silent_holders_)
-            text += fmt::format("{}{} is unreachable; its last report said that the group was {}",
-                                text.empty() ? "" : "; ", word.node->name,
+            text += fmt::format("{}{} is unreachable, and last reported the group as {}",
+                                text.empty() ? "" : ". ", word.node->name,
                                 to_string(word.report->state));
         return text;
     }
@@ -400,7 +437,7 @@ class Story {
             if (n != nullptr && (!n->report || n->report->view != view_.accepted->id))
                 names.push_back(n->name);
         }
-        return names.empty() ? "" : ": waiting for a report from " + join(names);
+        return names.empty() ? "" : ". The coordinator is waiting for a report from " + join(names);
     }
 
     const StatusView& view_;
@@ -506,8 +543,11 @@ bool may_be_served_elsewhere(const GroupSummary& group) {
 }  // namespace
 
 void add_remark(GroupSummary& group, const std::string& text) {
+    if (text.empty()) return;
+    std::string sentence = text;
+    sentence[0] = static_cast<char>(std::toupper(static_cast<unsigned char>(text[0])));
     for (std::string* to : {&group.reason, &group.remarks})
-        *to += (to->empty() ? "" : "; ") + text;
+        *to += to->empty() ? text : ". " + sentence;
 }
 
 bool sees_cluster(const ClusterStatus& status) {

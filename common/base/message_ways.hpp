@@ -8,7 +8,7 @@
 namespace hb {
 
 inline constexpr std::string_view kMessageWays =
-    "mail ADDRESS | webhook URL | ntfy URL | nagios HOST SERVICE COMMAND_FILE";
+    "'mail ADDRESS', 'webhook URL', 'ntfy URL' or 'nagios HOST SERVICE COMMAND_FILE'";
 
 inline constexpr char kSendmail[] = "/usr/sbin/sendmail";
 inline constexpr char kCurl[] = "/usr/bin/curl";

@@ -189,10 +189,9 @@ Result<AddressSpec> parse_routed_address(std::string_view text) {
         return failure(fmt::format(
             "{} cannot be a routed address, because routers do not forward packets to it", bare));
     if (text != bare && text != fmt::format("{}/{}", bare, *spec->prefix))
-        return failure(
-            fmt::format("'{}' is not valid as a routed address, which takes no netmask or "
-                        "interface; write {}::{}",
-                        printable(text), kRoutedType, bare));
+        return failure(fmt::format(
+            "a routed address takes no netmask or interface. Instead of '{}', write {}::{}",
+            printable(text), kRoutedType, bare));
     return spec;
 }
 

@@ -131,7 +131,7 @@ void AuthkeysParser::take_auth(const std::vector<Word>& words) {
             fmt::format("'auth' is given twice, first at {}", to_string(*auth_at_));
         const bool is_same = words.size() > 1 && auth_id_ && id_of(words[1]) == auth_id_;
         if (is_same)
-            diagnostics_.warning(words[0].at, twice + ": one line is enough");
+            diagnostics_.warning(words[0].at, twice + ". Remove one of the two lines");
         else
             diagnostics_.error(words[0].at,
                                twice + ", with a different number: keep only one line");
@@ -177,7 +177,7 @@ void AuthkeysParser::take_key(const std::vector<Word>& words, std::uint8_t id) {
         const std::string twice =
             fmt::format("key {} is given twice, first at {}", id, to_string(*id_at_[id]));
         if (is_known(words, id))
-            diagnostics_.warning(words[0].at, twice + ": one line is enough");
+            diagnostics_.warning(words[0].at, twice + ". Remove one of the two lines");
         else
             diagnostics_.error(words[0].at, twice +
                                                 ", and the two lines differ. Keep only one of them "
@@ -215,10 +215,9 @@ void AuthkeysParser::take_key(const std::vector<Word>& words, std::uint8_t id) {
         diagnostics_.warning(
             words[3].at,
             words[2].text.ends_with(kOpenssl)
-                ? "this key is not secret, because it is the label '(stdin)=' that openssl prints "
-                  "before a hash. Like Heartbeat, ha-suite uses only the first word after the "
-                  "method as the key, and ignores the hash. Keep this line until all nodes run "
-                  "ha-suite, then change the key on all of them"
+                ? "this key is not secret. Only the first word after the method is used as the "
+                  "key, and that word is openssl's label '(stdin)=', not the hash. Keep this line "
+                  "until all nodes run ha-suite, then change the key on all of them"
                 : "only the first word after the method is used as the key, as in Heartbeat; the "
                   "rest of the line is ignored");
     }

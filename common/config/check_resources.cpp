@@ -135,8 +135,8 @@ void check_source_addresses(const Settings& settings, Diagnostics& diagnostics) 
             const auto [first, is_new] = of_this.emplace(routes, at->position);
             if (!is_new)
                 diagnostics.error(at->position,
-                                  fmt::format("{} sets the source address of the same routes as "
-                                              "another resource in this group (see {})",
+                                  fmt::format("{} conflicts with the resource at {}, because both "
+                                              "set the source address of the same routes",
                                               word, to_string(first->second)));
             else if (const auto other = of_others.find(routes); other != of_others.end())
                 diagnostics.warning(

@@ -84,9 +84,7 @@ Result<ClusterChange> parse_cluster_change(std::string_view text) {
     const ChangePhase phase = phase_named(take_until(text, ' '));
     const auto size = whole_number<std::size_t>(take_until(text, '\n'));
     if (phase == ChangePhase::kUnknown || !size || *size > text.size())
-        return failure(
-            "its second line is damaged (the line should give the phase of the configuration "
-            "change and a length in bytes)");
+        return failure("its second line is damaged");
     Result<FileSet> before = parse_file_set(text.substr(0, *size));
     Result<FileSet> after = parse_file_set(text.substr(*size));
     if (!before || !after) return std::unexpected(before ? after.error() : before.error());

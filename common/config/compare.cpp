@@ -89,8 +89,8 @@ class Comparison {
         const auto missing = [&](const Group& group, const std::string& on,
                                  const std::string& not_on) {
             say(Severity::kError, "haresources",
-                fmt::format("group {} is configured on {} but not on {}. Until the nodes agree, "
-                            "none of them may start the group",
+                fmt::format("group {} is configured on {} but not on {}. No node is allowed to "
+                            "start the group until the files agree",
                             group.name, on, not_on));
         };
         for (const Group& group : here_.settings.groups) {

@@ -81,7 +81,7 @@ Result<void> check_postgresql_option(const std::string& key, const std::string& 
 
 Result<void> check_drbd_option(const std::string& key) {
     if (key == "failover" || key == "patience") return {};
-    return failure("the only valid options are 'failover' and 'patience'");
+    return failure("DRBD takes only the options 'failover' and 'patience'");
 }
 
 // The words of Heartbeat's days stand for Replicated::drbd::RESOURCE.

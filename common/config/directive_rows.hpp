@@ -60,9 +60,7 @@ consteval OnReload needs_restart(std::string_view why) {
     return {.takes_effect = false, .text = why};
 }
 constexpr OnReload kMediaAnew = {
-    true,
-    "hb-comm is restarted without losing any heartbeats, and the link measurements start afresh",
-    kComm};
+    true, "hb-comm is restarted, which resets the link statistics but loses no heartbeats", kComm};
 constexpr OnReload kPingsAnew = {
     true, "hb-comm and hb-ipfail are restarted without losing any heartbeats", kCommAndIpfail};
 constexpr OnReload kFencesAnew = {

@@ -17,8 +17,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = lines(&HaCfParser::take_nodes, print_nodes),
      .repeat = kOften,
      .on_reload =
-         needs_restart("nodes can communicate only if their node lists are the same. Use 'hactl "
-                       "node add' or 'hactl node remove' to change the list on all nodes at once"),
+         needs_restart("all nodes must have the same node list. To change the list on all nodes at "
+                       "once, use 'hactl node add' or 'hactl node remove' instead"),
      .help = "The nodes of the cluster. Each name must match what `uname -n` prints on that node; "
              "upper and lower case do not matter. If a node has a nodeinfo file, use the name on "
              "the first line of that file instead. List the nodes in the same order on all nodes, "
@@ -465,7 +465,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = lines(&HaCfParser::take_status_page, print_status_pages),
      .repeat = kOften,
      .fallback = "none",
-     .on_reload = kOneProgram,
+     .on_reload = takes_effect("only the status page is restarted"),
      .per_node = true,
      .help = "The address on which this node serves its status page (see docs/monitoring.md). The "
              "node also serves /metrics for Prometheus and /healthz for load balancers on this "

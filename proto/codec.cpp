@@ -62,8 +62,7 @@ void load_all(std::variant<Values...>& to, const auto& message, Reader& in) {
         if (from.has()) load(to.template emplace<Value>(), from, in);
         return from.has();
     };
-    if (!(is(static_cast<const Values*>(nullptr)) || ...))
-        in.refuse("message: the type is unknown");
+    if (!(is(static_cast<const Values*>(nullptr)) || ...)) in.refuse("the message type is unknown");
 }
 
 // A heartbeat fits into its first block, which is never given back. Between two heartbeats the

@@ -191,8 +191,8 @@ void ResourceDaemon::adopt_settings(const ipc::Setup& before) noexcept {
         if (const std::string why = may_regroup(change); !why.empty()) {
             host_.log({"reload-anew",
                        Level::kWarn,
-                       fmt::format("restarting hb-resource to load the new haresources, because "
-                                   "the change cannot be applied while it is running: {}",
+                       fmt::format("restarting hb-resource to load the new haresources. A reload "
+                                   "without a restart is not possible, because {}",
                                    why),
                        {}});
             return host_.exit(1);

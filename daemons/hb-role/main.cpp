@@ -110,7 +110,9 @@ int hb::role_main(int argc, char** argv) {
             "Runs keepalived-style notify programs when a node becomes MASTER, BACKUP, FAULT or "
             "STOP. "
             "Use it in a 'notify' line of ha.cf. Give one or more rules of this form: "
-            "@GROUP:STATE[@NODE] PROGRAM [ARGUMENT...]",
+            "@GROUP:STATE[@NODE] PROGRAM [ARGUMENT...]\n"
+            "PROGRAM runs when GROUP enters STATE, which is one of the four states above.\n"
+            "With @NODE, the rule applies only on the node of that name.",
         .options = {{runtime::kWordsOption, "", &are_private}},
         .rest = &words};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return *end;

@@ -235,9 +235,8 @@ void write_data(const ClusterStatus& status, Exposition& out) {
     for (const DataSummary& data : status.data)
         out.value(static_cast<double>(data.record.set.size()),
                   {{"group", shown_name(status, data)}, {"data", data.name}});
-    out.metric(
-        "data_writes_wait", "gauge",
-        "1 if writes have to wait, because the primary is missing or is not acknowledging writes.");
+    out.metric("data_writes_wait", "gauge",
+               "1 if writes to the replicated data are blocked, or if the data has no primary.");
     for (const DataSummary& data : status.data) {
         const CopySummary* const primary = data.primary();
         out.value(primary == nullptr || primary->report->is_blocked ? 1 : 0,

@@ -32,8 +32,8 @@ int refuse(const std::string& why) {
 int add(const WitnessStore& store, const std::vector<std::string>& words) {
     if (words.size() != 4 || !config::is_witness_key(words[3]))
         return refuse(
-            "usage: hb-witness add HOST NODES KEY. Run 'hactl witness add' on a node to get the "
-            "full command");
+            "the arguments of 'add' are missing or invalid. Run 'hactl witness add' on a cluster "
+            "node, and copy the command that it prints");
     const auto added = store.add(words[2], words[3]);
     if (!added) return refuse(added.error().text);
     fmt::print("{}\n", *added ? fmt::format("this host is now the witness of {}", words[2])
@@ -74,8 +74,10 @@ int run(int argc, char** argv) {
     const runtime::CommandLine line = {
         .program = "hb-witness",
         .about =
-            "Breaks ties in two-node clusters. Commands: add HOST NODES KEY, list, remove NAME. "
-            "Without a command, the witness runs in the foreground.",
+            "Breaks ties in two-node clusters. Without a command, runs in the foreground.\n"
+            "  add HOST NODES KEY  add a cluster; 'hactl witness add' prints the arguments\n"
+            "  list                show each cluster's name and vote\n"
+            "  remove NAME         remove the cluster that 'list' shows as NAME",
         .options = {{"state-dir", "the directory that stores each cluster's key and vote",
                      &options.state_dir},
                     {"port", "UDP port", &options.port},

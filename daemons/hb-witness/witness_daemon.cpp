@@ -219,7 +219,7 @@ void WitnessDaemon::keep(Served& served, const Ballot& ballot) {
     const Result<void> kept = ballot.vote || served.rounds.take(runtime::now())
                                   ? store_.keep(served.name, ballot)
                                   : failure(
-                                        "the nodes are requesting new votes too often; the next "
+                                        "the nodes are requesting new votes too often. The next "
                                         "vote is delayed by a second");
     if (!kept) {
         if (const auto more = complaints_.allow(served.name, runtime::now()))

@@ -102,9 +102,7 @@ Result<bool> WitnessStore::add(const std::string& nodes, const std::string& key)
     for (const ServedCluster& one : *served) {
         if (one.key == key) return false;
         if (wire::witness_cluster(one.key) == cluster)
-            return failure(
-                "this key produces the same cluster id as the key of another cluster: create a new "
-                "key");
+            return failure("this key conflicts with the key of another cluster. Create a new key");
     }
     std::string name = nodes;
     std::ranges::replace(name, ',', '+');

@@ -516,10 +516,7 @@ int daemon_main(int argc, char** argv, const DaemonSpec& spec) {
     socklen_t length = sizeof type;
     if (::getsockopt(kMasterFd, SOL_SOCKET, SO_TYPE, &type, &length) != 0 ||
         type != SOCK_SEQPACKET) {
-        fmt::print(stderr,
-                   "{}: no channel to hb-master on descriptor {}. This daemon must be started by "
-                   "hb-master, not by hand\n",
-                   name, kMasterFd);
+        fmt::print(stderr, "{}: this daemon must be started by hb-master, not by hand\n", name);
         return kExitFailed;
     }
     ::signal(SIGPIPE, SIG_IGN);

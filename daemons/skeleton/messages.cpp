@@ -37,9 +37,7 @@ Result<ipc::Message> decode(ipc::Program from, ipc::Program to, std::string_view
     if (is(kHealth, kResource)) return decode_as<ipc::HealthToResource>(bytes);
     if (is(kResource, kHealth)) return decode_as<ipc::ResourceToHealth>(bytes);
     if (is(kHealth, kMembership)) return decode_as<ipc::HealthToMembership>(bytes);
-    return failure(
-        "received an unexpected message from a daemon that does not normally communicate with this "
-        "one");
+    return failure("these two daemons are not meant to exchange messages");
 }
 
 }  // namespace hb::skeleton

@@ -20,9 +20,10 @@ std::string unknown(const char* what, const std::string& text,
     if (text.empty())
         return fmt::format("you must specify a {}; choose from: {}", what, fmt::join(known, ", "));
     if (known.empty())
-        return fmt::format("there is no {0} named {1}, because no {0} is configured", what, text);
-    return fmt::format("there is no {} named {}; choose from: {}{}", what, text,
-                       fmt::join(known, ", "), config::did_you_mean(text, known));
+        return fmt::format("cannot find {1}, because no {0} is configured", what, text);
+    const std::string hint = config::did_you_mean(text, known);
+    return fmt::format("there is no {} named {}{} Choose from: {}", what, text,
+                       hint.empty() ? std::string(".") : hint, fmt::join(known, ", "));
 }
 
 }  // namespace

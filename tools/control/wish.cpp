@@ -77,7 +77,7 @@ std::string obstacle(const GroupSummary& group, NodeId node, const ClusterStatus
         return fmt::format("a health check fails on {} ({})", there.name, ill->second);
     for (const auto* reasons : {&group.cannot_run, &group.cut_off})
         if (const auto reason = reasons->find(node); reason != reasons->end())
-            return fmt::format("{} cannot run the group ({})", there.name, reason->second);
+            return fmt::format("{} cannot run the group, because {}", there.name, reason->second);
     return {};
 }
 

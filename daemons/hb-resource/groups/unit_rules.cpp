@@ -65,7 +65,7 @@ UnitAnswer unit_answer(UnitQuestion question, const std::string& unit, const Uni
             if (!facts.condition.value_or(true))
                 return {Outcome::kFailed,
                         fmt::format("systemd skipped the start of unit {} because a condition "
-                                    "check failed (see 'systemctl status {}')",
+                                    "check failed; see 'systemctl status {}'",
                                     unit, unit)};
             // One that has done its work and ended is inactive, and well.
             if (active == "failed" || waits_for_restart(facts))

@@ -67,11 +67,12 @@ void AddressClaims::heard(const ipc::AddressConflict& m, MonoTime now) {
             now - *a.conflict_logged < known_.s.config.deadtime)
             continue;
         a.conflict_logged = now;
-        outbox_.say_group(Level::kError, "address-conflict", g,
-                          what + ", but this node is using that IP address",
-                          {{"HB_ADDRESS", m.where.address.to_string()},
-                           {"HB_MAC", m.by.to_string()},
-                           {"HB_LINK", m.where.interface}});
+        outbox_.say_group(
+            Level::kError, "address-conflict", g,
+            what + ", but this node is using that IP address. Clients might reach the wrong host",
+            {{"HB_ADDRESS", m.where.address.to_string()},
+             {"HB_MAC", m.by.to_string()},
+             {"HB_LINK", m.where.interface}});
     }
 }
 

@@ -184,7 +184,7 @@ void Connectivity::tell_of_silent_ports(MonoTime now) {
                 outbox_.say_group(
                     Level::kWarn, "port-silent", g,
                     fmt::format("this node gets no reply from {} on {}, although the link is up. "
-                                "The switch port may not be forwarding traffic yet. {} will move "
+                                "The switch port might not be forwarding traffic yet. {} will move "
                                 "back to this node when a reply arrives, or after {} at the latest",
                                 known_.name_of(g.row()->owner), place.interface, name,
                                 hb::to_string(PortWatch::kPatience)),

@@ -88,7 +88,8 @@ std::string Fencing::failed_stop_of(NodeId peer) const {
             return !theirs.standby && !theirs.leaving;
         });
         if (we_can || third_can)
-            return fmt::format("group {} could not be stopped on that node", name);
+            return fmt::format("the group {} could not be stopped on {}", name,
+                               known_.name_of(peer));
     }
     return {};
 }
@@ -299,10 +300,11 @@ void Fencing::confirm_without_device(const ipc::AdminRequest& r, MonoTime now) {
         r, true,
         fmt::format(
             "{} is now considered powered off{}", node,
-            kept ? ". Other nodes may now start the groups that it was running in maintenance mode"
-            : other_groups ? ". You can now add groups again. Adding groups was blocked because "
-                             "that node had a different haresources file"
-                           : ""));
+            kept ? ". Its groups that were in maintenance mode are now allowed to start on other "
+                   "nodes"
+            : other_groups
+                ? ". Its different haresources file no longer prevents you from adding groups"
+                : ""));
 }
 
 void Fencing::request_history(const ipc::AdminRequest& r) {

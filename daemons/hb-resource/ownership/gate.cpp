@@ -108,9 +108,9 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
             return closed(
                 "G2",
                 p.status.hears_us
-                    ? fmt::format("{} is reachable, but has not joined this node's cluster", p.name)
+                    ? fmt::format("{} is reachable, but has not joined the cluster", p.name)
                     : fmt::format(
-                          "{} is sending heartbeats, but does not receive this node's heartbeats",
+                          "heartbeats arrive from {0}, but heartbeats sent to {0} are not received",
                           p.name));
         }
         for (const GatePeer& y : in.peers) {
@@ -144,9 +144,8 @@ GateVerdict ask_peer(const GatePeer& p, const GateInput& in, const TestOnlyRules
 GateVerdict ask_witness(const GateInput& in) {
     const bool a_moment =
         std::ranges::any_of(in.peers, [&](const GatePeer& p) { return is_just_lost(p, in); });
-    GateVerdict verdict =
-        closed("Q6", a_moment ? "asking the witness"
-                              : "the witness has not voted for this node to take over");
+    GateVerdict verdict = closed(
+        "Q6", a_moment ? "asking the witness" : "the witness has not voted for the takeover");
     verdict.a_moment = a_moment;
     return verdict;
 }
@@ -159,7 +158,7 @@ GateVerdict ask_majority(const GateInput& in, const TestOnlyRulesDropped& drop) 
         return closed("G7", fmt::format("there is no quorum (only {} of {} nodes are connected)",
                                         in.view.members.size(), in.nodes));
     if (in.pings_count && (!in.ping_answered || in.now - *in.ping_answered >= in.deadtime))
-        return closed("G7", "this node is isolated (no ping node answers)");
+        return closed("G7", "the node is isolated (no ping node answers)");
     return {};
 }
 
@@ -234,9 +233,8 @@ GateVerdict ask_other_groups(const GateInput& in) {
             continue;
         if (const auto sign = in.signs.answered.find(p.status.peer);
             sign != in.signs.answered.end())
-            return closed(
-                "G12", fmt::format("{} is still alive: it answers on the network at the address {}",
-                                   p.name, sign->second.to_string()));
+            return closed("G12", fmt::format("{} still answers on the network at the address {}",
+                                             p.name, sign->second.to_string()));
         // A group with addresses of its own has just spent a window on them.
         if (!in.signs.is_asking || !in.probes.empty()) continue;
         GateVerdict moment =
@@ -286,7 +284,7 @@ GateVerdict ask_gate(const GateInput& in, const TestOnlyRulesDropped& drop) {
     // deadtime to know it (L6), as it does after its last answer (G8).
     if (!drop.g7 && !drop.g8_hold && in.ping_nodes && in.pings_whole_since &&
         in.now - *in.pings_whole_since < longest_deadtime(in) + letting_go(in, drop))
-        return closed("G7", "this node was isolated until a moment ago");
+        return closed("G7", "the node was isolated until a moment ago");
 
     if (drop.g8 || (drop.g6_left_passes_g8 && only_left)) return {};
     GateVerdict verdict;

@@ -90,8 +90,8 @@ void MaintenanceRules::request(const ipc::AdminRequest& r, bool on) {
         for (const auto& [node, keeper] : g.keeping.keepers)
             if (!on && node != known_.s.self && !keeper.released && !known_.in_view(node))
                 kept += fmt::format(
-                    "; {} will not start on any node until {} comes back or is confirmed to be "
-                    "powered off",
+                    ". The group {} will not start on any node until {} comes back or is confirmed "
+                    "to be powered off",
                     name, known_.name_of(node));
     }
     if (changed == 0)

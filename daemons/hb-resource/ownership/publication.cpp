@@ -72,7 +72,7 @@ std::string Publication::leftover() const {
         if (g.state() == GroupState::kFailed)
             return fmt::format("{}: {}", g.settings.shown(), g.status().reason);
     return maintenance_.keeps_removed_groups()
-               ? "a group was left running because it was in maintenance"
+               ? "a group was in maintenance when it was removed, so it was not stopped"
                : "";
 }
 

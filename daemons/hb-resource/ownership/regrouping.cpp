@@ -27,13 +27,12 @@ std::string Regrouping::may_change(const GroupName& name) const {
         const auto peer = known_.peers.find(node);
         const bool lacks_group = known_.in_view(node) && peer != known_.peers.end() &&
                                  peer->second.report && !peer->second.report->groups.contains(name);
-        return fmt::format(
-            "{} left the cluster while it was running {} in maintenance mode. That node {}",
-            known_.name_of(node), name,
-            lacks_group ? "is back, but its haresources no longer lists the group, which may still "
-                          "be running there. Add the group to that file again and restart ha-suite "
-                          "on that node"
-                        : "has not come back");
+        return fmt::format("{1} might still be running in maintenance mode on {0}, {2}",
+                           known_.name_of(node), name,
+                           lacks_group
+                               ? "whose haresources no longer lists the group. Add the group to "
+                                 "that file again, then restart ha-suite on that node"
+                               : "which has left the cluster");
     }
     if (known_.removed_part_of(g) != nullptr)
         return fmt::format(

@@ -226,8 +226,8 @@ std::string Replicas::why_let_go(MonoTime now) const {
         if (set.data->is_owner() && facts.self < other->node) return {};
         if (!set.data->is_owner() && said != nullptr && said->role == DataRole::kPrimary)
             why = fmt::format(
-                "{1} is the primary of {0} and cannot get the witness's vote while this node runs "
-                "any group",
+                "{1} needs the witness's vote as the primary of {0}. The witness votes for {1} "
+                "only after this node has stopped all groups",
                 name, other->name);
     }
     return why;
@@ -247,8 +247,8 @@ void Replicas::judge(MonoTime now) {
         const auto set = sets_.find(spec.name);
         if (set == sets_.end()) {
             copies.no_data =
-                "the node has no copy of the data, because the resource's nodes= option does not "
-                "list that node";
+                "the node is not listed in the resource's nodes= option, so it has no copy of the "
+                "data";
             continue;
         }
         DataSet& data = *set->second.data;
@@ -288,8 +288,8 @@ void Replicas::ask_for_fencing(const Set& set, const DataFacts& facts) {
         !contact_.witness().counts() && !contact_.is_lost() && set.data->report(facts).asks_yield)
         fencing_.gate_wants(
             other->node,
-            fmt::format("writes to {} are blocked because the primary is waiting for that node",
-                        set.spec.name));
+            fmt::format("writes to {} are blocked because the primary is waiting for {}",
+                        set.spec.name, other->name));
 }
 
 void Replicas::act(MonoTime now) {

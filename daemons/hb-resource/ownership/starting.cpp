@@ -66,16 +66,18 @@ void Starting::start_what_may(MonoTime now) {
 
 std::string Starting::start_forbidden(const Group& g, MonoTime now) const {
     const OwnershipSettings& s = known_.s;
+    const std::string& self = known_.name_of(s.self);
     if (!s.dropped.l2_l3 && contact_.has_no_majority())
         return s.config.has_quorum()
-                   ? "this node cannot reach a majority of the nodes"
-                   : "this node cannot reach its peer, and the witness has not voted for this node";
+                   ? fmt::format("{} cannot reach a majority of the nodes", self)
+                   : fmt::format("{} cannot reach its peer and does not have the witness's vote",
+                                 self);
     if (!known_.s.dropped.l2_l3 && contact_.is_isolated())
-        return "this node is isolated (it cannot reach any peer or ping node)";
+        return fmt::format("{} is isolated (it cannot reach any peer or ping node)", self);
     if (!g.copies.no_data.empty()) return g.copies.no_data;
     if (!claims_.can_claim(g))
-        return "waiting until hb-comm is ready to tell other nodes that this node uses the group's "
-               "addresses";
+        return "waiting until hb-comm is ready to announce the group's addresses to the other "
+               "nodes";
     for (const Member& m : known_.view->members) {
         if (m.node == known_.s.self) continue;
         if (std::string why = forbidden_by(m.node, g, now); !why.empty()) return why;
@@ -95,14 +97,14 @@ std::string Starting::forbidden_by(NodeId member, const Group& g, MonoTime now) 
     const bool is_stopped = said->state == GroupState::kStopped ||
                             (drop.t92_failed && said->state == GroupState::kFailed);
     if (!is_stopped)
-        return fmt::format("{} reports that the group's state on that node is '{}'", name,
-                           to_string(said->state));
+        return fmt::format("the group is in the state '{}' on {}", to_string(said->state), name);
     const bool has_promised =
         said->bar >= g.row()->pred || drop.t92_bar || (report->leaving && !drop.t92_leaving);
     if (!has_promised)
         return fmt::format("waiting for {} to confirm that it will not start the group", name);
     if (!contact_.behind_reports().good(member, now) && !drop.t93_lease)
-        return fmt::format("{} has not acknowledged this node's recent heartbeats", name);
+        return fmt::format("{} has not acknowledged the recent heartbeats from {}", name,
+                           known_.name_of(known_.s.self));
     return {};
 }
 
@@ -198,9 +200,8 @@ GateVerdict Starting::ask_gate(const Group& g, const SignsOfLife& signs, MonoTim
 
 void Starting::stay_closed(const Group& g, const GateVerdict& v) {
     for (const NodeId x : v.fence)
-        fencing_.gate_wants(
-            x, fmt::format("the takeover of {} is waiting for that node to be powered off",
-                           g.settings.shown()));
+        fencing_.gate_wants(x, fmt::format("{} cannot be taken over until {} is powered off",
+                                           g.settings.shown(), known_.name_of(x)));
     // The progress of a fencing changes often, and hb-fence logs it.
     const bool was_fencing = !g.gate.reason.empty() && g.gate.is_fencing;
     gates_[g].is_fencing = !v.fence.empty();
@@ -227,8 +228,8 @@ void Starting::start(const Group& g, const GateVerdict& v) {
     if (v.weak)
         outbox_.say_group(
             Level::kWarn, "weak-evidence", g,
-            fmt::format("starting {}, although this node could not confirm that the group's "
-                        "addresses are unused: it saw no traffic at all on the network",
+            fmt::format("starting {}, although its addresses might still be in use. This node "
+                        "could not check them, because no network traffic arrived at all",
                         g.settings.shown()));
     outbox_.say_group(Level::kInfo, "group-starting", g,
                       fmt::format("acquiring {}: {}{}", g.settings.shown(), g.status().reason,

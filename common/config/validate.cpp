@@ -165,9 +165,8 @@ void Validator::check_lease() {
         diagnostics_.warning(
             place("deadtime", "keepalive"),
             fmt::format(
-                "{}, so a single lost heartbeat could stop groups. To prevent this, "
-                "ha-suite pings the ping nodes (see {}) every {}. The groups keep running as "
-                "long as a ping node answers",
+                "{}, so a single lost heartbeat could stop groups. However, the groups keep "
+                "running as long as a ping node answers (see {}). ha-suite sends a ping every {}",
                 text, to_string(s.pings[0].position), hb::to_string(ping_pace())));
 }
 
@@ -213,9 +212,9 @@ void Validator::check_lines() {
                                                        costs, dead, least(too_slow)));
         else if (late(m.baud))
             diagnostics_.warning(
-                m.position, fmt::format("{}. At this speed, a peer's reply can take up to {}, but "
-                                        "replies must arrive within 3/4 of {}. No group can start "
-                                        "while this is the only working link. Use {}",
+                m.position, fmt::format("{}. A peer's reply can take up to {}, which is more than "
+                                        "the allowed 3/4 of {}. As a result, no group can start "
+                                        "while the serial link is the only working link. Use {}",
                                         costs,
                                         hb::to_string(std::chrono::ceil<std::chrono::milliseconds>(
                                             line_answer_time(s.keepalive, frame))),
@@ -294,10 +293,10 @@ void Validator::check_watchdog() {
     if (!s.watchdog_evidence || !is_sound({"watchdog_evidence"})) return;
     const Position& at = places_.directives.at("watchdog_evidence");
     if (!is_given("watchdog"))
-        diagnostics_.error(at,
-                           "'watchdog_evidence on' requires a 'watchdog' line. If this node had no "
-                           "watchdog, the other nodes would wrongly assume that it had been reset. "
-                           "They would then start groups that are still running on this node");
+        diagnostics_.error(
+            at,
+            "'watchdog_evidence on' requires a 'watchdog' line. Without a watchdog, an unreachable "
+            "node is not reset, so the other nodes could start groups that it is still running");
     if (is_sound({"node", "quorum"}) && !s.nodes.empty() && !s.has_quorum())
         diagnostics_.error(at,
                            "'watchdog_evidence on' works only in a cluster that uses quorum. "

@@ -24,8 +24,9 @@ std::string standard_of(const Option& option) {
 }
 
 void print_help(const CommandLine& line) {
-    fmt::print("{}\nusage: {} [options]{}\n\n", line.about, line.program,
-               line.rest == nullptr ? "" : " [--] word...");
+    fmt::print(
+        "{}\nusage: {} [options]{}\n\n", line.about, line.program,
+        line.rest == nullptr ? "" : " [--] word...\nThe words are the arguments described above.");
     for (const Option& option : line.options) {
         if (option.help.empty()) continue;
         const bool is_flag = std::holds_alternative<bool*>(option.value);

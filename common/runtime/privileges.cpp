@@ -119,7 +119,8 @@ Result<void> drop_privileges(const PrivilegePlan& plan) {
     if (!plan.keep_bounding_set) {
         capng_clear(CAPNG_SELECT_BOUNDS);
         if (const int rc = capng_apply(CAPNG_SELECT_BOUNDS); rc != 0)
-            return failure(fmt::format("the capability bounding set cannot be dropped ({})", rc));
+            return failure(fmt::format(
+                "the capability bounding set cannot be dropped (libcap-ng error {})", rc));
     }
     if (::prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0) != 0 && errno != EINVAL)
         return errno_failure("PR_CAP_AMBIENT_CLEAR_ALL");

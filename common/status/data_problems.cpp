@@ -44,11 +44,12 @@ class DataSearch {
         const std::string text =
             fmt::format("writes to {} are blocked while the primary waits for {}", shown_, whom);
         warn("data-waits", text,
-             data_.needs_two ? "repair the other copy. To allow writes with only one copy, remove "
-                               "copies=2 from haresources and run 'hactl reload'"
-                             : fmt::format("bring {0} back. If {0} is powered off, you can unblock "
-                                           "writes by running 'hactl data force {2}' on {1}",
-                                           whom, name(primary.node), shown_));
+             data_.needs_two
+                 ? "repair the copy that the primary is waiting for. To allow writes "
+                   "with only one copy, remove copies=2 from haresources and run 'hactl reload'"
+                 : fmt::format("bring {0} back. If {0} is powered off, you can unblock "
+                               "writes by running 'hactl data force {2}' on {1}",
+                               whom, name(primary.node), shown_));
         out_.back().is_outage = true;
         allow(text);
     }
@@ -97,7 +98,7 @@ class DataSearch {
                                "keep, then run 'hactl data rebuild {0}' on the other node",
                                shown_)
                  : fmt::format("to discard the changes made on {0}, run 'hactl data rebuild {1}' "
-                               "on that node. To keep those changes, see drbd.md",
+                               "on {0}. To keep those changes, see drbd.md",
                                node, shown_));
     }
 
@@ -116,9 +117,9 @@ class DataSearch {
             std::tie(what, command) = std::pair("DRBD is not up", "up");
         if (what == nullptr) return;
         warn("data-trouble", fmt::format("{} on {}: {}", shown_, node, what),
-             fmt::format("find the cause in that node's kernel log and repair it, then run "
-                         "'drbdadm {} {}' on that node",
-                         command, data_.name.substr(data_.name.rfind(':') + 1)));
+             fmt::format(
+                 "on {}, find the cause in the kernel log and repair it, then run 'drbdadm {} {}'",
+                 node, command, data_.name.substr(data_.name.rfind(':') + 1)));
         allow(fmt::format("DRBD on {} is changing its state", node));
     }
 
@@ -139,8 +140,8 @@ class DataSearch {
         if (report.entry.is_relearned && data_.record.names(copy.node) && report.mirror &&
             report.mirror->is_connected())
             return warn("data-trouble",
-                        fmt::format("{} has lost track of which copies of {} are up to date; it "
-                                    "will recover this information once DRBD is in sync",
+                        fmt::format("{} has lost track of which copies of {} are up to date. This "
+                                    "information will be restored once DRBD is in sync",
                                     node, shown_),
                         "wait for the resync; 'hactl data' shows its progress");
         if (report.entry.is_relearned && data_.record.names(copy.node) &&
@@ -156,7 +157,7 @@ class DataSearch {
         warn("data-trouble",
              fmt::format("the replication of {} has a problem on {}: {}", shown_, node,
                          report.problem),
-             "repair the cause on that node; ha-suite will retry automatically");
+             fmt::format("repair the cause on {}; ha-suite will retry automatically", node));
         allow(fmt::format("retrying the last replication operation for {} on {}", shown_, node));
     }
 

@@ -56,6 +56,9 @@ class GroupSearch {
     [[nodiscard]] const std::string& name(NodeId node) const {
         return status_.nodes.at(rank(node)).name;
     }
+    [[nodiscard]] std::string owner_name() const {
+        return group_.owner ? name(*group_.owner) : "the affected node";
+    }
     [[nodiscard]] std::string where() const {
         return group_.owner ? "on " + name(*group_.owner) : "on no node";
     }
@@ -74,8 +77,8 @@ class GroupSearch {
             case GroupState::kFailed:
                 outage("group-failed",
                        fmt::format("{} has failed {}. Reason: {}", shown_, where(), group_.reason),
-                       fmt::format("repair the cause, then run 'hactl cleanup {}' on that node",
-                                   shown_));
+                       fmt::format("repair the cause, then run 'hactl cleanup {}' on {}", shown_,
+                                   owner_name()));
                 return false;
             case GroupState::kStopped:
             case GroupState::kUnknown:
@@ -96,11 +99,16 @@ class GroupSearch {
     }
 
     [[nodiscard]] std::string advice_for_down() const {
-        if (!group_.cannot_run.empty())
+        if (!group_.cannot_run.empty()) {
+            std::vector<std::string_view> failed;
+            failed.reserve(group_.cannot_run.size());
+            for (const auto& entry : group_.cannot_run)
+                failed.push_back(name(entry.first));
             return fmt::format(
-                "repair the cause on that node, then run 'hactl cleanup {}' there. The output of "
-                "resource scripts is in 'journalctl -u ha-suite'",
-                shown_);
+                "on {}, repair the cause of the failed start, then run 'hactl cleanup {}'. The "
+                "output of resource scripts is in 'journalctl -u ha-suite'",
+                fmt::join(failed, " and "), shown_);
+        }
         const bool lacks_vote = status_.witness &&
                                 status_.witness->word.step() != WitnessWord::Step::kWithout &&
                                 !std::ranges::all_of(status_.nodes, &NodeSummary::in_view);
@@ -108,13 +116,13 @@ class GroupSearch {
             std::ranges::count(status_.data, group_.name, &DataSummary::group) > 0;
         if (lacks_vote && has_data && group_.cause.kind == CauseKind::kWaits)
             return fmt::format(
-                "bring the other node back, because it may have newer data. If that node is gone "
+                "bring the unreachable node back, because it may have newer data. If it is gone "
                 "for good, run 'hactl quorum ignore' and then 'hactl data force {}'",
                 shown_);
         if (lacks_vote && group_.cause.kind == CauseKind::kWaits)
             return fmt::format(
-                "run 'hactl why {}' for details. If you are sure that the other node is powered "
-                "off, run 'hactl quorum ignore'",
+                "run 'hactl why {}' for details. If you are sure that the unreachable node is "
+                "powered off, run 'hactl quorum ignore'",
                 shown_);
         if (group_.blocked_by == kDataRule ||
             (!group_.no_data.empty() && group_.no_data.size() == group_.by_node.size()))
@@ -134,15 +142,17 @@ class GroupSearch {
         if (failure != group_.failed_before.end())
             return outage("group-retrying",
                           fmt::format("{}, after a failed attempt: {}", step, failure->second),
-                          "repair the cause on that node. The output of resource scripts is in "
-                          "'journalctl -u ha-suite'");
+                          fmt::format("repair the cause on {}. The output of resource scripts is "
+                                      "in 'journalctl -u ha-suite'",
+                                      owner_name()));
         std::string text = fmt::format("{} has been {} {} for more than {}", shown_,
                                        to_string(group_.state), where(), to_string(kLongCall));
         for (const GroupTroubleOn& trouble : group_.troubles)
             if (trouble.kind == TroubleKind::kSlow) text += ": " + trouble.text;
         outage("group-slow", text,
-               "'journalctl -u ha-suite' on that node shows which script is still running; the "
-               "script will be killed after agent_timeout");
+               fmt::format("run 'journalctl -u ha-suite' on {} to see which script is still "
+                           "running. The script will be killed after agent_timeout",
+                           owner_name()));
         allow(kLongCall, step);
     }
 
@@ -150,8 +160,8 @@ class GroupSearch {
         if (group_.unreachable && std::ranges::count(group_.no_session, group_.owner) == 0)
             outage(
                 "group-unreachable",
-                fmt::format("{} runs {}, but clients cannot reach it: that node has no carrier "
-                            "on the group's network interface",
+                fmt::format("{} runs {}, but clients cannot reach it, because the group's network "
+                            "interface has no carrier",
                             shown_, where()),
                 "check the network cable, or move the group with 'hactl move " + shown_ + " NODE'");
         std::vector<std::string_view> running;
@@ -186,11 +196,13 @@ class GroupSearch {
         const std::string move = fmt::format("hactl move {} {}", shown_, name(*spare));
         const GroupCourse course = group_.course.value_or(GroupCourse{});
         if (course.stays_by_request)
-            return fails("The group stays on that node because an admin moved it there", move);
+            return fails(
+                fmt::format("The group stays on {} because an admin moved it there", owner_name()),
+                move);
         if (course.hold > Duration::zero())
             return fails(
-                fmt::format("The group cannot move to {1} yet, because it has just moved and "
-                            "must wait {0} between moves",
+                fmt::format("The group cannot move to {1} yet, because it must wait {0} after its "
+                            "previous move",
                             to_string(std::chrono::ceil<std::chrono::seconds>(course.hold)),
                             name(*spare)),
                 "to move the group now, run '" + move + "'");
@@ -278,8 +290,9 @@ class GroupSearch {
                             fmt::format("{0} cannot fail over to {1}, because the group's health "
                                         "check is failing on {1}: {2}",
                                         shown_, there, group_.ill.at(node)),
-                            "repair the service on that node. If the service is meant to run only "
-                            "on the active node, add on=owner to the health check");
+                            fmt::format("repair the service on {}. If the service is meant to run "
+                                        "only on the active node, add on=owner to the health check",
+                                        there));
             case Obstacle::kNoCarrier:
                 return warn(
                     "no-carrier", text,

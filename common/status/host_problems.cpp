@@ -54,8 +54,8 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
                 "run 'hactl key rotate'");
         case kDaemonSilent:
             return problem("daemon-silent", fmt::format("{} does not answer on {}", about, node),
-                           "hb-master will restart the daemon; if the problem persists, check for "
-                           "a hung disk");
+                           "wait for hb-master to restart the daemon. If the problem persists, "
+                           "check for a hung disk");
         case kDaemonCrashes:
             return problem("daemon-crashes", fmt::format("{} keeps crashing on {}", about, node),
                            "run 'journalctl -u ha-suite'");

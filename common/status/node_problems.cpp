@@ -30,9 +30,11 @@ class NodeSearch {
             if (node_.leaving)
                 return warn("node-stopped", fmt::format("ha-suite was stopped on {}", n),
                             fmt::format("run 'systemctl start ha-suite' on {}", n));
-            return warn("node-dead", fmt::format("{} is unreachable{}", n, refused()),
-                        "check that the unreachable node is powered on, and run 'systemctl status "
-                        "ha-suite' there. To check the network, run 'hactl net' on this node");
+            return warn(
+                "node-dead", fmt::format("{} is unreachable{}", n, refused()),
+                fmt::format("check that {0} is powered on, and run 'systemctl status ha-suite' on "
+                            "{0}. To check the network, run 'hactl net' on {1}",
+                            n, status_.nodes.at(rank(status_.self)).name));
         }
         look_at_membership();
         look_at_willingness();

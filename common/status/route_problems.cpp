@@ -64,7 +64,7 @@ class RouteSearch {
         if (!bgp_.can_announce(address) && std::ranges::count(group.no_session, id_) > 0)
             return Problem{.id = "no-bgp-session",
                            .text = fmt::format("{0} cannot announce {1} over BGP, so clients {2} "
-                                               "{3} on that node. Reason: {4}",
+                                               "{3} on {0}. Reason: {4}",
                                                node_.name, text,
                                                runs ? "cannot reach" : "would not be able to reach",
                                                group.shown(), why_no_session(bgp_, address)),
@@ -83,8 +83,8 @@ class RouteSearch {
                 .progress = fmt::format("{} is about to announce {}", node_.name, text)};
         if (state == GroupState::kStopped && route != nullptr)
             return Problem{.id = "route-without-group",
-                           .text = fmt::format("{} is announcing the address {} over BGP, although "
-                                               "group {} is not running on that node",
+                           .text = fmt::format("{0} is announcing the address {1} over BGP, "
+                                               "although group {2} is not running on {0}",
                                                node_.name, text, group.shown()),
                            .remedy = compare,
                            .grace = kExportTime,
@@ -96,11 +96,12 @@ class RouteSearch {
                     "{0} announces {1} over BGP with {2}. If {0} dies, routers will keep sending "
                     "traffic along its stale route, even after another node has taken over",
                     node_.name, text,
-                    route->med == 0 ? "no MED" : fmt::format("MED {}", route->med)),
-                .remedy = fmt::format(
-                    "{}. If the configuration is correct, the route metric (MED) has reached its "
-                    "lower limit; move {} to another node to reset the metric",
-                    compare, group.shown())};
+                    route->med == 0 ? "no route metric (MED)"
+                                    : fmt::format("a route metric (MED) of only {}", route->med)),
+                .remedy =
+                    fmt::format("{}. If the configuration is correct, the metric has reached its "
+                                "lower limit. To reset the metric, move {} to another node",
+                                compare, group.shown())};
         return std::nullopt;
     }
 

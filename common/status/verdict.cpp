@@ -68,7 +68,7 @@ class Search {
                    unheard.empty() ? fmt::format("{} is starting", self)
                                    : fmt::format("{} is starting, and is waiting for {}", self,
                                                  fmt::join(unheard, ", ")),
-                   "this node will continue alone once the initdead timeout expires");
+                   fmt::format("{} will continue alone once the initdead timeout expires", self));
             return;
         }
         if (!status_.quorum || status_.quorum->held()) return;
@@ -76,8 +76,11 @@ class Search {
             "there is no quorum, because only {} of {} nodes are connected ({} are needed)",
             status_.quorum->present, status_.nodes.size(), status_.quorum->needed);
         if (status_.quorum->ignored)
-            warn("quorum-ignored", "", count + "; groups are allowed to run here anyway",
-                 "an admin ran 'hactl quorum ignore'; quorum is ignored until a node joins or "
+            warn("quorum-ignored", "",
+                 count +
+                     ". Groups are allowed to run anyway, because an admin ran 'hactl quorum "
+                     "ignore'",
+                 "bring the missing nodes back. Quorum is ignored only until a node joins or "
                  "leaves");
         else
             outage("no-quorum", "", count + "; no group can run here",
@@ -117,7 +120,7 @@ class Search {
                  status_.quorum->needed == status_.nodes.size())
             warn("no-spare", "",
                  "if either node fails, the other one loses quorum and stops all groups",
-                 "turn quorum off and add a witness, or add a third node");
+                 "add a third node. Alternatively, turn quorum off and add a witness");
     }
 
     void look_at_maintenance() {
@@ -198,16 +201,18 @@ class Search {
             case WitnessDoubt::kTooFar:
                 return unfit(fmt::format("its answers take longer than {} ms",
                                          to_ms(witness.longest_round_trip)),
-                             "use a witness with lower network latency, or increase deadtime or "
-                             "decrease keepalive in ha.cf");
+                             "use a witness with lower network latency. Alternatively, set a "
+                             "longer deadtime or a shorter keepalive in ha.cf");
             case WitnessDoubt::kByGroup:
                 return warn(
                     "witness-behind-group", witness.host,
                     fmt::format(
-                        "this node's route to the witness {} goes through a floating address. If "
-                        "the other node fails, this node will lose contact with the witness too",
-                        witness.host),
-                    "give this node a route to the witness that does not depend on the other node");
+                        "the route from {0} to the witness {1} goes through a floating address. If "
+                        "the other node fails, {0} will lose contact with the witness too",
+                        name(status_.self), witness.host),
+                    fmt::format(
+                        "give {} a route to the witness that does not use a floating address",
+                        name(status_.self)));
             case WitnessDoubt::kOtherNode:
                 return unfit(
                     "the other node receives the witness's replies too late, or does not receive "
@@ -244,7 +249,8 @@ std::string verdict(const ClusterStatus& status, const Problems& problems) {
     const std::vector<std::string> steps = in_progress(status);
     if (steps.size() == 1) return fmt::format("In progress: {}.", steps.front());
     if (!steps.empty())
-        return fmt::format("In progress: {}, and {} more.", steps.front(), steps.size() - 1);
+        return fmt::format("In progress: {} (and {}).", steps.front(),
+                           counted(steps.size() - 1, "other operation"));
     return fmt::format("All well: {}, {}.", counted(status.nodes.size(), "node"),
                        counted(status.groups.size(), "group"));
 }

@@ -135,7 +135,8 @@ std::expected<HeartbeatFrame, std::string> open_heartbeat_frame(std::string_view
     if (!method) return refused(fmt::format("signed with unknown key {}", claim->key_index));
     if (!is_authentic(*method, *claim, covered, keys))
         return refused(
-            fmt::format("signed with the wrong key {} ({})", claim->key_index, to_string(*method)));
+            fmt::format("signed with a key that differs from key {} ({}) in the local authkeys",
+                        claim->key_index, to_string(*method)));
 
     HeartbeatFrame frame{.kind = HeartbeatFrame::Kind::kOther};
     std::string_view rest = covered.substr(kBegin.size(), end - kBegin.size());

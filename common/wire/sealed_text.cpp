@@ -145,11 +145,12 @@ Result<std::string> SealReader::open(std::string_view sealed, const config::Auth
     if (public_key_.empty())
         return failure("the encryption library libsodium cannot be initialised");
     if (sealed.size() < 2 || (sealed[0] != kFormatOfKeys && sealed[0] != kFormatOfReaders))
-        return failure("these files come from a different version of ha-suite");
+        return failure("the received data comes from a different version of ha-suite");
     const std::size_t sender_bytes = sealed[0] == kFormatOfReaders ? kKeyBytes : 0;
     const std::size_t cover_bytes = static_cast<std::uint8_t>(sealed[1]) * (kCover + kKeyBytes);
     sealed.remove_prefix(2);
-    if (sealed.size() < sender_bytes + cover_bytes) return failure("these files are truncated");
+    if (sealed.size() < sender_bytes + cover_bytes)
+        return failure("the received data is truncated");
     const std::string_view sender = sealed.substr(0, sender_bytes);
     for (const auto& [index, key] : keys.keys) {
         const std::optional<Key> shared =
@@ -162,9 +163,9 @@ Result<std::string> SealReader::open(std::string_view sealed, const config::Auth
     }
     return failure(
         sender.empty()
-            ? "no key in this node's authkeys can decrypt these files"
-            : "this node cannot decrypt the files. Either the sender uses a different key, or this "
-              "node was unreachable when the files were encrypted. Try again");
+            ? "no key in this node's authkeys can decrypt the received data"
+            : "the received data cannot be decrypted. Either the two nodes have different keys, or "
+              "they were not in contact when the data was encrypted. Try again");
 }
 
 bool has_old_reader(const std::vector<std::string>& readers) {

@@ -6,10 +6,17 @@ namespace hb {
 
 namespace {
 
+std::string quoted_if_several_words(const std::string& value) {
+    return value.contains(' ') ? "'" + value + "'" : value;
+}
+
 std::string what_differs(const ReloadChange& c) {
     if (!c.wording.empty()) return c.wording;
+    // The difference is in a part that is not shown, such as a password.
+    if (c.before == c.after) return fmt::format("the setting '{} {}' has changed", c.what, c.after);
     if (!c.before.empty() && !c.after.empty())
-        return fmt::format("{}: {} -> {}", c.what, c.before, c.after);
+        return fmt::format("{} changes from {} to {}", c.what, quoted_if_several_words(c.before),
+                           quoted_if_several_words(c.after));
     return c.before.empty() ? fmt::format("the setting '{} {}' is new", c.what, c.after)
                             : fmt::format("the setting '{} {}' was removed", c.what, c.before);
 }

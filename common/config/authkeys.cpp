@@ -99,7 +99,10 @@ void AuthkeysParser::parse(std::string_view text, std::string_view file) {
         return;
     }
     if (auth_id_ && !id_at_[*auth_id_])
-        diagnostics_.error(*auth_at_, fmt::format("Auth Key [{}] not found in keyfile", *auth_id_));
+        diagnostics_.error(*auth_at_,
+                           fmt::format("Auth Key [{}] not found in keyfile. The 'auth' line must "
+                                       "give the number of a key that is listed in this file",
+                                       *auth_id_));
 }
 
 void AuthkeysParser::take_line(const std::vector<Word>& words) {
@@ -121,7 +124,9 @@ void AuthkeysParser::take_line(const std::vector<Word>& words) {
 std::optional<std::uint8_t> AuthkeysParser::id_of(const Word& word) {
     const auto id = parse_number(word.text, 0, kMostId);
     if (id) return static_cast<std::uint8_t>(*id);
-    diagnostics_.error(word.at, fmt::format("Invalid authnum: key numbers are 0 to {}", kMostId));
+    diagnostics_.error(
+        word.at,
+        fmt::format("Invalid authnum. A key number must be a whole number from 0 to {}", kMostId));
     return std::nullopt;
 }
 
@@ -196,12 +201,16 @@ void AuthkeysParser::take_key(const std::vector<Word>& words, std::uint8_t id) {
     if (method == nullptr) return;
     const bool wants_key = method->method != AuthMethod::kCrc;
     if (!wants_key && !ends_with_only(words, 2)) {
-        diagnostics_.error(words[2].at, "Auth method [crc] doesn't use a key");
+        diagnostics_.error(words[2].at,
+                           "Auth method [crc] doesn't use a key. Remove the text after 'crc'");
         return;
     }
     if (wants_key && words.size() < 3) {
-        diagnostics_.error(words[1].at,
-                           fmt::format("Auth method [{}] requires a key", method->name));
+        diagnostics_.error(
+            words[1].at,
+            fmt::format(
+                "Auth method [{}] requires a key. Write the secret after the name of the method",
+                method->name));
         return;
     }
     if (wants_key && !ends_with_only(words, 3)) {

@@ -319,7 +319,8 @@ void check_managed_service(const Settings& settings, const HealthCheck& check,
             check.position,
             fmt::format(
                 "health: every node runs this check, but {} is listed in haresources and runs on "
-                "only one node. If the check tests that service, use this line instead: {}",
+                "only one node. If the check tests that service, it will fail on the standby "
+                "nodes. In that case, use this line instead: {}",
                 printable(service_name(*resource)), line_on_owner(check, *group)));
 }
 

@@ -109,7 +109,7 @@ void check_role_line(const NotifyLine& line, const Settings& settings, Diagnosti
         diagnostics.warning(line.position, "notify: hb-role " + text);
     };
     const auto scripts = read_role_words(std::span(command.words).subspan(1));
-    if (!scripts) return warn("will not run any program, because " + scripts.error().text);
+    if (!scripts) return warn("will not run any program. Reason: " + scripts.error().text);
     for (const RoleScript& script : *scripts) {
         const std::string& program = script.argv.front();
         const auto is_its_group = [&](const Group& group) {

@@ -70,13 +70,17 @@ void check_clients(const Settings& settings, Diagnostics& diagnostics) {
     for (const RespawnLine& line : settings.respawn) {
         if (line.is_ipfail || line.is_heartbeat_client) continue;  // not started from this line
         if (!has_user(line.user))
-            diagnostics.error(
-                line.position,
-                fmt::format("Invalid uid [{}] specified for client child", line.user));
+            diagnostics.error(line.position,
+                              fmt::format("Invalid uid [{}] specified for client child. The user "
+                                          "on a 'respawn' line must exist on this host",
+                                          line.user));
         const std::string program = line.command.substr(0, line.command.find_first_of(" \t"));
         if (!is_executable_file(program))
-            diagnostics.error(line.position,
-                              fmt::format("Client child command [{}] is not executable", program));
+            diagnostics.error(
+                line.position,
+                fmt::format("Client child command [{}] is not executable. The program on a "
+                            "'respawn' line must exist and have execute permission",
+                            program));
     }
 }
 
@@ -165,7 +169,7 @@ void check_hooks(const Settings& settings, const std::string& rc_directory,
     }
     for (const RcScript& script : find_rc_scripts(rc_directory))
         if (!script.moves_resources.empty())
-            diagnostics.warning({script.path, 0, 0}, refusal_of(script));
+            diagnostics.warning({script.path, 0, 0}, refusal_of(script, /*names_path=*/false));
 }
 
 // A script of one's own in the place of Heartbeat's IPaddr: it did more than to add an address.

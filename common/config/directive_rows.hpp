@@ -59,8 +59,10 @@ consteval OnReload takes_effect(std::string_view text = {}) {
 consteval OnReload needs_restart(std::string_view why) {
     return {.takes_effect = false, .text = why};
 }
-constexpr OnReload kMediaAnew = {
-    true, "hb-comm is restarted, which resets the link statistics but loses no heartbeats", kComm};
+constexpr OnReload kMediaAnew = {true,
+                                 "the hb-comm daemon is restarted, which resets the link "
+                                 "statistics but does not interrupt the heartbeats",
+                                 kComm};
 constexpr OnReload kPingsAnew = {
     true, "hb-comm and hb-ipfail are restarted without losing any heartbeats", kCommAndIpfail};
 constexpr OnReload kFencesAnew = {
@@ -68,7 +70,7 @@ constexpr OnReload kFencesAnew = {
 constexpr OnReload kHealthAnew = {
     true, "hb-health is restarted; health checks that you did not change keep their current state",
     kHealth};
-constexpr OnReload kOneProgram = takes_effect("only the affected program is restarted");
+constexpr OnReload kOneProgram = takes_effect("the program on this line is restarted");
 
 // ---- when a default is printed
 

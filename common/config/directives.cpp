@@ -50,8 +50,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kLastCounts,
      .shortest = 1ms,
      .prints_default = always,
-     .on_reload = takes_effect("until its peers have learned of the change, this node uses the old "
-                               "or the new value, whichever is safer"),
+     .on_reload = takes_effect(
+         "the new value takes full effect as soon as the other nodes have learned of it"),
      .help = "A node that sends no heartbeat for this long is declared dead. The time must be at "
              "least 20 ms, and more than twice `keepalive`. In a cluster of three or more nodes "
              "that uses quorum, it must be at least five times `keepalive`."},
@@ -60,7 +60,7 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = value<&Settings::initdead>(),
      .repeat = kLastCounts,
      .shortest = 1ms,
-     .fallback = "12s if deadtime is below 6s; twice deadtime if deadtime is 6s to 10s; otherwise "
+     .fallback = "twice deadtime, but at least 12s. If deadtime is longer than 10s, the default is "
                  "the same as deadtime",
      .derive = derive_initdead,
      .prints_default = always,
@@ -207,8 +207,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .repeat = kOften,
      .on_reload = kOneProgram,
      .per_node = true,
-     .help = "Works like `respawn`. When the program died, Heartbeat used to reset the host. "
-             "ha-suite only restarts the program, and warns you about this difference."},
+     .help = "Works like `respawn`: if the program dies, ha-suite restarts it. Heartbeat would "
+             "have reset the host instead. ha-suite warns you about this difference."},
     {.name = "notify",
      .syntax = "[USER] PROGRAM [ARGUMENT...]",
      .form = lines(&HaCfParser::take_notify, print_notify),
@@ -284,9 +284,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .on_reload = needs_restart("all nodes need the same value. It determines how long a node "
                                 "waits for its peers to stop their groups"),
      .help = "Gives a node extra time to stop its groups when it loses quorum or cannot reach its "
-             "ping nodes. The node normally has a quarter of `deadtime` to stop them, and this "
-             "time is added. The other nodes delay their takeover by the same amount. This "
-             "directive is new in ha-suite."},
+             "ping nodes. The node normally has a quarter of `deadtime` to stop them. With this "
+             "directive, it has a quarter of `deadtime` plus TIME. The other nodes wait TIME "
+             "longer before they take over. This directive is new in ha-suite."},
     {.name = "watchdog",
      .syntax = "DEVICE",
      .form = value<&Settings::watchdog>(),
@@ -302,10 +302,11 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .form = value<&Settings::watchdog_evidence>(),
      .on_reload =
          needs_restart("this setting is safe only after the watchdog has been armed on every node"),
-     .help = "Set this to `on` only if every node has a watchdog. When a node is unreachable and "
-             "has lost quorum, the other nodes then wait until its watchdog timeout has passed. "
-             "After that, they assume that the watchdog has reset the node. This setting works "
-             "only in a cluster that uses quorum. This directive is new in ha-suite."},
+     .help = "With `on`, the cluster relies on the watchdog to reset a node that is unreachable "
+             "and has lost quorum. The other nodes wait until that node's watchdog timeout has "
+             "passed, and then assume that the node has been reset. Use `on` only if every node "
+             "has a watchdog. This setting works only in a cluster that uses quorum. This "
+             "directive is new in ha-suite."},
     {.name = "gate_ignore",
      .syntax = "MAC...",
      .form = lines(&HaCfParser::take_gate_ignore, print_gate_ignore),
@@ -443,8 +444,8 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .syntax = "NAME=VALUE",
      .form = lines(&HaCfParser::take_env, print_env),
      .repeat = kOften,
-     .on_reload = takes_effect("scripts get the new value the next time they are run; programs "
-                               "that are already running get it when they are restarted"),
+     .on_reload = takes_effect(
+         "a program that is already running keeps the old value until it is restarted"),
      .per_node = true,
      .help = "Sets an environment variable for resource scripts and for the programs on `respawn` "
              "lines. The variable is called HA_ followed by NAME, and is set to VALUE."},
@@ -483,10 +484,12 @@ constexpr auto kInEffect = std::to_array<Directive>({
          "the check all the time. When the check fails on the node that runs the group, the group "
          "moves to a node that passes all checks. With `on=owner`, only the node that runs the "
          "group runs the check. A failure then restarts the service, just as a failed status check "
-         "would. For KIND and TARGET, write one of the following: `tcp ADDRESS:PORT`, `http URL`, "
-         "`https URL`, `dns ADDRESS NAME`, `unit NAME`, `file PATH`, `process NAME`, `script "
-         "PROGRAM...` or `nagios PROGRAM...`. The option `interval` sets the time between checks "
-         "(default 1s). `timeout` limits the duration of each check, and defaults to the interval. "
+         "would. KIND and TARGET say what to check. Write one of the following: `tcp "
+         "ADDRESS:PORT`, `http URL`, `https URL`, `dns ADDRESS NAME`, `unit NAME`, `file PATH`, "
+         "`process NAME`, `script "
+         "PROGRAM...` or `nagios PROGRAM...`. All other words on the line are options. `interval` "
+         "sets the time between checks (default 1s). `timeout` limits the duration of each check, "
+         "and defaults to the interval. "
          "The service is marked as down after `fall` failures in a row (default 3). It is marked "
          "as up again after `rise` successes in a row (default 2). `user` is the user that runs "
          "the program (default hacluster). `delay` is how long failures are ignored after ha-suite "
@@ -546,7 +549,9 @@ constexpr auto kInEffect = std::to_array<Directive>({
              "NODE to let every node use the device. TYPE can be a Heartbeat STONITH type "
              "(external/ipmi, ipmilan, apcmaster, meatware, ...), followed by the same parameters "
              "as in Heartbeat. TYPE can also be a fence agent such as fence_ipmilan, followed by "
-             "NAME=VALUE parameters. The options nodes=, level= and delay= are new in ha-suite."},
+             "NAME=VALUE parameters. Three options are new in ha-suite. `nodes=` lists the nodes "
+             "that the device can power off. `level=` sets the order in which devices are tried, "
+             "starting with level 1. `delay=` sets how long to wait before a node is fenced."},
     {.name = "fence_action",
      .syntax = "off|reboot",
      .form = value<&Settings::fencing, &Fencing::action>(),

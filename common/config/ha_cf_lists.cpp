@@ -231,7 +231,9 @@ bool HaCfParser::check_command(const Statement& s) {
     const Word program = take_word(rest, kBlanks);
     if (program.text.starts_with('/') && !program.text.ends_with('/')) return true;
     broken(s, program.at,
-           fmt::format("Client child command [{}] is not full pathname", printable(program.text)));
+           fmt::format("Client child command [{}] is not full pathname. Write the program's "
+                       "absolute path, which begins with '/'",
+                       printable(program.text)));
     return false;
 }
 

@@ -173,7 +173,9 @@ void HaCfParser::take_ucast(const Statement& s) {
     }
     if (s.words.size() < 2) {
         broken(s, device.at,
-               fmt::format("{}: [{}] missing target IP address/hostname", kind, device.text));
+               fmt::format("{}: [{}] missing target IP address/hostname. Write the peer's address "
+                           "after the name of the interface",
+                           kind, device.text));
         return;
     }
     if (s.words.size() > 2) {

@@ -41,8 +41,9 @@ std::vector<RcScript> find_rc_scripts(const std::string& directory) {
     return found;
 }
 
-std::string refusal_of(const RcScript& script) {
-    return script.path + " is not run: it calls '" + script.moves_resources +
+std::string refusal_of(const RcScript& script, bool names_path) {
+    return (names_path ? script.path : std::string("this script")) +
+           " is not run, because it calls '" + script.moves_resources +
            "', which would start or stop resources without the cluster's knowledge. ha-suite does "
            "not need that command. Remove it from the script, or delete the script";
 }

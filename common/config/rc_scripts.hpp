@@ -23,8 +23,8 @@ struct RcScript {
 [[nodiscard]] std::optional<RcScript> find_rc_script(const std::string& directory,
                                                      const std::string& type);
 
-// The sentence for who has to mend it.
-[[nodiscard]] std::string refusal_of(const RcScript& script);
+// The sentence for who has to mend it. `names_path`: false where the path precedes the sentence.
+[[nodiscard]] std::string refusal_of(const RcScript& script, bool names_path = true);
 
 // Pure: of a script's text.
 [[nodiscard]] std::string word_that_moves_resources(std::string_view script);

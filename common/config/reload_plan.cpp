@@ -34,7 +34,9 @@ class Planner {
                 {.what = "own name",
                  .before = running_.own_node,
                  .after = fresh_.own_node,
-                 .refused = "a node's name cannot be changed while ha-suite is running"});
+                 .refused = "a node's name cannot be changed while ha-suite is running",
+                 .wording = fmt::format("the name of this node changes from {} to {}",
+                                        running_.own_node, fresh_.own_node)});
         directives();
         secrets("health", running_.settings.health, fresh_.settings.health);
         secrets("notify", running_.settings.notify, fresh_.settings.notify);
@@ -77,9 +79,13 @@ class Planner {
         Changes changes;
         for (const Line& line : after)
             for (const auto& [path, text] : line.secrets)
-                if (known.contains(path) && known.at(path) != text)
+                if (known.contains(path) && known.at(path) != text) {
                     add(directive, line.position, "the old secret in " + path, "a new secret",
                         changes);
+                    changes.back().second.wording =
+                        fmt::format("the secret in {}, which this '{}' line uses, has changed",
+                                    path, directive);
+                }
         for (auto& [at, change] : changes)
             found_.push_back(std::move(change));
     }
@@ -179,13 +185,13 @@ class Planner {
             s.fencing.is_used_by(*running_.self) !=
                 fresh_.settings.fencing.is_used_by(*fresh_.self))
             change.refused =
-                "this change would turn fencing on or off for this node, which is not possible "
-                "while ha-suite is running";
+                "fencing cannot be turned on or off for a node while ha-suite is running";
         if (name == "health" && s.health.empty() != fresh_.settings.health.empty())
             change.note = s.health.empty() ? "hb-health is started" : "hb-health is stopped";
         if (name == "deadtime" && (!s.watchdog.empty() || s.watchdog_evidence))
             change.refused =
-                "the watchdog's timeout is derived from deadtime, and can be set only at startup";
+                "deadtime determines the watchdog's timeout, and that timeout cannot be changed "
+                "while ha-suite is running";
     }
 
     // ---- haresources
@@ -214,7 +220,8 @@ class Planner {
         const Settings& after = fresh_.settings;
         const auto add_group = [&](const GroupName& name, const Position& at, std::string was,
                                    std::string is, const char* note) {
-            std::string wording;
+            std::string wording =
+                fmt::format("the line of group {} changes from '{}' to '{}'", name, was, is);
             if (was.empty()) wording = fmt::format("group {} is new; its line is '{}'", name, is);
             if (is.empty())
                 wording = fmt::format("group {} was removed; its line was '{}'", name, was);
@@ -243,8 +250,8 @@ class Planner {
                           words_of(after, group),
                           "the address is replaced; the group's other resources keep running");
                 found_.back().refused =
-                    "all nodes must rename the group at the same time; run 'hactl apply' to do "
-                    "this";
+                    "all nodes must switch to the group's new address at the same time. Run 'hactl "
+                    "apply', which performs the restart for you";
                 found_.back().is_new_address = true;
                 found_.back().gained = new_addresses(group, layout_before);
                 continue;
@@ -275,9 +282,9 @@ class Planner {
                 found_.back().gained = new_addresses(group, layout_before);
             if (const auto moved = moved_into(group, layout_before, layout_after))
                 found_.back().refused = fmt::format(
-                    "{} was in group {}, and may still run on another node. First remove it from "
-                    "the old group and reload on all nodes. Then add it to the new group and "
-                    "reload again",
+                    "{} was in group {}, and may still run on another node. To avoid the restart, "
+                    "move the resource in two steps. Remove it from the old group, and reload on "
+                    "all nodes. Then add it to the new group, and reload again",
                     moved->word, moved->from);
         }
     }
@@ -295,26 +302,34 @@ class Planner {
         for (const Group& group : fresh_.settings.groups)
             for (const Resource& resource : group.resources)
                 if (has_changed_its_agent(resource))
-                    found_.push_back({.at = "haresources",
-                                      .what = resource.word,
-                                      .before = resource.is_drbd ? "run by a script"
-                                                                 : "run by the built-in driver",
-                                      .after = resource.is_drbd ? "run by the built-in driver"
-                                                                : "run by a script",
-                                      .refused = "a resource cannot be switched to a different "
-                                                 "agent while ha-suite is running"});
+                    found_.push_back(
+                        {.at = "haresources",
+                         .what = resource.word,
+                         .before =
+                             resource.is_drbd ? "run by a script" : "run by the built-in driver",
+                         .after =
+                             resource.is_drbd ? "run by the built-in driver" : "run by a script",
+                         .refused = "a resource cannot be switched to a different "
+                                    "agent while ha-suite is running",
+                         .wording = fmt::format("{} would be managed by {}", resource.word,
+                                                resource.is_drbd
+                                                    ? "the built-in driver instead of a script"
+                                                    : "a script instead of the built-in driver")});
         const std::vector<DataSpec> before = data_specs(running_.settings);
         for (const DataSpec& spec : data_specs(fresh_.settings)) {
             const auto old = std::ranges::find(before, spec.name, &DataSpec::name);
             if (old == before.end() || (spec.group == old->group && spec.nodes == old->nodes &&
                                         spec.options == old->options))
                 continue;
-            found_.push_back({.at = "haresources",
-                              .what = fmt::format("data {}", spec.name),
-                              .before = fmt::format("the current options in group {}", old->group),
-                              .after = "different options or a different group",
-                              .refused = "the group, nodes and driver options of a replicated "
-                                         "resource cannot be changed while ha-suite is running"});
+            found_.push_back(
+                {.at = "haresources",
+                 .what = fmt::format("data {}", spec.name),
+                 .before = fmt::format("the current options in group {}", old->group),
+                 .after = "different options or a different group",
+                 .refused = "these settings cannot be changed while ha-suite is running",
+                 .wording = fmt::format("the group, the nodes or the driver options of the "
+                                        "replicated resource {} have changed",
+                                        spec.name)});
         }
     }
 
@@ -348,7 +363,8 @@ class Planner {
                               .what = "witness",
                               .before = "the old key",
                               .after = "a new key",
-                              .note = "hb-comm is restarted without losing any heartbeats"});
+                              .note = "hb-comm is restarted without losing any heartbeats",
+                              .wording = "the key for the witness has changed"});
         if (before.sign_with != after.sign_with)
             add_change("auth", fmt::format("{}", before.sign_with),
                        fmt::format("{}", after.sign_with));
@@ -364,7 +380,7 @@ class Planner {
 std::string on_reload(const Directive& d) {
     if (d.is_idle()) return {};
     if (d.on_reload.takes_effect) return "takes effect";
-    return fmt::format("needs a restart: {}", d.on_reload.text);
+    return fmt::format("needs a restart. Reason: {}", d.on_reload.text);
 }
 
 std::set<ipc::Program> replaced_by(const std::vector<ReloadChange>& changes) {

@@ -14,7 +14,7 @@
 
 namespace hb::config {
 
-// "takes effect", "needs a restart: ..."; empty for what has no effect anyway.
+// "takes effect", "needs a restart. Reason: ..."; empty for what has no effect anyway.
 [[nodiscard]] std::string on_reload(const Directive& directive);
 
 // In the order of the files. Empty: they say what the suite runs with.

@@ -72,7 +72,10 @@ std::string entry(const config::Directive& d) {
     line("Default", d.default_text());
     line("May be given", d.repeat == config::Repeat::kOften ? "more than once" : "once");
     if (d.per_node) line("May differ between nodes", "yes");
-    line("If changed and reloaded", config::on_reload(d));
+    if (!d.is_idle())
+        text += wrapped(fmt::format("A change {}{}.", config::on_reload(d),
+                                    d.on_reload.takes_effect ? " when you run 'hactl reload'" : ""),
+                        "    ");
     if (d.is_idle())
         line("No effect",
              fmt::format("this directive is accepted only for compatibility with Heartbeat ({})",

@@ -43,8 +43,7 @@ std::string entry(const Directive& d) {
     if (const std::string value = d.default_text(); !value.empty())
         text += fmt::format("Default: {}.\n", escaped(value));
     if (d.repeat == Repeat::kOften) text += "May be given more than once.\n";
-    if (const std::string reload = on_reload(d); !reload.starts_with("takes"))
-        text += fmt::format("A change {}.\n", escaped(reload));
+    if (!d.on_reload.takes_effect) text += fmt::format("A change {}.\n", escaped(on_reload(d)));
     return text;
 }
 

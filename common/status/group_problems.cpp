@@ -322,10 +322,9 @@ class GroupSearch {
     void could_not_start(NodeId node) {
         const bool is_barred = group_.cannot_run.contains(node);
         warn("no-takeover",
-             fmt::format(
-                 "{0} {2} take over {1}, because {0} failed to start this group earlier: {3}",
-                 name(node), shown_, is_barred ? "will not" : "may fail to",
-                 (is_barred ? group_.cannot_run : group_.failed_before).at(node)),
+             fmt::format("{0} {2} take over {1}. At an earlier attempt on {0}, {3}", name(node),
+                         shown_, is_barred ? "will not" : "may fail to",
+                         (is_barred ? group_.cannot_run : group_.failed_before).at(node)),
              fmt::format("repair the cause, then run 'hactl cleanup {1}' on {0}", name(node),
                          shown_));
     }

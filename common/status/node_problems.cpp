@@ -112,7 +112,7 @@ class NodeSearch {
         const std::string& n = node_.name;
         if (node_.config_differs.any()) {
             warn("files-differ",
-                 fmt::format("the configuration ({0}) differs between {1} and this node",
+                 fmt::format("{1} does not have the same configuration ({0}) as this node",
                              to_string(node_.config_differs), n),
                  fmt::format("run 'hactl diff {}' to see the differences, then run 'hactl apply' "
                              "on the node that has the correct files",

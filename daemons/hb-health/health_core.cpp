@@ -291,7 +291,9 @@ ipc::GroupsHealth HealthCore::of_groups() const {
                 "on=owner",
                 check.managed);
         if (check.line.on_owner) {
-            health.failed.push_back({check.groups.front(), kept.run, why});
+            health.failed.push_back(
+                {check.groups.front(), kept.run,
+                 fmt::format("'{}' reported '{}'", to_string(check.line), kept.problem)});
             continue;
         }
         for (const GroupName& group : check.groups) {

@@ -95,7 +95,7 @@ Result<void> FileOrders::show() {
 
 Result<void> FileOrders::give() {
     if (order_.number != stored_.in_force)
-        return failure("a different configuration has just been applied");
+        return failure("the files were replaced by another 'hactl apply' in the meantime");
     FileSet set = with_history(stored_, files_.history());
     // ha-suite 0.1.0 has stored neither a history nor a time, and the receiver needs one of them.
     if (Result<FileSet> on_disk = files_.read_files()) {

@@ -248,7 +248,9 @@ bool shuts_out_others(const FileSet& offered, const config::AuthKeys& before) {
 Result<std::string> seal_files(FileSet set, const config::AuthKeys& keys,
                                const ReaderKeys& readers) {
     if (wire::has_old_reader(readers)) {
-        if (set.change) return failure("a node runs ha-suite 0.1.0 and must be upgraded first");
+        if (set.change)
+            return failure(
+                "at least one node still runs ha-suite 0.1.0. Upgrade all nodes, then try again");
         const SharedFile* const authkeys = set.find(config::kAuthkeysFile);
         if (authkeys != nullptr && authkeys->text.contains(config::kRotationMark))
             return failure(

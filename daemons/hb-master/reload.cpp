@@ -21,8 +21,8 @@ void judge_changes(ReloadOutcome& outcome) {
         outcome.text = outcome.changes.empty() ? "nothing has changed" : changes;
     else
         outcome.text = fmt::format(
-            "{} of {} cannot be applied without a restart, so the running configuration is "
-            "unchanged",
+            "{} of {} cannot be applied without a restart. A reload applies either all changes or "
+            "none",
             refused, changes);
 }
 

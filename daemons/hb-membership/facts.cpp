@@ -138,8 +138,8 @@ Event config_differs(const std::string& node, const ConfigDifference& what) {
     const std::string files = to_string(what);
     return {"config-differs",
             Level::kWarn,
-            fmt::format("the configuration ({0}) differs between {1} and this node; 'hactl diff "
-                        "{2}' shows the differences",
+            fmt::format("{1} does not have the same configuration ({0}) as this node. Run 'hactl "
+                        "diff {2}' to see the differences",
                         files, node, node),
             {{"HB_NODE", node}, {"HB_FILE", files}}};
 }
@@ -185,12 +185,14 @@ Event data_record(const DataEntry& entry, const std::vector<std::string>& nodes)
         set += (set.empty() ? "" : " and ") + node;
         if (record.yielded.contains(member.node))
             promises += fmt::format(
-                "; {} has promised not to continue as the primary without its peer", node);
+                ". {} has promised not to continue as the primary without its peer", node);
     }
     return {"data-record",
             record.set.size() == 1 ? Level::kWarn : Level::kInfo,
-            fmt::format("the up-to-date copies of {} are on {}{} (list revision {}){}", entry.name,
-                        set, record.set.size() == 1 ? " only" : "", record.id.number, promises),
+            fmt::format("the {} of {} {} on {} (revision {} of the replication state){}",
+                        record.set.size() == 1 ? "only up-to-date copy" : "up-to-date copies",
+                        entry.name, record.set.size() == 1 ? "is" : "are", set, record.id.number,
+                        promises),
             {{"HB_DATA", entry.name}}};
 }
 
@@ -211,8 +213,8 @@ Event program_back(ipc::Program program) {
 Event frames_refused(const ipc::BadFramesSeen& bad) {
     return {"frames-refused",
             Level::kInfo,
-            fmt::format("this node rejected {} packet{}: {}", bad.count, bad.count == 1 ? "" : "s",
-                        bad.reason),
+            fmt::format("this node rejected {} packet{}. Reason: {}", bad.count,
+                        bad.count == 1 ? "" : "s", bad.reason),
             {{"HB_REASON", bad.reason}, {"HB_COUNT", std::to_string(bad.count)}}};
 }
 

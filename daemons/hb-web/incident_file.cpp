@@ -54,11 +54,10 @@ void IncidentFile::recall(const std::string& path, std::int64_t now_ms) {
     if (text && !*text) return incidents_.recall({remark(now_ms, kRecordBegins)});
     auto kept = text ? parse_episodes(**text) : std::unexpected(text.error());
     if (!kept) {
-        log_.log(
-            Level::kWarn, "incidents-lost",
-            fmt::format(
-                "the status page has lost its list of incidents, because {} cannot be read: {}",
-                path, kept.error().text));
+        log_.log(Level::kWarn, "incidents-lost",
+                 // An error from reading the file already begins with its path.
+                 fmt::format("the status page has lost its list of incidents. It cannot read {}{}",
+                             text ? path + ": " : std::string(), kept.error().text));
         return incidents_.recall(
             {remark(now_ms, "the earlier incidents could not be read from disk")});
     }

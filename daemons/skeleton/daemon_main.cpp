@@ -204,9 +204,10 @@ void Skeleton::master_message(std::string_view bytes, std::vector<UniqueFd> fds)
 }
 
 void Skeleton::master_closed(CloseReason reason) {
-    log_.log(
-        Level::kCrit, "master-died",
-        fmt::format("Emergency Shutdown: Master Control process died. ({})", to_string(reason)));
+    log_.log(Level::kCrit, "master-died",
+             fmt::format("Emergency Shutdown: Master Control process died. The connection to "
+                         "hb-master has ended. Reason: {}",
+                         to_string(reason)));
     if (daemon_)
         daemon_->on_master_gone(*this);
     else

@@ -22,7 +22,7 @@ void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput&
         const bool is_verdict =
             ended.end == DriverDone::End::kDiverged || ended.end == DriverDone::End::kAhead;
         return say_of_data(facts, is_verdict ? Level::kWarn : Level::kError, "data-call-failed",
-                           fmt::format("the copy of {} on this node could not {}: {}", name,
+                           fmt::format("the copy of {} on this node could not {}. Reason: {}", name,
                                        purpose_of(action.verb), ended.text),
                            out);
     }

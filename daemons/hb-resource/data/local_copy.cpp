@@ -125,7 +125,8 @@ std::optional<LocalCopy::Ended> LocalCopy::take(const DriverDone& done, MonoTime
 
 std::string LocalCopy::problem() const {
     if (!status_problem_.empty())
-        return "the replication driver could not report its status: " + status_problem_;
+        return fmt::format("the replication driver could not report its status ({})",
+                           status_problem_);
     if (!failure_) return status_.problem;
     return fmt::format("the copy could not {} ({})", purpose_of(failure_->action.verb),
                        failure_->text);

@@ -408,7 +408,7 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
 
 void GroupRunner::cannot_monitor(std::size_t resource, const std::string& why,
                                  std::vector<RunnerAction>& out) {
-    ill_[resource] = fmt::format("{} is not monitored: {}", word(resource), why);
+    ill_[resource] = fmt::format("{} is not monitored, because {}", word(resource), why);
     out.emplace_back(GroupTrouble{settings_.group, ill_[resource], TroubleKind::kNotMonitored});
 }
 
@@ -499,7 +499,7 @@ void GroupRunner::check_failed(MonoTime run, const std::string& why, MonoTime no
     if (phase_ == Phase::kPuttingBack)
         guard_.failed_check = why;
     else
-        failed(first_service(), "detected by the health check " + why, now, out);
+        failed(first_service(), "the health check " + why, now, out);
 }
 
 // In a group without a service, the first resource that is more than an address stands in.
@@ -763,7 +763,7 @@ const char* to_string(OperationDone::Outcome outcome) {
                              {kNotRunning, "not running"},
                              {kFailed, "failed"},
                              {kTimeout, "timed out"},
-                             {kUnknown, "could not be checked"}});
+                             {kUnknown, "no usable answer"}});
 }
 
 HB_VALUES(GroupAnswer, kRunning, kFailed)

@@ -70,8 +70,10 @@ std::string Regrouping::may_add(const OwnershipCore::Conflict& conflict) const {
                               });
         if (is_off || (has_left && r.haresources != 0)) continue;
         if (r.haresources == 0)
-            return fmt::format("{} still runs resources that were removed from its haresources",
-                               name);
+            return fmt::format(
+                "{} still runs resources that were removed from its haresources. Try again when "
+                "they have stopped",
+                name);
         if (const std::string why = conflict(r); !why.empty())
             return fmt::format("{} prevents the change, because {}", name, why);
     }
@@ -246,8 +248,8 @@ void Regrouping::part_failed(const Group& part, const std::string& why) {
     if (g == nullptr) return;
     groups_.edit(*g).note_trouble(
         TroubleKind::kPartStays,
-        fmt::format("{}. That resource was removed from the group. The rest of the group is not "
-                    "monitored until you run 'hactl cleanup'",
+        fmt::format("a resource that you removed did not stop. The group is not monitored until "
+                    "you run 'hactl cleanup'. Reason: {}",
                     why));
     const bool is_down = std::exchange(lines_[*g].held_back, std::nullopt).has_value();
     if (g->status().stop_waits || is_down) blocked_by_part(*g, part);

@@ -90,8 +90,8 @@ void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
         return outbox_.answer(r, false, "this node holds no replicated data for that group");
     if (is_force && contact_.has_no_majority())
         text +=
-            " This node has no quorum and no vote from the witness. The group will therefore not "
-            "start until you run 'hactl quorum ignore'.";
+            " To start the group, you must also run 'hactl quorum ignore', because this node has "
+            "no quorum and no vote from the witness.";
     if (!r.force) return outbox_.after_publish(ipc::AdminAnswer{r.id, true, std::move(text), {}});
     for (Set* const set : meant)
         is_force ? set->data->force(facts_of(*set, now)) : set->data->rebuild();

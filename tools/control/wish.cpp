@@ -193,7 +193,9 @@ bool Wish::is_cancelled(const GroupSummary& group, const ClusterStatus& now) con
 }
 
 std::string Wish::why_cancelled(const GroupSummary& group, const ClusterStatus& now) const {
-    if (request_.stay) return "Someone ran 'hactl active', which took this node off standby";
+    if (request_.stay)
+        return fmt::format("Someone ran 'hactl active' on {} in the meantime",
+                           now.nodes.at(rank(now.self)).name);
     const std::optional<NodeId> to = destination(group, now.self);
     std::vector<std::string> obstacles;
     for (std::size_t r = 0; r < now.nodes.size(); ++r) {
@@ -212,7 +214,10 @@ std::string Wish::failed(const ClusterStatus& now) const {
         if (!is_open(g, now.self)) continue;
         if (request_.kind == ipc::RequestKind::kCleanup &&
             state_here(g, now.self) == GroupState::kFailed)
-            return fmt::format("the group {} has failed again: {}", g.shown(), g.reason);
+            return fmt::format(
+                "the group {} is still blocked on {}: {}. Fix the cause, then run 'hactl cleanup' "
+                "again",
+                g.shown(), now.nodes.at(rank(now.self)).name, g.reason);
         if (!moves_groups(request_.kind)) continue;
         for (const auto& [node, state] : g.by_node)
             if (state == GroupState::kFailed)
@@ -234,16 +239,17 @@ std::string Wish::failed(const ClusterStatus& now) const {
 
 std::vector<std::string> Wish::missing(const ClusterStatus& now) const {
     std::vector<std::string> missing;
+    const std::string& self = now.nodes.at(rank(now.self)).name;
     const bool is_on_standby = now.nodes.at(rank(now.self)).standby;
     if (request_.kind == ipc::RequestKind::kActive && is_on_standby)
-        missing.emplace_back("this node is still on standby");
-    if (request_.stay && !is_on_standby)
-        missing.emplace_back("this node has not gone on standby yet");
+        missing.push_back(self + " is still on standby");
+    if (request_.stay && !is_on_standby) missing.push_back(self + " is not on standby yet");
     if (request_.kind == ipc::RequestKind::kFence && request_.target) {
         const NodeSummary& node = now.nodes.at(rank(*request_.target));
         if (node.status != NodeStatus::kDead)
             missing.push_back(
-                fmt::format("the node {} has not been declared dead yet (its status is '{}')",
+                fmt::format("{} has not been declared dead yet (its status is '{}'). Check the log "
+                            "for the result of the fencing",
                             node.name, to_string(node.status)));
     }
     if (std::string gone = removed(now); !gone.empty()) missing.push_back(std::move(gone));
@@ -255,8 +261,8 @@ std::vector<std::string> Wish::missing(const ClusterStatus& now) const {
     }
     if (request_.kind == ipc::RequestKind::kStandby && now.is_removing &&
         (request_.scope == ipc::Scope::kAll || still_known < groups_.size()))
-        missing.emplace_back(
-            "some resources were removed from haresources, but have not yet stopped on this node");
+        missing.push_back(self +
+                          " has not yet stopped the resources that were removed from haresources");
     return missing;
 }
 

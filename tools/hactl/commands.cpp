@@ -148,10 +148,9 @@ control::Outcome<void> wait(const RequestOptions& options, const Wish& wish, Cli
     if (!waited->failed.empty()) return std::unexpected(Trouble{ExitCode::kNotYet, waited->failed});
     return std::unexpected(Trouble{
         ExitCode::kNotYet,
-        fmt::format(
-            "the request was accepted, but did not complete within {}. The current state is:\n"
-            "  {}",
-            people_time(options.timeout), fmt::join(waited->missing, "\n  "))});
+        fmt::format("the request was accepted, but did not complete within {}. The current state "
+                    "is:\n  {}\nRun 'hactl status' to see whether the request completes later.",
+                    people_time(options.timeout), fmt::join(waited->missing, "\n  "))});
 }
 
 // A change of all nodes needs maintenance and then ends it, and its restart ends a standby.

@@ -188,7 +188,7 @@ class NodeCommand {
         if (!std::ranges::is_permutation(expected, checked.settings.nodes))
             return node_refusal(
                 "ha.cf has already been edited to add or remove a different node. You can add or "
-                "remove only one node at a time");
+                "remove only one node at a time. Undo that edit, then run this command again");
         if (auto tried =
                 accepted(ChangeRun(options_.run_dir, proposal_of(files, notice)).try_out());
             !tried)

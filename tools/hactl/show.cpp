@@ -120,11 +120,11 @@ std::string link_text(const LinkStatus& link) {
             text += fmt::format(", {} % of outgoing packets lost", *link.quality.lost_there);
     }
     if (link.state.flaps >= ipc::kLinkFlaps)
-        text += fmt::format(", flapping: down {} times", link.state.flaps);
-    if (!link.refused.empty()) return text + ": " + link.refused;
+        text += fmt::format(", flapping (went down {} times)", link.state.flaps);
+    if (!link.refused.empty()) return text + "; " + link.refused;
     // That nothing is heard was said already.
     if (!link.state.detail.empty() && link.state.fault != ipc::LinkFault::kSilent)
-        text += ": " + link.state.detail;
+        text += "; " + link.state.detail;
     return text;
 }
 

@@ -62,8 +62,8 @@ Result<JournalPart> read_own_log(const TimelineOptions& options, std::int64_t si
         return read_log_file(path, since_ms, now_ms);
     if (journal) return journal;
     return failure(journal.error().text +
-                   "\nIf this host has no journal, set 'logfile' in ha.cf so that this command has "
-                   "a log to read.");
+                   ".\nIf this host does not use the systemd journal, set 'logfile' in ha.cf. This "
+                   "command will then read that file.");
 }
 
 }  // namespace

@@ -299,9 +299,11 @@ void HostNetwork::part(LinkId link, std::optional<IpAddress> from, wire::OpenedP
     }
     auto body = proto::decode<FrameBody>(whole->body);
     if (!body)
-        return bad_frame(link, from,
-                         fmt::format("the frame is correctly signed, but cannot be decoded ({})",
-                                     body.error().text));
+        return bad_frame(
+            link, from,
+            fmt::format(
+                "the frame is correctly signed, but cannot be decoded; the decoder reports \"{}\"",
+                body.error().text));
     on_input_(FrameArrived{link, whole->header, std::move(*body), from});
 }
 

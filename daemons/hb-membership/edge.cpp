@@ -78,9 +78,10 @@ void Edge::complain(const ipc::FrameSeen& seen, Topic topic, const std::string& 
     events.push_back(
         {"topic-unreadable",
          Level::kError,
-         fmt::format("node {} sent a message of type '{}' that cannot be decoded ({}). The message "
-                     "is ignored; check that both nodes run the same version",
-                     node, to_string(topic), why),
+         fmt::format(
+             "node {} sent a message of type '{}' that cannot be decoded. The message is ignored; "
+             "check that both nodes run the same version. The decoder reports \"{}\"",
+             node, to_string(topic), why),
          {{"HB_NODE", node}, {"HB_REASON", why}}});
 }
 

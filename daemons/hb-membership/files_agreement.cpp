@@ -139,10 +139,10 @@ void FilesAgreement::done(const ipc::FilesDone& done, MonoTime now, std::vector<
         case FilesTask::kGive:
             gift_ = {done.number, order_readers_, done.sealed};
             if (done.outcome.ok) return;
-            out.emplace_back(event(
-                "files-not-given", Level::kError,
-                "cannot send the current configuration files to a node that is out of date: " +
-                    done.outcome.text));
+            out.emplace_back(event("files-not-given", Level::kError,
+                                   "this node tried to update the outdated configuration files of "
+                                   "a peer, but did not succeed. Reason: " +
+                                       done.outcome.text));
             return;
     }
 }

@@ -197,8 +197,8 @@ TEST_F(Net, OneWayIsSeenByTheSideThatStillHears) {
     ASSERT_EQ(a.size(), 1U);
     EXPECT_EQ(a[0].state.fault, ipc::LinkFault::kOneWayOut);
     EXPECT_EQ(a[0].state.detail,
-              "node2 does not receive this node's heartbeats on eth1: is udp/694 open in node2's "
-              "firewall?");
+              "node2 does not receive this node's heartbeats on eth1. Check that udp/694 is open "
+              "in the firewall on node2");
     EXPECT_EQ(of<ipc::LinkChanged>(kB).at(0).state.fault, ipc::LinkFault::kSilent);
     network.heal_all();
     clear();

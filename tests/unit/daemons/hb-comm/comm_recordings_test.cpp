@@ -33,7 +33,7 @@ TEST_F(Net, RepeatedFramesAreCountedAndToldOnce) {
     EXPECT_EQ(nodes[kA].core->stats().replayed, recorded.size());
     EXPECT_TRUE(of<ipc::FrameSeen>(kA).empty());
     EXPECT_EQ(event_ids(nodes[kA].actions), (std::vector<std::string>{"frame-repeated"}));
-    EXPECT_NE(of<Event>(kA)[0].text.find("(from 10.0.0.66)"), std::string::npos);
+    EXPECT_NE(of<Event>(kA)[0].text.find("(at 10.0.0.66)"), std::string::npos);
 }
 
 TEST_F(Net, RecordingsPlayedToARestartedReceiverCountAsHeardForDeadtimeAtMost) {

@@ -25,8 +25,8 @@ TEST_F(Losses, AFifthIsNamedATwentiethIsGood) {
     EXPECT_EQ(see(20, 6), "link-loses");
     EXPECT_EQ(see(100, 6), "") << "once";
     EXPECT_EQ(losses_.detail(kB, kEth1),
-              "incoming packet loss is 100 % (from node2 on eth1), outgoing loss is 6 %: check "
-              "for a bad cable or a congested network");
+              "packet loss on eth1 is 100 % from node2 to this node, and 6 % in the other "
+              "direction. Check for a bad cable or a congested network");
     EXPECT_EQ(see(6, 0), "");
     EXPECT_EQ(see(5, 5), "link-good");
     EXPECT_EQ(losses_.detail(kB, kEth1), "");
@@ -34,9 +34,10 @@ TEST_F(Losses, AFifthIsNamedATwentiethIsGood) {
 
 TEST_F(Losses, OneDirectionIsSaid) {
     EXPECT_EQ(see(0, 35), "link-asymmetric");
-    EXPECT_EQ(losses_.detail(kB, kEth1),
-              "incoming packet loss is 0 % (from node2 on eth1), outgoing loss is 35 %: one "
-              "direction is bad, so check the cable, switch port and duplex setting");
+    EXPECT_EQ(
+        losses_.detail(kB, kEth1),
+        "packet loss on eth1 is 0 % from node2 to this node, and 35 % in the other direction. Only "
+        "one direction is bad, so check the cable, the switch port and the duplex setting");
 }
 
 TEST_F(Losses, AtMostOnceAMinute) {

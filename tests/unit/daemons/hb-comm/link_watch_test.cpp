@@ -84,9 +84,10 @@ TEST_F(Links, CarrierLostIsDeadAtOnceAndTheHeadSaysSo) {
     said(t0);
     watch.carrier("eth1", false);
     EXPECT_EQ(watch.heard_links(kB, t0), 1U);
-    EXPECT_EQ(said(t0 + 1ms, false),
-              (Said{"eth1 no carrier [Link node2:eth1 dead.] [eth1 has no carrier: is its cable "
-                    "unplugged?] [node2 is reachable only over eth0: eth1 does not work]"}));
+    EXPECT_EQ(
+        said(t0 + 1ms, false),
+        (Said{"eth1 no carrier [Link node2:eth1 dead.] [eth1 detects no signal. Check its cable] "
+              "[node2 is reachable only over eth0; the heartbeat link on eth1 does not work]"}));
     both(kEth1, 3, t0 + 2ms);  // was in the socket buffer
     EXPECT_EQ(watch.heard_links(kB, t0 + 2ms), 1U);
     EXPECT_EQ(said(t0 + 2ms), Said{});
@@ -117,7 +118,7 @@ TEST(LinksOfThree, NoCarrierIsSaidOnce) {
         for (const Event& event : n.events)
             said.push_back(event.text);
     EXPECT_EQ(said, (std::vector<std::string>{"Link node2:eth0 dead.",
-                                              "eth0 has no carrier: is its cable unplugged?",
+                                              "eth0 detects no signal. Check its cable",
                                               "Link node3:eth0 dead."}));
 }
 
@@ -147,8 +148,9 @@ TEST_F(Links, OneWayIsAFaultWithItsLikelyCause) {
             EXPECT_EQ(s.size(), 2U);
         } else if (t == 1s) {
             EXPECT_EQ(s, (Said{"eth1 one-way [Link node2:eth1 dead.] [node2 does not receive this "
-                               "node's heartbeats on eth1: is udp/1694 open in node2's firewall?] "
-                               "[node2 is reachable only over eth0: eth1 does not work]"}));
+                               "node's heartbeats on eth1. Check that udp/1694 is open in the "
+                               "firewall on node2] [node2 is reachable only over eth0; the "
+                               "heartbeat link on eth1 does not work]"}));
         } else {
             EXPECT_EQ(s, Said{});
         }
@@ -166,7 +168,7 @@ TEST_F(Links, OneWayThenSilent) {
     watch.heard(kB, kEth0, t0 + 1s);
     EXPECT_EQ(said(t0 + 1s, false).front(),
               "eth0 one-way [Link node2:eth0 dead.] [node2 does not receive this node's heartbeats "
-              "on eth0: is udp/694 open in node2's firewall?]");
+              "on eth0. Check that udp/694 is open in the firewall on node2]");
     EXPECT_EQ(watch.next_deadline(), t0 + 1s);  // eth1, never heard
     EXPECT_EQ(said(t0 + 1s), (Said{"eth1 silent"}));
     EXPECT_EQ(watch.next_deadline(), t0 + 2s);
@@ -218,11 +220,10 @@ TEST_F(Links, ALinkThatFlapsIsNamedAndNoMoreIsSaidUntilItIsSteady) {
     EXPECT_EQ(up_and_down(),
               (Said{"eth0 up [Link node2:eth0 up.]", "eth0 silent [Link node2:eth0 dead.]"}));
     EXPECT_EQ(watch.next_deadline(), kForever);
-    EXPECT_EQ(
-        up_and_down(),
-        (Said{"eth0 up [Link node2:eth0 up.]",
-              "eth0 silent [Link node2:eth0 flaps: dead for the 3rd time in 10 minutes. Further "
-              "state changes will not be logged until the link has been steady for 5 minutes.]"}));
+    EXPECT_EQ(up_and_down(), (Said{"eth0 up [Link node2:eth0 up.]",
+                                   "eth0 silent [Link node2:eth0 flaps: it has gone down for the "
+                                   "3rd time in 10 minutes. Further state changes will not be "
+                                   "logged until the link has been steady for 5 minutes.]"}));
     for (int i = 0; i < 200; ++i)
         EXPECT_EQ(up_and_down(), (Said{"eth0 up", "eth0 silent"})) << "the state is told, always";
     both(kEth0, 1, now);
@@ -233,7 +234,7 @@ TEST_F(Links, ALinkThatFlapsIsNamedAndNoMoreIsSaidUntilItIsSteady) {
     EXPECT_EQ(said(now), Said{});
     both(kEth0, 1, steady);
     EXPECT_EQ(said(steady),
-              (Said{"eth0 up [Link node2:eth0 has been steady for 5 minutes, and is up.]"}));
+              (Said{"eth0 up [Link node2:eth0 has not changed state for 5 minutes, and is up.]"}));
     now = steady + 1s;
     EXPECT_EQ(said(now), (Said{"eth0 silent [Link node2:eth0 dead.]"}));
 }
@@ -248,12 +249,13 @@ TEST_F(Links, ASlowFlapIsNamedOnceTooAndEndsSteady) {
                 if (s.contains("[")) named.push_back(s);
     }
     EXPECT_EQ(named.size(), 6U) << "three up, two dead, and that it flaps";
-    EXPECT_TRUE(named.back().contains("flaps: dead for the 3rd time")) << named.back();
+    EXPECT_TRUE(named.back().contains("flaps: it has gone down for the 3rd time")) << named.back();
     EXPECT_EQ(watch.state()[0].state.flaps, 20U);
     const MonoTime steady = now - (4min + 59s) + 1s + 5min;
     EXPECT_EQ(watch.next_deadline(), steady);
-    EXPECT_EQ(said(steady), (Said{"eth0 silent [Link node2:eth0 has been steady for 5 minutes, and "
-                                  "is dead.]"}));
+    EXPECT_EQ(
+        said(steady),
+        (Said{"eth0 silent [Link node2:eth0 has not changed state for 5 minutes, and is dead.]"}));
     EXPECT_EQ(watch.state()[0].state.flaps, 0U);
 }
 
@@ -328,7 +330,7 @@ TEST_F(Links, OneOfTwoIsAWarning) {
     static_cast<void>(said(t0));
     both(kEth0, 3, t0 + 900ms);
     EXPECT_EQ(said(t0 + 1s), (Said{"eth1 silent [Link node2:eth1 dead.] [node2 is reachable only "
-                                   "over eth0: eth1 does not work]"}));
+                                   "over eth0; the heartbeat link on eth1 does not work]"}));
     EXPECT_EQ(said(t0 + 1900ms), (Said{"eth0 silent [Link node2:eth0 dead.]"}));
 }
 
@@ -391,7 +393,8 @@ TEST(LinksOfSharedInterfaces, EachIsNamedOnce) {
         for (const Event& e : n.events)
             if (e.id == "links-fewer") fewer.push_back(e.text);
     EXPECT_EQ(fewer,
-              std::vector<std::string>{"node2 is reachable only over eth0: eth1 does not work"});
+              std::vector<std::string>{
+                  "node2 is reachable only over eth0; the heartbeat link on eth1 does not work"});
 }
 
 }  // namespace

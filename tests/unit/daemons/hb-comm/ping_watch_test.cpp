@@ -121,7 +121,7 @@ TEST_F(Pings, WhatNeverAnsweredIsDeadAfterDeadping) {
     run(kDeadping);
     EXPECT_EQ(status_[0].quality.lost, status_[0].quality.asked);
     EXPECT_GT(status_[0].quality.asked, 10U);
-    EXPECT_EQ(status_[0].quality.detail, "no answer so far: is ICMP filtered?");
+    EXPECT_EQ(status_[0].quality.detail, "check whether a firewall blocks ICMP");
     EXPECT_THAT(known_, ElementsAre());
 }
 
@@ -188,7 +188,7 @@ TEST_F(Pings, HostsWithoutAnAddressAreNotAsked) {
     for (const auto& [when, ping] : sent_)
         EXPECT_EQ(ping.host, 1U);
     EXPECT_EQ(status_[0].quality.detail, "its name cannot be resolved");
-    EXPECT_EQ(status_[1].quality.detail, "1 of 2 names are not resolved");
+    EXPECT_EQ(status_[1].quality.detail, "1 of 2 host names cannot be resolved");
 }
 
 TEST_F(Pings, CanBeHurriedWithinBounds) {

@@ -34,7 +34,7 @@ TEST(DrbdOptions, TheResourceOverridesTheCommonSection) {
         "resource r0 { net { protocol C; } handlers { fence-peer \"a; \\\"b\\\" }\"; } }");
     EXPECT_EQ(options.at("protocol"), "C");
     EXPECT_EQ(options.at("fencing"), "resource-only");
-    EXPECT_THAT(weaknesses_of_file(options), ElementsAre(HasSubstr("does not ask ha-suite")));
+    EXPECT_THAT(weaknesses_of_file(options), ElementsAre(HasSubstr("does not consult ha-suite")));
     EXPECT_THAT(weaknesses(options, true),
                 ElementsAre(EndsWith("'net { fencing resource-and-stonith; }'"),
                             EndsWith("'options { auto-promote no; }'")));

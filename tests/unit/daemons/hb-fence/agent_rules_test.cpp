@@ -65,8 +65,8 @@ TEST(AgentRules, an_outlet_is_found_by_its_name_whatever_the_case) {
     EXPECT_EQ(outlet_of("node2", lines), "3");
     EXPECT_EQ(outlet_of("node4", lines).error().text, "the device has no outlet named node4");
     EXPECT_EQ(outlet_of("node3", lines).error().text,
-              "2 outlets of the device are named node3: the node may still have power if only one "
-              "is switched off");
+              "the device has 2 outlets named node3. If only one of them were switched off, the "
+              "node might still have power");
 }
 
 TEST(AgentRules, no_password_is_ever_shown) {

@@ -158,7 +158,9 @@ TEST(FenceCore, still_on_after_off_is_a_failure) {
     s.answers(Outcome::kDone);
     EXPECT_EQ(s.state()->phase, FencePhase::kWaiting);
     EXPECT_EQ(s.state()->failed, 1U);
-    EXPECT_EQ(s.state()->text, "ipmi: the node is still on after it was switched off");
+    EXPECT_EQ(
+        s.state()->text,
+        "fence device ipmi failed (the node still has power after the command to switch it off)");
 }
 
 TEST(FenceCore, tries_go_on_without_end_with_growing_pauses) {
@@ -176,7 +178,7 @@ TEST(FenceCore, tries_go_on_without_end_with_growing_pauses) {
     }
     EXPECT_THAT(pauses, ElementsAre(5s, 10s, 20s, 40s, 60s, 60s, 60s, 60s));
     EXPECT_EQ(s.state()->failed, 8U);
-    EXPECT_EQ(s.state()->text, "ipmi: Connection timed out");
+    EXPECT_EQ(s.state()->text, "fence device ipmi failed (Connection timed out)");
 }
 
 TEST(FenceCore, levels_are_tried_from_the_lowest) {
@@ -263,7 +265,9 @@ TEST(FenceCore, a_device_has_one_call_at_a_time) {
 TEST(FenceCore, a_human_is_asked_once_and_confirms) {
     Scene s(settings({device("meatware", {kB})}));
     s.wish({kB});
-    EXPECT_THAT(s.state()->text, HasSubstr("waiting for an admin: hactl fence confirm b"));
+    EXPECT_THAT(
+        s.state()->text,
+        HasSubstr("waiting for an admin to switch the node off and run 'hactl fence confirm b'"));
     EXPECT_THAT(s.events(), testing::Contains(HasSubstr("OPERATOR INTERVENTION REQUIRED")));
     s.run(10min);
     EXPECT_THAT(s.events(), IsEmpty());
@@ -331,7 +335,7 @@ TEST(FenceCore, devices_are_checked_and_trouble_is_told_once) {
     s.run(2s);
     EXPECT_THAT(s.calls(), ElementsAre("ipmi monitor"));
     s.answers(Outcome::kFailed, "Unable to connect/login to fencing device");
-    EXPECT_EQ(s.trouble(), "ipmi (for b): Unable to connect/login to fencing device");
+    EXPECT_EQ(s.trouble(), "ipmi for b (Unable to connect/login to fencing device)");
     EXPECT_THAT(s.events(), ElementsAre(HasSubstr("not operational!")));
     s.run(60s);
     EXPECT_THAT(s.calls(), ElementsAre("ipmi monitor"));
@@ -340,7 +344,7 @@ TEST(FenceCore, devices_are_checked_and_trouble_is_told_once) {
     s.run(60s);
     s.answers(Outcome::kDone);
     EXPECT_EQ(s.trouble(), "");
-    EXPECT_THAT(s.events(), ElementsAre(HasSubstr("answers")));
+    EXPECT_THAT(s.events(), ElementsAre(HasSubstr("is responding")));
     s.calls();
     s.run(59min);
     EXPECT_THAT(s.calls(), IsEmpty());

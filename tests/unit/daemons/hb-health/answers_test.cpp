@@ -55,7 +55,7 @@ TEST(HealthAnswers, ADnsServerHasToKnowTheName) {
               "the server returns only a referral to other servers");
     EXPECT_NE(verdict_of("\x81\0"s, 0, 0), "");
     EXPECT_EQ(verdict_of("\x81\x83", 0, kSoa), "the server does not know the name");
-    EXPECT_EQ(verdict_of("\x81\x85", 0, 0), "refused");
+    EXPECT_EQ(verdict_of("\x81\x85", 0, 0), "the server refuses the query");
     EXPECT_EQ(verdict_of("\x01\0"s, 0, 0), "the reply is not valid DNS") << "an echo";
 }
 

@@ -37,7 +37,7 @@ class HealthCoreTest : public testing::Test {
 
 const ipc::GroupsHealth kWell{};
 const ipc::GroupsHealth kUnchecked{{}, {"web"}};
-const ipc::GroupsHealth kIll{{{"web", "tcp 127.0.0.1:80: refused"}}, {}};
+const ipc::GroupsHealth kIll{{{"web", "'tcp 127.0.0.1:80' (refused)"}}, {}};
 
 TEST_F(HealthCoreTest, TheFirstAnswerDecidesThenSeveralInARow) {
     EXPECT_EQ(answer(""), kWell);
@@ -97,14 +97,14 @@ TEST_F(HealthCoreTest, AnotherReasonIsToldAtOnceAndThenOnceAMinute) {
                 return health->ill.at(0).why;
         return std::string();
     };
-    EXPECT_EQ(told("refused", 1s), "tcp 127.0.0.1:80: refused");
+    EXPECT_EQ(told("refused", 1s), "'tcp 127.0.0.1:80' (refused)");
     EXPECT_EQ(told("refused", 2s), "");
-    EXPECT_EQ(told("no answer", 3s), "tcp 127.0.0.1:80: no answer");
+    EXPECT_EQ(told("no answer", 3s), "'tcp 127.0.0.1:80' (no answer)");
     for (int i = 4; i < 63; ++i)
         EXPECT_EQ(told("no answer for " + std::to_string(i), std::chrono::seconds(i)), "");
-    EXPECT_EQ(told("no route", 63s), "tcp 127.0.0.1:80: no route");
+    EXPECT_EQ(told("no route", 63s), "'tcp 127.0.0.1:80' (no route)");
     EXPECT_EQ(told("reset", 64s), "");
-    EXPECT_EQ(told("reset", 123s), "tcp 127.0.0.1:80: reset");
+    EXPECT_EQ(told("reset", 123s), "'tcp 127.0.0.1:80' (reset)");
 }
 
 TEST_F(HealthCoreTest, ACheckThatCannotBeMadeSaysNothingOfGroups) {
@@ -118,7 +118,7 @@ TEST_F(HealthCoreTest, ACheckThatCannotBeMadeSaysNothingOfGroups) {
                   [](const auto& a) { return std::holds_alternative<ipc::RememberChecks>(a); });
     ASSERT_EQ(out.size(), 1U) << "said once";
     EXPECT_EQ(std::get<Event>(out[0]).text,
-              "tcp 127.0.0.1:80 cannot be run: systemd does not answer");
+              "the health check 'tcp 127.0.0.1:80' cannot be run: systemd does not answer");
 }
 
 TEST(HealthDelay, AFailureSaysNothingUntilItIsOverOrTheCheckHasPassed) {
@@ -133,13 +133,13 @@ TEST(HealthDelay, AFailureSaysNothingUntilItIsOverOrTheCheckHasPassed) {
     };
     HealthCore waits(settings, kBegin);
     EXPECT_EQ(says(waits, "inactive", 1s),
-              "unit a.service does not pass yet (failures are ignored for the first 10s after the "
-              "suite starts): inactive");
+              "the health check 'unit a.service' does not pass yet (inactive). Failures are "
+              "ignored for the first 10s after the suite starts");
     EXPECT_EQ(says(waits, "inactive", 5900ms), "");
-    EXPECT_EQ(says(waits, "inactive", 6s), "unit a.service fails: inactive");
+    EXPECT_EQ(says(waits, "inactive", 6s), "the health check 'unit a.service' fails: inactive");
     HealthCore passed(settings, kBegin);
-    EXPECT_EQ(says(passed, "", 1s), "unit a.service passes");
-    EXPECT_EQ(says(passed, "inactive", 2s), "unit a.service fails: inactive");
+    EXPECT_EQ(says(passed, "", 1s), "the health check 'unit a.service' passes");
+    EXPECT_EQ(says(passed, "inactive", 2s), "the health check 'unit a.service' fails: inactive");
 }
 
 TEST_F(HealthCoreTest, AfterAReloadTheChecksAreOfTheNewGroups) {
@@ -289,7 +289,9 @@ TEST_F(CheckLives, OnTheOwnerItIsMadeOnlyWhileTheGroupRuns) {
     EXPECT_EQ(groups_, kUnchecked) << "two within the delay, and two of three";
     EXPECT_EQ(shown_.said, "refused");
     results(1, refused_);
-    EXPECT_EQ(groups_, (ipc::GroupsHealth{.failed = {{"web", run, "tcp 127.0.0.1:80: refused"}}}));
+    EXPECT_EQ(
+        groups_,
+        (ipc::GroupsHealth{.failed = {{"web", run, "'tcp 127.0.0.1:80' reported 'refused'"}}}));
     tell(ipc::GroupRuns{});
     EXPECT_EQ(groups_, kWell);
     EXPECT_FALSE(tick());

@@ -211,7 +211,8 @@ TEST_F(FileOrdersTest, TheWordOfHbMembershipIsNotEnough) {
     order.sealed.clear();
     EXPECT_EQ(refusal_of(order), "it does not open");
     stored_.in_force = {6, node_id(0)};
-    EXPECT_THAT(refusal_of(from_peer(FilesTask::kTake)), HasSubstr("older than those in effect"));
+    EXPECT_THAT(refusal_of(from_peer(FilesTask::kTake)),
+                HasSubstr("older than the files already in use"));
 }
 
 TEST_F(FileOrdersTest, ANodeWithAcceptFilesOffWritesNone) {
@@ -223,8 +224,8 @@ TEST_F(FileOrdersTest, AFailureBeforeTheFilesAreOnDiskChangesNothing) {
     for (const auto& [name, why] : {std::pair{"stage", "stage fails"},
                                     {"dry run", "an error in the files"},
                                     {"fork", "fork fails"},
-                                    {"try", "the files cannot be saved to disk: try fails"},
-                                    {"keep", "the files cannot be saved to disk: keep fails"}})
+                                    {"try", "the files cannot be saved to disk (try fails)"},
+                                    {"keep", "the files cannot be saved to disk (keep fails)"}})
         for (const FilesTask task : {FilesTask::kCheck, FilesTask::kTake}) {
             failing_step_ = name;
             const ipc::FilesDone done = answer_to(from_peer(task));
@@ -287,7 +288,7 @@ TEST_F(FileOrdersTest, AnOrderWaitsForTheOneBeforeIt) {
     ASSERT_EQ(answers_.size(), 2U);
     EXPECT_EQ(config::parse_file_set(answers_[1].sealed).value().find("haresources")->text, "new");
     EXPECT_THAT(refusal_of({.task = FilesTask::kGive, .number = {4, node_id(1)}}),
-                HasSubstr("a different configuration has just been applied"));
+                HasSubstr("the files were replaced by another 'hactl apply' in the meantime"));
 }
 
 TEST_F(FileOrdersTest, AnOfferHasTheNamedFilesAndTheKeyOfTheWitnessGoesWithHaCf) {
@@ -322,9 +323,9 @@ TEST_F(FileOrdersTest, AProposalOfRootReplacesATextOnce) {
 TEST_F(FileOrdersTest, NoFilesLeaveIfOneIsMissingOrAKeyOnDiskIsNoSecret) {
     const ipc::FilesOrder offer{.task = FilesTask::kOffer, .number = kFive};
     on_disk_.put({.name = "authkeys", .text = "auth 1\n1 crc\n"});
-    EXPECT_THAT(refusal_of(offer), HasSubstr("files are not sent to other nodes"));
+    EXPECT_THAT(refusal_of(offer), HasSubstr("does not send configuration files to other nodes"));
     EXPECT_THAT(refusal_of({.task = FilesTask::kShow}),
-                HasSubstr("files are not sent to other nodes"));
+                HasSubstr("does not send configuration files to other nodes"));
     on_disk_ = {};
     EXPECT_EQ(refusal_of(offer), "ha.cf: there is no such file");
 }

@@ -75,7 +75,7 @@ TEST_F(FileRules, AChangeCanBeTakenBack) {
 TEST_F(FileRules, ABackupThatCameBackWithItsOldTimeReplacesNothingUnlessForced) {
     here({"a", "b"}, 2000);
     FileSet offered = offer("a", {"a", "b", "a"});
-    EXPECT_THAT(fate(offered), HasSubstr("the change would be lost"));
+    EXPECT_THAT(fate(offered), HasSubstr("has a local edit that would be lost"));
     offered.is_forced = true;
     EXPECT_EQ(fate(offered), "written");
 }
@@ -100,14 +100,14 @@ TEST_F(FileRules, ALowerNumberIsRefusedWhateverItSays) {
     offered.is_forced = true;
     for (const FilesNumber in_force : {FilesNumber{5, node_id(1)}, FilesNumber{6, node_id(0)}}) {
         stored_.in_force = in_force;
-        EXPECT_THAT(fate(offered, false), HasSubstr("older than those in effect"));
+        EXPECT_THAT(fate(offered, false), HasSubstr("older than the files already in use"));
     }
 }
 
 // hb-membership chooses the numbers, and can keep an offer for later.
 TEST_F(FileRules, AnOlderTextUnderAHigherNumberReplacesNothing) {
     here({"a", "b"});
-    EXPECT_THAT(fate(offer("a", {"a"})), HasSubstr("the change would be lost"));
+    EXPECT_THAT(fate(offer("a", {"a"})), HasSubstr("has a local edit that would be lost"));
     EXPECT_EQ(fate(offer("a", {"a"}), false), "kept");
 }
 
@@ -129,7 +129,7 @@ TEST_F(FileRules, WithoutACommonPastTheClocksDecide) {
     here({"x"}, 999);
     EXPECT_EQ(fate(offer("a", {"a"})), "written");
     here({"x"}, 1001);
-    EXPECT_THAT(fate(offer("a", {"a"})), HasSubstr("the change would be lost"));
+    EXPECT_THAT(fate(offer("a", {"a"})), HasSubstr("has a local edit that would be lost"));
 }
 
 TEST_F(FileRules, AFileOfAnEarlierApplyIsNotPutIntoEffectAgain) {
@@ -156,7 +156,7 @@ TEST_F(FileRules, NoNodeIsMadeToSignWithAKeyThatAnotherDoesNotKnow) {
     name_ = config::kAuthkeysFile;
     here({kOneKey});
     EXPECT_THAT(fate(offer(kSecondSigns, {kOneKey, kSecondSigns})),
-                HasSubstr("does not have that key yet"));
+                HasSubstr("is not installed on every node yet"));
     EXPECT_EQ(fate(offer(kTwoKeys, {kOneKey, kTwoKeys})), "written");
     EXPECT_FALSE(shuts_out_others(offer(kTwoKeys, {}), keys_));
     EXPECT_TRUE(shuts_out_others(offer(kSecondSigns, {}), keys_));
@@ -167,7 +167,7 @@ TEST_F(FileRules, APublicKeyIsNotTakenEither) {
     name_ = config::kAuthkeysFile;
     here({kOneKey});
     const char* const with_crc = "auth 1\n1 blake2b the-first-key\n2 crc\n";
-    EXPECT_THAT(fate(offer(with_crc, {kOneKey, with_crc})), HasSubstr("is crc"));
+    EXPECT_THAT(fate(offer(with_crc, {kOneKey, with_crc})), HasSubstr("uses the crc method"));
 }
 
 TEST_F(FileRules, ANewKeyNeverTravelsUnderTheOldOneAlone) {
@@ -177,7 +177,8 @@ TEST_F(FileRules, ANewKeyNeverTravelsUnderTheOldOneAlone) {
     EXPECT_TRUE(seal_files(offer(marked.c_str(), {}), keys_, {node.public_key()}));
     const auto beside_old = seal_files(offer(marked.c_str(), {}), keys_, {node.public_key(), ""});
     ASSERT_FALSE(beside_old);
-    EXPECT_THAT(beside_old.error().text, HasSubstr("must be upgraded"));
+    EXPECT_THAT(beside_old.error().text,
+                HasSubstr("upgrade all nodes that still run ha-suite 0.1.0 first"));
 }
 
 TEST_F(FileRules, ASealThatOpensForEverIsNeverForced) {

@@ -184,7 +184,7 @@ TEST_F(MasterRun, StartsAllAndEndsInOrder) {
     EXPECT_EQ(count(fmt::format("hb-membership\\[.*setup node node1 .* keys 0 uid {}", uid_)), 1u);
     EXPECT_EQ(count("hb-resource\\[.*setup node node1 .* keys 0 uid 0"), 1u);
     EXPECT_EQ(count("hb-membership\\[.*control socket"), 1u);
-    struct stat control {};
+    struct stat control{};
     ASSERT_EQ(::stat((dir_ / "run" / "control").c_str(), &control), 0);
     EXPECT_EQ(control.st_mode & 07777, 0660u);
     EXPECT_EQ(control.st_gid, gid_);
@@ -210,7 +210,7 @@ TEST_F(MasterRun, AnyDaemonIsRespawnedAndItsNeighboursGoOn) {
                                            pid_of("hb-ipfail"), pid_of("hb-resource")};
         ::kill(pid_of(program), SIGKILL);
         ASSERT_TRUE(sees(program + " killed by signal 9 \\(Killed\\), respawning it"));
-        ASSERT_TRUE(sees("started " + program + " \\(pid \\d+, start 2\\)"));
+        ASSERT_TRUE(sees("started " + program + " \\(pid \\d+, start number 2\\)"));
         ASSERT_TRUE(sees(program + "\\[.*setup node node1 incarnation \\d+\\.2"));
         ASSERT_TRUE(sees(program + "\\[.*heard hb-"));
         const std::vector<pid_t> after = {pid_of("hb-comm"), pid_of("hb-membership"),
@@ -234,7 +234,7 @@ TEST_F(MasterRun, UnfinishedCallsAreGoneBeforeTheNextResourceStarts) {
     const pid_t call = std::stoi(match_[1]);
     EXPECT_TRUE(runtime::group_exists(call));
     ::kill(pid_of("hb-resource"), SIGKILL);
-    ASSERT_TRUE(sees("started hb-resource \\(pid \\d+, start 2\\)"));
+    ASSERT_TRUE(sees("started hb-resource \\(pid \\d+, start number 2\\)"));
     EXPECT_FALSE(runtime::group_exists(call));
 }
 
@@ -243,11 +243,12 @@ TEST_F(MasterRun, WhoBreaksTheRulesIsRespawnedNotWhoFoundIt) {
     const pid_t membership = pid_of("hb-membership");
     ::kill(pid_of("hb-ipfail"), SIGUSR1);
     ASSERT_TRUE(sees("hb-membership\\[.*invalid message from hb-ipfail \\(reachable: one twice"));
-    ASSERT_TRUE(sees("started hb-ipfail \\(pid \\d+, start 2\\)"));
+    ASSERT_TRUE(sees("started hb-ipfail \\(pid \\d+, start number 2\\)"));
     ::kill(pid_of("hb-comm"), SIGUSR1);
-    ASSERT_TRUE(sees(
-        "hb-master reported: the daemon sent a type of message that it is not allowed to send"));
-    ASSERT_TRUE(sees("started hb-comm \\(pid \\d+, start 2\\)"));
+    ASSERT_TRUE(
+        sees("which hb-master found to be faulty: the daemon sent a type of message that it is not "
+             "allowed to send"));
+    ASSERT_TRUE(sees("started hb-comm \\(pid \\d+, start number 2\\)"));
     EXPECT_EQ(pid_of("hb-membership"), membership);
 }
 
@@ -258,7 +259,7 @@ TEST_F(MasterRun, KeysAreRereadAndRefusedWhenWrong) {
     ASSERT_TRUE(sees("hb-comm\\[.*adopt .* keys 2"));
     write("authkeys", "auth 3\n1 sha1 secret\n");
     master_->signal_group(SIGHUP);
-    ASSERT_TRUE(sees("the configuration was rejected: 1 error in the configuration"));
+    ASSERT_TRUE(sees("the configuration was rejected: found 1 error in the configuration files"));
     // The newcomer is given those.
     ::kill(pid_of("hb-comm"), SIGKILL);
     ASSERT_TRUE(sees("hb-comm\\[.*setup node node1 .* keys 2"));
@@ -298,7 +299,7 @@ TEST_F(MasterRun, AfterTheDeathOfAllUnfinishedCallsAreEndedFirst) {
     mark_ = lines_.size();
     start_master();
     ASSERT_TRUE(
-        sees("killing an unfinished resource operation from the previous run of ha-suite "
+        sees("killing a resource operation that is left over from the previous run of ha-suite "
              "\\(process group " +
              std::to_string(call)));
     ASSERT_TRUE(sees("started hb-comm"));
@@ -366,12 +367,14 @@ TEST_F(MasterRun, ItsDirectoriesMayBeGivenRelatively) {
 TEST_F(MasterRun, TheSignalsOfHeartbeatsDebugging) {
     start_ready();
     ::kill(master_->pid(), SIGUSR1);
-    ASSERT_TRUE(pump([&] { return count("debug level is 1 now \\(SIGUSR1\\)") == 1; })) << said();
+    ASSERT_TRUE(pump([&] { return count("the debug level is now 1 \\(set by SIGUSR1\\)") == 1; }))
+        << said();
     ASSERT_TRUE(pump([&] { return count("debug level 1") == 4; })) << said();
     ::kill(master_->pid(), SIGUSR2);
     ASSERT_TRUE(pump([&] { return count("debug level 0") == 4; })) << said();
     ::kill(master_->pid(), SIGUSR2);
-    ASSERT_TRUE(pump([&] { return count("debug level is 0 now \\(SIGUSR2\\)") == 2; })) << said();
+    ASSERT_TRUE(pump([&] { return count("the debug level is now 0 \\(set by SIGUSR2\\)") == 2; }))
+        << said();
     EXPECT_FALSE(exit_);
 }
 

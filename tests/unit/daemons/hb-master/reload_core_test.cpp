@@ -58,13 +58,11 @@ TEST_F(Reload, WhoeverOnlyAsksChangesNothing) {
         EXPECT_THAT(did(), ElementsAre("ask hb-comm", "ask hb-resource"));
         core.prepared(Program::kComm, "", now, out);
         core.prepared(Program::kResource, problem, now, out);
-        EXPECT_THAT(
-            did(),
-            ElementsAre(
-                "abandon hb-comm", "abandon hb-resource",
-                *problem == 0
-                    ? "done"
-                    : "refused: hb-resource rejects the new configuration: g is in maintenance"));
+        EXPECT_THAT(did(),
+                    ElementsAre("abandon hb-comm", "abandon hb-resource",
+                                *problem == 0 ? "done"
+                                              : "refused: hb-resource rejects the new "
+                                                "configuration. Reason: g is in maintenance"));
         EXPECT_FALSE(core.busy());
     }
     begin();  // and the next one is a real one
@@ -98,7 +96,7 @@ TEST_F(Reload, OneThatCannotHaveItEndsItForAll) {
     core.prepared(Program::kResource, "no room", now, out);
     EXPECT_THAT(did(),
                 ElementsAre("abandon hb-comm", "abandon hb-membership", "abandon hb-resource",
-                            "refused: hb-resource rejects the new configuration: no room"));
+                            "refused: hb-resource rejects the new configuration. Reason: no room"));
     core.prepared(Program::kMembership, "", now, out);  // too late
     EXPECT_THAT(did(), IsEmpty());
     begin();
@@ -108,7 +106,7 @@ TEST_F(Reload, WhoDiesBeforeEndsItForAll) {
     begin();
     core.died(Program::kComm, now, out);
     EXPECT_THAT(did(), ElementsAre("abandon hb-membership", "abandon hb-resource",
-                                   "refused: hb-comm died meanwhile"));
+                                   "refused: hb-comm died during the reload"));
 }
 
 TEST_F(Reload, WhoDoesNotAnswerEndsItForAll) {
@@ -134,7 +132,8 @@ TEST_F(Reload, ALateAnswerBelongsToItsOwnAttempt) {
     core.prepared(Program::kResource, "", now, out);
     EXPECT_THAT(did(), IsEmpty());
     core.prepared(Program::kMembership, "no room", now, out);
-    EXPECT_EQ(did().back(), "refused: hb-membership rejects the new configuration: no room");
+    EXPECT_EQ(did().back(),
+              "refused: hb-membership rejects the new configuration. Reason: no room");
 }
 
 TEST_F(Reload, HbResourceThatDiesOverItHasItInItsNextLife) {
@@ -173,7 +172,7 @@ TEST_F(Reload, WhoHangsWhenItIsCommittedIsKilled) {
 TEST_F(Reload, AStopOfTheSuiteEndsWhatIsOnlyPrepared) {
     begin();
     core.stop(out);
-    EXPECT_EQ(did().back(), "refused: the suite is stopping");
+    EXPECT_EQ(did().back(), "refused: ha-suite is shutting down");
     all_can();  // late: of the first
     begin();
     all_can();

@@ -110,7 +110,7 @@ TEST_F(Supervisor, ADaemonThatNeverWantsToStartAgainEndsTheSuite) {
     said_.clear();
     EXPECT_EQ(feed(ProgramExited{Program::kComm, {false, 100, "exited with return code 100"}}),
               (Lines{"stop hb-resource"}));
-    EXPECT_EQ(said_.front(), "hb-comm exited with return code 100: the suite stops");
+    EXPECT_EQ(said_.front(), "hb-comm exited with return code 100; ha-suite is shutting down");
     EXPECT_TRUE(wait(10s).empty());
     feed(Left{});
     feed(ProgramExited{Program::kResource, kEnded});
@@ -206,7 +206,8 @@ TEST_F(Supervisor, NoNewResourceBeforeUnfinishedCallsAreGone) {
               (Lines{"kill-group 500", "kill-group 700"}));
     EXPECT_EQ(feed(GroupGone{700}), Lines{});
     EXPECT_EQ(wait(30s), Lines{});
-    EXPECT_NE(said_.back().find("left 1 unfinished resource operation that"), std::string::npos);
+    EXPECT_NE(said_.back().find("left behind 1 unfinished resource operation that"),
+              std::string::npos);
     EXPECT_EQ(feed(GroupGone{500}), (Lines{"start hb-resource 2", "connect hb-resource hb-comm",
                                            "connect hb-resource hb-membership"}));
 }
@@ -239,7 +240,7 @@ TEST_F(Supervisor, TheFaultyIsKilledNotWhoFoundIt) {
     EXPECT_EQ(feed(FaultFound{Program::kComm, Program::kMembership, "malformed"}),
               (Lines{"kill hb-comm"}));
     EXPECT_EQ(said_.back(),
-              "hb-comm is killed and respawned, because hb-membership reported: malformed");
+              "killing and restarting hb-comm, which hb-membership found to be faulty: malformed");
     // Whoever accuses a stranger is at fault.
     EXPECT_EQ(feed(FaultFound{Program::kResource, Program::kIpfail, "?"}),
               (Lines{"kill hb-ipfail"}));

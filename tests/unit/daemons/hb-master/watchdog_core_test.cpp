@@ -34,8 +34,8 @@ TEST_F(WatchdogTest, first_reports_are_waited_for_and_no_longer) {
     EXPECT_TRUE(fed());
     now_ += 1ms;
     EXPECT_FALSE(fed());
-    EXPECT_NE(said().find("hb-comm has not reported"), std::string::npos) << said();
-    EXPECT_NE(said().find("hb-membership has not reported"), std::string::npos);
+    EXPECT_NE(said().find("hb-comm has shown no sign of life"), std::string::npos) << said();
+    EXPECT_NE(said().find("hb-membership has shown no sign of life"), std::string::npos);
     EXPECT_NE(said().find("this host will be reset"), std::string::npos);
 }
 
@@ -55,8 +55,9 @@ TEST_F(WatchdogTest, each_of_them_has_to_report) {
         EXPECT_TRUE(fed());
         now_ += 100ms;
         EXPECT_FALSE(fed());
-        EXPECT_NE(said().find(std::string(to_string(missing)) + " has not reported for 1000 ms"),
-                  std::string::npos)
+        EXPECT_NE(
+            said().find(std::string(to_string(missing)) + " has shown no sign of life for 1000 ms"),
+            std::string::npos)
             << said();
     }
 }
@@ -103,11 +104,11 @@ TEST(WatchdogDevices, that_are_not_as_they_should_be) {
              DeviceRow{{.identity = "shorter", .timeout = 10s}, nullptr},
              DeviceRow{{.identity = "longer", .timeout = 60s}, "should be 31s, but is 60s"},
              DeviceRow{{.identity = "fixed", .timeout = 60s, .refusal = "it cannot be set"},
-                       ": it cannot be set"},
+                       ", because it cannot be set"},
              DeviceRow{{.identity = "silent"}, "the device does not report its timeout"},
              DeviceRow{{.identity = "hasty", .timeout = 1s}, "too short"},
              DeviceRow{{.identity = "dies along", .timeout = 31s, .stays_armed = false},
-                       "a crash of hb-master will not reset the host"},
+                       "If hb-master crashes, the watchdog will therefore not reset the host"},
          }) {
         SCOPED_TRACE(device.identity);
         const std::vector<std::string> found = problems_of(device, 30s);

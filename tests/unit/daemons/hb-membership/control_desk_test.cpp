@@ -259,7 +259,7 @@ TEST_F(Desk, ARequestDoesNotWaitForEver) {
     desk.on_deadline(now, out);
     ASSERT_THAT(told<ipc::AdminAnswer>(), SizeIs(1));
     EXPECT_EQ(told<ipc::AdminAnswer>()[0].second,
-              (ipc::AdminAnswer{1, false, "hb-resource has not started: see its log"}));
+              (ipc::AdminAnswer{1, false, "hb-resource has not started; see its log"}));
     out.clear();
     desk.resource_here(out);
     EXPECT_THAT(out, IsEmpty());

@@ -36,8 +36,9 @@ TEST(MessageCore, ATakeoverIsOneMessage) {
     ASSERT_TRUE(message);
     EXPECT_EQ(message->subject, "web runs on node2, 1.03 s after node1 was lost");
     EXPECT_THAT(message->body, StartsWith("2026-12-24 10:54:37 UTC  node1 is dead\n"));
-    EXPECT_THAT(message->body, HasSubstr("\n\nNow all groups run.\n"));
-    EXPECT_THAT(message->body, HasSubstr("For details, run on node2: hactl status"));
+    EXPECT_THAT(message->body, HasSubstr("\n\nAll groups are now running.\n"));
+    EXPECT_THAT(message->body,
+                HasSubstr("For details, run 'hactl status' and 'hactl timeline' on node2"));
     EXPECT_EQ(message->health, Health::kAtRisk);
     EXPECT_EQ(core.next_deadline(), kForever);
     core.take(kBack, kBegin + 60s);
@@ -133,11 +134,11 @@ TEST(MessageCore, AGroupThatRunsAndIsNotServedIsAnOutage) {
     ASSERT_TRUE(message);
     EXPECT_EQ(message->subject, "clients cannot reach web");
     EXPECT_EQ(message->health, Health::kOutage);
-    EXPECT_THAT(message->body, Not(HasSubstr("all groups run")));
+    EXPECT_THAT(message->body, Not(HasSubstr("All groups are now running")));
     core.take(kNoProblem, kBegin + 60s);
     const auto end = core.due(kBegin + 61s);
     ASSERT_TRUE(end);
-    EXPECT_EQ(end->subject, "all groups are served again");
+    EXPECT_EQ(end->subject, "all groups are available again");
     EXPECT_EQ(end->health, Health::kGood);
 }
 
@@ -186,7 +187,7 @@ TEST(MessageCore, AGroupThatIsRemovedIsNoOutage) {
 TEST(MessageCore, AnOutageIsToldOnceWhateverIsTried) {
     MessageCore core;
     core.take(kBlocked, kBegin);
-    EXPECT_THAT(core.due(kBegin + 10s)->body, HasSubstr("Now clients cannot reach web."));
+    EXPECT_THAT(core.due(kBegin + 10s)->body, HasSubstr("Clients currently cannot reach web."));
     core.take(told(R"("event":"group-reason","group":"g","state":"starting","reason":"again")"),
               kBegin + 20s);
     core.take(kBlocked, kBegin + 21s);
@@ -275,7 +276,7 @@ TEST(Delivery, ByHttpCountsOnlyWithASuccess) {
     const Delivery how = *delivery({"webhook", "https://example.org/a"}, kMessage, 7);
     EXPECT_EQ(why_not_delivered(how, {"", "204"}, ""), "");
     EXPECT_THAT(why_not_delivered(how, {"", "301"}, ""), HasSubstr("a redirect (HTTP 301)"));
-    EXPECT_EQ(why_not_delivered(how, {"", "500"}, ""), "the server answers 500");
+    EXPECT_EQ(why_not_delivered(how, {"", "500"}, ""), "the server replied with HTTP status 500");
     EXPECT_NE(why_not_delivered(how, {}, ""), "");
     EXPECT_EQ(why_not_delivered(how, {"curl: (60) no trust", "advice", "", "000"}, "exited"),
               "curl: (60) no trust");

@@ -243,7 +243,8 @@ TEST_F(AddressAgentTest, PutsBackWhatSomebodyElseRemoved) {
     somebody_removes("10.0.0.5");
     EXPECT_THAT(kernel_.names(), ElementsAre("10.0.0.5"));
     EXPECT_THAT(announced_, ElementsAre("10.0.0.5", "10.0.0.5"));
-    EXPECT_THAT(texts().back(), "Put 10.0.0.5 back on eth0: another program had removed it");
+    EXPECT_THAT(texts().back(),
+                "Restored the address 10.0.0.5 on eth0, because another program had removed it");
     EXPECT_EQ(events_.back().level, Level::kWarn);
 }
 
@@ -323,8 +324,9 @@ TEST_F(AddressAgentTest, SecondariesThatGoWithTheirPrimaryComeBack) {
     EXPECT_THAT(kernel_.names(), ElementsAre("10.0.0.6", "10.0.0.77"));
     EXPECT_THAT(
         texts(),
-        testing::Contains("Put 10.0.0.77 back on eth0: the kernel removed the address when "
-                          "10.0.0.5 was deleted (net.ipv4.conf.eth0.promote_secondaries is off)"));
+        testing::Contains(
+            "Restored the address 10.0.0.77 on eth0, because the kernel had removed it together "
+            "with 10.0.0.5. This happens when net.ipv4.conf.eth0.promote_secondaries is off"));
     // That was not a fight: the next one is put back at once.
     somebody_removes("10.0.0.6");
     EXPECT_THAT(kernel_.names(), testing::Contains("10.0.0.6"));
@@ -340,10 +342,10 @@ TEST_F(AddressAgentTest, PutsTheHostsOwnAddressFirstWhenItComesLate) {
         batches_.clear();
         somebody_adds("10.0.0.1");
         EXPECT_THAT(kernel_.in_order(), ElementsAre("10.0.0.1/24", "10.0.0.6/24", "10.0.0.5/24"));
-        EXPECT_EQ(texts().back(),
-                  "10.0.0.1 was added to eth0 after the floating address 10.0.0.5; reordering the "
-                  "addresses so that 10.0.0.1 remains this host's "
-                  "source address");
+        EXPECT_EQ(
+            texts().back(),
+            "the host address 10.0.0.1 was added to eth0 after the floating address 10.0.0.5. "
+            "Reordering the addresses so that outgoing traffic still uses 10.0.0.1 as its source");
         EXPECT_EQ(batches_.size(), 1U) << "and nothing had to be put back";
         somebody_adds("10.0.0.2");  // behind the host's, as it wants it
         EXPECT_EQ(batches_.size(), 1U);
@@ -418,8 +420,8 @@ TEST_F(AddressAgentTest, AVanishedInterfaceIsSaidOnceAndUsedWhenItIsBack) {
     settle();
     wait();
     wait();
-    EXPECT_THAT(texts(), ElementsAre("another program removed 10.0.0.5, and it cannot be put back: "
-                                     "No route to 10.0.0.5; trying again"));
+    EXPECT_THAT(texts(), ElementsAre("another program removed the address 10.0.0.5, and restoring "
+                                     "it failed: No route to 10.0.0.5; ha-suite will try again"));
     agent_.handle(RouteSeen{{.destination = ip("10.0.0.0"), .prefix = 24, .link = 2}}, now_, out_);
     agent_.handle(LinkSeen{eth0_}, now_, out_);
     EXPECT_EQ(wait(), 0s);

@@ -91,7 +91,10 @@ TEST_F(AddressV6Test, IsPutBackWhenSomebodyRemovedIt) {
     somebody_removes("2001:db8::5");
     EXPECT_THAT(kernel_.names(), ElementsAre("2001:db8::5"));
     EXPECT_EQ(kernel_.addresses[0].preferred, 0U);
-    EXPECT_THAT(texts(), Contains("Put 2001:db8::5 back on eth0: another program had removed it"));
+    EXPECT_THAT(
+        texts(),
+        Contains(
+            "Restored the address 2001:db8::5 on eth0, because another program had removed it"));
 }
 
 TEST_F(AddressV6Test, ComesBackWithItsLink) {
@@ -112,8 +115,8 @@ TEST_F(AddressV6Test, ComesBackWithItsLink) {
         link(true);
         EXPECT_EQ(wait(), 0s);
         EXPECT_THAT(kernel_.names(), ElementsAre("10.0.0.5", "2001:db8::5", "2001:db8::6"));
-        EXPECT_THAT(texts(),
-                    Contains("Put 2001:db8::6 back on eth0: the interface had been brought down"));
+        EXPECT_THAT(texts(), Contains("Restored the address 2001:db8::6 on eth0, because the "
+                                      "interface had been brought down"));
         EXPECT_THAT(announced_,
                     testing::UnorderedElementsAre("10.0.0.5", "2001:db8::5", "2001:db8::6"));
     }

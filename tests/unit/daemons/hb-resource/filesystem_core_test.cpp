@@ -136,7 +136,7 @@ TEST(FilesystemStart, IsDoneWhenItIsThere) {
 
 TEST(FilesystemStart, RefusesAndSaysWhy) {
     EXPECT_EQ(start({kRoot, mount("/srv", "/dev/sdc1", kOtherDisk, "xfs")}),
-              "1 cannot mount /dev/sdb1 at /srv: /dev/sdc1 (xfs) is mounted there");
+              "1 cannot mount /dev/sdb1 at /srv, because /dev/sdc1 (xfs) is already mounted there");
     EXPECT_EQ(start({kRoot, mount("/srv/in", "tmpfs", 0x31, "tmpfs")}),
               "1 cannot mount /dev/sdb1 at /srv: the new mount would hide tmpfs (tmpfs), which is "
               "mounted at "
@@ -146,7 +146,7 @@ TEST(FilesystemStart, RefusesAndSaysWhy) {
         "1 cannot mount /dev/sdb1 at /srv: the device is already mounted at /mnt on this host");
     EXPECT_THAT(start({kRoot, mount("/srv", "/dev/sdb1", kDisk, "ext4", "ro")}),
                 HasSubstr("Stop the resource before starting it again"));
-    EXPECT_EQ(start({kRoot}, kGone), "5 no device /dev/sdb1");
+    EXPECT_EQ(start({kRoot}, kGone), "5 the device /dev/sdb1 does not exist");
     Request clone = request();
     clone.is_clone = true;
     EXPECT_THAT(start({kRoot}, kOurs, clone),
@@ -307,7 +307,7 @@ TEST(FilesystemDevices, SeveralOfOneFileSystemAreKnownByItsUuid) {
 TEST(FilesystemStop, ReachesADiskBelowAnotherMount) {
     const MountTable hidden = {kRoot, mount("/srv", "/dev/sdb1", kDisk),
                                mount("/srv", "tmpfs", 0x31, "tmpfs")};
-    EXPECT_THAT(watch(hidden), HasSubstr("at /srv, hidden by another mount, on this host"));
+    EXPECT_THAT(watch(hidden), HasSubstr("at /srv (hidden by another mount) on this host"));
     EXPECT_EQ(stop(hidden), "/srv /srv ");
     const MountTable out_of_reach = {kRoot, mount("/srv/in", "/dev/sdb1", kDisk),
                                      mount("/srv", "tmpfs", 0x31, "tmpfs")};

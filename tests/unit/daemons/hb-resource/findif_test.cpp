@@ -75,7 +75,7 @@ const Row kRows[] = {
      "eth0 24 10.0.0.255"},
     {"which may be missing", kUsual, spec("10.0.0.5", {}, "eth1"), "No route to 10.0.0.5"},
     {"an interface that is not there", kUsual, spec("10.0.0.5", 24, "eth7"),
-     "eth7: no such device"},
+     "the interface eth7 does not exist"},
     {"an interface that is down", kUsual, spec("10.0.0.5", 24, "eth3"), "eth3 is down"},
     {"the word's broadcast counts", kUsual, spec("10.0.0.5", 24, "eth0", "10.0.0.127"),
      "eth0 24 10.0.0.127"},

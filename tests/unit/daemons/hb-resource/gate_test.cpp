@@ -370,7 +370,8 @@ TEST(Gate, NamesTheHolder) {
     GateInput in = open_gate();
     in.probes[0].answered = in.now - 1ms;
     in.probes[0].by = MacAddress::parse("52:54:00:12:34:56");
-    EXPECT_EQ(ask_gate(in, {}).reason, "address 10.77.0.100 is held by 52:54:00:12:34:56");
+    EXPECT_EQ(ask_gate(in, {}).reason,
+              "address 10.77.0.100 is in use by another host (MAC address 52:54:00:12:34:56)");
 }
 
 // Whichever of many addresses is still asked for, the reason is one, and logged once.
@@ -385,8 +386,8 @@ TEST(Gate, AsksForManyAddressesInTheSameWords) {
         GateInput asking = in;
         asking.probes[missing].window_complete.reset();
         EXPECT_EQ(ask_gate(asking, {}).reason,
-                  "checking whether another host uses 10.77.0.100 or any other address of the "
-                  "group (2 more)");
+                  "checking whether another host uses one of the group's addresses (10.77.0.100 "
+                  "and 2 more)");
     }
 }
 

@@ -84,9 +84,9 @@ TEST(GroupTransitions, TheCauseGivesTheReason) {
     g.enter(kStopping, StateCause::kGiveAway, "b takes it");
     EXPECT_EQ(g.status().reason, "b takes it");
     g.enter(kStopped, StateCause::kAnswer);
-    EXPECT_EQ(g.status().reason, "released because an admin requested standby");
-    g.enter(kFailed, StateCause::kStopFailed, "busy");
-    EXPECT_EQ(g.status().reason, "stop failed: busy");
+    EXPECT_EQ(g.status().reason, "released because an admin asked this node to go on standby");
+    g.enter(kFailed, StateCause::kStopFailed, "fs failed to stop (busy)");
+    EXPECT_EQ(g.status().reason, "fs failed to stop (busy)");
 }
 
 TEST(GroupList, DataStaysWithItsGroupAndANewGroupInheritsNone) {

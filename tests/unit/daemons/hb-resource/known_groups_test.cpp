@@ -159,13 +159,12 @@ TEST_F(KnownGroupsTest, WhatANodeMayRunInAnotherGroupIsAConflict) {
     };
     EXPECT_EQ(conflict(third), "");
     EXPECT_EQ(conflict(second), "");
-    EXPECT_THAT(conflict(first), HasSubstr("may still run one in group 10.0.0.5"));
-    EXPECT_THAT(conflict(groups("a 10.0.0.9\n")),
-                HasSubstr("that node has a different haresources"));
+    EXPECT_THAT(conflict(first), HasSubstr("might still be running one in group 10.0.0.5"));
+    EXPECT_THAT(conflict(groups("a 10.0.0.9\n")), HasSubstr("its haresources is different"));
     // This node has never had these files, but the peer says what is in them.
     EXPECT_EQ(conflict(groups("a 10.0.0.9\n"), true), "");
     EXPECT_THAT(conflict(groups("a 10.0.0.9 one\n"), true),
-                HasSubstr("may still run one in group 10.0.0.9"));
+                HasSubstr("might still be running one in group 10.0.0.9"));
 }
 
 }  // namespace

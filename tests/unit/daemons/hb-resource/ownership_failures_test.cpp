@@ -85,10 +85,11 @@ TEST(OwnershipFailures, WhatIsWornOutIsTriedSlowlyFromTheBeginning) {
     a.tell(GroupDone{.group = "g",
                      .answer = GroupAnswer::kStopped,
                      .after_start = true,
-                     .detail = "nginx: not running",
+                     .detail = "nginx failed after 3 restarts (not running)",
                      .worn_out = true});
     EXPECT_EQ(a.mine().state, GroupState::kStopped);
-    EXPECT_EQ(a.mine().reason, "failed while running: nginx: not running");
+    EXPECT_EQ(a.mine().reason,
+              "the group was running, but then nginx failed after 3 restarts (not running)");
     EXPECT_TRUE(a.mine().given_up);
     EXPECT_TRUE(a.mine().trouble.empty());
     EXPECT_EQ(owner(a), kB);
@@ -166,7 +167,7 @@ TEST(OwnershipMoves, AMoveToANodeThatCannotHaveItIsRefused) {
     a.tell(move_to(kB));
     EXPECT_FALSE(a.newest<ipc::AdminAnswer>().ok);
     EXPECT_EQ(a.newest<ipc::AdminAnswer>().text,
-              "b cannot run the group: the start failed on that node");
+              "b cannot run the group: the group failed to start on that node earlier");
     EXPECT_EQ(owner(a), kA);
 }
 

@@ -141,7 +141,7 @@ TEST(OwnershipFencing, AFailedStopIsFencedWhileTheNodeIsHeard) {
     a.peer_reports(GroupState::kFailed, 1);
     a.acknowledged();
     ASSERT_EQ(wishes(a).size(), 1U);
-    EXPECT_EQ(wishes(a)[0].why, "g could not be stopped on that node");
+    EXPECT_EQ(wishes(a)[0].why, "the group g could not be stopped on b");
     a.peer_reports(GroupState::kRunning, 1);  // an admin cleaned up
     EXPECT_TRUE(wishes(a).empty());
 }
@@ -191,9 +191,9 @@ TEST(OwnershipFencing, AdminsAreRefusedWithAReason) {
               "hb-fence is being restarted; try again");
     a.tell(FenceHere{});
     EXPECT_EQ(said(request(ipc::RequestKind::kFence, kA)),
-              "a node does not fence itself: run the command on another node");
+              "a node cannot fence itself: run the command on another node");
     EXPECT_EQ(said(request(ipc::RequestKind::kFenceConfirm, kB)),
-              "b is still sending heartbeats, so it is not off");
+              "b is still sending heartbeats, which shows that it is not powered off");
     EXPECT_NE(said(request(ipc::RequestKind::kFence, kB)).find("b is still"), std::string::npos);
     EXPECT_EQ(said(request(ipc::RequestKind::kFence, kB, true)), "switching b off");
     ASSERT_EQ(wishes(a).size(), 1U);
@@ -235,7 +235,8 @@ TEST(OwnershipConflicts, AreNamedInStatusForAWhileAndLoggedOncePerDeadtime) {
                                         .by = *MacAddress::parse("52:54:00:00:00:02")};
     a.tell(conflict);
     EXPECT_EQ(a.mine().trouble,
-              "address conflict: 52:54:00:00:00:02 announces 10.77.0.100 on eth0");
+              "address conflict: the host with the MAC address 52:54:00:00:00:02 announces "
+              "10.77.0.100 on eth0");
     a.run(500ms);
     a.tell(conflict);
     EXPECT_EQ(logged(), 1);

@@ -266,9 +266,9 @@ bool starts(Scene& b) {
 TEST(Maintenance, WhatAKeeperLeftRunningStartsNowhere) {
     Scene b = alone_after_a_left();
     EXPECT_FALSE(starts(b));
-    EXPECT_EQ(
-        b.mine().gate_reason,
-        "a was running the group in maintenance mode, then left the cluster and has not come back");
+    EXPECT_EQ(b.mine().gate_reason,
+              "a left the cluster while it was running the group in maintenance mode, and has not "
+              "come back");
 }
 
 TEST(Maintenance, AGroupFoundRunningAfterAPauseStaysOnlyInMaintenance) {
@@ -288,11 +288,11 @@ TEST(Maintenance, AGroupFoundRunningAfterAPauseStaysOnlyInMaintenance) {
 TEST(Maintenance, ARefusedReloadSaysThatTheKeeperCameBackWithoutTheGroup) {
     Scene b = alone_after_a_left();
     EXPECT_EQ(b.core().may_change("g"),
-              "a left the cluster while running g in maintenance mode and has not come back");
+              "g might still be running in maintenance mode on a, which has left the cluster");
     b.peer_is(ipc::Hearing::kHeard, true);
     b.enter(b.view_of(3, kB, {kA, kB}));
     b.peer_reports(GroupState::kStopped, 0, [](Report& r) { r.groups.clear(); });
-    EXPECT_TRUE(b.core().may_change("g").contains("came back without the group"));
+    EXPECT_TRUE(b.core().may_change("g").contains("whose haresources no longer lists the group"));
 }
 
 TEST(Maintenance, AKeeperThatIsKnownToBeOffKeepsNothing) {

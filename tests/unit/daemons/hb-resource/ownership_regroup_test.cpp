@@ -85,7 +85,7 @@ TEST_F(OwnershipRegroup, WhatIsTakenOutIsInNoReportAndClaimedUntilItIsGone) {
 TEST_F(OwnershipRegroup, ASecondChangeWaitsUntilTheAddedResourceIsStarted) {
     reload(before().groups, {{"g", {.gains = true}}});  // its addresses are not known yet
     EXPECT_EQ(scene.core().may_change("g"),
-              "an earlier reload added resources to g, and they have not started yet");
+              "an earlier reload added resources to g, and those resources have not started yet");
 }
 
 TEST_F(OwnershipRegroup, WhatComesBackIsStartedUnderALaterRowOnly) {
@@ -154,14 +154,15 @@ TEST_F(OwnershipRegroup, APartThatDoesNotStopBlocksTheGroupWhereItIs) {
     change(true, true);
     done(kPart, GroupAnswer::kFailed);
     EXPECT_EQ(scene.mine().state, GroupState::kRunning);
-    EXPECT_THAT(scene.mine().trouble, HasSubstr("could not be stopped"));
+    EXPECT_THAT(scene.mine().trouble, HasSubstr("a resource that you removed did not stop"));
     EXPECT_EQ(scene.core().report().haresources, 0U);
     scene.forget();
     scene.tell(StopRequested{});
     EXPECT_EQ(scene.mine().state, GroupState::kFailed);
     EXPECT_FALSE(scene.did<StopGroup>());
-    EXPECT_EQ(scene.core().may_change("g"),
-              "an earlier reload removed resources from g, and they have not stopped yet");
+    EXPECT_EQ(
+        scene.core().may_change("g"),
+        "an earlier reload removed resources from g, and those resources have not stopped yet");
 }
 
 TEST_F(OwnershipRegroup, AGroupThatGivesItselfUpIsNotStoppedBeforeItsPartIs) {
@@ -233,7 +234,7 @@ TEST_F(OwnershipRegroup, NothingIsAddedThatANodeMayRunInAnotherGroup) {
     peer_has(kNew);
     EXPECT_EQ(may_add(), "");
     peer_has(kOther);
-    EXPECT_THAT(may_add(), HasSubstr("b: it may still run"));
+    EXPECT_THAT(may_add(), HasSubstr("b prevents the change, because it may still run"));
     peer_has(0);
     EXPECT_THAT(may_add(), HasSubstr("b still runs resources that were removed from"));
 }
@@ -252,7 +253,7 @@ TEST_F(OwnershipRegroup, WhoIsNotHeardAnyMoreCountsUntilItIsOff) {
     peer_has(kOther);
     scene.run(3s);
     scene.peer_is(ipc::Hearing::kSilent);
-    EXPECT_THAT(may_add(), HasSubstr("b: it may still run"));
+    EXPECT_THAT(may_add(), HasSubstr("b prevents the change, because it may still run"));
     scene.peer_reports(GroupState::kStopped, 1, [](Report& r) {
         r.leaving = true;
         r.haresources = kOther;
@@ -273,7 +274,7 @@ TEST_F(OwnershipRegroup, AHumansWordIsEnoughForADeadNode) {
     scene.run(3s);
     scene.peer_is(ipc::Hearing::kSilent);
     scene.enter(scene.view_of(2, kA, {kA}));
-    EXPECT_THAT(may_add(), HasSubstr("b: it may still run"));
+    EXPECT_THAT(may_add(), HasSubstr("b prevents the change, because it may still run"));
     scene.ask({.kind = ipc::RequestKind::kFenceConfirm, .target = kB});
     EXPECT_EQ(may_add(), "");
 }
@@ -290,7 +291,7 @@ TEST_F(OwnershipRegroup, WhatIsOnItsWayIsNotChanged) {
     EXPECT_EQ(scene.core().may_change("g"), "");
     EXPECT_EQ(scene.core().may_change("unheard of"), "");
     scene.tell(StopRequested{});
-    EXPECT_EQ(scene.core().may_change("g"), "g is stopping here");
+    EXPECT_EQ(scene.core().may_change("g"), "g is in the state 'stopping' on this node");
 }
 
 // M5: taken out and put in again, it is still the group that another node kept.

@@ -160,11 +160,15 @@ TEST(Ownership, WhatIsSoAlreadyIsAnsweredInAPlainSentence) {
     using enum ipc::Scope;
     Scene a(kA);
     a.both_up();
-    EXPECT_EQ(a.ask(ipc::RequestKind::kStandby, kAll).text, "no resources run here");
-    EXPECT_EQ(a.ask(ipc::RequestKind::kStandby, kForeign).text, "no foreign resources run here");
-    EXPECT_EQ(a.ask(ipc::RequestKind::kStandby, kGroup).text, "no resources of g run here");
+    EXPECT_EQ(a.ask(ipc::RequestKind::kStandby, kAll).text,
+              "no resources are running on this node");
+    EXPECT_EQ(a.ask(ipc::RequestKind::kStandby, kForeign).text,
+              "no foreign resources are running on this node");
+    EXPECT_EQ(a.ask(ipc::RequestKind::kStandby, kGroup).text,
+              "no resources of g are running on this node");
     a.kernel_says(GroupAnswer::kRunning);
-    EXPECT_EQ(a.ask(ipc::RequestKind::kTakeover, kForeign).text, "all foreign resources run here");
+    EXPECT_EQ(a.ask(ipc::RequestKind::kTakeover, kForeign).text,
+              "all foreign resources are already running on this node");
 }
 
 TEST(Ownership, StandbyRefusedWhenNobodyElseIsEligible) {
@@ -184,7 +188,8 @@ TEST(Ownership, APeerThatDoesNotKnowTheGroupIsNamedOnce) {
     s.acknowledged();
     s.run(500ms);
     EXPECT_FALSE(s.did<StartGroup>());
-    EXPECT_EQ(s.mine().gate_reason, "b does not have this group, because its haresources differs");
+    EXPECT_EQ(s.mine().gate_reason,
+              "b has a different haresources file that does not contain this group");
     const auto events = s.took<Event>();
     EXPECT_EQ(
         std::ranges::count_if(events, [](const Event& e) { return e.id == "haresources-differ"; }),
@@ -300,7 +305,8 @@ TEST(Ownership, GateStaysClosedWhileTheAddressIsAnswered) {
     b.enter(b.view_of(2, kB, {kB}));
     b.address_answered();
     EXPECT_FALSE(b.did<StartGroup>());
-    EXPECT_EQ(b.mine().gate_reason, "address 10.77.0.100 is held by 52:54:00:00:00:02");
+    EXPECT_EQ(b.mine().gate_reason,
+              "address 10.77.0.100 is in use by another host (MAC address 52:54:00:00:00:02)");
     b.run(1s);
     b.address_quiet();
     EXPECT_TRUE(b.did<StartGroup>());

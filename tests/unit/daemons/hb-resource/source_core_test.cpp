@@ -109,10 +109,9 @@ TEST(SourceStart, TakesEveryDefaultRouteOverTheInterfaceOfTheAddress) {
 
 // The kernel would replace the first.
 TEST(SourceStart, TakesOnlyTheFirstOfThoseThatTheKernelTakesForOne) {
-    EXPECT_THAT(
-        started(question(), routes({over(kDefault, kEth1), kDefault})),
-        ElementsAre("there is no default route on eth0, the interface with the address 10.0.0.5 "
-                    "(but 0.0.0.0/0 0)"));
+    EXPECT_THAT(started(question(), routes({over(kDefault, kEth1), kDefault})),
+                ElementsAre("the address 10.0.0.5 is on eth0, but eth0 has no default route. The "
+                            "existing route is '0.0.0.0/0 0'"));
 }
 
 TEST(SourceStart, SaysWhatIsMissing) {
@@ -120,9 +119,8 @@ TEST(SourceStart, SaysWhatIsMissing) {
     nowhere.links.clear();
     EXPECT_THAT(started(nowhere, routes({kDefault})),
                 ElementsAre("10.0.0.5 is not an address of this host"));
-    EXPECT_THAT(
-        started(question(), routes({kNetwork})),
-        ElementsAre("there is no default route on eth0, the interface with the address 10.0.0.5"));
+    EXPECT_THAT(started(question(), routes({kNetwork})),
+                ElementsAre("the address 10.0.0.5 is on eth0, but eth0 has no default route"));
 }
 
 TEST(SourceStart, RemembersWhatWasThere) {
@@ -148,9 +146,8 @@ TEST(SourceStart, RemembersWhatWasThere) {
 TEST(SourceStart, LeavesWhatIsAnothersOrTheKernels) {
     EXPECT_THAT(
         started(question(), routes({with_source(kDefault, "10.0.0.6")}), {}, routes({kDefault})),
-        ElementsAre(
-            "0.0.0.0/0 0: another IPsrcaddr resource already manages the route (the route has "
-            "source 10.0.0.6)"));
+        ElementsAre("another IPsrcaddr resource already manages the route '0.0.0.0/0 0', which has "
+                    "the source address 10.0.0.6"));
     EXPECT_THAT(started(question(), routes({kDefault, with_source(kNetwork, "10.0.0.6")}), {},
                         routes({kNetwork})),
                 ElementsAre("0.0.0.0/0 0: 10.0.0.5"));
@@ -163,7 +160,8 @@ TEST(SourceStart, LeavesWhatIsAnothersOrTheKernels) {
     Written advertised = kDefault;
     advertised.is_advertised = true;
     EXPECT_THAT(started(question(), routes({advertised})),
-                ElementsAre(testing::HasSubstr("the route comes from router advertisements")));
+                ElementsAre(testing::HasSubstr(
+                    "the route '0.0.0.0/0 0' comes from router advertisements")));
 }
 
 TEST(SourceStart, ADestinationOfItsOwnIsAllItTouches) {
@@ -184,10 +182,9 @@ TEST(SourceStart, ADestinationOfItsOwnIsAllItTouches) {
     q.protocol = 3;
     EXPECT_THAT(started(q, present), ElementsAre("192.0.2.0/24 6: 10.0.0.5"));
     q.metric = 7;
-    EXPECT_THAT(
-        started(q, present),
-        ElementsAre("there is no route to 192.0.2.0/24 on eth0, the interface with the address "
-                    "10.0.0.5 (but 192.0.2.0/24 5)"));
+    EXPECT_THAT(started(q, present),
+                ElementsAre("the address 10.0.0.5 is on eth0, but eth0 has no route to "
+                            "192.0.2.0/24. The existing route is '192.0.2.0/24 5'"));
 }
 
 TEST(SourceStop, PutsBackWhatWasThere) {
@@ -239,9 +236,8 @@ TEST(SourceStop, WhatCouldNotBePutBackIsLeftForTheNextTime) {
         IsEmpty());
     SourceQuestion elsewhere = question();
     elsewhere.links = {kEth1};
-    EXPECT_THAT(
-        started(elsewhere, routes({kNetwork}), then),
-        ElementsAre("there is no default route on eth0, the interface with the address 10.0.0.5"));
+    EXPECT_THAT(started(elsewhere, routes({kNetwork}), then),
+                ElementsAre("the address 10.0.0.5 is on eth0, but eth0 has no default route"));
 }
 
 TEST(SourceStop, HasFailedWhileAnyRouteHasOurSource) {
@@ -273,16 +269,17 @@ TEST(SourceState, IsWhatTheKernelSays) {
     EXPECT_EQ(state(question(), ours, {}), "set");
     EXPECT_EQ(state(question(), was, {}), "not set");
     EXPECT_EQ(state(question(), {}, {}), "not set");
-    EXPECT_EQ(state(question(), was, was), "0.0.0.0/0 0 has no source, not 10.0.0.5");
+    EXPECT_EQ(state(question(), was, was),
+              "the route '0.0.0.0/0 0' has no source address, but should have 10.0.0.5");
     EXPECT_EQ(state(question(), routes({with_source(kDefault, "10.0.0.9")}), was),
-              "0.0.0.0/0 0 has source 10.0.0.9, not 10.0.0.5");
+              "the route '0.0.0.0/0 0' has the source address 10.0.0.9, but should have 10.0.0.5");
     EXPECT_EQ(state(question(), routes({kNetwork}), was),
-              "there is no default route on eth0, the interface with the address 10.0.0.5");
+              "the address 10.0.0.5 is on eth0, but eth0 has no default route");
     EXPECT_EQ(state(question(),
                     routes({with_source(kDefault, "10.0.0.5"),
                             {.destination = "0.0.0.0/0", .metric = 9}}),
                     was),
-              "0.0.0.0/0 9 has no source, not 10.0.0.5");
+              "the route '0.0.0.0/0 9' has no source address, but should have 10.0.0.5");
     SourceQuestion gone = question();
     gone.links.clear();
     EXPECT_EQ(state(gone, {}, was), "10.0.0.5 is not an address of this host any more");

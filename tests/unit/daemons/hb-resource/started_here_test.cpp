@@ -44,10 +44,9 @@ TEST_F(StartedHereTest, WhatWasNotStartedHereDoesNotRunWhateverTheError) {
     EXPECT_EQ(hear(Operation::kStatus, Outcome::kFailed), Outcome::kNotRunning);
     for (const Outcome error : {Outcome::kFailed, Outcome::kTimeout, Outcome::kUnknown})
         EXPECT_EQ(hear(Operation::kStop, error), Outcome::kNotRunning);
-    EXPECT_EQ(
-        said_.front(),
-        "db::a: the status action returned: why. The resource is assumed to be stopped, because it "
-        "was not started on this node");
+    EXPECT_EQ(said_.front(),
+              "the 'status' action of db::a failed (why). ha-suite assumes that the resource is "
+              "stopped, because it was not started on this node");
 }
 
 TEST_F(StartedHereTest, AStatusWithoutAnAnswerSaysNothing) {

@@ -253,8 +253,12 @@ TEST_F(UnitAgentTest, StartsAsksAndStopsAUnit) {
 TEST_F(UnitAgentTest, SaysWhySystemdDidNotDoIt) {
     const OperationDone bad = call(Operation::kStart, "bad.service");
     EXPECT_EQ(bad.outcome, Outcome::kFailed);
-    EXPECT_EQ(bad.detail, "systemd's job ended with 'failed' (see 'journalctl -u bad.service')");
-    EXPECT_THAT(log_, HasSubstr("start bad.service: systemd's job ended with 'failed'"));
+    EXPECT_EQ(bad.detail,
+              "the systemd job ended with the result 'failed' (see 'journalctl -u bad.service')");
+    EXPECT_THAT(
+        log_,
+        HasSubstr(
+            "cannot start the unit bad.service: the systemd job ended with the result 'failed'"));
     const OperationDone missing = call(Operation::kStart, "missing.service");
     EXPECT_EQ(missing.outcome, Outcome::kFailed);
     EXPECT_EQ(missing.detail, "Unit missing.service not found.");

@@ -87,8 +87,8 @@ TEST(RoleScripts, SayWhatIsWrong) {
         const auto read = RoleScripts::read(words);
         return read ? "" : read.error().text;
     };
-    EXPECT_THAT(why({}), HasSubstr("no program"));
-    EXPECT_THAT(why({"/n.sh"}), HasSubstr("'/n.sh' is not of the form"));
+    EXPECT_THAT(why({}), HasSubstr("does not specify a program"));
+    EXPECT_THAT(why({"/n.sh"}), HasSubstr("'/n.sh' must have the form"));
     EXPECT_THAT(why({"@web:master", "/n.sh"}), HasSubstr("STATE is MASTER"));
     EXPECT_THAT(why({"@web:MASTER", "@web:STOP", "/n.sh"}),
                 HasSubstr("@web:MASTER must be followed"));

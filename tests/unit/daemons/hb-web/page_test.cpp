@@ -66,7 +66,7 @@ TEST(Page, SaysWhatTheNextFailureWouldDo) {
         HasSubstr(std::string("no node can take over: node2 ") + to_string(Obstacle::kAway)));
     status = control::two_nodes();
     status.witness.emplace();
-    EXPECT_THAT(card_in(status, "node1"), HasSubstr("a failover to node2 is not certain"));
+    EXPECT_THAT(card_in(status, "node1"), HasSubstr("node2 might not be able to take over"));
     EXPECT_THAT(card_in(status, "Witness"), HasSubstr("Unreachable"));
     status.quorum = {.present = 2, .needed = 2};
     EXPECT_THAT(card_in(status, "node1"), HasSubstr("would have no quorum"));
@@ -201,7 +201,8 @@ TEST(Incidents, KnowSinceWhenClientsAreWithoutAGroupAndWhy) {
     EXPECT_FALSE(incidents.look(fails, starts, kNow + 2));
     EXPECT_FALSE(incidents.look(starts, fails, kNow + 3)) << "each attempt has the same end";
     EXPECT_EQ(incidents.away_since("10.0.0.5"), kNow + 1);
-    EXPECT_THAT(incidents.all().back().event.text, HasSubstr("stopped: node1: start failed"));
+    EXPECT_THAT(incidents.all().back().event.text,
+                HasSubstr("is stopped. Reason: node1: start failed"));
     EXPECT_TRUE(incidents.look(fails, runs, kNow + 5000));
     EXPECT_EQ(interval_ms_of(incidents.all().back().event), 4999);
     EXPECT_FALSE(incidents.away_since("10.0.0.5"));
@@ -231,7 +232,8 @@ TEST(Incidents, OutliveTheirProcess) {
     after.recall(*kept);
     const std::string text = page(control::two_nodes(), kNow, after, kNow + 3'600'000);
     EXPECT_THAT(text, HasSubstr("web runs on node1, 1.03 s after node2 was lost"));
-    EXPECT_THAT(text, HasSubstr("this node was stopped, starting or cut off for up to 60 min"));
+    EXPECT_THAT(text, HasSubstr("for up to 60 min, this node could not record incidents, because "
+                                "it was stopped, starting or disconnected"));
     EXPECT_TRUE(after.starts().empty());
 
     Incidents large;

@@ -241,10 +241,11 @@ def an_upgrade_restarts_nothing_by_itself(cluster):
     check('systemctl restart ha-suite' in text, 'it does not say what is left to do')
     check(node.show(c.UNIT, 'MainPID') == master, 'it was restarted')
     check(cluster.wait_for_owner() == owner and not cluster.scripts(began), 'the group was touched')
-    check(f'A restart is due on {owner}:' in node.run('hactl', 'status'), 'the status does not ask for the restart')
+    check(f'ha-suite needs a restart on {owner},' in node.run('hactl', 'status'),
+          'the status does not ask for the restart')
     node.run('systemctl', 'restart', c.UNIT)
     cluster.settle()
-    check('A restart is due' not in node.run('hactl', 'status'), 'the status still asks for a restart')
+    check('needs a restart' not in node.run('hactl', 'status'), 'the status still asks for a restart')
 
 
 @online

@@ -104,7 +104,7 @@ def first_use_and_planned_moves():
     server = a.pid_file()[0]
     a.do('promote', 't1', 'none')
     same(a.pid_file()[0], server)
-    has(b.refuses('follow', a.address, 'b_t1', code=20), 'no complete database')
+    has(b.refuses('follow', a.address, 'b_t1', code=20), 'the database in /srv/db is missing or incomplete')
     add(a, b, 'b_t1')
     lineage = a.shows(role='primary', token='t1', waits='b_t1', data='good', problem=None)['lineage']
     has(until(lambda: a.status().get('replica')), 'b_t1 0/')
@@ -241,7 +241,8 @@ def stops_behind_a_cut_and_hung_servers():
     b.sh('ip link set eth0 down')
     commit = a.waiting_commit('insert into t values (2)')
     send(int(a.pid_file()[0]), signal.SIGSTOP)
-    has(a.shows(role='primary', token='t1', waits='b_t1', replicas='unknown')['problem'], 'does not answer')
+    has(a.shows(role='primary', token='t1', waits='b_t1', replicas='unknown')['problem'],
+        'is running, but its status query failed', 'did not answer')
     a.do('demote', 'now')
     assert commit.wait() != 0
     same(a.processes(), [])
@@ -324,7 +325,7 @@ def standby_that_cannot_open_is_promoted_or_rewound():
     a.do('demote', 'now')
     a.sh('rm -r /srv/db; mv /srv/crashed /srv/db')
     b.do('promote', 't3', 'none')
-    has(a.refuses('follow', b.address, 'a_t3', code=20), 'needs more WAL to start')
+    has(a.refuses('follow', b.address, 'a_t3', code=20), 'lacks the WAL that it needs to start')
     add(b, a, 'a_t3')
     same(a.sql(ROWS), '1 2')
 
@@ -424,9 +425,9 @@ def clear_messages():
     pair()
     b.do('follow')
     for action in ('follow', a.address, 'b_t1'), ('rejoin', a.address, 'full'):
-        has(b.refuses(*action, password='0' * 64), 'refuses the password', 'authkeys')
+        has(b.refuses(*action, password='0' * 64), 'rejected the password', 'authkeys')
     has(b.refuses('follow', '10.77.0.9', 'b_t1'), '10.77.0.9 port 5432')
-    has(a.refuses('rejoin', a.address, 'full'), "cannot copy the database from itself")
+    has(a.refuses('rejoin', a.address, 'full'), f'the source address {a.address} belongs to the local server')
     has(b.refuses('follow', a.address, 'B'), 'usage')
     a.do('wait', 'b_t1', password='0' * 64)
     b.do('follow', a.address, 'b_t1', password='0' * 64)
@@ -439,7 +440,7 @@ def clear_messages():
     b.sh('mv /srv/db /srv/old; mkdir /srv/other; printf "#!/bin/sh\necho postgres 99.1" >/srv/other/postgres; '
          'chmod +x /srv/other/postgres')
     b.options = {'bindir': '/srv/other'}
-    has(b.refuses('rejoin', a.address), f'runs PostgreSQL {a.version}, and this node has 99')
+    has(b.refuses('rejoin', a.address), f'runs PostgreSQL {a.version}, but this node has PostgreSQL 99')
 
     b.options = {}
     b.sh('mount -t tmpfs -o size=200M tmpfs /srv/db; cp -a /srv/old/. /srv/db; cat /dev/zero >/srv/db/full || true')
@@ -493,7 +494,8 @@ def clusters_of_debian():
     for host in a, b:
         host.instance, host.data = f'{host.version}/main', f'/var/lib/postgresql/{host.version}/main'
         same(host.status(), {'role': 'stopped', 'data': 'none', 'problem':
-                             f'there is no cluster {host.instance}: run pg_createcluster {host.version} main'})
+                             f'the PostgreSQL cluster {host.instance} does not exist. '
+                             f"Create it with 'pg_createcluster {host.version} main'"})
         host.do('stop')
         host.sh(f'pg_createcluster {host.version} main -p 5432 -o ssl=off -o shared_buffers=4MB '
                 f'-o max_connections={30 if host is a else 20} -- {INITDB}')

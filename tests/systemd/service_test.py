@@ -7,6 +7,7 @@ The last line is "N passed, N failed". Exit code 77, with the reason, where this
 """
 import contextlib
 import pathlib
+import re
 import sys
 import time
 
@@ -71,7 +72,7 @@ def the_journal_explains_its_lines(cluster):
         cluster.wait_active(node)
         text = node.run('journalctl', '-x', '-t', 'hb-membership', '--no-pager')
         for words in ('Subject: local-status of ha-suite', "Local status now set to: 'active'",
-                      'Meaning: The status', 'means that the heartbeat links are open'):
+                      'Meaning: The status', 'means that this node has opened its heartbeat links'):
             check(words in text, f'{name}: journalctl -x does not say "{words}":\n{text}')
         text = node.run('journalctl', '-x', '-t', 'hb-master', '--no-pager')
         check('Subject: suite-ready of ha-suite' in text, text)
@@ -263,7 +264,7 @@ def the_timeline_tells_what_both_nodes_saw(cluster):
     both = heir.run('hactl', 'timeline', '--with', '/root/there.json')
     check(all(f'  {name}  ' in both for name in cluster.nodes), both)
     blind = heir.run('sh', '-c', 'runuser -u nobody -- hactl timeline 2>&1 || true')
-    check('the journal has no entry that this user may read' in blind, blind)
+    check('you are not allowed to read the journal' in blind, blind)
     heir.run('hactl', 'timeline', '--html', '/root/report.html')
     check(f'runs on {heir.name}' in heir.run('cat', '/root/report.html'), 'the page does not say it')
     node.run('systemctl', 'start', c.UNIT)
@@ -372,19 +373,19 @@ def the_group_leaves_a_node_where_a_unit_is_not_active(cluster):
         node.write('/etc/ha.d/ha.cf', f'{c.HA_CF}health all interval=200ms fall=2 unit proxy\n')
         node.run('hactl', 'reload')
         said = node.run('hactl', 'health', 'test')
-        check('unit proxy.service: passes' in said, said)
+        check(re.search(r"'unit proxy\.service' \(line \d+ of ha\.cf\) passed in ", said), said)
     began = time.monotonic()
     cluster.nodes[owner].run('systemctl', 'stop', 'proxy')
     cluster.journal(owner, 'health-fails', began)
     cluster.journal(heir, 'group-runs', began)
     code, said = cluster.nodes[owner].call('hactl', 'health', 'test')
-    check(code == 7 and 'fails: the unit is inactive (dead)' in said, f'{code}: {said}')
+    check(code == 7 and re.search(r'failed after [\d.]+ ms: the unit is inactive \(dead\)', said), f'{code}: {said}')
     for node in cluster.nodes.values():
         node.write('/etc/ha.d/ha.cf', f'{c.HA_CF}health all unit no-such-unit\n')
     code, said = cluster.nodes[owner].call('hactl', 'health', 'test')
-    check(code == 7 and 'fails: this host has no such unit' in said, f'{code}: {said}')
+    check(code == 7 and re.search(r'failed after [\d.]+ ms: this host has no such unit', said), f'{code}: {said}')
     _, said = cluster.nodes[owner].call('hactl', 'check')
-    check("this host has no unit 'no-such-unit.service' yet" in said, said)
+    check("the systemd unit 'no-such-unit.service' does not exist on this host yet" in said, said)
     for node in cluster.nodes.values():
         node.write('/etc/ha.d/ha.cf', c.HA_CF)
         node.run('hactl', 'reload')
@@ -457,10 +458,10 @@ def two_fresh_hosts_become_a_cluster(cluster):
               'hactl', 'init', '--address', f'{c.ADDRESS}/24', c.DAEMON)
     line = invitation(first)
     code, said = second.call('hactl', 'join', line[2], '0' * 32)
-    check(code == 3 and 'a different secret' in said, f'{code}: {said}')
+    check(code == 3 and 'not using the same secret' in said, f'{code}: {said}')
     said = second.run(*line)
     print(f'    from the first command to the last answer: {time.monotonic() - began:.1f} s')
-    check('All well: 2 nodes, 1 group.' in said and 'test-daemon runs on node1' in said, said)
+    check('All well: 2 nodes, 1 group.' in said and 'test-daemon is running on node1' in said, said)
     check(cluster.wait_for_owner() == 'node1', 'it does not run on the first host')
     second.run('hactl', 'takeover', 'test')
     check(cluster.wait_for_owner() == 'node2', 'it was not taken over')

@@ -92,15 +92,19 @@ TEST(Refusal, FrameBody) {
     check(
         good,
         {
-            C{[](auto& b) { b.slice->version = {}; }, "piece of a topic: without a version"},
+            C{[](auto& b) { b.slice->version = {}; }, "a message fragment has no version number"},
             C{[](auto& b) { b.slice->whole = limits::kBodyBytes + 1; }, "topic: too long"},
-            C{[](auto& b) { b.slice->whole = 8; }, "piece of a topic: not within it"},
-            C{[](auto& b) { b.slice->offset = 10; }, "piece of a topic: not within it"},
-            C{[](auto& b) { b.slice->bytes.clear(); }, "piece of a topic: not within it"},
+            C{[](auto& b) { b.slice->whole = 8; },
+              "a message fragment is empty, or lies beyond the end of its message"},
+            C{[](auto& b) { b.slice->offset = 10; },
+              "a message fragment is empty, or lies beyond the end of its message"},
+            C{[](auto& b) { b.slice->bytes.clear(); },
+              "a message fragment is empty, or lies beyond the end of its message"},
             C{[](auto& b) { b.head.deadtime = 0s; }, "deadtime: missing"},
             C{[](auto& b) { b.head.deadtime = 25h; }, "deadtime: too long"},
             C{[](auto& b) { b.head.deadtime = -1s; }, "deadtime: too long"},
-            C{[](auto& b) { b.head.incarnation = {0, 1}; }, "incarnation: half of one"},
+            C{[](auto& b) { b.head.incarnation = {0, 1}; },
+              "incarnation: has a respawn count but no generation number"},
             C{[](auto& b) { b.head.own.push_back(b.head.own[0]); }, "topic: twice"},
             C{[](auto& b) { b.head.own[0].version.incarnation = {0, 7}; }, "version: half of one"},
             C{[](auto& b) { b.head.heard.push_back(b.head.heard[0]); }, "heard peer: twice"},
@@ -124,7 +128,7 @@ TEST(Refusal, FrameBody) {
     for (const std::string& misplaced :
          {bytes(2, topic(Topic::kFiles)), bytes(4, topic(Topic::kView)),
           bytes(3, topic(Topic::kFiles) + piece), bytes(5, topic(Topic::kView) + piece)})
-        EXPECT_EQ(read<FrameBody>(head + misplaced), "topic: in the wrong field");
+        EXPECT_EQ(read<FrameBody>(head + misplaced), "topic: the value is in the wrong field");
     // A version that leaves out its incarnation, in a frame that has none.
     EXPECT_EQ(
         read<FrameBody>(bytes(1, number(3, 1'000'000'000) + bytes(4, number(1, 1) + number(2, 1)))),
@@ -134,8 +138,8 @@ TEST(Refusal, FrameBody) {
 TEST(Refusal, ViewTopic) {
     using C = Case<ViewTopic>;
     const ViewTopic good{kLife, node_id(0), good_view(), true, 1s, NodeStatus::kActive};
-    const std::string order = "members: not in order, or double";
-    const std::string coordinator = "view: without its coordinator";
+    const std::string order = "members: the list is not sorted, or has duplicates";
+    const std::string coordinator = "view: the coordinator is not in the list of members";
     check(good,
           {
               C{[](auto& t) { t.incarnation = {}; }, "incarnation: missing"},
@@ -191,9 +195,9 @@ TEST(Refusal, Report) {
     };
     EXPECT_EQ(read<Report>(life + group("a", 1) + group("b", 6)), "accepted");
     EXPECT_EQ(read<Report>(life + group("b", 1) + group("a", 1)),
-              "groups: not in order, or double");
+              "groups: the list is not sorted, or has duplicates");
     EXPECT_EQ(read<Report>(life + group("a", 1) + group("a", 1)),
-              "groups: not in order, or double");
+              "groups: the list is not sorted, or has duplicates");
     EXPECT_EQ(read<Report>(life + group("a", 0)), "state: unknown");
     EXPECT_EQ(read<Report>(life + group("a", 7)), "state: unknown");
     const auto reason = [](std::uint64_t place) {
@@ -202,9 +206,11 @@ TEST(Refusal, Report) {
     EXPECT_EQ(read<Report>(life + reason(1)), "reason: not there");
     EXPECT_EQ(read<Report>(life + reason(1) + bytes(8, "why")), "accepted");
     EXPECT_EQ(read<Report>(life + bytes(8, "")), "texts: one is empty");
-    EXPECT_EQ(read<Report>(life + bytes(8, std::string(201, 'x'))), "texts: one is too long");
-    EXPECT_EQ(read<Report>(life + bytes(8, "a\x1b[1m")), "texts: one holds control characters");
-    EXPECT_EQ(read<Report>(life + bytes(8, "\xc2\x9b")), "texts: one holds control characters");
+    EXPECT_EQ(read<Report>(life + bytes(8, std::string(201, 'x'))), "texts: an entry is too long");
+    EXPECT_EQ(read<Report>(life + bytes(8, "a\x1b[1m")),
+              "texts: an entry contains control characters");
+    EXPECT_EQ(read<Report>(life + bytes(8, "\xc2\x9b")),
+              "texts: an entry contains control characters");
     EXPECT_EQ(read<Report>(life + bytes(8, "\xff")), "message: malformed");
 }
 
@@ -215,7 +221,8 @@ TEST(Refusal, Table) {
     check(good, {
                     C{[](auto& t) { t.view = {}; }, "number: missing"},
                     C{[](auto& t) { t.rows["a"].version = 0; }, "version: missing"},
-                    C{[](auto& t) { t.rows["a"].pred = 2; }, "row: older than its predecessor"},
+                    C{[](auto& t) { t.rows["a"].pred = 2; },
+                      "row: its version is not newer than the previous version"},
                     C{[](auto& t) { t.rows["a"].owner = node_id(64); }, "owner: no such node"},
                     C{[](auto& t) { t.rows[""].version = 1; }, "rows: missing"},
                 });
@@ -233,8 +240,8 @@ TEST(Refusal, PingReport) {
 
 TEST(Refusal, CommToMembership) {
     const auto say = [](const ipc::CommToMembership& m) { return sent<ipc::CommToMembership>(m); };
-    EXPECT_EQ(read<ipc::CommToMembership>(""), "message: of an unknown kind");
-    EXPECT_EQ(read<ipc::CommToMembership>(bytes(11, "")), "message: of an unknown kind");
+    EXPECT_EQ(read<ipc::CommToMembership>(""), "the message type is unknown");
+    EXPECT_EQ(read<ipc::CommToMembership>(bytes(11, "")), "the message type is unknown");
     EXPECT_EQ(say(ipc::CommHello{{1, 2}, {""}}), "links: missing");
     EXPECT_EQ(say(ipc::CommHello{{1, 2}, std::vector<std::string>(33, "e")}), "links: too many");
     ipc::FrameSeen seen{node_id(1),          5,  {1, 2},      1, link_id(0), MonoTime(1s), true,
@@ -265,7 +272,7 @@ TEST(Refusal, CommToMembership) {
 
 TEST(Refusal, MembershipToComm) {
     const auto say = [](const ipc::MembershipToComm& m) { return sent<ipc::MembershipToComm>(m); };
-    EXPECT_EQ(read<ipc::MembershipToComm>(""), "message: of an unknown kind");
+    EXPECT_EQ(read<ipc::MembershipToComm>(""), "the message type is unknown");
     EXPECT_EQ(say(ipc::MembershipHello{}), "incarnation: missing");
     EXPECT_EQ(say(ipc::PublishTopics{}), "incarnation: missing");
     EXPECT_EQ(say(ipc::PublishTopics{kLife, {{Topic::kView, {}, "x"}}}),
@@ -286,10 +293,10 @@ TEST(Refusal, CommAndResource) {
     EXPECT_EQ(watch("1234", "sixteen-letters-"), "interface: too long");
     EXPECT_EQ(sent<ipc::ResourceToComm>(ipc::Watch{std::vector(limits::kAddresses + 1, place), {}}),
               "claims: too many");
-    EXPECT_EQ(read<ipc::ResourceToComm>(""), "message: of an unknown kind");
+    EXPECT_EQ(read<ipc::ResourceToComm>(""), "the message type is unknown");
 
     const auto say = [](const ipc::CommToResource& m) { return sent<ipc::CommToResource>(m); };
-    EXPECT_EQ(read<ipc::CommToResource>(""), "message: of an unknown kind");
+    EXPECT_EQ(read<ipc::CommToResource>(""), "the message type is unknown");
     EXPECT_EQ(say(ipc::Acknowledged{node_id(1), kNever}), "sent: out of range");
     EXPECT_EQ(say(ipc::CommStoodStill{-1s}), "gap: too long");
     const std::string where = bytes(1, bytes(1, "1234") + bytes(2, "eth0"));
@@ -309,7 +316,7 @@ TEST(Refusal, MembershipAndResource) {
     const auto down = [](const ipc::MembershipToResource& m) {
         return sent<ipc::MembershipToResource>(m);
     };
-    EXPECT_EQ(read<ipc::MembershipToResource>(""), "message: of an unknown kind");
+    EXPECT_EQ(read<ipc::MembershipToResource>(""), "the message type is unknown");
     EXPECT_EQ(down(ipc::MembershipReady{}), "incarnation: missing");
     EXPECT_EQ(down(ipc::ViewChanged{}), "number: missing");
     EXPECT_EQ(down(ipc::PeerReport{node_id(64), {kLife}}), "peer: no such node");
@@ -321,7 +328,7 @@ TEST(Refusal, MembershipAndResource) {
         1, ipc::RequestKind::kStandby, ipc::Scope::kAll, {}, false, {}, false, "root"};
     EXPECT_EQ(down(request), "accepted");
     request.group = "g";
-    EXPECT_EQ(down(request), "group: named, but the scope is another");
+    EXPECT_EQ(down(request), "group: this type of request must not specify a group");
     request.scope = ipc::Scope::kGroup;
     EXPECT_EQ(down(request), "accepted");
     request.group.clear();
@@ -332,7 +339,7 @@ TEST(Refusal, MembershipAndResource) {
     const auto up = [](const ipc::ResourceToMembership& m) {
         return sent<ipc::ResourceToMembership>(m);
     };
-    EXPECT_EQ(read<ipc::ResourceToMembership>(""), "message: of an unknown kind");
+    EXPECT_EQ(read<ipc::ResourceToMembership>(""), "the message type is unknown");
     EXPECT_EQ(up(ipc::ResourceHello{}), "incarnation: missing");
     EXPECT_EQ(up(ipc::Publish{Report{}, {}}), "incarnation: missing");
     EXPECT_EQ(up(ipc::AdminAnswer{}), "id: missing");
@@ -340,11 +347,11 @@ TEST(Refusal, MembershipAndResource) {
 
 TEST(Refusal, ResourceAndFence) {
     const auto down = [](const ipc::ResourceToFence& m) { return sent<ipc::ResourceToFence>(m); };
-    EXPECT_EQ(read<ipc::ResourceToFence>(""), "message: of an unknown kind");
+    EXPECT_EQ(read<ipc::ResourceToFence>(""), "the message type is unknown");
     EXPECT_EQ(down(ipc::FenceWishes{}), "accepted");
     EXPECT_EQ(down(ipc::FenceWishes{{{node_id(64), 1, {}, ""}}}), "peer: no such node");
     EXPECT_EQ(down(ipc::FenceWishes{{{node_id(1), 1, {}, ""}, {node_id(1), 1, {}, ""}}}),
-              "fence wishes: not in order, or double");
+              "the list of nodes to fence is not sorted, or has duplicates");
     ipc::FenceRequest request{1, ipc::FenceRequestKind::kTest, node_id(1), 7, "root"};
     EXPECT_EQ(down(request), "accepted");
     request.peer.reset();
@@ -352,12 +359,12 @@ TEST(Refusal, ResourceAndFence) {
     request.kind = ipc::FenceRequestKind::kHistory;
     EXPECT_EQ(down(request), "accepted");
     request.peer = node_id(1);
-    EXPECT_EQ(down(request), "peer: named, but no node is meant");
+    EXPECT_EQ(down(request), "peer: this type of request must not specify a node");
     request.id = 0;
     EXPECT_EQ(down(request), "id: missing");
 
     const auto up = [](const ipc::FenceToResource& m) { return sent<ipc::FenceToResource>(m); };
-    EXPECT_EQ(read<ipc::FenceToResource>(""), "message: of an unknown kind");
+    EXPECT_EQ(read<ipc::FenceToResource>(""), "the message type is unknown");
     EXPECT_EQ(read<ipc::FenceToResource>(bytes(1, number(1, 1))), "phase: unknown");
     EXPECT_EQ(up(ipc::AdminAnswer{}), "id: missing");
     ipc::AdminAnswer answer{1, true, "", {{node_id(1), 1s, true, "ipmi", "off"}}};
@@ -367,14 +374,14 @@ TEST(Refusal, ResourceAndFence) {
 }
 
 TEST(Refusal, MembershipAndIpfail) {
-    EXPECT_EQ(read<ipc::MembershipToIpfail>(""), "message: of an unknown kind");
-    EXPECT_EQ(read<ipc::IpfailToMembership>(""), "message: of an unknown kind");
+    EXPECT_EQ(read<ipc::MembershipToIpfail>(""), "the message type is unknown");
+    EXPECT_EQ(read<ipc::IpfailToMembership>(""), "the message type is unknown");
     EXPECT_EQ(sent<ipc::MembershipToIpfail>(ipc::PeerPings{node_id(64), {}}), "peer: no such node");
     EXPECT_EQ(sent<ipc::IpfailToMembership>(ipc::IpfailPublish{{{""}}}), "reachable: missing");
 }
 
 TEST(Refusal, Control) {
-    EXPECT_EQ(read<ipc::ToolToMembership>(""), "message: of an unknown kind");
+    EXPECT_EQ(read<ipc::ToolToMembership>(""), "the message type is unknown");
     EXPECT_EQ(read<ipc::ToolToMembership>(std::string(limits::kChannelBytes + 1, 'x')),
               "message: too long");
     EXPECT_EQ(sent<ipc::ToolToMembership>(ipc::GetStatus{}), "id: missing");
@@ -382,7 +389,7 @@ TEST(Refusal, Control) {
     EXPECT_EQ(read<ipc::ToolToMembership>(bytes(3, number(1, 1) + number(3, 1))), "kind: unknown");
     EXPECT_EQ(read<ipc::ToolToMembership>(bytes(3, number(1, 1) + number(2, 1))), "scope: unknown");
 
-    EXPECT_EQ(read<ipc::MembershipToTool>(""), "message: of an unknown kind");
+    EXPECT_EQ(read<ipc::MembershipToTool>(""), "the message type is unknown");
     using C = Case<ipc::MembershipToTool>;
     ipc::Status good;
     good.status.nodes.resize(2);
@@ -392,10 +399,10 @@ TEST(Refusal, Control) {
     const auto status = [](ipc::MembershipToTool& m) -> ClusterStatus& {
         return std::get<ipc::Status>(m).status;
     };
-    const std::string stranger = "group: names an unknown node";
+    const std::string stranger = "group: refers to an unknown node";
     check(ipc::MembershipToTool(good),
           {
-              C{[&](auto& m) { status(m).self = node_id(2); }, "self: names an unknown node"},
+              C{[&](auto& m) { status(m).self = node_id(2); }, "self: refers to an unknown node"},
               C{[&](auto& m) { status(m).groups[0].owner = node_id(2); }, stranger},
               C{[&](auto& m) { status(m).quorum = QuorumSummary{3, 2, false}; },
                 "quorum: the node count exceeds the cluster size"},
@@ -419,7 +426,7 @@ TEST(Refusal, Master) {
     }
     EXPECT_EQ(say(ipc::OpenLine{std::string(64, 'x')}), "device: too long");
     EXPECT_EQ(say(ipc::OpenLine{}), "device: missing");
-    EXPECT_EQ(read<ipc::DaemonToMaster>(""), "message: of an unknown kind");
+    EXPECT_EQ(read<ipc::DaemonToMaster>(""), "the message type is unknown");
     EXPECT_EQ(read<ipc::MasterToDaemon>("\xff"), "message: malformed");
 
     using C = Case<ipc::Setup>;
@@ -427,7 +434,7 @@ TEST(Refusal, Master) {
     check(random.make<ipc::Setup>(),
           {
               C{[](auto& s) { s.self = node_id(s.settings.nodes.size()); },
-                "self: not among the nodes"},
+                "self: this node is not in the list of nodes"},
               C{[](auto& s) { s.keys = wire::FrameKeys{.sign_with = 3, .keys = {{1, {}}}}; },
                 "sign_with: has no key"},
           });

@@ -40,6 +40,11 @@ class Scene {
         author.table = Table{view.accepted->id, {{kWeb, {1, owner, 0, false, 0, reason}}}};
         return *this;
     }
+    Scene& row(NodeId owner, CauseKind kind) {
+        row(owner, describe(kind, {}));
+        node(view.accepted->id.coordinator).table->rows[kWeb].cause = {kind};
+        return *this;
+    }
     Scene& alone(NodeId id) {  // its own view, the other one silent
         view.accepted = View{{4, id, kLife}, {{id, kLife}}};
         node(id == kA ? kB : kA).status = NodeStatus::kDead;
@@ -67,8 +72,9 @@ void expect(Scene& scene, const Expected& expected) {
 
 TEST(GroupStory, RunsWhereTheTableSays) {
     Scene s;
-    s.state(kA, GroupState::kRunning).row(kA, "preferred node");
-    expect(s, {kA, GroupState::kRunning, "preferred node (decided by node1)"});
+    s.state(kA, GroupState::kRunning).row(kA, CauseKind::kPreferred);
+    expect(s, {kA, GroupState::kRunning, "node1 is the group's preferred node"});
+    EXPECT_EQ(s.look().decided_by, kA);
     EXPECT_EQ(s.look().by_node, (std::map<NodeId, GroupState>{{kA, GroupState::kRunning},
                                                               {kB, GroupState::kStopped}}));
 }
@@ -78,41 +84,46 @@ TEST(GroupStory, RunsOnWeakEvidence) {
     s.alone(kB).state(kB, GroupState::kRunning).row(kB, "node1 is gone");
     s.group(kB).weak_evidence = true;
     expect(s, {kB, GroupState::kRunning,
-               "node1 is gone (decided by node2); the group was started, but its address may be in "
-               "use elsewhere: the address check saw no network traffic at all"});
+               "node1 is gone. Another host might be using the group's address. node2 could not "
+               "rule this out, because it received no network traffic during its check"});
+    EXPECT_EQ(s.look().decided_by, kB);
 }
 
 TEST(GroupStory, RunsBeforeAnyTable) {
     Scene s;
     s.state(kA, GroupState::kRunning, "preferred node");
-    expect(s, {kA, GroupState::kRunning,
-               "preferred node; the membership changed, and the coordinator has not reassigned the "
-               "groups yet"});
+    expect(s,
+           {kA, GroupState::kRunning,
+            "preferred node. A node has joined or left, and the coordinator has not reassigned the "
+            "groups yet"});
     s.state(kA, GroupState::kRunning);
-    expect(s, {kA, GroupState::kRunning,
-               "the group already runs there; the membership changed, and the coordinator has not "
-               "reassigned the groups yet"});
+    expect(
+        s,
+        {kA, GroupState::kRunning,
+         "the group stays on node1 for now. A node has joined or left, and the coordinator has not "
+         "reassigned the groups yet"});
 }
 
 TEST(GroupStory, ATableOfAnEarlierViewSaysNothing) {
     Scene s;
     s.state(kA, GroupState::kRunning, "preferred node").row(kB, "old");
     s.view.accepted->id.number++;
-    expect(s, {kA, GroupState::kRunning,
-               "preferred node; the membership changed, and the coordinator has not reassigned the "
-               "groups yet"});
+    expect(s,
+           {kA, GroupState::kRunning,
+            "preferred node. A node has joined or left, and the coordinator has not reassigned the "
+            "groups yet"});
 }
 
 TEST(GroupStory, IsGivenAway) {
     Scene s;
-    s.state(kB, GroupState::kRunning, "x").row(kA, "failback to its preferred node");
+    s.state(kB, GroupState::kRunning, "x").row(kA, CauseKind::kFailback);
     expect(s, {kB, GroupState::kRunning,
-               "node2 is releasing the group to node1: failback to its preferred node (decided by "
-               "node1)"});
+               "node2 is releasing the group to node1, because the group fails back to its "
+               "preferred node"});
     s.state(kB, GroupState::kStopping, "x");
     expect(s, {kB, GroupState::kStopping,
-               "node2 is releasing the group to node1: failback to its preferred node (decided by "
-               "node1)"});
+               "node2 is releasing the group to node1, because the group fails back to its "
+               "preferred node"});
 }
 
 // One-way loss: node1 does not hear node2, has it, and is in a view of its own.
@@ -120,16 +131,15 @@ TEST(GroupStory, RunsOnANodeThatIsHeardButOutsideTheView) {
     Scene s;
     s.alone(kB).state(kA, GroupState::kRunning).row(kB, "the preferred node cannot run the group");
     s.node(kA).status = NodeStatus::kActive;
-    expect(s,
-           {kA, GroupState::kRunning,
-            "node1 is reachable, but node2 does not list that node as a cluster member; node2 will "
-            "start the group: the preferred node cannot run the group (decided by node2)"});
+    expect(s, {kA, GroupState::kRunning,
+               "node1 holds the group and is reachable, but the coordinator node2 does not list "
+               "node1 as a cluster member. node2 will start the group, because the preferred node "
+               "cannot run the group"});
     s.group(kB).gate_reason = "node1 is heard, but does not hear us";
-    expect(
-        s,
-        {kA, GroupState::kRunning,
-         "node1 is reachable, but node2 does not list that node as a cluster member; node2 may not "
-         "start the group: node1 is heard, but does not hear us"});
+    expect(s, {kA, GroupState::kRunning,
+               "node1 holds the group and is reachable, but the coordinator node2 does not list "
+               "node1 as a cluster member. node2 is not allowed to start the group yet: node1 is "
+               "heard, but does not hear us"});
 }
 
 TEST(GroupStory, IsStopping) {
@@ -144,9 +154,11 @@ TEST(GroupStory, TwoHoldersAreBothNamed) {
     Scene s;
     s.state(kA, GroupState::kRunning)
         .state(kB, GroupState::kRunning)
-        .row(kB, "the group already runs there");
+        .row(kB, CauseKind::kRunsThere);
     expect(s, {kB, GroupState::kRunning,
-               "the group already runs there (decided by node1); also running on node1"});
+               "the group stayed on node2 when a node last joined or left the cluster. The group "
+               "is also running on node1"});
+    EXPECT_EQ(s.look().decided_by, kA);
 }
 
 TEST(GroupStory, AFailedStopRulesAll) {
@@ -156,7 +168,7 @@ TEST(GroupStory, AFailedStopRulesAll) {
         .row(kB, "x");
     expect(s, {kA, GroupState::kFailed,
                "stop failed: Filesystem; no node starts the group until you run 'hactl cleanup "
-               "10.0.0.5'; also starting on node2"});
+               "10.0.0.5'. The group is also starting on node2"});
 }
 
 TEST(GroupStory, TheGateIsClosed) {
@@ -164,38 +176,38 @@ TEST(GroupStory, TheGateIsClosed) {
     s.alone(kB).row(kB, "node1 is gone");
     s.group(kB).gate_reason = "address held by 52:54:00:00:00:01";
     expect(s, {kB, GroupState::kStopped,
-               "node2 may not start the group: address held by 52:54:00:00:00:01"});
+               "node2 is not allowed to start the group yet: address held by 52:54:00:00:00:01"});
     s.state(kA, GroupState::kRunning);
-    expect(s, {kB, GroupState::kStopped,
-               "node2 may not start the group: address held by 52:54:00:00:00:01; node1 is "
-               "unreachable; its last report said that the group was running"});
+    expect(
+        s,
+        {kB, GroupState::kStopped,
+         "node2 is not allowed to start the group yet: address held by 52:54:00:00:00:01. node1 is "
+         "unreachable, and last reported the group as running"});
 }
 
 TEST(GroupStory, IsAboutToStart) {
     Scene s;
-    s.row(kA, "preferred node");
+    s.row(kA, CauseKind::kPreferred);
     expect(s, {kA, GroupState::kStopped,
-               "node1 will start the group: preferred node (decided by node1)"});
+               "node1 will start the group, because node1 is the group's preferred node"});
     s.state(kA, GroupState::kStopped, "no interface for 10.0.0.5");
     expect(s, {kA, GroupState::kStopped,
-               "node1 has not started the group: no interface for 10.0.0.5; preferred node "
-               "(decided by node1)"});
+               "node1 should run the group, but has not started it (no interface for 10.0.0.5)"});
 }
 
 TEST(GroupStory, TheStartFailedEverywhere) {
     Scene s;
-    s.state(kA, GroupState::kStopped, "start failed: apache exited with return code 1")
-        .row(kA, "x");
+    s.state(kA, GroupState::kStopped, "apache exited with return code 1").row(kA, "x");
     s.group(kA).start_failed = true;
-    expect(s, {kA, GroupState::kStopped, "node1: start failed: apache exited with return code 1"});
+    expect(s, {kA, GroupState::kStopped,
+               "node1 could not start the group (apache exited with return code 1)"});
 }
 
 TEST(GroupStory, TheOwnerIsSilent) {
     Scene s;
-    s.state(kA, GroupState::kRunning).row(kA, "preferred node");
+    s.state(kA, GroupState::kRunning).row(kA, CauseKind::kPreferred);
     s.node(kA).status = NodeStatus::kDead;
-    const std::string gone =
-        "node1 is unreachable; its last report said that the group was running";
+    const std::string gone = "node1 is unreachable, and last reported the group as running";
     expect(s, {std::nullopt, GroupState::kUnknown, gone});
     s.alone(kB);
     expect(s, {std::nullopt, GroupState::kUnknown, gone});
@@ -208,7 +220,7 @@ TEST(GroupStory, TheOwnerIsSilent) {
 
 TEST(GroupStory, SomebodyIsAsking) {
     Scene s;
-    s.state(kA, GroupState::kUnknown).row(kA, "preferred node");
+    s.state(kA, GroupState::kUnknown).row(kA, CauseKind::kPreferred);
     expect(s, {kA, GroupState::kUnknown, "node1 is checking which of its resources are running"});
     s.row(kB, "x");
     expect(s, {std::nullopt, GroupState::kUnknown,
@@ -231,14 +243,12 @@ TEST(GroupStory, NoViewYet) {
 TEST(GroupStory, NoTableYet) {
     Scene s;
     s.node(kA).report->view->number--;
-    expect(
-        s,
-        {std::nullopt, GroupState::kStopped,
-         "the membership changed, and the coordinator has not reassigned the groups yet: waiting "
-         "for a report from node1"});
+    expect(s, {std::nullopt, GroupState::kStopped,
+               "a node has joined or left, and the coordinator has not reassigned the groups yet. "
+               "The coordinator is waiting for a report from node1"});
     s.view.installed = false;
     expect(s, {std::nullopt, GroupState::kStopped,
-               "not all nodes have accepted the new membership yet"});
+               "some nodes have not yet confirmed the new list of cluster members"});
     s = Scene();
     s.node(kA).table = Table{s.view.accepted->id, {}};
     expect(s, {std::nullopt, GroupState::kStopped,
@@ -338,11 +348,13 @@ const Maintenance kOn{.counter = 3, .by = kA, .on = true};
 
 TEST(GroupStory, InMaintenanceWhereverItRuns) {
     Scene s;
-    s.state(kA, GroupState::kRunning).row(kA, "the group stayed there during maintenance");
+    s.state(kA, GroupState::kRunning).row(kA, CauseKind::kKept);
     s.group(kA).maintenance = kOn;
     expect(s, {kA, GroupState::kRunning,
-               "the group stayed there during maintenance (decided by node1); in maintenance: "
-               "left alone until 'hactl maintenance off'"});
+               "the group was left on node1 while it was in maintenance mode. The group is in "
+               "maintenance, so ha-suite does not start, stop or move it until you run 'hactl "
+               "maintenance off'"});
+    EXPECT_EQ(s.look().decided_by, kA);
     EXPECT_TRUE(s.look().maintenance);
     EXPECT_FALSE(s.look().maintenance_known) << "node2 does not know yet";
     s.group(kB).maintenance = kOn;
@@ -362,10 +374,9 @@ TEST(GroupStory, MaintenanceIsUnknownBeforeTheFirstReport) {
 TEST(GroupStory, NobodyHasItInMaintenance) {
     Scene s;
     s.group(kA).maintenance = s.group(kB).maintenance = kOn;
-    expect(s,
-           {std::nullopt, GroupState::kStopped,
-            "a group is not started while it is in maintenance; in maintenance: left alone until "
-            "'hactl maintenance off'"});
+    expect(s, {std::nullopt, GroupState::kStopped,
+               "the group is in maintenance, so ha-suite does not start, stop or move it until you "
+               "run 'hactl maintenance off'"});
 }
 
 TEST(GroupStory, WhoLeftItRunningInMaintenance) {
@@ -374,9 +385,9 @@ TEST(GroupStory, WhoLeftItRunningInMaintenance) {
     s.group(kB).maintenance = kOn;
     s.group(kB).keepers[kA] = {.generation = 10, .step = 1, .released = false};
     expect(s, {std::nullopt, GroupState::kUnknown,
-               "node1 was running the group in maintenance mode, then left the cluster and has not "
-               "come back; in "
-               "maintenance: left alone until 'hactl maintenance off'"});
+               "node1 left the cluster while it was running the group in maintenance mode, and has "
+               "not come back. The group is in maintenance, so ha-suite does not start, stop or "
+               "move it until you run 'hactl maintenance off'"});
     s.group(kB).keepers[kA].released = true;
     EXPECT_EQ(s.look().reason.find("node1"), std::string::npos);
 }
@@ -384,7 +395,7 @@ TEST(GroupStory, WhoLeftItRunningInMaintenance) {
 TEST(GroupStory, HasTheTablesOwnerAndTheWishesOfThisNode) {
     Scene s;
     EXPECT_EQ(s.look().course, std::nullopt);
-    s.row(kA, "preferred node");
+    s.row(kA, CauseKind::kPreferred);
     s.group(kA).move_away = true;
     s.group(kB).wanted = true;
     EXPECT_EQ(s.look().course, (GroupCourse{.destination = kA, .wanted = true}));

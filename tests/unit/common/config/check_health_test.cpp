@@ -37,7 +37,7 @@ TEST(HealthLines, OneThatCannotDoItsJobGetsABetterLine) {
              {"proxy word=up tcp 127.0.0.1:81", "proxy word=up http http://127.0.0.1:81/"}})
         EXPECT_THAT(said_of_health(line),
                     testing::AllOf(testing::HasSubstr(": warning: "),
-                                   testing::EndsWith("Write: health " + better)));
+                                   testing::EndsWith("Use this line instead: health " + better)));
     EXPECT_THAT(said_of_health("proxy script /bin/ask || true"), testing::HasSubstr("never fail"));
     EXPECT_THAT(said_of_health("proxy script /bin/false"), testing::HasSubstr("never pass"));
     EXPECT_THAT(said_of_health("web tcp 127.0.0.1:8000"), testing::HasSubstr(": note: "));
@@ -45,14 +45,14 @@ TEST(HealthLines, OneThatCannotDoItsJobGetsABetterLine) {
 
 TEST(HealthLines, ProgramsThatCannotDoTheirJobAreNamed) {
     for (const auto& [line, said] : std::vector<std::pair<std::string, std::string>>{
-             {"script /bin/ps aux | grep squid", "grep finds itself"},
+             {"script /bin/ps aux | grep squid", "grep finds its own command line"},
              {"script /bin/pgrep squid | wc -l", "never fail"},
              {"script /bin/sh -c 'pgrep squid || true'", "never fail"},
              {"nagios /bin/pgrep squid", "never fail"},
-             {"script /bin/ping -c1 10.0.0.1", "needs privileges"},
-             {"script /bin/killall -0 squid", "without user=root"},
-             {"script /bin/curl http://10.0.0.6/", "is a virtual address"},
-             {"nagios /lib/check_tcp -H 10.0.0.6", "is a virtual address"},
+             {"script /bin/ping -c1 10.0.0.1", "needs extra privileges"},
+             {"script /bin/killall -0 squid", "this check does not run as root"},
+             {"script /bin/curl http://10.0.0.6/", "is a floating address"},
+             {"nagios /lib/check_tcp -H 10.0.0.6", "is a floating address"},
              {"script /bin/ask fall=10", "'fall=' is passed to the program"}})
         EXPECT_THAT(said_of_health("proxy " + line), testing::HasSubstr(said));
     for (const char* line :

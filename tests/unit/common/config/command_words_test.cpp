@@ -84,10 +84,11 @@ std::string diagnostics_of(const std::string& line) {
 
 TEST(CommandWords, WhatMaySurpriseIsSaidAndIsNoError) {
     EXPECT_THAT(diagnostics_of("health all script /bin/x it's"),
-                HasSubstr("warning: health: a quote"));
+                HasSubstr("warning: health: a quotation mark is never closed"));
     EXPECT_THAT(diagnostics_of("notify /bin/x \"a#b\""), HasSubstr("'#' starts a comment"));
     EXPECT_THAT(diagnostics_of("health all script /bin/ps aux|grep x"), HasSubstr("inside a word"));
-    EXPECT_THAT(diagnostics_of("notify /bin/a && /bin/b"), HasSubstr("note: notify: /bin/sh runs"));
+    EXPECT_THAT(diagnostics_of("notify /bin/a && /bin/b"),
+                HasSubstr("note: notify: this command is run by /bin/sh"));
     EXPECT_EQ(diagnostics_of("auto_failback on\nnotify /bin/x https://h/?a=1&b=2 'a|b'"), "");
 }
 
@@ -101,7 +102,8 @@ TEST(CommandWords, OptionsOfACheckFollowTheSameRule) {
     EXPECT_TRUE(same_meaning(parse_ha_cf("health " + line_of(check)).settings, parsed.settings));
     EXPECT_THAT(diagnostics_of("health all name=a file /a\nhealth all name=a file /b"),
                 HasSubstr("already has the name 'a'"));
-    EXPECT_THAT(diagnostics_of("health all env=A=b tcp 127.0.0.1:1"), HasSubstr("no option 'env'"));
+    EXPECT_THAT(diagnostics_of("health all env=A=b tcp 127.0.0.1:1"),
+                HasSubstr("do not accept the option 'env'"));
 }
 
 TEST(Redaction, OfAUrlOnlyTheHostAndAUsualPathAreShown) {

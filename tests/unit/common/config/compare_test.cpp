@@ -44,27 +44,29 @@ TEST(Compare, ATimeIsAWarningWhatIsEachNodesOwnANote) {
     EXPECT_THAT(
         differences({.ha_cf = std::string(kHaCf) + "watchdog /dev/watchdog\n"},
                     {.ha_cf = "node a b\nkeepalive 2s\ndeadtime 10s\nwarntime 5s\nbcast eth1\n"}),
-        testing::ElementsAre("ha.cf: note: bcast is 'eth0' on a, and 'eth1' on b",
-                             "ha.cf: warning: keepalive is '1s' on a, and '2s' on b",
-                             "ha.cf: note: watchdog is '/dev/watchdog' on a, and not given on b"));
+        testing::ElementsAre(
+            "ha.cf: note: the setting 'bcast' is 'eth0' on a, and 'eth1' on b",
+            "ha.cf: warning: the setting 'keepalive' is '1s' on a, and '2s' on b",
+            "ha.cf: note: the setting 'watchdog' is '/dev/watchdog' on a, and not given on b"));
 }
 
 TEST(Compare, TheOrderOfNodesCounts) {
-    EXPECT_THAT(differences({}, {.ha_cf = "node b a\nkeepalive 1s\ndeadtime 10s\nbcast eth0\n"}),
-                testing::ElementsAre("ha.cf: error: the node list is 'a', 'b' on a, and 'b', 'a' "
-                                     "on b: nodes with different lists do not talk to each other"));
+    EXPECT_THAT(
+        differences({}, {.ha_cf = "node b a\nkeepalive 1s\ndeadtime 10s\nbcast eth0\n"}),
+        testing::ElementsAre("ha.cf: error: the node list is 'a', 'b' on a, and 'b', 'a' "
+                             "on b. Nodes can communicate only if their lists are the same"));
 }
 
 TEST(Compare, GroupsByTheirNames) {
-    EXPECT_THAT(
-        differences({}, {.haresources = "a 10.0.0.5/24/eth0 db\nb 10.0.0.7/24/eth0\n"}),
-        testing::ElementsAre(
-            "haresources: error: group 10.0.0.5/24/eth0 is 'a 10.0.0.5/24/eth0 web' on a, and 'a "
-            "10.0.0.5/24/eth0 db' on b: the nodes must define the group in the same way",
-            "haresources: error: group 10.0.0.6/24/eth0 is configured on a but not on b: no node "
-            "may start it",
-            "haresources: error: group 10.0.0.7/24/eth0 is configured on b but not on a: no node "
-            "may start it"));
+    EXPECT_THAT(differences({}, {.haresources = "a 10.0.0.5/24/eth0 db\nb 10.0.0.7/24/eth0\n"}),
+                testing::ElementsAre(
+                    "haresources: error: group 10.0.0.5/24/eth0 is defined as 'a 10.0.0.5/24/eth0 "
+                    "web' on a, and 'a 10.0.0.5/24/eth0 db' on b. The definition must be the same "
+                    "on all nodes",
+                    "haresources: error: group 10.0.0.6/24/eth0 is configured on a but not on b. "
+                    "No node is allowed to start the group until the files agree",
+                    "haresources: error: group 10.0.0.7/24/eth0 is configured on b but not on a. "
+                    "No node is allowed to start the group until the files agree"));
 }
 
 TEST(Compare, FencePasswordsAndKeysAreNotShown) {
@@ -78,18 +80,21 @@ TEST(Compare, FencePasswordsAndKeysAreNotShown) {
 
 TEST(Compare, WhoSignsWithAKeyThatTheOtherDoesNotHave) {
     EXPECT_THAT(differences({}, {.authkeys = "auth 2\n1 hmac-sha256 secret-one\n2 sha1 two\n"}),
-                testing::ElementsAre("authkeys: error: b signs with key 2, but a does not have "
-                                     "that key. As a result, a rejects everything that b sends"));
+                testing::ElementsAre(
+                    "authkeys: error: b signs its messages with key 2, but a does not have "
+                    "that key. As a result, a rejects everything that b sends"));
     EXPECT_THAT(
         differences({}, {.authkeys = "auth 1\n1 hmac-sha256 other\n"}),
-        testing::ElementsAre("authkeys: error: a signs with key 1, but that key is different on b. "
-                             "As a result, b rejects everything that a sends",
-                             "authkeys: error: b signs with key 1, but that key is different on a. "
-                             "As a result, a rejects everything that b sends"));
+        testing::ElementsAre(
+            "authkeys: error: a signs its messages with key 1, but that key is different on b. "
+            "As a result, b rejects everything that a sends",
+            "authkeys: error: b signs its messages with key 1, but that key is different on a. "
+            "As a result, a rejects everything that b sends"));
     EXPECT_THAT(differences({.authkeys = "auth 1\n1 hmac-sha256 secret-one\n2 sha1 two\n"},
                             {.authkeys = "auth 2\n1 hmac-sha256 secret-one\n2 sha1 two\n"}),
-                testing::ElementsAre("authkeys: note: a signs with key 1 and b with key 2; this "
-                                     "works, because both nodes have both keys"));
+                testing::ElementsAre(
+                    "authkeys: note: a signs its messages with key 1, while b uses key 2. This "
+                    "works, because both nodes have both keys"));
 }
 
 }  // namespace

@@ -43,20 +43,22 @@ TEST(DataSpec, EveryWrongOptionIsNamedInOneRun) {
     EXPECT_THAT(
         findings_on(with_data({"postgresql", "main", "copies=3", "patiense=1s", "nodes=node1,x"})),
         AllOf(HasSubstr("error"), HasSubstr("'main' must be a PostgreSQL cluster"),
-              HasSubstr("'copies=3'"), HasSubstr("'patiense=1s': the options are"),
+              HasSubstr("'copies=3'"),
+              HasSubstr("'patiense=1s' is not valid (the known options are"),
               HasSubstr("no node 'x'")));
 }
 
 TEST(DataSpec, ALargeClusterHasToNameTheCopies) {
     EXPECT_THAT(findings_on(with_data({"journal", "x"}, 4)), HasSubstr("::nodes="));
     EXPECT_THAT(findings_on(with_data({"journal", "x", "nodes=node2,node3,node4"}, 4)),
-                HasSubstr("the group prefers node1"));
+                HasSubstr("node1 is the preferred node of this group"));
     EXPECT_EQ(findings_on(with_data({"journal", "x", "nodes=node1,node3,node4"}, 4)), "");
 }
 
 TEST(DataSpec, APairWithoutAnArbiterIsWarned) {
     Settings settings = with_data({"postgresql", "/srv/db"});
-    EXPECT_THAT(findings_on(settings), AllOf(HasSubstr("warning"), HasSubstr("only an admin")));
+    EXPECT_THAT(findings_on(settings),
+                AllOf(HasSubstr("warning"), HasSubstr("does not take over until you promote it")));
     EXPECT_THAT(findings_on(with_data({"postgresql", "/srv/db", "failover=risky"})),
                 HasSubstr("writes can be lost"));
     settings.witness = WitnessHost{.host = "w"};
@@ -66,14 +68,14 @@ TEST(DataSpec, APairWithoutAnArbiterIsWarned) {
 TEST(DataSpec, OneDatabaseIsInOneGroup) {
     Settings settings = with_data({"postgresql", "15/main"});
     settings.groups.push_back(settings.groups.front());
-    EXPECT_THAT(findings_on(settings), HasSubstr("is replicated already"));
+    EXPECT_THAT(findings_on(settings), HasSubstr("is already listed as a replicated resource"));
     settings.groups.back().resources.front().args.back() = "/var/lib/postgresql/15//main";
-    EXPECT_THAT(findings_on(settings), HasSubstr("is replicated already"));
+    EXPECT_THAT(findings_on(settings), HasSubstr("is already listed as a replicated resource"));
 }
 
 TEST(DataSpec, PostgresqlDoesNotRunAsRoot) {
     EXPECT_THAT(findings_on(with_data({"postgresql", "15/main", "user=root"})),
-                HasSubstr("'user=root': PostgreSQL does not run as root"));
+                HasSubstr("'user=root' is not valid (PostgreSQL cannot run as root"));
 }
 
 }  // namespace

@@ -43,7 +43,8 @@ TEST(Encoding, HalfACharacterOfUtf16IsRefusedByTheLexer) {
     for (const std::u16string_view text :
          {u"node a\xd83d", u"node \xde00 b", u"node \xd83d\xd83d"}) {
         const Parsed parsed = parse_ha_cf(utf16(text, false));
-        EXPECT_NE(listing(parsed.diagnostics).find("this is not UTF-8 text"), std::string::npos);
+        EXPECT_NE(listing(parsed.diagnostics).find("this line is not valid UTF-8 text"),
+                  std::string::npos);
     }
 }
 

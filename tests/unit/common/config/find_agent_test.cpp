@@ -80,7 +80,7 @@ TEST_F(FindAgent, LooksInHeartbeatsOrderThenForAgentsThatHeartbeatDidNotKnow) {
     EXPECT_EQ(find("apache"), "init.d/apache") << "not executable: not there";
     write("resource.d/apache");
     EXPECT_EQ(find("apache::a::b"), "resource.d/apache a b");
-    EXPECT_THAT(find("nowhere"), HasSubstr("Cannot locate resource script nowhere (not in "));
+    EXPECT_THAT(find("nowhere"), HasSubstr("Cannot locate resource script nowhere. It is not in "));
     EXPECT_THAT(find("Ipaddr::10.0.0.5"), HasSubstr("; did you mean 'IPaddr'?"));
 }
 
@@ -119,7 +119,8 @@ TEST_F(FindAgent, TheCheckNamesThePackageOfShellFunctionsThatAreMissing) {
 }
 
 TEST_F(FindAgent, WhatIsOursComesFirstAndRunsInItsOwnProcess) {
-    EXPECT_THAT(find("Filesystem::/dev/sdb1::/srv"), HasSubstr("error: no "));
+    EXPECT_THAT(find("Filesystem::/dev/sdb1::/srv"),
+                HasSubstr("error: the program " + (dir_ / "hb-agent").string() + " is missing"));
     write("hb-agent");
     write("ocf/resource.d/heartbeat/Filesystem");
     EXPECT_EQ(find("Filesystem::/dev/sdb1::/srv::ext4::rw,noatime"),
@@ -137,8 +138,8 @@ TEST_F(FindAgent, WhatIsOursComesFirstAndRunsInItsOwnProcess) {
         << "by its name as an OCF agent, too";
     write("resource.d/Filesystem");
     EXPECT_THAT(find("Filesystem::/dev/sdb1::/srv"),
-                HasSubstr("warning: Filesystem is built in: " + (dir_ / "resource.d").string() +
-                          "/Filesystem is not used"));
+                HasSubstr("warning: Filesystem is built into ha-suite, so the script " +
+                          (dir_ / "resource.d").string() + "/Filesystem is not used"));
 }
 
 TEST_F(FindAgent, AScriptKeepsItsNameWhenAnAgentIsBuiltInLater) {
@@ -161,8 +162,9 @@ TEST_F(FindAgent, NamesTheParametersOfOcfAgents) {
               "ocf/resource.d/mine/thing mine:thing address=2001:db8::1 n=2");
     EXPECT_THAT(find("ocf::mine:thing::oops"), HasSubstr("'oops' is not in the name=value form"));
     EXPECT_THAT(find("ocf::mine:nothing"), HasSubstr("resource.d/mine/nothing"));
-    EXPECT_THAT(find("ocf::a:b:c"), HasSubstr("names no OCF agent"));
-    EXPECT_THAT(find("ocf::../../x:thing"), HasSubstr("names no OCF agent")) << "no paths";
+    EXPECT_THAT(find("ocf::a:b:c"), HasSubstr("is not a valid OCF agent name"));
+    EXPECT_THAT(find("ocf::../../x:thing"), HasSubstr("is not a valid OCF agent name"))
+        << "no paths";
 }
 
 TEST_F(FindAgent, ReadsParametersOfAnOcfInstanceFromItsFile) {
@@ -196,7 +198,7 @@ TEST_F(FindAgent, KnowsWhatIsBuiltInByItsOtherName) {
               "ocf/resource.d/ha-suite/Filesystem ha-suite:Filesystem device=/dev/sdb1 "
               "directory=/srv");
     EXPECT_EQ(find("ocf::ha-suite:Filesystem::device=/dev/sdb1"),
-              "error: Filesystem needs a directory: mount point");
+              "error: Filesystem needs the parameter 'directory' (mount point)");
     EXPECT_EQ(find("ocf::ha-suite:Filesystem::device=/dev/sdb1::directory=/srv::fs=ext4"),
               "error: Filesystem has no parameter 'fs'");
     EXPECT_EQ(find("ocf::ha-suite:IPaddr2::ip=10.0.0.300"),
@@ -205,8 +207,9 @@ TEST_F(FindAgent, KnowsWhatIsBuiltInByItsOtherName) {
     EXPECT_EQ(
         find("ocf::heartbeat:IPaddr2::ip=10.0.0.5"),
         "ocf/resource.d/heartbeat/IPaddr2 heartbeat:IPaddr2 ip=10.0.0.5, warning: "
-        "ocf::heartbeat:IPaddr2::ip=10.0.0.5: with this syntax, ha-suite does not check whether "
-        "another host already uses the address. To enable the check, write IPaddr2::... instead");
+        "when an address is written as 'ocf::heartbeat:IPaddr2::ip=10.0.0.5', ha-suite does not "
+        "check whether another host already uses the address. To enable the check, write "
+        "IPaddr2::... instead");
     write("hb-agent");
     EXPECT_EQ(find("SendArp::10.0.0.5/eth1"),
               "hb-agent SendArp ha-suite:SendArp ip=10.0.0.5 "
@@ -218,25 +221,29 @@ TEST_F(FindAgent, KnowsWhatIsBuiltInByItsOtherName) {
 
 TEST_F(FindAgent, RefusesWhatItCannotRun) {
     write("ocf/resource.d/heartbeat/Stateful");
-    EXPECT_THAT(find("ocf::heartbeat:Stateful"),
-                HasSubstr("(master/slave) resource. Such resources are not"));
+    EXPECT_THAT(
+        find("ocf::heartbeat:Stateful"),
+        HasSubstr("(master/slave) resource. ha-suite does not support such resources, because"));
     write("ocf/resource.d/heartbeat/LVM");
-    EXPECT_THAT(find("LVM::vg::more"), HasSubstr("LVM has no argument 2: 'more'"));
+    EXPECT_THAT(find("LVM::vg::more"), HasSubstr("LVM does not accept the extra argument 'more'"));
     write("ocf/resource.d/heartbeat/redis");
-    EXPECT_THAT(find("ocf::redis"), HasSubstr("(master/slave) resource. Such resources are not"));
+    EXPECT_THAT(
+        find("ocf::redis"),
+        HasSubstr("(master/slave) resource. ha-suite does not support such resources, because"));
     write("ocf/resource.d/heartbeat/ethmonitor");
     EXPECT_THAT(find("ocf::heartbeat:ethmonitor::interface=eth0"),
                 HasSubstr("heartbeat:ethmonitor requires Pacemaker"));
     write("ocf/resource.d/heartbeat/pgsql");
     EXPECT_THAT(find("ocf::pgsql::rep_mode=sync"),
-                HasSubstr("(master/slave) resource, which is not"));
+                HasSubstr("(master/slave) resource. ha-suite does not support such resources. Use "
+                          "Replicated::postgresql"));
     EXPECT_THAT(find("ocf::pgsql::rep_mode=none"), HasSubstr("rep_mode=none"));
     write("lib-units/masked.service", 0644);
     fs::create_directories(dir_ / "etc-units");
     fs::create_symlink("/dev/null", dir_ / "etc-units/masked.service");
     EXPECT_THAT(find("masked"), HasSubstr("is masked: run 'systemctl unmask masked.service'"));
     write("lib-units/nats-server.service", 0644);
-    EXPECT_THAT(find("nats-server::arg"), HasSubstr("takes no arguments"));
+    EXPECT_THAT(find("nats-server::arg"), HasSubstr("cannot take arguments"));
 }
 
 TEST_F(FindAgent, KnowsUnits) {

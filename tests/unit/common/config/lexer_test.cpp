@@ -55,7 +55,8 @@ TEST(Lexer, ReportsControlCharactersOncePerLineAndDropsTheLine) {
     const auto lines = lines_of("node a\x1b\x1b\nnode b\n", diagnostics);
     ASSERT_EQ(lines.size(), 1u);
     ASSERT_EQ(diagnostics.sorted().size(), 1u);
-    EXPECT_EQ(to_string(diagnostics.sorted()[0]), "ha.cf:1:7: error: control character 0x1b");
+    EXPECT_EQ(to_string(diagnostics.sorted()[0]),
+              "ha.cf:1:7: error: this line contains a control character (0x1b)");
 }
 
 TEST(Lexer, WordsAreUtf8CommentsAndKeysNeedNotBe) {

@@ -72,10 +72,12 @@ TEST_F(Directory, AllErrorsOfAllFilesInOneRun) {
     write("haresources", "node7 apache\n");
     write("authkeys", "auth 2\n1 blake2b secret\n", 0600);
     EXPECT_EQ(load(),
-              "ha.cf:3:15: error: auto_failback: 'maybe' is not one of on, off, legacy\n"
+              "ha.cf:3:15: error: auto_failback: 'maybe' is not a valid value; the choices are on, "
+              "off, legacy\n"
               "haresources:1:1: error: Bad nodename in haresources [node7]: each line must begin "
               "with a node name from ha.cf; did you mean 'node1'?\n"
-              "authkeys:1:6: error: Auth Key [2] not found in keyfile\n");
+              "authkeys:1:6: error: Auth Key [2] not found in keyfile. The 'auth' line must give "
+              "the number of a key that is listed in this file\n");
 }
 
 TEST_F(Directory, MissingFilesAreNamedAllOfThem) {
@@ -180,12 +182,16 @@ TEST_F(DrbdWords, GiveWayToTheScriptOfAnAdmin) {
     write("resource.d/drbddisk", "#!/bin/sh\n", 0755);
     EXPECT_EQ(built_in("node1 drbddisk::r0\n"), "");
     EXPECT_TRUE(said_.contains("ha.cf:4:19: warning: dopd is not started")) << said_;
-    EXPECT_TRUE(said_.contains("haresources:1:7: warning: drbddisk is run as")) << said_;
+    EXPECT_TRUE(
+        said_.contains("haresources:1:7: warning: drbddisk cannot use the built-in DRBD driver"))
+        << said_;
 }
 
 TEST_F(DrbdWords, MustNotNameAResourceTwice) {
     built_in("node1 drbddisk::r0\nnode2 Replicated::drbd::r0\n");
-    EXPECT_TRUE(said_.contains("haresources:2:7: error: drbd::r0 is replicated already")) << said_;
+    EXPECT_TRUE(said_.contains(
+        "haresources:2:7: error: drbd::r0 is already listed as a replicated resource"))
+        << said_;
     built_in("node1 drbddisk\nnode2 drbddisk::r1\n");
     EXPECT_TRUE(said_.contains("haresources:2:7: error: two DRBD entries overlap")) << said_;
 }
@@ -221,11 +227,13 @@ TEST_F(Directory, SystemIsAskedForScriptsProgramsAndUsers) {
     parse_haresources("node1 10.0.0.1 IPaddr2::10.0.0.2 apache::x smb not-executable nowhere\n", s,
                       found);
     check_system(s, directories, found);
-    const std::string where = " (not in " + directories.resource_d + ", not in " +
-                              directories.init_d + "; no systemd unit has that name)\n";
+    const std::string where = ". It is not in " + directories.resource_d + " or " +
+                              directories.init_d + ", and no systemd unit has that name\n";
     EXPECT_EQ(listing(found.sorted()),
-              "ha.cf:2:29: error: Invalid uid [nobody-of-this-name] specified for client child\n"
-              "ha.cf:2:29: error: Client child command [/no/such/program] is not executable\n"
+              "ha.cf:2:29: error: Invalid uid [nobody-of-this-name] specified for client child. "
+              "The user on a 'respawn' line must exist on this host\n"
+              "ha.cf:2:29: error: Client child command [/no/such/program] is not executable. The "
+              "program on a 'respawn' line must exist and have execute permission\n"
               "haresources:1:48: error: Cannot locate resource script not-executable" +
                   where + "haresources:1:63: error: Cannot locate resource script nowhere" + where);
 }
@@ -237,8 +245,11 @@ TEST_F(Directory, WrongProgramsOfLinesAreNamedWithoutTheirArguments) {
     Diagnostics found;
     check_system(load_directory(dir_, "node1").settings, agent_directories(dir_), found);
     const std::string said = listing(found.sorted());
-    EXPECT_TRUE(said.contains("[/bin/echo ...] is not executable: remove the quotes")) << said;
-    EXPECT_TRUE(said.contains("hb-message sends nothing")) << said;
+    EXPECT_TRUE(
+        said.contains("[/bin/echo ...] is not executable, because the quotes make the arguments "
+                      "part of the program's name. Remove the quotes"))
+        << said;
+    EXPECT_TRUE(said.contains("hb-message cannot send messages")) << said;
     EXPECT_FALSE(said.contains("MARKER")) << said;
 }
 
@@ -249,11 +260,11 @@ TEST_F(Directory, LinesOfMessagesThatCannotArriveAreNamed) {
              {"webook https://h/MARKER", "the method 'webook' is unknown; did you mean 'webhook'?"},
              {"webhook htps://h/MARKER", "its URL is not of the form"},
              {"ntfy https:/h/MARKER", "its URL is not of the form"},
-             {"mail https://h/MARKER", "its address is not of the form"},
+             {"mail https://h/MARKER", "the mail address must have the form"},
              {"webhook https://h/MARKER || true", "hides the exit status of hb-message"},
              {"nagios h 'a;b' /nowhere/cmd", "does not allow ';'"},
              {"nagios h s /nowhere/cmd", "[/nowhere/cmd] does not exist"},
-             {"nagios h s " + dir_ + "/plain", "is not a pipe"}}) {
+             {"nagios h s " + dir_ + "/plain", "is not a named pipe"}}) {
         write("ha.cf", "notify " + dir_ + "/hb-message " + words + "\n");
         Diagnostics found;
         check_system(load_directory(dir_, "node1").settings, agent_directories(dir_), found);
@@ -273,9 +284,9 @@ TEST_F(Directory, RoleScriptsThatWouldNeverBeCalledAreNamed) {
     };
     EXPECT_FALSE(said_of("@web:MASTER /bin/true @web:any@node2 /nowhere").contains("hb-role"));
     EXPECT_TRUE(said_of("@wbe:MASTER /bin/true").contains("has no group 'wbe'"));
-    EXPECT_TRUE(said_of("@web:master /bin/true").contains("is not of the form @GROUP:STATE"));
+    EXPECT_TRUE(said_of("@web:master /bin/true").contains("must have the form @GROUP:STATE"));
     EXPECT_TRUE(said_of("@web:MASTER@node7 /bin/true").contains("has no node 'node7'"));
-    EXPECT_TRUE(said_of("@web:MASTER /nowhere").contains("cannot call /nowhere"));
+    EXPECT_TRUE(said_of("@web:MASTER /nowhere").contains("cannot run /nowhere"));
 }
 
 TEST_F(Directory, WhatLetsOthersInIsNamed) {
@@ -287,7 +298,7 @@ TEST_F(Directory, WhatLetsOthersInIsNamed) {
     const std::string said = listing(found.sorted());
     for (const std::string& wanted :
          {"chmod o-w " + dir_ + "/check", "chmod o-w " + dir_ + "/ha.cf",
-          std::string("key 1 is so short"), std::string("'hactl key rotate' was interrupted")})
+          std::string("key 1 is short enough"), std::string("'hactl key rotate' was interrupted")})
         EXPECT_TRUE(said.contains(wanted)) << said;
     EXPECT_FALSE(said.contains("haresources")) << said;
 }

@@ -177,8 +177,8 @@ TEST(HaResources, LimitsHold) {
     Diagnostics d;
     parse_haresources(text, s, d);
     EXPECT_EQ(s.groups.size(), limits::kGroups);
-    EXPECT_NE(listing(d).find("more than 1000 groups"), std::string::npos);
-    EXPECT_NE(listing(d).find("more than 8192 addresses"), std::string::npos);
+    EXPECT_NE(listing(d).find("too many groups: the limit is 1000"), std::string::npos);
+    EXPECT_NE(listing(d).find("too many addresses: the limit is 8192"), std::string::npos);
 }
 
 TEST(HaResources, ALimitIsSaidOnce) {
@@ -189,7 +189,7 @@ TEST(HaResources, ALimitIsSaidOnce) {
         text += "node1 g" + std::to_string(group) + "\n";
     Diagnostics d;
     parse_haresources(text, s, d);
-    EXPECT_EQ(listing(d), "haresources:1001:1: error: more than 1000 groups\n");
+    EXPECT_EQ(listing(d), "haresources:1001:1: error: too many groups: the limit is 1000\n");
 }
 
 TEST(HaCf, ALimitIsSaidOnce) {

@@ -138,7 +138,7 @@ TEST(ReloadPlan, NoKeyAndNoPasswordIsQuoted) {
          plan_reload(load({.ha_cf = kHaCf + fence}),
                      load({.ha_cf = kHaCf + other,
                            .authkeys = "auth 2\n1 hmac-sha256 secret-one\n2 sha1 secret-two\n"}))) {
-        for (const std::string& text : {c.before, c.after, c.note, c.refused}) {
+        for (const std::string& text : {c.before, c.after, c.note, c.refused, c.wording}) {
             EXPECT_EQ(text.find("hush"), std::string::npos);
             EXPECT_EQ(text.find("other p"), std::string::npos);
             EXPECT_EQ(text.find("=other"), std::string::npos);

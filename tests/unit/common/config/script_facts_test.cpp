@@ -102,7 +102,7 @@ TEST_F(ScriptOnHost, WarningsSayWhatItsUserShouldKnow) {
     EXPECT_THAT(script_warnings(write("resource.d/gw", "#!/bin/sh\n. /no/hto-mapfuncs\nexit 0\n"),
                                 directories_),
                 ElementsAre(HasSubstr("gw has no 'status'"),
-                            HasSubstr("gw reads /no/hto-mapfuncs, which is missing")));
+                            HasSubstr("gw needs the file /no/hto-mapfuncs, which is missing")));
     write("units/web.service", "x");
     write("units/multi-user.target.wants/web.service", "x");
     EXPECT_THAT(

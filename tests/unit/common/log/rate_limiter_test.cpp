@@ -41,8 +41,8 @@ TEST(RateLimiter, TooManyKeysShareOne) {
 
 TEST(RateLimiter, Suffix) {
     EXPECT_EQ(more_suffix(0), "");
-    EXPECT_EQ(more_suffix(7), " (7 more in the last 10 s)");
-    EXPECT_EQ(more_suffix(1, 60s), " (1 more in the last 60 s)");
+    EXPECT_EQ(more_suffix(7), " (7 more like this in the last 10 s)");
+    EXPECT_EQ(more_suffix(1, 60s), " (1 more like this in the last 60 s)");
 }
 
 }  // namespace

@@ -62,7 +62,7 @@ TEST_F(DaemonCommandLine, NamesEverythingThatIsWrongAtOnce) {
               "hb-thing: --uid must be a whole number, not 'x1' (see --help)\n"
               "hb-thing: unknown option '--speed' (see --help)\n"
               "hb-thing: unknown option '-q' (see --help)\n"
-              "hb-thing: 'word' is not an option (see --help)\n"
+              "hb-thing: 'word' is not a valid option (see --help)\n"
               "hb-thing: --host is missing (see --help)\n");
 }
 

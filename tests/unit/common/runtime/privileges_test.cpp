@@ -74,7 +74,10 @@ TEST(Privileges, AskedForMoreThanThereIs) {
         PrivilegePlan plan = somebody(SyscallProfile::kNone);
         plan.capabilities = {CAP_NET_ADMIN};
         const auto done = drop_privileges(plan);
-        return !done && done.error().text.find("cannot keep CAP_NET_ADMIN") == 0 ? 0 : 2;
+        return !done && done.error().text.find(
+                            "the process lacks the capabilities CAP_NET_ADMIN") == 0
+                   ? 0
+                   : 2;
     });
     EXPECT_EQ(status, 0);
 }
@@ -175,12 +178,12 @@ TEST(StatusText, EveryLineCounts) {
     for (const Row& row :
          {Row{"Uid:\t998\t998\t998\t998", "Uid:\t998\t998\t0\t998", "Uid is 0, not 998"},
           Row{"Gid:\t997", "Gid:\t0", "Gid is 0, not 997"},
-          Row{"Groups:\t ", "Groups:\t0 ", "still in group 0"},
+          Row{"Groups:\t ", "Groups:\t0 ", "the process is still in group 0"},
           Row{"CapPrm:\t0000000000002000", "CapPrm:\t0000000000003000", "CapPrm is 3000, not 2000"},
           Row{"CapEff:\t0000000000002000", "CapEff:\t0", "CapEff is 0, not 2000"},
           Row{"CapBnd:\t0", "CapBnd:\t1", "CapBnd is 1000000000000000, not 0"},
           Row{"CapAmb:\t0000000000000000", "CapAmb:\t4", "CapAmb is 4, not 0"},
-          Row{"NoNewPrivs:\t1", "NoNewPrivs:\t0", "NoNewPrivs is not set"},
+          Row{"NoNewPrivs:\t1", "NoNewPrivs:\t0", "the NoNewPrivs flag is not set for the process"},
           Row{"CapInh:", "CapXxx:", "CapInh cannot be read"},
           Row{"Uid:\t998\t998\t998\t998", "Uid:\t998", "Uid cannot be read"}}) {
         const auto checked = check_status_text(changed(row.from, row.to), plan);

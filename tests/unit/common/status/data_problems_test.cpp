@@ -42,14 +42,17 @@ TEST_F(DataProblems, TwoCopiesInSyncAreWell) {
 TEST_F(DataProblems, ABlockedPrimaryNamesItsReplica) {
     report(0).is_blocked = true;
     data_.copies[1].report.reset();
-    EXPECT_THAT(found(), ElementsAre("data-waits: writes to db wait for node2"));
+    EXPECT_THAT(
+        found(),
+        ElementsAre("data-waits: writes to db are blocked while the primary waits for node2"));
 }
 
 TEST_F(DataProblems, OneCopyComesWithTheProgressOfTheOther) {
     data_.record.set.pop_back();
     report(1).state = CopyState::kRebuilding;
     report(1).progress = 40;
-    EXPECT_THAT(found(), ElementsAre("data-one-copy: db has only one copy, on node1; node2: being "
+    EXPECT_THAT(found(), ElementsAre("data-one-copy: the data of db has only one up-to-date copy, "
+                                     "which is on node1. State of node2: being "
                                      "rebuilt, 40 %"));
 }
 
@@ -66,7 +69,8 @@ TEST_F(DataProblems, AMirrorNamesItsLinkAndItsResync) {
     report(1).mirror = {kInconsistent, kUpToDate, MirrorLink::kConnected};
     report(1).state = CopyState::kRebuilding;
     report(1).progress = 40;
-    EXPECT_THAT(found(), ElementsAre("data-one-copy: db has only one copy, on node1; node2: "
+    EXPECT_THAT(found(), ElementsAre("data-one-copy: the data of db has only one up-to-date copy, "
+                                     "which is on node1. State of node2: "
                                      "secondary, Inconsistent, Connected, resync at 40 %"));
 }
 

@@ -18,7 +18,7 @@ TEST(HostProblems, EachKindHasItsOwnIdSentenceAndNamesTheNode) {
         EXPECT_TRUE(ids.insert(problem.id).second) << problem.id;
         EXPECT_TRUE(texts.insert(problem.text).second) << problem.text;
         EXPECT_TRUE(problem.text.contains("node2") && problem.text.ends_with(": why"));
-        EXPECT_TRUE(problem.remedy.starts_with("on node2: "));
+        EXPECT_TRUE(problem.remedy.starts_with("on node2, "));
         EXPECT_FALSE(problem.is_outage);
     }
 }

@@ -73,20 +73,22 @@ TEST_F(VerdictOverTime, AStopThatTakesLongIsAProblemWithTheLastLineOfItsScript) 
     status_.groups[0].troubles = {{kA, TroubleKind::kSlow, "db says: waiting for clients"}};
     EXPECT_THAT(at(1s), HasSubstr("In progress"));
     EXPECT_EQ(passing_.next_deadline(), MonoTime{} + 1s + kLongCall);
-    EXPECT_EQ(at(1s + kLongCall),
-              "10.0.0.5 is stopping on node1, for more than 30s: db says: waiting for clients");
+    EXPECT_EQ(
+        at(1s + kLongCall),
+        "10.0.0.5 has been stopping on node1 for more than 30s: db says: waiting for clients");
 }
 
 TEST_F(VerdictOverTime, FilesMayDifferForAMoment) {
     status_.nodes[1].config_differs.ha_cf = true;
     EXPECT_THAT(at(1s), HasSubstr("In progress"));
-    EXPECT_EQ(at(1s + kStepTime), "the configuration (ha.cf) differs between node2 and this node");
+    EXPECT_EQ(at(1s + kStepTime),
+              "node2 does not have the same configuration (ha.cf) as this node");
 }
 
 TEST_F(VerdictOverTime, AGroupThatIsDownAfterAFaultHasNoGrace) {
     first_group_is(GroupState::kStopped);
     status_.nodes[1].in_view = false;
-    EXPECT_THAT(at(1s), HasSubstr("runs on no reachable node"));
+    EXPECT_THAT(at(1s), HasSubstr("is not running on any reachable node"));
 }
 
 TEST(Verdict, TheDaemonsOfTheLastReleaseCannotTellASlowStart) {
@@ -121,32 +123,38 @@ TEST(Verdict, NamesEachProblem) {
              s.nodes[1].status = NodeStatus::kInit;
              s.nodes[1].heard_ago.reset();
          },
-         "node1 is starting, and waits for node2"},
+         "node1 is starting, and is waiting for node2"},
         {"no-quorum", [](auto& s) { s.quorum = {.present = 1, .needed = 2}; },
-         "1 of 2 nodes are connected, and quorum needs 2: no group runs here"},
+         "there is no quorum, because only 1 of 2 nodes are connected (2 are needed); no group can "
+         "run here"},
         {"quorum-ignored", [](auto& s) { s.quorum = {.present = 1, .needed = 2, .ignored = true}; },
-         "groups run here anyway"},
-        {"group-down", [](auto& s) { s.groups[0].state = GroupState::kStopped; },
-         "10.0.0.5 runs on no reachable node: preferred node (decided by node1)"},
+         "Groups are allowed to run anyway"},
+        {"group-down",
+         [](auto& s) {
+             s.groups[0].state = GroupState::kStopped;
+             s.groups[0].reason = "the cause";
+         },
+         "10.0.0.5 is not running on any reachable node. Reason: the cause"},
         {"group-failed", [](auto& s) { s.groups[0].state = GroupState::kFailed; },
          "10.0.0.5 has failed on node1"},
         {"group-unreachable", [](auto& s) { s.groups[0].unreachable = true; },
          "10.0.0.5 runs on node1, but clients cannot reach it"},
         {"group-twice", [](auto& s) { s.groups[0].by_node[kB] = GroupState::kRunning; },
          "10.0.0.5 runs on node1 and node2"},
-        {"no-takeover", [](auto& s) { s.groups[0].cannot_run[kB] = "start failed: nginx"; },
-         "node2 could not start 10.0.0.5 and will not take it over: start failed: nginx"},
+        {"no-takeover", [](auto& s) { s.groups[0].cannot_run[kB] = "nginx failed"; },
+         "node2 will not take over 10.0.0.5. At an earlier attempt on node2, nginx failed"},
         {"health-fails", [](auto& s) { s.groups[0].ill[kB] = "tcp 127.0.0.1:80: refused"; },
-         "10.0.0.5 will not move to node2, where its health check fails: tcp 127.0.0.1:80: "
+         "10.0.0.5 cannot fail over to node2, because the group's health check is failing on "
+         "node2: tcp 127.0.0.1:80: "
          "refused"},
         {"health-fails", [](auto& s) { s.groups[0].ill[kA] = "refused"; },
-         "10.0.0.5 runs on node1, where its health check fails"},
+         "10.0.0.5 is running on node1, but its health check is failing"},
         {"health-fails",
          [](auto& s) {
              s.groups[0].ill[kA] = "refused";
              s.groups[0].course = {.destination = kA, .hold = 32s};
          },
-         "(minimum time between moves: 32s), so it cannot move to node2 yet"},
+         "cannot move to node2 yet, because it must wait 32s after its previous move"},
         {"health-fails",
          [](auto& s) {
              s.groups[0].ill[kA] = "refused";
@@ -162,14 +170,14 @@ TEST(Verdict, NamesEachProblem) {
          },
          "is starting on node1, after a failed attempt: start failed: out of date"},
         {"no-takeover", [](auto& s) { s.groups[0].failed_before[kB] = "start failed"; },
-         "may fail to take it over"},
+         "may fail to take over 10.0.0.5"},
         {"no-carrier", [](auto& s) { s.groups[0].cut_off[kB] = "no carrier"; },
-         "node2 would not take 10.0.0.5 over: node2 has no carrier"},
+         "node2 cannot take over 10.0.0.5, because node2 has no carrier"},
         {"not-ready", [](auto& s) { s.groups[0].by_node.erase(kB); },
          "has not reported that it is ready"},
         {"not-monitored",
          [](auto& s) { s.groups[0].troubles = {{kA, TroubleKind::kNotMonitored, "no status"}}; },
-         "10.0.0.5 on node1: no status"},
+         "10.0.0.5 has a problem on node1: no status"},
         {"copy-runs",
          [](auto& s) { s.groups[0].troubles = {{kB, TroubleKind::kCopyStays, "it stays"}}; },
          "on node2: it stays"},
@@ -183,7 +191,7 @@ TEST(Verdict, NamesEachProblem) {
          [](auto& s) { s.nodes[1].checks = {{.check = "web", .stale = "it hangs"}}; },
          "has no recent result on node2: it hangs"},
         {"leftover", [](auto& s) { s.nodes[1].leftover = "old: stop failed"; },
-         "node2 may still run resources that were removed"},
+         "node2 may still be running resources that were removed"},
         {"node-apart", [](auto& s) { s.nodes[1].in_view = false; }, "node2 has not joined"},
         {"node-no-ping", [](auto& s) { s.nodes[1].no_ping_answers = true; },
          "node2 cannot reach any ping node"},
@@ -206,9 +214,10 @@ TEST(Verdict, NamesEachProblem) {
                  WitnessSummary{.host = "third", .heard = true, .word = {4}, .cannot_write = true};
          },
          "cannot write to its disk"},
-        {"may-run-twice", [](auto& s) { s.groups[0].may_run_twice = true; }, "both may run"},
+        {"may-run-twice", [](auto& s) { s.groups[0].may_run_twice = true; },
+         "may run on two nodes at once"},
         {"shared-resource", [](auto& s) { s.groups[0].shares = "nginx.service"; },
-         "nginx.service is in several groups"},
+         "several groups share the resource nginx.service"},
         {"maintenance", [](auto& s) { s.groups[0].maintenance = true; },
          "1 group in maintenance: the cluster will not start, stop or move it"},
         {"node-dead", [](auto& s) { s.nodes[1].status = NodeStatus::kDead; },
@@ -216,9 +225,10 @@ TEST(Verdict, NamesEachProblem) {
         {"node-dead",
          [](auto& s) {
              s.nodes[1].status = NodeStatus::kDead;
-             s.nodes[1].links[0].refused = "frames from 10.0.0.2 are refused: wrong key 1";
+             s.nodes[1].links[0].refused =
+                 "this node rejects the packets from 10.0.0.2: wrong key 1";
          },
-         "node2 is unreachable: frames from 10.0.0.2 are refused: wrong key 1"},
+         "node2 is unreachable; this node rejects the packets from 10.0.0.2: wrong key 1"},
         {"node-stopped",
          [](auto& s) {
              s.nodes[1].status = NodeStatus::kDead;
@@ -230,16 +240,16 @@ TEST(Verdict, NamesEachProblem) {
          "cannot reach any other node"},
         {"fence-trouble", [](auto& s) { s.nodes[0].fence_trouble = "no answer"; }, "no answer"},
         {"files-differ", [](auto& s) { s.nodes[1].config_differs.ha_cf = true; },
-         "the configuration (ha.cf) differs between node2 and this node"},
+         "node2 does not have the same configuration (ha.cf) as this node"},
         {"link-dead",
          [](auto& s) {
              s.nodes[1].links[0].state = {.up = false, .detail = "eth0 has no carrier"};
          },
-         "link eth0 to node2 is dead: eth0 has no carrier"},
+         "link eth0 to node2 is dead; eth0 has no carrier"},
         {"link-flaps", [](auto& s) { s.nodes[1].links[0].state.flaps = 3; },
-         "link eth0 to node2 went down and up 3 times"},
+         "link eth0 to node2 is flapping: it has gone down 3 times recently"},
         {"link-loses", [](auto& s) { s.nodes[1].links[0].quality.lost = 12; },
-         "link eth0 to node2 loses 12 % of the packets"},
+         "link eth0 to node2 is losing 12 % of its packets"},
         {"ping-dead", [](auto& s) { s.pings[0].status = PingState::kDead; },
          "ping node 10.0.0.254 does not answer"},
         {"witness-lost", [](auto& s) { s.witness = WitnessSummary{.host = "third"}; },
@@ -264,7 +274,7 @@ TEST(Verdict, OutagesComeFirstAndGroupsHaveTheirLabels) {
     status.groups[1].state = GroupState::kUnknown;
     const std::vector<Problem> found = find_problems(status);
     EXPECT_THAT(ids(status), ElementsAre("group-down", "may-run-twice", "node-dead"));
-    EXPECT_THAT(found[0].text, HasSubstr("web runs on no reachable node"));
+    EXPECT_THAT(found[0].text, HasSubstr("web is not running on any reachable node"));
     EXPECT_EQ(found[0].about, "10.0.0.6");
     EXPECT_EQ(verdict(status, found), "3 problems:");
 }

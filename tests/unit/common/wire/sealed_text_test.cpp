@@ -60,7 +60,7 @@ TEST(SealedText, NothingIsSealedOrOpenedWhileAPublicKeyIsListed) {
         for (const auto& refused :
              {node.open(sealed, keys), seal_text(kFiles, keys, {node.public_key()})}) {
             ASSERT_FALSE(refused) << known.key;
-            EXPECT_THAT(refused.error().text, testing::HasSubstr("key 2 of authkeys"));
+            EXPECT_THAT(refused.error().text, testing::HasSubstr("key 2 in authkeys"));
             EXPECT_THAT(refused.error().text, testing::HasSubstr("hactl keygen"));
         }
     }

@@ -44,7 +44,7 @@ struct ReloadFinding {
               HB_F(text, Sentence{limits::kReloadTextBytes}))
 };
 
-// "ha.cf:2:10: deadtime: 10s -> 8s", "ha.cf:7:6: the setting 'ping 10.0.0.3' is new"
+// "ha.cf:2:10: deadtime changes from 10s to 8s", "ha.cf:7:6: the setting 'ping 10.0.0.3' is new"
 [[nodiscard]] std::string in_words(const ReloadChange& change);
 
 struct ReloadOutcome {

@@ -52,8 +52,9 @@ int list(const WitnessStore& store) {
         fmt::print("{}  {}\n", cluster.name,
                    !ballot                     ? ballot.error().text
                    : ballot->round.number == 0 ? "this cluster has not used the witness yet"
-                   : ballot->vote ? fmt::format("votes for node {}", rank(*ballot->vote) + 1)
-                                  : "the witness votes for neither node");
+                   : ballot->vote
+                       ? fmt::format("the witness votes for node {}", rank(*ballot->vote) + 1)
+                       : "the witness votes for neither node");
     }
     return 0;
 }

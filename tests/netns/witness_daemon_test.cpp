@@ -99,10 +99,10 @@ TEST_F(RunningWitness, AForgedFrameGetsNoAnswerAndNoVote) {
         stranger_.send(decisive.substr(0, at));
         say(ours_.a, kWaits);
     }
-    EXPECT_EQ(ballot("ours"), "votes for neither node");
+    EXPECT_EQ(ballot("ours"), "the witness votes for neither node");
     EXPECT_FALSE(stranger_.read());
     ours_.b.send(decisive);
-    EXPECT_EQ(ballot("ours"), "votes for node 1");
+    EXPECT_EQ(ballot("ours"), "the witness votes for node 1");
 }
 
 TEST_F(RunningWitness, TheKeyOfAnotherClusterGetsNoAnswerAndNoVote) {
@@ -111,12 +111,12 @@ TEST_F(RunningWitness, TheKeyOfAnotherClusterGetsNoAnswerAndNoVote) {
     stranger_.send(ours_.b.seal(kIdle, &served));
     stranger_.send(stranger_.seal(kIdle));
     say(others_.b, kIdle);
-    EXPECT_EQ(ballot("ours"), "votes for neither node");
+    EXPECT_EQ(ballot("ours"), "the witness votes for neither node");
     EXPECT_FALSE(stranger_.read());
     netns::must("grep 'request from an unknown cluster at 127.0.0.1' /run/witness.log");
     say(ours_.b, kIdle);
-    EXPECT_EQ(ballot("ours"), "votes for node 1");
-    EXPECT_EQ(ballot("others"), "votes for neither node");
+    EXPECT_EQ(ballot("ours"), "the witness votes for node 1");
+    EXPECT_EQ(ballot("others"), "the witness votes for neither node");
 }
 
 TEST_F(RunningWitness, ARecordingGetsNoVoteBeforeOrAfterARestart) {
@@ -124,13 +124,13 @@ TEST_F(RunningWitness, ARecordingGetsNoVoteBeforeOrAfterARestart) {
     say(ours_.b, kTogether);
     say(ours_.a, kWaits);
     replay();
-    EXPECT_EQ(ballot("ours"), "votes for neither node");
+    EXPECT_EQ(ballot("ours"), "the witness votes for neither node");
 
     recording_.push_back(ours_.b.seal(kIdle));  // it would have decided, and was held back
     kill();
     start();
     replay();
-    EXPECT_EQ(ballot("ours"), "votes for neither node");
+    EXPECT_EQ(ballot("ours"), "the witness votes for neither node");
 }
 
 TEST_F(RunningWitness, ARecordingDoesNotDrawTheVoteToItsSender) {
@@ -174,7 +174,7 @@ TEST_F(RunningWitness, AClusterThatRunsWildDoesNotKeepTheDiskBusy) {
     EXPECT_LE(written, DiskShare::kRoundsASecond * (2 + (runtime::now() - begun) / 1s));
     say(ours_.a, kWaits);
     say(ours_.b, kIdle);
-    EXPECT_EQ(ballot("ours"), "votes for node 1");
+    EXPECT_EQ(ballot("ours"), "the witness votes for node 1");
     while (others_.b.heard().word != wild.word) {  // it is only slowed down
         say(others_.a, wild);
         ASSERT_TRUE(others_.b.read(kAnswerPatience));

@@ -214,7 +214,8 @@ class FirstHost {
         if (options_.peer.empty()) fmt::print("{} has joined\n", other);
         if (is_made && !options_.wanted.witness.empty())
             fmt::print(
-                "\nInstall hb-witness on the witness host, then run this command there as root:\n\n"
+                "\nInstall the package ha-suite-witness on the witness host, then run this command "
+                "there as root:\n\n"
                 "  hb-witness add {} {},{} {}\n\n",
                 options_.wanted.witness, here_.name, other, witness_key_);
         std::fflush(stdout);

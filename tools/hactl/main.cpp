@@ -36,7 +36,8 @@ struct ScopeArguments {
             command.add_option("group", word,
                                "which groups to move: a group name, 'all', 'local' (groups that "
                                "prefer this node) or 'foreign' (groups that prefer another node)");
-        scope->type_name("GROUP|all|local|foreign");
+        scope->type_name(
+            "GROUP or one of {all,local,foreign}");  // bash completion reads the braces
         command.add_option("--group", group, "only this group")->excludes(scope);
     }
     void fill(RequestOptions& request) const {

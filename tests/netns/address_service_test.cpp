@@ -251,7 +251,8 @@ TEST_F(AddressServiceTest, PutsBackWhatSomebodyElseRemoved) {
     must("ip addr del 10.0.0.5/16 dev eth0");
     until([&] { return addresses().find("10.0.0.5") != std::string::npos; });
     until([&] {
-        return !log().empty() && log().find("Put 10.0.0.5 back on eth0") != std::string::npos;
+        return !log().empty() &&
+               log().find("Restored the address 10.0.0.5 on eth0") != std::string::npos;
     });
 }
 
@@ -270,7 +271,7 @@ TEST_F(AddressServiceTest, FollowsLinksAndRoutes) {
         return where ? where->interface : where.error().text;
     };
     EXPECT_EQ(place("172.16.0.1"), "No route to 172.16.0.1");
-    EXPECT_EQ(place("10.0.0.5/16/eth7"), "eth7: no such device");
+    EXPECT_EQ(place("10.0.0.5/16/eth7"), "the interface eth7 does not exist");
     must("ip route add 172.16.0.0/24 dev eth0");
     until([&] { return place("172.16.0.1") == "eth0"; });
     must("ip link add eth7 type veth peer name peer7; ip link set eth7 up");
@@ -281,7 +282,7 @@ TEST_F(AddressServiceTest, FollowsLinksAndRoutes) {
     until([&] { return place("172.16.0.1") == "No route to 172.16.0.1"; });
     EXPECT_EQ(place("10.0.0.5/16/eth7"), "eth7 is down");
     must("ip link del eth7");
-    until([&] { return place("10.0.0.5/16/eth7") == "eth7: no such device"; });
+    until([&] { return place("10.0.0.5/16/eth7") == "the interface eth7 does not exist"; });
     must("ip route add default dev eth0");
     until(
         [&] { return place("172.16.0.1") == "Cannot use default route w/o netmask [172.16.0.1]"; });

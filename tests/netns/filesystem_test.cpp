@@ -98,7 +98,7 @@ class Holder {
             case Way::kContainer:
                 return enter(MS_PRIVATE) && chdir(path.c_str()) == 0;
             case Way::kSocket: {
-                struct sockaddr_un name {};
+                struct sockaddr_un name{};
                 name.sun_family = AF_UNIX;
                 path.copy(name.sun_path, sizeof(name.sun_path) - 1);
                 const int fd = socket(AF_UNIX, SOCK_STREAM, 0);
@@ -208,7 +208,7 @@ TEST_F(Filesystem, RefusesAnOccupiedDirectoryAndADeviceThatIsElsewhere) {
     parameters_["device"] = device;
     must("mkdir -p " + at("mnt") + " " + at("other"));
     must("mount -t tmpfs somebody " + at("mnt"));
-    expect("start", kFailed, "somebody (tmpfs) is mounted there");
+    expect("start", kFailed, "somebody (tmpfs) is already mounted there");
     expect("monitor", kNotRunning);
     expect("stop", kSuccess);
     EXPECT_EQ(mounts(at("mnt")), "somebody tmpfs\n") << "not ours";
@@ -248,7 +248,7 @@ TEST_F(Filesystem, EndsWhoKeepsItBusyFirstPolitely) {
         Holder sitting(Holder::Way::kDirectory, at("mnt"));
         expect("stop", kSuccess,
                fmt::format(
-                   "sending SIGTERM to busybody (pid {}, user root: its working directory is {})",
+                   "sending SIGTERM to busybody (pid {}, user root; its working directory is {})",
                    sitting.pid(), at("mnt")));
         EXPECT_EQ(sitting.ended_by(), SIGTERM);
     }
@@ -264,10 +264,11 @@ TEST_F(Filesystem, NamesWhoKeepsItBusyWhenItMayNotEndThem) {
     parameters_["fast_stop"] = "yes";
     expect("start", kSuccess);
     Holder holder(Holder::Way::kFile, at("mnt/open"));
-    expect("stop", kFailed,
-           fmt::format("cannot unmount {0}: it is held by busybody (pid {1}, user root: {0}/open)",
-                       at("mnt"), holder.pid()),
-           "OCF_RESKEY_CRM_meta_timeout=3000");
+    expect(
+        "stop", kFailed,
+        fmt::format("cannot unmount {0}: it is in use by busybody (pid {1}, user root; {0}/open)",
+                    at("mnt"), holder.pid()),
+        "OCF_RESKEY_CRM_meta_timeout=3000");
     EXPECT_EQ(holder.ended_by(), 0) << "it lives";
     expect("monitor", kSuccess);
     must("umount -l " + at("mnt"));
@@ -342,11 +343,11 @@ TEST_F(Filesystem, BindsADirectory) {
 
 TEST_F(Filesystem, SaysWhatIsMissing) {
     parameters_["device"] = "/dev/disk/by-id/not-there";
-    expect("start", kNotInstalled, "no device /dev/disk/by-id/not-there");
+    expect("start", kNotInstalled, "the device /dev/disk/by-id/not-there does not exist");
     expect("stop", kSuccess);
     expect("monitor", kNotRunning);
     parameters_["device"] = "UUID=00000000-0000-4000-8000-00000000dead";
-    expect("start", kNotInstalled, "no device UUID=");
+    expect("start", kNotInstalled, "the device " + parameters_["device"] + " does not exist");
     parameters_["device"] = disk("a");
     parameters_["fstype"] = "nosuchfs";
     expect("start", kNotInstalled, "nosuchfs");
@@ -380,13 +381,13 @@ TEST_F(Filesystem, ABusyBoundDirectoryEndsOnlyWhoIsInIt) {
          {std::tuple(Holder::Way::kDirectory, "other",
                      "its working directory is " + at("mnt x/other")),
           std::tuple(Holder::Way::kFile, "open", at("mnt x/open")),
-          std::tuple(Holder::Way::kMapped, "mapped", "maps " + at("mnt x/mapped")),
+          std::tuple(Holder::Way::kMapped, "mapped", "it has memory-mapped " + at("mnt x/mapped")),
           std::tuple(Holder::Way::kSocket, "socket", "its socket is " + at("mnt x/socket"))}) {
         expect("start", kSuccess);
         Holder inside(way, at("mnt x/") + path);
         expect(
             "stop", kSuccess,
-            fmt::format("sending SIGTERM to busybody (pid {}, user root: {})", inside.pid(), how));
+            fmt::format("sending SIGTERM to busybody (pid {}, user root; {})", inside.pid(), how));
         EXPECT_EQ(inside.ended_by(), SIGTERM);
     }
     EXPECT_EQ(root.ended_by() + same_disk.ended_by() + in_source.ended_by(), 0);
@@ -442,7 +443,8 @@ TEST_F(Filesystem, NeverEndsADaemonOfTheSuite) {
         fmt::format("cd {} && (env OCF_RESKEY_startdelay=60 {} Delay start >/dev/null 2>&1 & "
                     "echo $! > {})",
                     at("mnt"), HB_AGENT, at("pid")));
-    expect("stop", kFailed, "this process is not killed", "OCF_RESKEY_CRM_meta_timeout=3000");
+    expect("stop", kFailed, "ha-suite will not kill this process",
+           "OCF_RESKEY_CRM_meta_timeout=3000");
     must("kill $(cat " + at("pid") + ")");
     expect("stop", kSuccess);
 }

@@ -124,7 +124,7 @@ TEST_F(GroupAgentsTest, SaysWhereAGroupIsOrWhyItHasNoPlace) {
     EXPECT_EQ(places_[0].problem, "");
     must("ip link del eth0");
     until([&] { return places_.size() > 1; });
-    EXPECT_EQ(places_[1].problem, "eth0: no such device");
+    EXPECT_EQ(places_[1].problem, "the interface eth0 does not exist");
     std::filesystem::remove(dir_ / "resource.d/svc");
     places_.clear();
     must("ip link add eth0 type veth peer name peer0; ip link set eth0 up");
@@ -152,7 +152,7 @@ TEST_F(GroupAgentsTest, AFailedStartIsUndone) {
     const GroupDone done = start();
     EXPECT_EQ(done.answer, Answer::kStopped);
     EXPECT_TRUE(done.after_start);
-    EXPECT_EQ(done.detail, "svc::a::b: return code 5 (starting a)");
+    EXPECT_EQ(done.detail, "svc::a::b failed to start (return code 5 (starting a))");
     EXPECT_THAT(calls(), ElementsAre("svc a b status", "svc a b start", "svc a b stop"));
     EXPECT_FALSE(has("10.0.0.5") || has("10.0.0.6"));
     EXPECT_THAT(log_, HasSubstr("Return code 5 from " + (dir_ / "resource.d/svc").string()));
@@ -166,7 +166,7 @@ TEST_F(GroupAgentsTest, WhatDoesNotStopKeepsItsAddress) {
     dir_.write("fail-stop", "");
     const GroupDone done = stop();
     EXPECT_EQ(done.answer, Answer::kFailed);
-    EXPECT_EQ(done.detail, "svc::a::b: return code 1");
+    EXPECT_EQ(done.detail, "svc::a::b failed to stop (return code 1)");
     EXPECT_THAT(calls(), ElementsAre("svc a b stop", "svc a b status", "svc a b stop",
                                      "svc a b status", "svc a b stop", "svc a b status"));
     EXPECT_TRUE(has("10.0.0.5") && has("10.0.0.6"));
@@ -233,9 +233,8 @@ TEST_F(GroupAgentsTest, WhatAnotherProgramStartsIsStoppedAndWhatIsTheHostsStays)
         dir_.write("up", "");
         until([&] { return !has("10.0.0.5") && !std::filesystem::exists(dir_ / "up"); });
     }
-    EXPECT_THAT(
-        log_,
-        HasSubstr("Stopping svc::a::b: another program started it, although its group is stopped"));
+    EXPECT_THAT(log_, HasSubstr("Stopping svc::a::b: its group is stopped on this node, but "
+                                "another program has started the resource"));
     EXPECT_TRUE(has("10.0.0.6"));
     EXPECT_THAT(must("ip addr show dev lo"), HasSubstr("10.0.0.5"));
     EXPECT_THAT(done_, IsEmpty()) << "the state of the group is not touched";
@@ -306,8 +305,11 @@ TEST_F(GroupAgentsTest, AStatusThatSurvivesItsKillIsAnsweredWithoutIt) {
     }
     const GroupDone done = result();
     EXPECT_EQ(done.answer, Answer::kPartial) << "not stopped: nobody knows";
-    EXPECT_THAT(done.detail, HasSubstr("the process was killed but does not exit"));
-    EXPECT_THAT(log_, HasSubstr("status was killed but does not exit: it hangs in the kernel\n"));
+    EXPECT_THAT(done.detail, HasSubstr("the process was killed but has not exited"));
+    EXPECT_THAT(
+        log_,
+        HasSubstr(
+            "status was killed but has not exited, because the process is stuck in the kernel\n"));
     EXPECT_EQ(running_.size(), 1U) << "the master still knows of it";
     kill(tracer, SIGKILL);
     waitpid(tracer, nullptr, 0);

@@ -57,7 +57,9 @@ TEST_F(MountWatchTest, WhatIsUnmountedBehindOurBackIsPutBackAtOnce) {
         ASSERT_EQ(umount((dir_ / "real/mnt").c_str()), 0);
         EXPECT_EQ(result().answer, Answer::kRunning);
         EXPECT_TRUE(is_mounted());
-        EXPECT_THAT(troubles_, HasSubstr("Filesystem::it failed (not running), restarted 1 of 3"));
+        EXPECT_THAT(
+            troubles_,
+            HasSubstr("Filesystem::it failed (not running) and was restarted (attempt 1 of 3)"));
         EXPECT_EQ(stop().answer, Answer::kStopped);
         EXPECT_FALSE(is_mounted());
         troubles_.clear();
@@ -68,7 +70,9 @@ TEST_F(MountWatchTest, ARefusalIsSaidInTheAgentsWords) {
     open("real/mnt", "/dev/not-there", "ext4");
     const GroupDone done = start();
     EXPECT_EQ(done.answer, Answer::kStopped);
-    EXPECT_EQ(done.detail, "Filesystem::it: not installed (5): no device /dev/not-there");
+    EXPECT_EQ(done.detail,
+              "Filesystem::it failed to start (not installed (5): the device /dev/not-there does "
+              "not exist)");
     EXPECT_THAT(log_, HasSubstr("Running " HB_AGENT " Filesystem start"));
     EXPECT_THAT(log_, HasSubstr("Filesystem::it: ocf-exit-reason:"));
 }

@@ -148,9 +148,9 @@ TEST_P(OcfRules, RefusesWhatItCannotDoAndSaysWhy) {
     for (const char* action : {"start", "stop", "monitor", "validate-all"}) {
         const ShellResult got = call(action);
         EXPECT_EQ(got.code, kNotConfigured) << action;
-        EXPECT_THAT(got.output,
-                    MatchesRegex(fmt::format("(.|\n)*ocf-exit-reason:{} needs an? {}:(.|\n)*",
-                                             GetParam().type, GetParam().required)))
+        EXPECT_THAT(got.output, MatchesRegex(fmt::format(
+                                    "(.|\n)*ocf-exit-reason:{} needs the parameter '{}' \\((.|\n)*",
+                                    GetParam().type, GetParam().required)))
             << action;
     }
 }

@@ -99,7 +99,7 @@ TEST_F(Routing, ARefusedRouteFailsTheStartUnlessItIsOptional) {
     EXPECT_THAT(expect(1, "start", entry), testing::HasSubstr("invalid gateway"));
     expect(7, "monitor", entry);
     EXPECT_THAT(expect(0, "start", entry, true),
-                testing::HasSubstr("could not be added, so the group runs without it: ip -4"));
+                testing::HasSubstr("could not be added, so the group runs without it: 'ip -4"));
     expect(0, "monitor", entry, true);
     expect(0, "stop", entry, true);
     expect(7, "monitor", entry, true);
@@ -118,7 +118,8 @@ TEST_F(Routing, WrongWordsAreNamed) {
              {"route=192.0.2.0/33,dev,eth0", "the route has no destination"},
              {"route=inet6", "the route has no destination"},
              {"route=default,via", "'via' has no value"},
-             {"route=default,via,10.0.0", "via: '10.0.0' is not an address"},
+             {"route=default,via,10.0.0",
+              "'via' must be followed by an address or a network, not by '10.0.0'"},
              {"route=default,,dev,eth0", "list has an empty item"},
              {"rule=from,192.0.2.0/24,table,7", "the rule has no priority"}})
         EXPECT_THAT(expect(6, "validate-all", entry), testing::HasSubstr(why));

@@ -140,7 +140,8 @@ TEST_F(SourceAddress, WhatOthersChangedMeanwhileStays) {
     must("ip route del default; ip route add default via 10.0.0.253 dev eth0");
     const ShellResult now = source("monitor");
     EXPECT_EQ(now.code, 1);
-    EXPECT_THAT(now.output, HasSubstr("default via 10.0.0.253 dev eth0 has no source"));
+    EXPECT_THAT(now.output,
+                HasSubstr("the route 'default via 10.0.0.253 dev eth0' has no source address"));
     ASSERT_EQ(source("stop").code, 0);
     EXPECT_THAT(routes("route"), HasSubstr("default via 10.0.0.253 dev eth0\n10.0.0.0/24"));
     EXPECT_EQ(source("monitor").code, 7);
@@ -164,10 +165,9 @@ TEST_F(SourceAddress, WithoutADefaultRouteThereItIsRefused) {
         "ip addr add 10.1.0.1/24 dev eth1; ip route add default via 10.1.0.254");
     const ShellResult refused = source("start");
     EXPECT_EQ(refused.code, 1);
-    EXPECT_THAT(
-        refused.output,
-        HasSubstr("there is no default route on eth0, the interface with the address 10.0.0.5 "
-                  "(but default via 10.1.0.254 dev eth1)"));
+    EXPECT_THAT(refused.output,
+                HasSubstr("the address 10.0.0.5 is on eth0, but eth0 has no default route. The "
+                          "existing route is 'default via 10.1.0.254 dev eth1'"));
     EXPECT_EQ(source("monitor").code, 7);
     EXPECT_EQ(source("stop").code, 0);
 }
@@ -186,7 +186,7 @@ TEST_F(SourceAddress, ADestinationATableAndSeveralHopsAreUnderstood) {
     ASSERT_EQ(source("stop", more).code, 0);
     EXPECT_EQ(routes("route show table 77"), before);
     EXPECT_THAT(source("start", " table=no-such-table").output,
-                HasSubstr("there is no routing table 'no-such-table' here"));
+                HasSubstr("this host has no routing table named 'no-such-table'"));
 }
 
 TEST_F(SourceAddress, TwoDoNotTakeTheRouteFromEachOther) {
@@ -195,8 +195,9 @@ TEST_F(SourceAddress, TwoDoNotTakeTheRouteFromEachOther) {
     const std::string other = "ipaddress=10.0.0.6";
     const ShellResult refused = call("IPsrcaddr start", other, "other");
     EXPECT_EQ(refused.code, 1);
-    EXPECT_THAT(refused.output, HasSubstr("another IPsrcaddr resource already manages the route "
-                                          "(the route has source 10.0.0.5)"));
+    EXPECT_THAT(refused.output,
+                HasSubstr("another IPsrcaddr resource already manages the route 'default via "
+                          "10.0.0.254 dev eth0 metric 7', which has the source address 10.0.0.5"));
     EXPECT_EQ(call("IPsrcaddr monitor", other, "other").code, 7);
     EXPECT_EQ(call("IPsrcaddr stop", other, "other").code, 0);
     EXPECT_EQ(routes("route"), kSet);
@@ -235,9 +236,9 @@ TEST_F(Announced, SendArpInTheForegroundFailsWhereItCannotBeSent) {
     EXPECT_EQ(call("SendArp start", "ip=10.0.0.77 nic=eth0 background=no").code, 0);
     EXPECT_TRUE(cable_.hears("10.0.0.77"));
     must("ip link add down0 type veth peer name down1");
-    for (const auto& [nic, why] :
-         {std::pair{"lo", "lo does not use ARP"}, std::pair{"eth7", "eth7: no such device"},
-          std::pair{"down0", "down0 is down"}}) {
+    for (const auto& [nic, why] : {std::pair{"lo", "the interface lo does not use ARP"},
+                                   std::pair{"eth7", "the interface eth7 does not exist"},
+                                   std::pair{"down0", "down0 is down"}}) {
         const ShellResult refused =
             call("SendArp start", fmt::format("ip=10.0.0.77 nic={}", nic), nic);
         EXPECT_EQ(refused.code, 1) << nic;
@@ -263,7 +264,7 @@ TEST_F(Announced, AnAddressOfHbAgentIsThereAnnouncedAndGone) {
     EXPECT_THAT(shell("ip addr show dev eth0").output, HasSubstr("10.0.0.5/24"));
     const ShellResult failed = call("IPaddr start", "ip=10.9.0.1 nic=eth7");
     EXPECT_EQ(failed.code, 1);
-    EXPECT_THAT(failed.output, HasSubstr("ocf-exit-reason:eth7: no such device"));
+    EXPECT_THAT(failed.output, HasSubstr("ocf-exit-reason:the interface eth7 does not exist"));
 }
 
 // ---- with hb-resource

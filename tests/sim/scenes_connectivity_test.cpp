@@ -11,7 +11,8 @@ TEST_F(Scene, SplitWithTheServiceNetWholeIsRefusedAndHealsWithoutAMove) {
     split();
     run_for(5s);
     EXPECT_EQ(owner(), "a");
-    EXPECT_NE(gate_reason('b').find("held by 52:54:00:00:00:01"), std::string::npos);
+    EXPECT_NE(gate_reason('b').find("is in use by "), std::string::npos);
+    EXPECT_NE(gate_reason('b').find("(MAC address 52:54:00:00:00:01)"), std::string::npos);
     cluster_->network().heal_all();
     run_for(1s);
     EXPECT_EQ(owner(), "a");

@@ -119,7 +119,8 @@ TEST_F(Scene, AFirstOwnerAsksForStrangers) {
     cluster_->boot_all();
     run_for(4s);
     EXPECT_EQ(owner(), "");
-    EXPECT_NE(gate_reason('a').find("held by " + stranger.to_string()), std::string::npos);
+    EXPECT_NE(gate_reason('a').find("in use by another host (MAC address " + stranger.to_string()),
+              std::string::npos);
     cluster_->service().set_quality({});
     run_for(2s);
     EXPECT_EQ(owner(), "a");

@@ -45,7 +45,7 @@ TEST_F(OldHeartbeatScene, TheAddressIsAskedForAllTheSame) {
     heartbeat_->stop();
     run_for(700ms);  // the last answer came up to a window before
     EXPECT_EQ(owner(), "");
-    EXPECT_NE(gate_reason('b').find("is held by"), std::string::npos) << gate_reason('b');
+    EXPECT_NE(gate_reason('b').find("is in use by"), std::string::npos) << gate_reason('b');
     run_for(600ms);
     EXPECT_EQ(owner(), "b");
 }

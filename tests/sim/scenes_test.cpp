@@ -116,7 +116,7 @@ TEST_F(Scene, KillOfEverythingOnTheOwner) {
     node('a').kill_all(3s);
     run_for(2900ms);
     EXPECT_EQ(owner(), "a");  // its kernel
-    EXPECT_NE(gate_reason('b').find("held by"), std::string::npos);
+    EXPECT_NE(gate_reason('b').find("in use by"), std::string::npos);
     run_for(4s);
     EXPECT_EQ(owner().size(), 1U);
     EXPECT_EQ(not_at_rest(*cluster_), std::nullopt);
@@ -161,7 +161,9 @@ TEST_F(Scene, HbResourceDiesAfterAllStartsHaveFailed) {
         EXPECT_TRUE(said(n).given_up);
         EXPECT_EQ(said(n).failures, before.failures);
         EXPECT_EQ(said(n).reason, before.reason);
-        EXPECT_TRUE(said(n).reason.starts_with("start failed: ")) << said(n).reason;
+        EXPECT_TRUE(
+            said(n).reason.starts_with(cluster_->config().groups[0].word(0) + " failed to start ("))
+            << said(n).reason;
         EXPECT_FALSE(diary_->started.contains(id(n)));
     }
 }

@@ -60,7 +60,7 @@ TEST_F(WitnessScene, AVoteThatIsNotOnDiskIsNotGiven) {
     node('a').power_off();
     run_for(5s);
     EXPECT_EQ(owner(), "");
-    EXPECT_EQ(gate_reason('b'), "the witness has not voted for this node");
+    EXPECT_EQ(gate_reason('b'), "the witness has not voted for the takeover");
     witness().fill_disk(false);
     run_for(1500ms);
     EXPECT_EQ(owner(), "b") << "the witness tries again each second";
@@ -70,7 +70,7 @@ TEST_F(WitnessScene, TheNodesLoseEachOther) {
     split();
     run_for(5s);
     nothing_moved();
-    EXPECT_EQ(gate_reason('b'), "the witness has not voted for this node");
+    EXPECT_EQ(gate_reason('b'), "the witness has not voted for the takeover");
     witness().power_off();
     run_for(3s);
     EXPECT_EQ(owner(), "") << "neither can know";

@@ -23,21 +23,22 @@ TEST(Names, OfGroups) {
     EXPECT_EQ(found(status, "10.0.0.5"), "10.0.0.5/24/eth0") << "not the one that begins so";
     EXPECT_EQ(found(status, "10.0.0.50"), "IPaddr2::10.0.0.50/24");
     EXPECT_EQ(found(status, "10.0."),
-              "? 10.0. is ambiguous: it could mean web or IPaddr2::10.0.0.50/24");
-    EXPECT_EQ(
-        found(status, "wbe"),
-        "? no group is named wbe; choose from: web, IPaddr2::10.0.0.50/24; did you mean 'web'?");
-    EXPECT_EQ(found(status, ""), "? name a group; choose from: web, IPaddr2::10.0.0.50/24");
+              "? the group name '10.0.' is ambiguous: it could mean web or IPaddr2::10.0.0.50/24");
+    EXPECT_EQ(found(status, "wbe"),
+              "? there is no group named wbe; did you mean 'web'? Choose from: web, "
+              "IPaddr2::10.0.0.50/24");
+    EXPECT_EQ(found(status, ""),
+              "? you must specify a group; choose from: web, IPaddr2::10.0.0.50/24");
     status.groups.clear();
     EXPECT_EQ(found(status, ""), "? there is no group");
-    EXPECT_EQ(found(status, "web"), "? no group is named web; none are configured");
+    EXPECT_EQ(found(status, "web"), "? cannot find web, because no group is configured");
 }
 
 TEST(Names, OfNodes) {
     const ClusterStatus status = two_nodes();
     EXPECT_EQ(find_node(status, "Node2"), kB);
     EXPECT_EQ(find_node(status, "node3").error(),
-              "no node is named node3; choose from: node1, node2; did you mean 'node1'?");
+              "there is no node named node3; did you mean 'node1'? Choose from: node1, node2");
 }
 
 }  // namespace

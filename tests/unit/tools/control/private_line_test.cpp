@@ -46,7 +46,7 @@ TEST(PrivateLine, RefusesAnotherSecret) {
     const auto [a, b] = connect(PrivateLine::new_secret(), PrivateLine::new_secret());
     ASSERT_FALSE(a);
     ASSERT_FALSE(b);
-    EXPECT_EQ(a.error().text, "the other end has a different secret");
+    EXPECT_EQ(a.error().text, "the two hosts are not using the same secret");
 }
 
 TEST(PrivateLine, RefusesASecretThatMakesNoKey) {

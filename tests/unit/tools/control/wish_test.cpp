@@ -43,9 +43,10 @@ ClusterStatus all_here() {
 TEST(Wish, StandbyIsAboutWhatRanHere) {
     ClusterStatus now = two_nodes();
     const Wish wish = wish_of(RequestKind::kStandby, Scope::kAll, {}, now);
-    EXPECT_EQ(wish.missing(now),
-              (std::vector<std::string>{
-                  "10.0.0.5: running on node1: preferred node (decided by node1)"}));
+    EXPECT_EQ(
+        wish.missing(now),
+        (std::vector<std::string>{
+            "the group 10.0.0.5 is running on node1. Reason: preferred node (decided by node1)"}));
     place(now, 0, kA, GroupState::kStopping, kOff);
     EXPECT_EQ(wish.missing(now).size(), 1U);
     place(now, 0, kB, kOff, GroupState::kStarting);
@@ -82,7 +83,7 @@ TEST(Wish, ActiveEndsTheStandby) {
     ClusterStatus now = two_nodes();
     now.nodes[0].standby = true;
     const Wish wish = wish_of(RequestKind::kActive, Scope::kAll, {}, now);
-    EXPECT_EQ(wish.missing(now), (std::vector<std::string>{"this node is still on standby"}));
+    EXPECT_EQ(wish.missing(now), (std::vector<std::string>{"node1 is still on standby"}));
     now.nodes[0].standby = false;
     EXPECT_TRUE(wish.missing(now).empty());
 }
@@ -98,7 +99,7 @@ TEST(Wish, CleanupIsDoneWhenTheAgentsHaveAnswered) {
     EXPECT_EQ(wish.missing(now).size(), 1U);
     EXPECT_EQ(wish.failed(now), "");
     place(now, 0, kA, GroupState::kFailed, kOff);
-    EXPECT_THAT(wish.failed(now), HasSubstr("has failed again"));
+    EXPECT_THAT(wish.failed(now), HasSubstr("the group 10.0.0.5 is still blocked on node1"));
     place(now, 0, std::nullopt, kOff, kOff);
     EXPECT_TRUE(wish.missing(now).empty());
 }
@@ -112,7 +113,8 @@ TEST(Wish, ALaterRequestEndsTheWaitDuringASlowStop) {
     EXPECT_EQ(move.failed(now), "");
     now.groups[0].course = {.destination = kA, .pinned = true};
     EXPECT_THAT(move.failed(now), HasSubstr("cancelled, and 10.0.0.5 is stopping on node1"));
-    EXPECT_THAT(lasting.failed(now), HasSubstr("'hactl active' has taken this node off standby"));
+    EXPECT_THAT(lasting.failed(now),
+                HasSubstr("Someone ran 'hactl active' on node1 in the meantime"));
 }
 
 TEST(Wish, MaintenanceIsTrueWhenAllKnow) {
@@ -142,14 +144,14 @@ TEST(Wish, IsOverWhenTheOtherNodeCouldNotStartIt) {
     const Wish standby = wish_of(RequestKind::kStandby, Scope::kGroup, "10.0.0.5", now);
     const Wish move = wish_of(RequestKind::kMove, Scope::kGroup, "10.0.0.5", now, kB);
     EXPECT_EQ(standby.failed(now), "");
-    now.groups[0].cannot_run[kB] = "start failed: nginx.service";
+    now.groups[0].cannot_run[kB] = "nginx.service failed to start (failed)";
     place(now, 0, kA, GroupState::kStarting, kOff);
     EXPECT_EQ(standby.failed(now), "") << "it comes back first";
     place(now, 0, kA, kOn, kOff);
     for (const Wish* wish : {&standby, &move})
         EXPECT_EQ(wish->failed(now),
-                  "node2 could not start 10.0.0.5 (now running on node1): start failed: "
-                  "nginx.service");
+                  "node2 could not start 10.0.0.5: nginx.service failed to start (failed). The "
+                  "group is now running on node1");
 }
 
 TEST(Wish, StandbyWaitsForWhatIsStoppingOrHasFailedToStop) {
@@ -173,7 +175,7 @@ TEST(Wish, StandbyWaitsForWhatIsNotKnownOrCameAfterTheLook) {
     ClusterStatus now = two_nodes();
     place(now, 0, std::nullopt, kOff, kOff);
     const Wish wish = lasting_standby(now);
-    EXPECT_THAT(wish.missing(now), ElementsAre("this node is not on standby"));
+    EXPECT_THAT(wish.missing(now), ElementsAre("node1 is not on standby yet"));
     now.nodes[0].standby = true;
     EXPECT_THAT(wish.missing(now), IsEmpty());
     for (const GroupState here : {GroupState::kUnknown, GroupState::kStarting}) {
@@ -220,7 +222,7 @@ TEST(Wish, AMoveIsCancelledWhenItIsNeitherAskedForNorGranted) {
     EXPECT_THAT(wish.failed(now), HasSubstr("'hactl why 10.0.0.5'"));
     now.nodes[1].standby = true;
     EXPECT_EQ(wish.failed(now),
-              "the request was cancelled, and 10.0.0.5 runs on node1: node2 is on standby");
+              "the request was cancelled, and 10.0.0.5 runs on node1. Reason: node2 is on standby");
 }
 
 TEST(Wish, ATakeoverAndAStandbyAreCancelledToo) {
@@ -237,8 +239,9 @@ TEST(Wish, ATakeoverAndAStandbyAreCancelledToo) {
     now.nodes[1].in_view = false;
     EXPECT_THAT(takeover.failed(now),
                 HasSubstr("cancelled, and 10.0.0.6 is not running on any node"));
-    EXPECT_THAT(standby.failed(now), HasSubstr("runs on node1: node2 is not available"));
-    EXPECT_THAT(lasting.failed(now), HasSubstr("'hactl active' has taken this node off standby"));
+    EXPECT_THAT(standby.failed(now), HasSubstr("runs on node1. Reason: node2 is not available"));
+    EXPECT_THAT(lasting.failed(now),
+                HasSubstr("Someone ran 'hactl active' on node1 in the meantime"));
     now.nodes[0].standby = true;
     EXPECT_EQ(lasting.failed(now), "");
 }
@@ -249,7 +252,7 @@ TEST(Wish, AFailbackWaitsUnlessSomethingKeepsTheGroupAway) {
     now.groups[1].course = {.destination = kA};
     EXPECT_EQ(wish.failed(now), "");
     now.groups[1].ill[kB] = "no answer";
-    EXPECT_THAT(wish.failed(now), HasSubstr("the health check fails on node2: no answer"));
+    EXPECT_THAT(wish.failed(now), HasSubstr("a health check fails on node2 (no answer)"));
 }
 
 TEST(Wish, MaintenanceEndsTheWaitButNotWhatIsUnderWay) {
@@ -257,7 +260,9 @@ TEST(Wish, MaintenanceEndsTheWaitButNotWhatIsUnderWay) {
     const Wish wish = lasting_standby(now);
     now.nodes[0].standby = true;
     now.groups[0].maintenance = true;
-    EXPECT_THAT(wish.failed(now), HasSubstr("10.0.0.5 runs on node1, and is in maintenance"));
+    EXPECT_THAT(
+        wish.failed(now),
+        HasSubstr("10.0.0.5 runs on node1. The group cannot be moved while it is in maintenance"));
     place(now, 0, kB, kOff, GroupState::kStarting);
     EXPECT_EQ(wish.failed(now), "");
 }

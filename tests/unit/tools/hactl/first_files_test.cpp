@@ -57,7 +57,8 @@ TEST(FirstFiles, NetmasksMayDifferAndLinkLocalAddressesMakeNoNetwork) {
     EXPECT_EQ(first_files({.address = "10.0.0.5/24", .heartbeats = {"eth0", "eth1"}}, here, there)
                   .error()
                   .text,
-              "--heartbeat eth1: two has no interface on the same network as eth1");
+              "'--heartbeat eth1' cannot be used, because two is not connected to the same network "
+              "as eth1");
 }
 
 }  // namespace

@@ -179,7 +179,7 @@ TEST(StatusJson, IsAContract) {
       "id": "group-down",
       "about": "10.0.0.6",
       "outage": true,
-      "text": "10.0.0.6 runs on no reachable node: )json"
+      "text": "10.0.0.6 is not running on any reachable node. Reason: )json"
                                            R"(node2 may not start the group: address held by )"
                                            R"(52:54:00:00:00:01",
       "remedy": "hactl why 10.0.0.6"
@@ -188,7 +188,7 @@ TEST(StatusJson, IsAContract) {
       "id": "link-dead",
       "about": "node2",
       "outage": false,
-      "text": "link eth1 to node2 is dead: )"
+      "text": "link eth1 to node2 is dead; )"
                                            R"(node2 does not hear this node on eth1: )"
                                            R"(is udp/694 open in its firewall?",
       "remedy": "hactl net"

@@ -18,10 +18,12 @@ LinkVerdict verdict_of(const std::string& media, const HeardLinks& heard) {
 TEST(LinkVerdict, NamesTheHostThatDoesNotHear) {
     const LinkVerdict verdict =
         verdict_of("bcast eth0 eth1 eth2\n", {{true, false, false}, {false, true, false}});
-    EXPECT_THAT(verdict.faults,
-                ElementsAre(HasSubstr("eth0 (one): two receives nothing from one"),
-                            HasSubstr("eth1 (one): one receives nothing from two"),
-                            HasSubstr("one and two receive nothing from each other")));
+    EXPECT_THAT(
+        verdict.faults,
+        ElementsAre(
+            HasSubstr("two receives no packets from one on udp/694 (interface eth0 of one)"),
+            HasSubstr("one receives no packets from two on udp/694 (interface eth1 of one)"),
+            HasSubstr("one and two receive no packets from each other")));
     EXPECT_TRUE(verdict.is_hopeless);
 }
 

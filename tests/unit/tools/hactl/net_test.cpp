@@ -127,29 +127,30 @@ NetFacts well() {
 TEST(NetReport, AllIsWell) {
     const NetReport found = report(well());
     EXPECT_EQ(found.troubles, 0U);
-    EXPECT_EQ(found.text,
-              "This is node1.\n"
-              "\n"
-              "Addresses\n"
-              "  10.0.0.5: group 10.0.0.5, running on node1\n"
-              "    here, on eth0:0\n"
-              "    on eth0, no other host answers for the address\n"
-              "  10.0.0.6: group 10.0.0.6, running on node2\n"
-              "    not here\n"
-              "    on eth0, 52:54:00:00:00:02 (node2) answers for the address\n"
-              "  192.0.2.1: group 10.0.0.6, running on node2\n"
-              "    not here\n"
-              "    not probed: this host has no interface in the same subnet as the address\n"
-              "\n"
-              "Heartbeat packets captured in 2.0 s\n"
-              "  eth0, udp/694\n"
-              "    2 sent from here\n"
-              "    2 from 10.0.0.2 (node2), key 1\n"
-              "\n"
-              "Packet filter of this host\n"
-              "    found no nftables rule that mentions the heartbeat port, and no rule that drops "
-              "all packets\n"
-              "    this check does not examine nftables sets, maps, or jumps to other chains\n");
+    EXPECT_EQ(
+        found.text,
+        "This is node1.\n"
+        "\n"
+        "Addresses\n"
+        "  10.0.0.5: group 10.0.0.5, running on node1\n"
+        "    the address is configured on this node, on eth0:0\n"
+        "    no other host on eth0 answers at this address\n"
+        "  10.0.0.6: group 10.0.0.6, running on node2\n"
+        "    the address is not configured on this node\n"
+        "    the address is in use on eth0 by 52:54:00:00:00:02 (node2)\n"
+        "  192.0.2.1: group 10.0.0.6, running on node2\n"
+        "    the address is not configured on this node\n"
+        "    other hosts were not probed: this host has no interface in the same subnet as the "
+        "address\n"
+        "\n"
+        "Heartbeat packets captured in 2.0 s\n"
+        "  eth0, udp/694\n"
+        "    2 packets sent by this node\n"
+        "    2 heartbeats received from 10.0.0.2 (node2), signed with key 1\n"
+        "\n"
+        "Packet filter of this host\n"
+        "    found no nftables rule for the heartbeat port, and no rule that drops all packets\n"
+        "    this check does not examine nftables sets, maps, or jumps to other chains\n");
 }
 
 TEST(NetReport, NamesEachTrouble) {
@@ -162,19 +163,20 @@ TEST(NetReport, NamesEachTrouble) {
              Case{"the address was taken away", [](NetFacts& f) { f.addresses[0].here.clear(); },
                   "the address is missing from this node, although its group is running here"},
              Case{"the peer has ours, too", [](NetFacts& f) { f.addresses[0].answered = {kMac}; },
-                  "on eth0, another host answers for the address: 52:54:00:00:00:02 (node2)"},
+                  "another host on eth0 is also using this address: 52:54:00:00:00:02 (node2)"},
              Case{"we have the peer's",
                   [](NetFacts& f) {
                       f.addresses[1].here = {"eth0"};
                       f.addresses[1].answered.clear();
                   },
-                  "here, on eth0, though the group runs elsewhere"},
+                  "the address is configured on this node, on eth0, although its group is running "
+                  "on another node"},
              Case{"two others have it",
                   [](NetFacts& f) { f.addresses[1].answered = {kMac, kStranger}; },
-                  "on eth0, more than one host answers for the address: 52:54:00:00:00:02 (node2), "
+                  "more than one host on eth0 is using this address: 52:54:00:00:00:02 (node2), "
                   "52:54:00:00:00:99"},
              Case{"nobody has it", [](NetFacts& f) { f.addresses[1].answered.clear(); },
-                  "on eth0, no host answers for the address, although its group is running"},
+                  "no host on eth0 answers at this address, although its group is running"},
              Case{"filtered here",
                   [](NetFacts& f) { f.status->nodes[1].links[0].state.up = false; },
                   "packets arrive on eth0 from node2, but do not reach the hb-comm daemon. "
@@ -185,21 +187,22 @@ TEST(NetReport, NamesEachTrouble) {
                       f.status->nodes[1].links[0].state.up = false;
                       f.media[0].senders.clear();
                   },
-                  "no valid heartbeat from node2: either the node is not sending, or the network "
-                  "drops "
-                  "its packets"},
+                  "no valid heartbeat was received from node2: either the node is not sending, or "
+                  "the network drops its packets"},
              Case{"it does not hear us",
                   [](NetFacts& f) {
                       f.status->nodes[1].links[0].state.up = false;
                       f.status->nodes[1].links[0].state.fault = ipc::LinkFault::kOneWayOut;
-                      f.status->nodes[1].links[0].state.detail = "is its firewall open?";
+                      f.status->nodes[1].links[0].state.detail =
+                          "node2 does not receive this node's heartbeats on eth0";
                   },
-                  "node2 does not receive this node's heartbeats on eth0: is its firewall open?"},
+                  "node2 does not receive this node's heartbeats on eth0"},
              Case{"another key",
                   [](NetFacts& f) { f.media[0].senders[0].refused["wrong key 1 (sha1)"] = 4; },
-                  "4 from 10.0.0.2: wrong key 1 (sha1)"},
+                  "rejected 4 packets from 10.0.0.2: wrong key 1 (sha1)"},
              Case{"no cable", [](NetFacts& f) { f.media[0].trouble = "no carrier"; }, "no carrier"},
-             Case{"mute", [](NetFacts& f) { f.media[0].sent = 0; }, "this node sends nothing"},
+             Case{"mute", [](NetFacts& f) { f.media[0].sent = 0; },
+                  "this node sent no heartbeats on this link"},
              Case{"not running",
                   [](NetFacts& f) {
                       f.status.reset();
@@ -223,17 +226,18 @@ TEST(NetReport, SaysWhatItCannotKnow) {
     facts.media.push_back({.name = "/dev/ttyS0",
                            .interface = "/dev/ttyS0",
                            .port = 0,
-                           .note = "serial lines are not examined",
+                           .note = "this command does not test serial links",
                            .sent = 0});
     facts.missed = 7;
-    facts.no_filters = "nft list ruleset: not permitted";
+    facts.no_filters = "'nft list ruleset' failed with the message \"not permitted\"";
     const NetReport found = report(facts);
     EXPECT_EQ(found.troubles, 0U) << found.text;
     for (const char* line : {"no valid heartbeat from node2 was captured, although the link is up. "
                              "Use --seconds to listen for longer",
-                             "serial lines are not examined",
+                             "this command does not test serial links",
                              "7 packets were not captured, because they arrived too fast",
-                             "not known: nft list ruleset: not permitted"})
+                             "the firewall rules could not be read: 'nft list ruleset' failed with "
+                             "the message \"not permitted\""})
         EXPECT_NE(found.text.find(line), std::string::npos) << line << "\n" << found.text;
 }
 

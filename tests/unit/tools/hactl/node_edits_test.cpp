@@ -32,7 +32,8 @@ std::string without(const std::string& ha_cf, const std::string& node) {
 TEST(NodeEdits, ANewNodeComesLastAndTheRestStays) {
     EXPECT_EQ(with_c("node a b # ours\nbcast eth1"), "node a b c # ours\nbcast eth1\n");
     EXPECT_EQ(with_c("\xef\xbb\xbfNode A\r\n\tnode B\r\n"), "\xef\xbb\xbfNode A\r\n\tnode B c\r\n");
-    EXPECT_EQ(with_c("node a b\nwitness w\n"), "node a b c\n# Only for two nodes: witness w\n");
+    EXPECT_EQ(with_c("node a b\nwitness w\n"),
+              "node a b c\n# Disabled, because a witness works only with two nodes: witness w\n");
 }
 
 TEST(NodeEdits, AUnicastLinkComesToNameEveryNode) {

@@ -17,23 +17,25 @@ TEST(Show, AHealthyPairWithAFault) {
     EXPECT_EQ(
         show(two_nodes()),
         "3 problems:\n"
-        "  10.0.0.6 runs on no reachable node: node2 may not start the group: address held by "
-        "52:54:00:00:00:01\n"
+        "  10.0.0.6 is not running on any reachable node. Reason: node2 may not start the group: "
+        "address held by 52:54:00:00:00:01\n"
         "    hactl why 10.0.0.6\n"
-        "  link eth1 to node2 is dead: node2 does not hear this node on eth1: is udp/694 open in "
+        "  link eth1 to node2 is dead; node2 does not hear this node on eth1: is udp/694 open in "
         "its firewall?\n"
         "    hactl net\n"
         "  ping node far-router does not answer: its name cannot be resolved\n"
         "    check that the ping node is on, and check the network cable\n"
         "\n"
-        "This is node1: active. Members: node1, node2 (view 3), coordinator node1.\n"
+        "This node is node1 (active). Members: node1, node2 (membership view 3). The coordinator "
+        "is node1.\n"
         "\n"
         "Nodes\n"
         "  node1       active, this node\n"
         "  node2       active\n"
-        "              link eth0 up, 0.4 ms, 3 of 100 lost, 7 % the other way\n"
-        "              link eth1 dead, one way, flapping: down 4 times: node2 does not hear this "
-        "node on eth1: is udp/694 open in its firewall?\n"
+        "              link eth0 up, 0.4 ms, 3 of 100 incoming packets lost, 7 % of outgoing "
+        "packets lost\n"
+        "              link eth1 dead, works in one direction only, flapping (went down 4 times); "
+        "node2 does not hear this node on eth1: is udp/694 open in its firewall?\n"
         "  10.0.0.254  ping, answers in 0.4 ms, 2 of 100 lost\n"
         "  far-router  dead, last answered 70 s ago, 100 of 100 lost: its name cannot be resolved\n"
         "\n"
@@ -56,8 +58,8 @@ TEST(Show, VersionsAndWhereARestartIsDue) {
         << text;
     EXPECT_TRUE(
         text.contains("\n"
-                      "A restart is due on node2: the installed programs differ from the running "
-                      "ones. Run on that node: systemctl restart ha-suite\n"))
+                      "ha-suite needs a restart on node2, because the installed programs differ "
+                      "from the running ones. Run on that node: systemctl restart ha-suite\n"))
         << text;
     EXPECT_EQ(find_problems(status).size(), problems);
 }
@@ -78,8 +80,8 @@ TEST(Show, ANodeWithOtherFiles) {
     ClusterStatus status = two_nodes();
     status.nodes[1].config_differs = {.ha_cf = true, .haresources = true};
     EXPECT_NE(show(status).find("  node2       active\n"
-                                "              its configuration differs from this node's in ha.cf "
-                                "and haresources (see 'hactl diff node2')\n"
+                                "              the configuration differs between node2 and node1 "
+                                "(ha.cf and haresources). Run 'hactl diff node2' to see how\n"
                                 "              link eth0 up"),
               std::string::npos)
         << show(status);
@@ -104,8 +106,8 @@ TEST(Show, WhatHealthChecksSayOnEachNode) {
                                .said = "Connection refused"}};
     EXPECT_EQ(show_health(status, 1000),
               "tcp 127.0.0.1:80\n"
-              "  node1  passes for 2 min, takes 0.4 ms\n"
-              "  node2  fails for 1 s, takes 1.0 ms: Connection refused\n"
+              "  node1  has been passing for 2 min (the last run took 0.4 ms)\n"
+              "  node2  has been failing for 1 s (the last run took 1.0 ms): Connection refused\n"
               "nagios /bin/check_load\n"
               "  node1  no answer yet\n"
               "  node2  the node has reported no result for this check\n");
@@ -115,7 +117,7 @@ TEST(Show, WhatHealthChecksSayOnEachNode) {
         show_health(status, 1000),
         "unit a\n"
         "  node1  no recent result (the last run passed): systemd is away\n"
-        "  node2  skipped, because the group is in maintenance or is not running on this node\n");
+        "  node2  skipped, because the group is in maintenance or is not running on the node\n");
 }
 
 TEST(Show, ALonelyNode) {
@@ -130,12 +132,12 @@ TEST(Show, ALonelyNode) {
     status.pings.clear();
     EXPECT_EQ(show(status),
               "2 problems:\n"
-              "  node1 is starting, and waits for node2\n"
-              "    this node will continue alone once the initdead timeout expires\n"
-              "  node1 is on standby and takes no group\n"
-              "    on node1: hactl active\n"
+              "  node1 is starting, and is waiting for node2\n"
+              "    node1 will continue alone once the initdead timeout expires\n"
+              "  node1 is on standby, so it will not take over any group\n"
+              "    run 'hactl active' on node1\n"
               "\n"
-              "This is node1: up, not a cluster member yet.\n"
+              "This node is node1 (up). It is not a cluster member yet.\n"
               "\n"
               "Nodes\n"
               "  node1  up, this node, on standby\n"
@@ -156,8 +158,8 @@ TEST(Show, AGroupElsewhereAndADeadNode) {
     status.groups.pop_back();
     status.groups[0].preferred = kB;
     const std::string text = show(status);
-    EXPECT_NE(text.find("Members: node1 (view 3), coordinator node1, membership not yet accepted "
-                        "by all nodes.\n"),
+    EXPECT_NE(text.find("Members: node1 (membership view 3). The coordinator is node1. Not all "
+                        "nodes have accepted this list of members yet.\n"),
               std::string::npos);
     EXPECT_NE(text.find("node2       dead, last seen 3 h ago\n"), std::string::npos);
     status.nodes[1].standby = status.nodes[1].leaving = true;
@@ -170,26 +172,28 @@ TEST(Show, WhetherThereIsAMajority) {
     ClusterStatus status = two_nodes();
     const auto second_line = [&] {
         const std::string text = show(status);
-        const std::size_t begin = text.find('\n', text.find("This is node1")) + 1;
+        const std::size_t begin = text.find('\n', text.find("This node is node1")) + 1;
         return text.substr(begin, text.find('\n', begin) - begin);
     };
     status.quorum = QuorumSummary{.present = 2, .needed = 2, .ignored = false};
     EXPECT_EQ(second_line(), "Quorum: 2 of 2 nodes, 2 needed.");
     status.quorum->present = 1;
-    EXPECT_EQ(second_line(),
-              "Quorum: 1 of 2 nodes, 2 needed: no majority, so this node starts no groups.");
-    status.quorum->ignored = true;
     EXPECT_EQ(
         second_line(),
-        "Quorum: 1 of 2 nodes, 2 needed: no majority, but an admin ran 'hactl quorum ignore'.");
+        "Quorum: 1 of 2 nodes, 2 needed. Without a majority, this node will not start any group.");
+    status.quorum->ignored = true;
+    EXPECT_EQ(second_line(),
+              "Quorum: 1 of 2 nodes, 2 needed. There is no majority, but groups may run because an "
+              "admin ran 'hactl quorum ignore'.");
 }
 
 TEST(Show, FitsTheTerminal) {
     const std::string text = show(two_nodes(), {.columns = 80, .colour = true});
     EXPECT_NE(
-        text.find("\033[1;31m3 problems:\033[0m\n"
-                  "  10.0.0.6 runs on no reachable node: node2 may not start the group: address\n"
-                  "  held by 52:54:00:00:00:01\n"),
+        text.find(
+            "\033[1;31m3 problems:\033[0m\n"
+            "  10.0.0.6 is not running on any reachable node. Reason: node2 may not start the\n"
+            "  group: address held by 52:54:00:00:00:01\n"),
         std::string::npos)
         << text;
     std::istringstream lines(text);
@@ -233,9 +237,9 @@ TEST(WaitingGroups, TellWhatIsNews) {
     ASSERT_EQ(events.size(), 2U);
     EXPECT_EQ(events[0].id, "group-waits");
     EXPECT_EQ(events[0].level, Level::kWarn);
-    EXPECT_EQ(events[0].text, "group 10.0.0.5: unknown: node1 is unreachable");
+    EXPECT_EQ(events[0].text, "the group 10.0.0.5 is in an unknown state: node1 is unreachable");
     EXPECT_EQ(events[1].text,
-              "group 10.0.0.6: stopped: node2 may not start the group: waiting for node3");
+              "the group 10.0.0.6 is stopped: node2 may not start the group: waiting for node3");
 }
 
 TEST(Show, AFenceDeviceThatDoesNotAnswerIsShownWithItsNode) {
@@ -251,7 +255,8 @@ TEST(Show, TheHistoryOfFencingIsOneLineATry) {
         {.target = node_id(1), .ago = 3s, .ok = true, .by = "fence_apc", .text = "off"},
         {.target = node_id(1), .ago = 3min, .ok = false, .by = "ipmi", .text = "no answer"}};
     EXPECT_EQ(show_fence_history(two_nodes(), history),
-              "3 s ago  node2  off  fence_apc: off\n3 min ago  node2  FAILED  ipmi: no answer\n");
+              "3 s ago  node2 was fenced (confirmed by fence_apc)\n3 min ago  node2 could NOT be "
+              "fenced with ipmi: no answer\n");
     EXPECT_EQ(show_fence_history(two_nodes(), {}),
               "this node has not fenced any node since hb-fence started\n");
 }

@@ -96,7 +96,7 @@ TEST(Timeline, PrintsNoControlCharacters) {
 
 TEST(Timeline, DoesNotSayThatNothingHappenedBeforeTheJournalBegins) {
     EXPECT_EQ(show_timeline({}, kNight),
-              unknown_before(kNight) + "\nNothing happened since then.\n");
+              unknown_before(kNight) + "\nNothing has happened since then.\n");
     EXPECT_THAT(timeline_html({}, kThatNight, kNight), HasSubstr(unknown_before(kNight)));
 }
 

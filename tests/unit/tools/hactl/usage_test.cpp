@@ -31,18 +31,30 @@ std::string said_of(const std::string& line) {
 }
 
 TEST(Usage, an_option_in_front_of_its_command) {
-    for (const auto& [line, said] : std::map<std::string, std::string>{
-             {"--timeout 1 go", "'--timeout' must come after its command: tool go --timeout"},
-             {"--timeout=1 go", "'--timeout' must come after its command: tool go --timeout"},
-             {"--no-wait go", "'--no-wait' must come after its command: tool go --no-wait"},
-             {"-n 5 go", "'-n' must come after its command: tool go -n"},
-             {"--dir / --whither x go",
-              "'--whither' must come after its command: tool go --whither"},
-             {"--timeout 1", "'--timeout' must come after its command: tool go --timeout"},
-             {"--json more on", "'--json' must come after its command: tool more on --json"},
-             {"more --json on", "'--json' must come after its command: tool more on --json"},
-         })
-        EXPECT_EQ(said_of(line), "tool: " + said) << line;
+    for (
+        const auto& [line, said] : std::map<std::string, std::string>{
+            {"--timeout 1 go",
+             "'--timeout' must come after the command that it belongs to, as in: tool go "
+             "--timeout"},
+            {"--timeout=1 go",
+             "'--timeout' must come after the command that it belongs to, as in: tool go "
+             "--timeout"},
+            {"--no-wait go",
+             "'--no-wait' must come after the command that it belongs to, as in: tool go "
+             "--no-wait"},
+            {"-n 5 go", "'-n' must come after the command that it belongs to, as in: tool go -n"},
+            {"--dir / --whither x go",
+             "'--whither' must come after the command that it belongs to, as in: tool go "
+             "--whither"},
+            {"--timeout 1",
+             "'--timeout' must come after the command that it belongs to, as in: tool go "
+             "--timeout"},
+            {"--json more on",
+             "'--json' must come after the command that it belongs to, as in: tool more on --json"},
+            {"more --json on",
+             "'--json' must come after the command that it belongs to, as in: tool more on --json"},
+        })
+        EXPECT_EQ(said_of(line), "tool: the option " + said) << line;
 }
 
 TEST(Usage, a_word_without_a_place) {

@@ -41,7 +41,7 @@ TEST(WantedAddress, IsRefusedWithTheReason) {
           std::pair("fd00::1/64", "fd00::1 is one's own address"),
           std::pair("10.9.0.5/24",
                     "is not in any network of one (eth0 has 10.0.0.1/24, eth0 has fd00"),
-          std::pair("10.0.0.5/24/eth7", "one has no interface eth7"),
+          std::pair("10.0.0.5/24/eth7", "one has no interface named eth7"),
           std::pair("192.0.2.1/24/eth1", "eth1 on one is down"),
           std::pair("10.0.0.0", "the network address or the broadcast address"),
           std::pair("10.0.0.255", "the network address or the broadcast address"),
@@ -51,7 +51,8 @@ TEST(WantedAddress, IsRefusedWithTheReason) {
 
 TEST(WantedHeartbeats, AreOnInterfacesThatCanCarryThem) {
     EXPECT_THAT(heartbeat_problems({.heartbeats = {"eth0", "eth1", "eht0"}}, host_one()),
-                ElementsAre(HasSubstr("--heartbeat eth1:"), HasSubstr("--heartbeat eht0:")));
+                ElementsAre(HasSubstr("cannot use eth1 for heartbeats"),
+                            HasSubstr("cannot use eht0 for heartbeats")));
 }
 
 TEST(WantedAgain, IsComparedWithWhatIsConfigured) {

@@ -50,10 +50,10 @@ TEST_F(Why, AGroupThatMoved) {
     at(62, MomentKind::kState, kB, GroupState::kRunning, kMove, "node1 is on standby");
     EXPECT_EQ(
         shown(0, 72),
-        "10.0.0.5 runs on node2, since 2025-11-24 16:01:02.000, for 10 s.\n"
+        "10.0.0.5 runs on node2. This has been the case since 2025-11-24 16:01:02.000 (10 s ago).\n"
         "Why: node1 is on standby (decided by node1).\n"
-        "Transition 3.2-def012 (the ID of the latest decision about this group; it is the same on "
-        "every node).\n"
+        "The latest decision about this group has the transition ID 3.2-def012, which is the same "
+        "on every node.\n"
         "\n"
         "What each node reports\n"
         "  node1  stopped: standby was asked for [3.2-def012]\n"
@@ -66,8 +66,8 @@ TEST_F(Why, AGroupThatMoved) {
         "  2025-11-24 16:01:01.000  node2  starts the group: node1 is on standby [3.2-def012]\n"
         "  2025-11-24 16:01:02.000  node2  runs the group [3.2-def012]\n"
         "\n"
-        "The history on node1 goes back to 2025-11-24 16:00:00.000. Full log: journalctl "
-        "HB_GROUP=10.0.0.5\n"
+        "The history on node1 goes back to 2025-11-24 16:00:00.000. To see the full log, run: "
+        "journalctl HB_GROUP=10.0.0.5\n"
         "To see the log of the latest decision, run on any node: journalctl "
         "HB_TRANSITION=3.2-def012\n");
 }
@@ -81,14 +81,14 @@ TEST_F(Why, AGroupThatIsNowhereAndWaits) {
     at(5, MomentKind::kState, kA, GroupState::kStopped, kFirst);
     at(7, MomentKind::kWaits, kB, GroupState::kStopped, kMove, "address held by 52:54:00:00:00:01");
     const std::string text = shown(1, 67);
-    EXPECT_TRUE(text.starts_with(
-        "10.0.0.6 is not running on any reachable node, but is assigned to node2, since "
-        "2025-11-24 16:00:05.000, for 62 s.\n"
-        "Why: node2 may not start the group: address held by 52:54:00:00:00:01.\n"
-        "The group has been waiting since 2025-11-24 16:00:07.000 (60 s ago).\n"))
+    EXPECT_TRUE(
+        text.starts_with("10.0.0.6 is not running on any reachable node, but is assigned to node2. "
+                         "This has been the case since 2025-11-24 16:00:05.000 (62 s ago).\n"
+                         "Why: node2 may not start the group: address held by 52:54:00:00:00:01.\n"
+                         "The group has been waiting since 2025-11-24 16:00:07.000 (60 s ago).\n"))
         << text;
-    EXPECT_NE(text.find("  node2  stopped; may not start the group: address held by "
-                        "52:54:00:00:00:01 [3.2-def012]\n"),
+    EXPECT_NE(text.find("  node2  stopped. The node is not allowed to start the group: address "
+                        "held by 52:54:00:00:00:01 [3.2-def012]\n"),
               std::string::npos)
         << text;
 }
@@ -104,16 +104,19 @@ TEST_F(Why, ANodeThatIsSilentAndOneThatNeverSpoke) {
     at(30, MomentKind::kSilent, kB, GroupState::kRunning, kFirst);
     at(35, MomentKind::kBack, kB, GroupState::kRunning, kFirst);
     const std::string text = shown(0, 40);
-    EXPECT_TRUE(text.starts_with(
-        "It is not known where 10.0.0.5 runs, since 2025-11-24 16:00:30.000, for 10 s.\n"))
+    EXPECT_TRUE(
+        text.starts_with("It is not known where 10.0.0.5 runs. This has been the case since "
+                         "2025-11-24 16:00:30.000 (10 s ago).\n"))
         << text;
     EXPECT_NE(
         text.find("  node1  no report: the node does not know this group, or has not reported yet\n"
-                  "  node2  unreachable for 12 s; its last report: running: its preferred node\n"),
+                  "  node2  unreachable for 12 s; it last reported the group as running: its "
+                  "preferred node\n"),
         std::string::npos)
         << text;
-    EXPECT_NE(text.find("node2  became unreachable while the group was running [3.1-000abc]"),
-              std::string::npos)
+    EXPECT_NE(
+        text.find("node2  became unreachable after reporting the group as running [3.1-000abc]"),
+        std::string::npos)
         << text;
     EXPECT_NE(text.find("node2  is reachable again and reports the group as running [3.1-000abc]"),
               std::string::npos)
@@ -124,17 +127,17 @@ TEST_F(Why, WhoFellSilentHadItLast) {
     at(5, MomentKind::kState, kA, GroupState::kRunning, kFirst);
     at(20, MomentKind::kSilent, kA, GroupState::kRunning, kFirst);
     EXPECT_TRUE(shown(1, 30).starts_with(
-        "10.0.0.6 is not running on any reachable node, but is assigned to node2, "
-        "since 2025-11-24 16:00:20.000, for 10 s.\n"))
+        "10.0.0.6 is not running on any reachable node, but is assigned to node2. This has been "
+        "the case since 2025-11-24 16:00:20.000 (10 s ago).\n"))
         << shown(1, 30);
 }
 
 TEST_F(Why, WhatWasSoBefore) {
     EXPECT_TRUE(shown(0, 10).starts_with(
-        "10.0.0.5 runs on node1, since before 2025-11-24 16:00:00.000.\n"));
+        "10.0.0.5 runs on node1. This was already the case at 2025-11-24 16:00:00.000.\n"));
     at(1, MomentKind::kFound, kA, GroupState::kRunning, kFirst);
     EXPECT_TRUE(shown(0, 10).starts_with(
-        "10.0.0.5 runs on node1, since before 2025-11-24 16:00:01.000.\n"));
+        "10.0.0.5 runs on node1. This was already the case at 2025-11-24 16:00:01.000.\n"));
 }
 
 TEST_F(Why, Json) {

@@ -82,11 +82,11 @@ TEST(SendArp, SaysWhatIsWrong) {
              Case{"eth0 10.0.0.5 auto a b c", "6 arguments"},
              Case{"eth0 10.0.0 auto a b", "10.0.0: not an IP address"},
              Case{"eth0 fe80::1 auto a b", "fe80::1: ARP supports IPv4 only"},
-             Case{"eth0 10.0.0.5 00:11 a b", "00:11: neither a MAC address nor"},
+             Case{"eth0 10.0.0.5 00:11 a b", "00:11: expected a MAC address or"},
              Case{"-r 0 eth0 10.0.0.5 auto a b", "-r"},
              Case{"-x eth0 10.0.0.5 auto a b", "-x"},
              Case{"-U 10.0.0.5", "-I DEVICE is missing"},
-             Case{"-U -I eth0", "one address"},
+             Case{"-U -I eth0", "one IP address"},
              Case{"-I eth0 10.0.0.5", "only announcements (-U and -A) are supported"},
          }) {
         const auto parsed = parse_send_arp(split(line));

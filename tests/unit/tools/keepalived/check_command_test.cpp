@@ -67,10 +67,11 @@ TEST(CheckCommand, AnOperatorGetsAShell) {
 }
 
 TEST(CheckCommand, SomeCannotBeWritten) {
-    EXPECT_EQ(target({"absent -x"}), "none: there is no program 'absent' here");
-    EXPECT_EQ(target({""}), "none: it has no script");
-    EXPECT_TRUE(target({"/bin/a -p b#c"}).starts_with("none: a '#'"));
-    EXPECT_TRUE(target({R"(/bin/a b\nc)"}).starts_with("none: ha.cf takes only printable"));
+    EXPECT_EQ(target({"absent -x"}), "none: there is no program 'absent' on this host");
+    EXPECT_EQ(target({""}), "none: it has no 'script' command");
+    EXPECT_TRUE(target({"/bin/a -p b#c"}).starts_with("none: the command contains '#'"));
+    EXPECT_TRUE(
+        target({R"(/bin/a b\nc)"}).starts_with("none: the command contains control characters"));
     EXPECT_TRUE(target({std::string(100'000, 'a')}).starts_with("none: the command is too long"));
 }
 

@@ -58,14 +58,14 @@ constexpr const char* kTracksScript = " track_script {\n c\n }\n";
 TEST(ImportedChecks, ThoseThatKeepalivedIgnoresGetAWarning) {
     const std::string script = script_of_weight(-20), instance = instance_with(kTracksScript);
     for (const auto& [text, why] : std::vector<std::pair<std::string, std::string>>{
-             {instance + script, "that is used before it is defined"},
+             {instance + script, "the check is used before it is defined"},
              {script + instance_with(std::string(" priority 255\n") + kTracksScript),
-              "with a weight at priority 255"},
+              "the check has a weight and the instance's priority is 255"},
              {script + instance + "vrrp_sync_group g {\n group {\n a\n }\n}\n",
-              "with a weight in a sync group"}})
+              "the check has a weight and the instance is in a sync group"}})
         EXPECT_THAT(said(import_text(text).remarks),
-                    HasSubstr("warning: keepalived 2 ignores a check " + why));
-    EXPECT_THAT(said(import_text(script + instance).remarks), Not(HasSubstr("ignores a check")));
+                    HasSubstr("warning: keepalived 2 ignores the check 'c', because " + why));
+    EXPECT_THAT(said(import_text(script + instance).remarks), Not(HasSubstr("ignores the check")));
 }
 
 TEST(ImportedChecks, PositiveWeightsCountForThePreferredNode) {
@@ -82,10 +82,9 @@ TEST(ImportedIncludes, AFileOfThisHostThatIsReadForThePeerGetsAWarning) {
     };
     const ConfTree own = read("include /etc/a.conf\n", find);
     const ConfTree peer = read_conf({"peer.conf", "include /etc/a.conf\n"}, "node2", find);
-    EXPECT_THAT(
-        said(import({{{"node1", &own}, {"node2", &peer}}, &in_usr_bin, &no_files}).remarks),
-        HasSubstr(
-            "peer.conf:1:1: warning: the import assumes that /etc/a.conf is the same on node2"));
+    EXPECT_THAT(said(import({{{"node1", &own}, {"node2", &peer}}, &in_usr_bin, &no_files}).remarks),
+                HasSubstr("peer.conf:1:1: warning: the import assumes that the included file "
+                          "/etc/a.conf has the same contents on node2"));
 }
 
 constexpr const char* kProxies = R"(
@@ -144,11 +143,13 @@ TEST(Import, APairOfProxies) {
         EXPECT_THAT(got.ha_cf, HasSubstr(line));
     EXPECT_THAT(got.ha_cf, Not(HasSubstr("net/eth0/carrier"))) << "followed without a line";
     const std::string remarks = said(got.remarks);
-    EXPECT_THAT(remarks, HasSubstr(":10:1: warning: load runs in a shell"));
+    EXPECT_THAT(remarks, HasSubstr(":10:1: warning: the check 'load' contains the shell operator "
+                                   "'|', so ha-suite will run it in a shell"));
     EXPECT_THAT(remarks, HasSubstr("note: as with keepalived, a group starts even if a route"));
     EXPECT_THAT(got.ha_cf, HasSubstr("\nnotify root /usr/lib/ha-suite/hb-role @VI_1:MASTER "
                                      "/usr/local/bin/tell master\n"));
-    EXPECT_THAT(remarks, HasSubstr("warning: keepalived adds up several check weights for VI_1"));
+    EXPECT_THAT(remarks,
+                HasSubstr("warning: keepalived adds up the weights of several checks for VI_1"));
 }
 
 TEST(Import, AScriptKeepsItsUser) {
@@ -176,8 +177,9 @@ TEST(Import, AFileCountsWhereItWouldLowerThePriority) {
          {"a\";if($1+0<0){print;exit(1)}}'\n", "a\";if($1+0!=0){print;exit(1)}}'\n",
           "b\";if($1+0<0){print;exit(1)}}'\n", "b\";if($1+0>0){print;exit(1)}}'\n"})
         EXPECT_THAT(got.ha_cf, HasSubstr(begin + check));
-    EXPECT_THAT(said(got.remarks), HasSubstr("warning: 'c' is not defined, and not checked"));
-    EXPECT_THAT(said(got.remarks), HasSubstr("the number in /etc/a is not 0"));
+    EXPECT_THAT(said(got.remarks),
+                HasSubstr("warning: 'c' is left out, because no check with that name is defined"));
+    EXPECT_THAT(said(got.remarks), HasSubstr("/etc/a contains a number that is not 0"));
 }
 
 TEST(Import, RoutesAndRulesComeBehindTheAddress) {
@@ -209,7 +211,7 @@ TEST(Import, RoutesAndRulesComeBehindTheAddress) {
     EXPECT_THAT(got.ha_cf, Not(HasSubstr("net/eth1/carrier")));
     EXPECT_THAT(said(got.remarks),
                 HasSubstr(":4:1: warning: 'to 192.0.2./24 table 7' is left out"));
-    EXPECT_THAT(said(got.remarks), HasSubstr(":9:1: warning: 'append' has no counterpart"));
+    EXPECT_THAT(said(got.remarks), HasSubstr(":9:1: warning: the keyword 'append' is ignored"));
 }
 
 constexpr const char* kNotified = R"(
@@ -242,12 +244,14 @@ TEST(Import, NotifyScriptsAreCalledWithTheSameArguments) {
                                      "@G:any /all.sh GROUP G STATE 0\n"
                                      "notify root " +
                                      program + "@G:BACKUP /g.sh 'two words' 'it'\\''s'\n"));
-    EXPECT_THAT(said(got.remarks),
-                HasSubstr(":15:1: warning: 'notify_fault \"/odd.sh #1\"' is left out: a '#'"));
+    EXPECT_THAT(
+        said(got.remarks),
+        HasSubstr(
+            ":15:1: warning: 'notify_fault \"/odd.sh #1\"' is left out: the command contains '#'"));
     const Imported alone = import_text(fmt::format(kNotified, 150, "A"));
     EXPECT_THAT(alone.ha_cf, HasSubstr(" @G:any /all.sh -v INSTANCE a STATE 150 "));
     EXPECT_THAT(said(alone.remarks),
-                HasSubstr("the script receives this node's priority on all nodes"));
+                HasSubstr("this script will receive the same priority argument on every node"));
 }
 
 TEST(Import, ASyncGroupIsOneGroup) {
@@ -314,9 +318,9 @@ TEST(Import, APreemptDelayIsExplained) {
             import_pair("preempt_delay 300\npriority 101\n" + more, "priority 100\n").remarks);
     };
     EXPECT_THAT(remarks(""),
-                HasSubstr("fails back as soon as its preferred node is up again. If the group "
-                          "moved because of a health check or a network link, it waits 6s"));
-    EXPECT_THAT(remarks("nopreempt\n"), HasSubstr("this delay is not needed"));
+                HasSubstr("fails back as soon as its preferred node is up again. After a health "
+                          "check or network link has failed, the group fails back 6s"));
+    EXPECT_THAT(remarks("nopreempt\n"), HasSubstr("preempt_delay is not needed"));
 }
 
 TEST(Import, BothAddressesOfAPairStandInItsMedia) {
@@ -325,38 +329,45 @@ TEST(Import, BothAddressesOfAPairStandInItsMedia) {
     EXPECT_THAT(import_pair("unicast_src_ip 10.0.0.1/24\n" + to_2, {}).ha_cf, HasSubstr(both));
     EXPECT_THAT(import_pair(to_2, "unicast_peer {\n 10.0.0.1\n}\n").ha_cf, HasSubstr(both));
     EXPECT_THAT(said(import_pair(to_2, {}).remarks),
-                HasSubstr("the instance does not name this host's address: add 'ucast eth0 "
-                          "ADDRESS' with the address of node1"));
+                HasSubstr("the instance does not specify this host's own address. Add the line "
+                          "'ucast eth0 ADDRESS' to ha.cf, where ADDRESS is the address of node1"));
 }
 
 TEST(Import, WhatIsMissingIsSaid) {
-    EXPECT_THAT(said(import_pair("track_script {\n proxy\n}\n", {}).remarks),
-                HasSubstr("warning: 'proxy' is not defined, and not checked"));
+    EXPECT_THAT(
+        said(import_pair("track_script {\n proxy\n}\n", {}).remarks),
+        HasSubstr("warning: 'proxy' is left out, because no check with that name is defined"));
     const Imported typo = import_pair("virtual_ipaddress_excluded {\n 10.0.0.l6/24\n}\n", {});
     EXPECT_THAT(said(typo.remarks), HasSubstr(":8:1: warning: '10.0.0.l6/24' is left out"));
     EXPECT_THAT(typo.haresources, HasSubstr("\nnode2 a = 10.0.0.5/24/eth0\n"));
-    EXPECT_THAT(said(import_hosts({"virtual_server 10.0.0.5 80 {\n}\n", ""}).remarks),
-                HasSubstr("error: there is no vrrp_instance"));
+    EXPECT_THAT(
+        said(import_hosts({"virtual_server 10.0.0.5 80 {\n}\n", ""}).remarks),
+        HasSubstr("error: there is nothing to import, because the file contains no vrrp_instance"));
 }
 
 TEST(Import, AWordThatIsNotCarriedOverIsReported) {
     const std::pair<const char*, const char*> kCases[] = {
-        {"priority 120 130\n", "'130' after priority is left out"},
+        {"priority 120 130\n", "the extra text '130' after 'priority' is ignored"},
         {"priority 120\npriority 130\n", "'priority 120' is left out: line 8 overrides it"},
-        {"priority high\n", "priority: 'high' is not a number from 1 to 255"},
-        {"advert_int 2s\n", "advert_int: '2s' is read as 2"},
-        {"nopreempt { x }\n", "'x' is unknown"},
-        {"{ x }\n", "'{' (with 1 more word up to line 7) is unknown"},
-        {"garp_master_refresh 60\n", "'garp_master_refresh 60' has no counterpart"},
-        {"virtual_ipaddress { 10.0.0.6 10.0.0.7 }\n", "'10.0.0.7' after 10.0.0.6 is left out"},
+        {"priority high\n", "priority has the value 'high', which is not a number from 1 to 255"},
+        {"advert_int 2s\n", "advert_int has the value '2s', which is read as 2"},
+        {"nopreempt { x }\n", "'x' is left out, because the import does not recognise it"},
+        {"{ x }\n",
+         "'{' (with its block, up to line 7) is left out, because the import does not recognise "
+         "it"},
+        {"garp_master_refresh 60\n", "'garp_master_refresh 60' is not imported;"},
+        {"virtual_ipaddress { 10.0.0.6 10.0.0.7 }\n",
+         "the extra text '10.0.0.7' after '10.0.0.6' is ignored"},
         {"virtual_ipaddress { 10.0.0.6 label web }\n", "'label web' is left out"},
         {"virtual_ipaddress { 10.0.0.6 scope host }\n", "'scope host' is left out"},
         {"virtual_ipaddress { 10.0.0.5/24 dev eth1 }\n", "10.0.0.5/24/eth1 is left out"},
         {"notify /a.sh ; /b.sh\n", "'notify /a.sh ; /b.sh' is left out: the word after"},
-        {"notify \"/a.sh STATE\"\n", "'notify \"/a.sh STATE\"' is left out: hb-role"},
-        {"notify /a.sh nobody adm\n", "the Unix group 'adm' is left out"},
-        {"notify \"/a.sh\n", "a quote is not closed"},
-        {"track_interface { eth1 weight 5 reverse }\n", "eth1 is left out: 'reverse'"},
+        {"notify \"/a.sh STATE\"\n",
+         "'notify \"/a.sh STATE\"' is left out: ha-suite would misread"},
+        {"notify /a.sh nobody adm\n", "the Unix group 'adm' is ignored"},
+        {"notify \"/a.sh\n", "a closing quote is missing"},
+        {"track_interface { eth1 weight 5 reverse }\n",
+         "the check 'eth1' is left out: ha-suite does not support 'reverse'"},
         {"@node3 priority 50\n", "'@node3 priority 50' is left out"},
     };
     for (const auto& [more, wanted] : kCases)
@@ -399,9 +410,15 @@ TEST(Import, AWeightThatCannotBeExpressedIsAWarning) {
             import_text(with_script(weight, "priority 110\n"), with_script(weight, there)).remarks);
     };
     EXPECT_THAT(remarks("weight -20\n", ""), Not(HasSubstr("warning")));
-    EXPECT_THAT(remarks("weight 2\n", ""), HasSubstr("(weight 2, and priorities 10 apart)"));
-    EXPECT_THAT(remarks("weight -20\n", "nopreempt\n"), HasSubstr("left it in place (nopreempt)"));
-    EXPECT_THAT(remarks("weight 20 reverse\n", ""), HasSubstr("warning: c is left out: 'reverse'"));
+    EXPECT_THAT(
+        remarks("weight 2\n", ""),
+        HasSubstr(
+            "the weight (2) does not outweigh the difference between the nodes' priorities (10)"));
+    EXPECT_THAT(remarks("weight -20\n", "nopreempt\n"),
+                HasSubstr("might not have failed over, because nopreempt is set"));
+    EXPECT_THAT(
+        remarks("weight 20 reverse\n", ""),
+        HasSubstr("warning: the check 'c' is left out: ha-suite does not support 'reverse'"));
     EXPECT_THAT(import_text(with_script("weight 20 reverse\n")).ha_cf, HasSubstr("\n#health a "));
 }
 
@@ -412,14 +429,17 @@ TEST(Import, TheFileOfAPeerCountsToo) {
                                          "virtual_ipaddress { 10.0.0.7/24 }\n}\n");
     EXPECT_THAT(got.haresources, HasSubstr(" a = 10.0.0.5/24/eth0 10.0.0.6/24/eth0\n"
                                            "node2 b = 10.0.0.7/24/eth0\n"));
-    for (const char* remark : {"node2.conf:7:1: warning: only some nodes had 10.0.0.6",
-                               "node2.conf:8:1: warning: 'odd' is unknown",
-                               "node2.conf:10:1: warning: node1 can now run "})
+    for (const char* remark :
+         {"node2.conf:7:1: warning: in keepalived, '10.0.0.6' was configured on only some of the "
+          "nodes",
+          "node2.conf:8:1: warning: 'odd' is left out, because the import does not recognise it",
+          "node2.conf:10:1: warning: the keepalived.conf of node1 has no instance with the same "
+          "virtual_router_id and sync group as 'b'. After the import, node1 can run 'b'"})
         EXPECT_THAT(said(got.remarks), HasSubstr(remark));
     std::string renamed = instance_with("");
     renamed.replace(renamed.find("eth0"), 4, "ens18");
     EXPECT_THAT(said(import_text(instance_with(""), renamed).remarks),
-                HasSubstr("warning: node2 uses ens18, not eth0"));
+                HasSubstr("warning: the node node2 uses the interface ens18 instead of eth0"));
 }
 
 TEST(Import, AHostThatIsLeftOverIsAWarning) {
@@ -428,13 +448,14 @@ TEST(Import, AHostThatIsLeftOverIsAWarning) {
     const std::string of_two = said(
         import_text(conf, instance_with("unicast_src_ip 10.0.0.2\nunicast_peer { 10.0.0.1 }\n"))
             .remarks);
-    EXPECT_THAT(of_two, HasSubstr(":10:1: warning: 10.0.0.3 may be missing from the cluster"));
-    EXPECT_THAT(of_two, Not(HasSubstr("10.0.0.2 may be")));
+    EXPECT_THAT(of_two,
+                HasSubstr(":10:1: warning: 10.0.0.3 might be missing from the new cluster"));
+    EXPECT_THAT(of_two, Not(HasSubstr("10.0.0.2 might be")));
     const std::string unnamed = said(import_pair("unicast_peer {\n10.0.0.2\n10.0.0.3\n}\n",
                                                  "unicast_peer {\n10.0.0.1\n10.0.0.3\n}\n")
                                          .remarks);
-    EXPECT_THAT(unnamed, HasSubstr("10.0.0.3 may be"));
-    EXPECT_THAT(unnamed, Not(HasSubstr("10.0.0.2 may be")));
+    EXPECT_THAT(unnamed, HasSubstr("10.0.0.3 might be"));
+    EXPECT_THAT(unnamed, Not(HasSubstr("10.0.0.2 might be")));
     const Imported three = import_hosts({conf, "", ""});
     EXPECT_THAT(three.ha_cf, HasSubstr("\nnode node1 node2 node3\n"));
     EXPECT_THAT(said(three.remarks), Not(HasSubstr("warning")));
@@ -446,7 +467,8 @@ TEST(Import, WhatTheSuiteWouldRefuseIsAnError) {
         interfaces += fmt::format("eth{}\n", i);
     EXPECT_THAT(
         said(import_hosts({instance_with("track_interface {\n" + interfaces + "}\n"), ""}).remarks),
-        HasSubstr("error: the suite would refuse the new ha.cf: more than 200 health lines"));
+        HasSubstr("error: ha-suite would reject the converted ha.cf: too many 'health' lines: the "
+                  "limit is 200"));
 }
 
 TEST(ConfTree, IsReadAsKeepalivedReadsIt) {
@@ -489,14 +511,14 @@ TEST(ConfTree, StopsAtTheFirstLimit) {
         return text;
     };
     const std::pair<std::string, const char*> kCases[] = {
-        {"$A=$A$A$A$A$A$A$A$A\n$A\n", "contains itself"},
+        {"$A=$A$A$A$A$A$A$A$A\n$A\n", "refers to itself"},
         {"$A=" + times(1000, "a") + "\n" + times(2000, "$A\n"), "definitions expand"},
         {times(1000, "{"), "blocks are nested"},
         {times(5000, "a"), "this line has more than"},
         {times(100'001, "\n"), "100000 lines"},
         {times(600, times(1000, "a ") + "\n"), "500000 words"},
-        {times(1001, "include a\n"), "1000 files"},
-        {std::string(kMostConfBytes + 1, '#'), "the files have more than"},
+        {times(1001, "include a\n"), "too many files (the limit is 1000)"},
+        {std::string(kMostConfBytes + 1, '#'), "its files contain more than"},
     };
     const FindFiles empty = [](const std::string& name, const std::string&) {
         return std::vector<ConfFile>{{name, ""}};
@@ -510,14 +532,16 @@ TEST(ConfTree, StopsAtTheFirstLimit) {
 }
 
 TEST(ConfTree, SaysWhatIsWrong) {
-    EXPECT_THAT(said(read("a {\n").diagnostics), HasSubstr(":1:1: error: this block has no end"));
-    EXPECT_THAT(said(read("}\n").diagnostics), HasSubstr(":1:1: error: this '}' ends no block"));
+    EXPECT_THAT(said(read("a {\n").diagnostics),
+                HasSubstr(":1:1: error: this block is never closed"));
+    EXPECT_THAT(said(read("}\n").diagnostics),
+                HasSubstr(":1:1: error: this '}' has no matching opening brace"));
     EXPECT_THAT(said(read("~SEQ(A, 1, 3) a\n").diagnostics), HasSubstr("are not supported"));
-    EXPECT_THAT(said(read("$A=b $A\n$A\n").diagnostics), HasSubstr("contains itself"));
+    EXPECT_THAT(said(read("$A=b $A\n$A\n").diagnostics), HasSubstr("refers to itself"));
     const FindFiles itself = [](const std::string&, const std::string& from) {
         return std::vector<ConfFile>{{from, "include it\n"}};
     };
-    EXPECT_THAT(said(read("include it\n", itself).diagnostics), HasSubstr("contains itself"));
+    EXPECT_THAT(said(read("include it\n", itself).diagnostics), HasSubstr("includes itself"));
 }
 
 }  // namespace

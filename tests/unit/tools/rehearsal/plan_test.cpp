@@ -24,10 +24,10 @@ std::vector<std::string> titles_of(const Plan& plan) {
 
 TEST(RehearsalPlan, HarmlessStepsComeFirstAndEachGroupEndsAtHome) {
     EXPECT_THAT(titles_of(make_plan(control::two_nodes(), {}, {"hb-comm"}, false)),
-                testing::ElementsAre("silence the link eth0", "silence the link eth1",
-                                     "kill hb-comm on node1", "move 10.0.0.5 to node2",
-                                     "move 10.0.0.5 to node1", "move 10.0.0.6 to node1",
-                                     "move 10.0.0.6 to node2"));
+                testing::ElementsAre("stop heartbeats on the link eth0",
+                                     "stop heartbeats on the link eth1", "kill hb-comm on node1",
+                                     "move 10.0.0.5 to node2", "move 10.0.0.5 to node1",
+                                     "move 10.0.0.6 to node1", "move 10.0.0.6 to node2"));
 }
 
 TEST(RehearsalPlan, SparesTheOnlyLinkAndANodeWithoutData) {

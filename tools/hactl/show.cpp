@@ -46,26 +46,24 @@ std::string view_line(const ClusterStatus& status) {
     for (const NodeSummary& node : status.nodes)
         if (node.in_view) members += (members.empty() ? "" : ", ") + node.name;
     if (!status.view)
-        return fmt::format("This node is {} ({}). It is not a cluster member yet.\n", self.name,
+        return fmt::format("This node is {} ({}). It is not a cluster member yet.", self.name,
                            to_string(self.status));
     return fmt::format(
-        "This node is {0} ({1}). Members: {3} (membership view {2}). The coordinator is {4}.{5}\n",
+        "This node is {0} ({1}). Members: {3} (membership view {2}). The coordinator is {4}.{5}",
         self.name, to_string(self.status), status.view->number, members,
         name_of(status, status.view->coordinator),
         status.installed ? "" : " Not all nodes have accepted this list of members yet.");
 }
 
-std::string quorum_line(const ClusterStatus& status) {
-    if (!status.quorum) return {};
-    const QuorumSummary& q = *status.quorum;
+std::string quorum_line(const ClusterStatus& status, const QuorumSummary& q) {
     const std::string count =
         fmt::format("Quorum: {} of {} nodes, {} needed", q.present, status.nodes.size(), q.needed);
-    if (q.held()) return count + ".\n";
+    if (q.held()) return count + ".";
     if (q.ignored)
         return count +
                ". There is no majority, but groups may run because an admin ran 'hactl quorum "
-               "ignore'.\n";
-    return count + ". Without a majority, this node will not start any group.\n";
+               "ignore'.";
+    return count + ". Without a majority, this node will not start any group.";
 }
 
 std::string rehearsal_line(const ClusterStatus& status) {
@@ -220,8 +218,9 @@ std::string show(const ClusterStatus& status, const Look& look) {
     width = std::min<std::size_t>(width, 32);  // one long name does not push all others away
 
     std::string text = show_verdict(status, find_problems(status), look) + "\n";
-    text += view_line(status) + quorum_line(status) + restart_line(status, look) +
-            rehearsal_line(status) + "\nNodes\n";
+    text += row("", view_line(status), look);
+    if (status.quorum) text += row("", quorum_line(status, *status.quorum), look);
+    text += restart_line(status, look) + rehearsal_line(status) + "\nNodes\n";
     const auto add = [&](const std::string& name, const std::string& what) {
         text += row(fmt::format("  {:<{}}  ", name, width), what, look);
     };

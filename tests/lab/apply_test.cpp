@@ -34,7 +34,7 @@ class Apply : public ClusterTest {
             EXPECT_EQ(node(1).read_file(fmt::format("/etc/ha.d/{}", name)),
                       node(2).read_file(fmt::format("/etc/ha.d/{}", name)))
                 << name;
-        EXPECT_THAT(hactl(1, {"diff"}), HasSubstr("are the same"));
+        EXPECT_THAT(hactl(1, {"diff"}), HasSubstr("no differences were found"));
     }
     std::string shell(unsigned n, const std::string& commands) {
         const CommandResult result = node(n).run({"sh", "-ec", commands});
@@ -67,7 +67,7 @@ TEST_F(Apply, changes_nothing_when_one_node_cannot_run_with_the_files) {
     const std::string said = hactl(1, {"apply"}, 6);
     EXPECT_THAT(said, HasSubstr("node2: haresources:2:"));
     EXPECT_THAT(said, HasSubstr("Here"));
-    EXPECT_THAT(said, HasSubstr("nothing has changed on any node"));
+    EXPECT_THAT(said, HasSubstr("Nothing has changed on any node"));
     EXPECT_EQ(node(2).read_file(kHaresources), before);
     EXPECT_TRUE(stays([&] { return !node(1).holds(kSecond) && !node(2).holds(kSecond); }, 1s));
     nothing_moved();
@@ -81,7 +81,7 @@ TEST_F(Apply, reaches_a_node_that_was_away_before_it_starts_a_group) {
     cluster().wait_owner(1, kSecond);
     // The second group is gone from the files, and its address is another host's by now.
     node(1).write_file(kHaresources, fmt::format("node1 {}/24/eth0\n", kVip));
-    EXPECT_THAT(hactl(1, {"apply"}), HasSubstr("node2 is unreachable and will get these files"));
+    EXPECT_THAT(hactl(1, {"apply"}), HasSubstr("node2 is unreachable, and will fetch these files"));
     cluster().wait("the address is gone", [&] { return !node(1).holds(kSecond); });
     const std::size_t mark = lab().addresses().mark();
     cluster().start(2);
@@ -93,7 +93,8 @@ TEST_F(Apply, reaches_a_node_that_was_away_before_it_starts_a_group) {
     expect_same_files();
     EXPECT_TRUE(lab().addresses().events_of(kSecond, mark).empty())
         << lab().addresses().text(kSecond);
-    says(2, "uses the configuration from 'hactl apply' on node1");
+    EXPECT_THAT(says(2, "this node now uses configuration version ").text,
+                HasSubstr(", which 'hactl apply' sent from node1"));
 }
 
 TEST_F(Apply, rotates_the_key_in_one_command) {
@@ -145,12 +146,13 @@ TEST_F(Apply, moves_no_file_while_a_public_key_is_listed) {
     const std::string before = node(1).read_file(kHaresources);
     edit(2, kHaresources, fmt::format("node2 {}/24\n", kSecond));
     for (const Argv& command : {Argv{"apply"}, Argv{"diff"}, Argv{"key", "rotate"}})
-        EXPECT_THAT(hactl(1, command, 3), HasSubstr("key 2 of authkeys is crc"));
+        EXPECT_THAT(hactl(1, command, 3), HasSubstr("key 2 in authkeys uses the crc method"));
     // The other node has a good key alone, and gets the same answer from this one.
     EXPECT_THAT(hactl(2, {"apply", "haresources"}, 6),
-                HasSubstr("node1: key 2 of authkeys is crc"));
+                HasSubstr("node1: key 2 in authkeys uses the crc method"));
     const std::string difference = hactl(2, {"diff"}, 7);
-    EXPECT_THAT(difference, HasSubstr("node1: key 2 of authkeys is crc"));
+    EXPECT_THAT(difference,
+                HasSubstr("node1 could not be compared: key 2 in authkeys uses the crc method"));
     EXPECT_THAT(difference, Not(HasSubstr("haresources")));
     EXPECT_EQ(node(1).read_file(kHaresources), before);
 
@@ -196,7 +198,8 @@ TEST_F(Apply, loses_no_edit_of_another_node_unless_it_is_forced) {
     run_cluster();
     edit(2, kHaresources, "# of node2\n");
     edit(1, kHaresources, "# of node1\n");
-    EXPECT_THAT(hactl(1, {"apply"}, 6), HasSubstr("node2: haresources was changed on this node"));
+    EXPECT_THAT(hactl(1, {"apply"}, 6),
+                HasSubstr("node2: haresources has a local edit that would be lost"));
     EXPECT_THAT(node(2).read_file(kHaresources), HasSubstr("of node2"));
     hactl(1, {"apply", "--force", "haresources"});
     expect_same_files();

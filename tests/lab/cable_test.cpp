@@ -23,16 +23,15 @@ TEST_F(PulledCable, is_a_dead_link_at_once_and_moves_nothing) {
     begin();
 
     node(1).pull(Cable::kHeartbeat, Carrier::kLost);
-    says(1, "eth1 has no carrier");
+    says(1, "eth1 detects no signal");
     says(1, "Link node2:eth1 dead.");
-    cluster().wait(
-        "hactl says so", [&] { return link_is("dead", "no-carrier"); }, 10s);
+    cluster().wait("hactl says so", [&] { return link_is("dead", "no-carrier"); }, 10s);
     // The other end of the switch is lit: there it is silence, and one deadtime away.
+    EXPECT_FALSE(lab().log().find("node2", "detects no signal", log_));
     EXPECT_FALSE(lab().log().find("node2", "no carrier", log_));
 
     node(1).plug(Cable::kHeartbeat);
-    cluster().wait(
-        "the link is up again", [&] { return link_is("up", "none"); }, 10s);
+    cluster().wait("the link is up again", [&] { return link_is("up", "none"); }, 10s);
     EXPECT_FALSE(lab().log().find("node1", "is dead", log_));
     nothing_moved();
 }

@@ -14,8 +14,8 @@ TEST_F(ConfigDiffers, is_said_and_shown_until_it_is_over) {
     ASSERT_NE(at, std::string::npos) << other;
     node(2).write_file("/etc/ha.d/ha.cf", other.replace(at, keepalive.size(), "keepalive 200ms"));
     start_cluster();
-    cluster().wait_log(1, "(ha.cf) differs between node2 and this node;");
-    cluster().wait_log(2, "(ha.cf) differs between node1 and this node;");
+    cluster().wait_log(1, "node2 does not have the same configuration (ha.cf) as this node.");
+    cluster().wait_log(2, "node1 does not have the same configuration (ha.cf) as this node.");
     const auto differs = [&](unsigned asked, unsigned about) {
         const auto status = cluster().status(asked);
         return status ? status->at("nodes").at(about - 1).at("config_differs") : nlohmann::json();
@@ -31,7 +31,7 @@ TEST_F(ConfigDiffers, is_said_and_shown_until_it_is_over) {
     cluster().wait_log(1, "node2 has the same ha.cf and haresources as this node");
     cluster().wait_settled();
     EXPECT_EQ(differs(1, 2), nlohmann::json::array());
-    EXPECT_EQ(lab().log().count("node1", ") differs between"), 1U);
+    EXPECT_EQ(lab().log().count("node1", "does not have the same configuration ("), 1U);
 }
 
 }  // namespace

@@ -137,7 +137,8 @@ TEST_F(ControlGroups, so_is_one_of_a_suite_that_died) {
     ASSERT_EQ(node(1).run({"rm", "/run/ha-suite/calls"}).exit_code, 0);
     const std::size_t mark = lab().log().mark();
     cluster().start(1);
-    cluster().wait_log(1, "killing an unfinished resource operation from the previous run", mark);
+    cluster().wait_log(1, "killing a resource operation that is left over from the previous run",
+                       mark);
     cluster().wait_log(1, "started hb-resource", mark);
     EXPECT_FALSE(lives(runaway));
     wait_running("slow", 1);

@@ -135,7 +135,7 @@ void replica_then_primary(FaultPlay& p) {
     p.power_off(p.primary);
     p.boot(p.replica);
     if (p.third != 0) return p.goes_on(p.third, p.primary);
-    p.waits(p.replica, "db runs on no reachable node");
+    p.waits(p.replica, "db is not running on any reachable node");
     if (p.pick(2) == 0) return;
     p.db.give_up_commits_since(alone);
     // The witness's vote is with the node that is off.

@@ -49,7 +49,7 @@ TEST_F(Database, is_restarted_in_place_when_it_is_killed) {
     const std::size_t mounts = disk().mounts();
     EXPECT_GT(node(1).kill("postgres"), 0U);
     cluster().wait_log(1, "has failed (not running");
-    cluster().wait_log(1, "restarting it in place (1 of 3)");
+    cluster().wait_log(1, "restarting it on this node (attempt 1 of 3)");
     wait_served_by(1);
     EXPECT_EQ(disk().mounts(), mounts) << "the file system was touched";
     nothing_moved();

@@ -91,6 +91,7 @@ TEST_F(EveryAgent, may_fail_on_a_spare_node_and_stops_nothing) {
         120s);
     EXPECT_TRUE(stays([&] { return all_run_on_node1(lines.size()); }));
     EXPECT_FALSE(lab().log().find("node1", "releasing"));
+    EXPECT_FALSE(lab().log().find("node1", "stopping its group"));
 }
 
 }  // namespace

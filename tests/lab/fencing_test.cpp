@@ -59,9 +59,11 @@ TEST_F(Fencing, a_confirmed_power_off_lets_the_other_take_over) {
     EXPECT_TRUE(node(1).holds(kVip)) << "the healthy owner goes on until then";
     EXPECT_FALSE(node(2).holds(kVip));
     wait_taken_over(one);
-    cluster().wait_log(2, "node node1 now reset. It is off, confirmed by fence_ipmilan");
+    cluster().wait_log(
+        2, "node node1 now reset. The node is powered off, as confirmed by fence_ipmilan");
     EXPECT_FALSE(two.was_told_off());
-    EXPECT_THAT(hactl(2, {"fence", "history"}), HasSubstr("off  fence_ipmilan"));
+    EXPECT_THAT(hactl(2, {"fence", "history"}),
+                HasSubstr("was fenced (confirmed by fence_ipmilan)"));
     expect_no_password();
 }
 
@@ -79,14 +81,16 @@ TEST_F(Fencing, a_wrong_password_blocks_the_takeover_until_a_human_confirms) {
     Bmc one(lab(), 1);
     cluster().wait_log(2, "STONITH device fence_ipmilan (for node1) not operational!");
     hactl(2, {"fence", "test", "node1"}, 3);
-    EXPECT_THAT(hactl(2, {"fence", "confirm", "node1"}, 3),
-                HasSubstr("node1 is still sending heartbeats, so it is not off"));
+    EXPECT_THAT(
+        hactl(2, {"fence", "confirm", "node1"}, 3),
+        HasSubstr("node1 is still sending heartbeats, which shows that it is not powered off"));
 
     node(1).power_off();
     cluster().wait(
         "node2 says why it waits",
         [&] {
-            return reason(2).find("fencing node1 (attempt 1: fence_ipmilan: ") != std::string::npos;
+            return reason(2).contains(
+                "fencing node1 (attempt 1: fence device fence_ipmilan failed (");
         },
         kAgentPatience);
     EXPECT_TRUE(stays([&] { return !node(2).holds(kVip); }));
@@ -144,8 +148,8 @@ TEST_F(Fencing, meatware_asks_a_human) {
     cluster().wait_log(2, "OPERATOR INTERVENTION REQUIRED to reset node1.");
     EXPECT_TRUE(stays([&] { return !node(2).holds(kVip); }));
     cluster().wait("status says what it waits for", [&] {
-        return reason(2).find("waiting for an admin: hactl fence confirm node1") !=
-               std::string::npos;
+        return reason(2).contains(
+            "waiting for an admin to switch the node off and run 'hactl fence confirm node1'");
     });
     hactl(2, {"fence", "confirm", "node1"});
     cluster().wait_owner(2);
@@ -171,7 +175,8 @@ TEST_F(Fencing, an_admin_fences_a_node_with_fence_dummy) {
     EXPECT_THAT(hactl(2, {"fence", "node1"}, 3), HasSubstr("node1 is still running"));
     hactl(2, {"fence", "node1", "--force", "--no-wait"});
     // It says off and the node goes on: what it said is not believed, and said aloud.
-    cluster().wait_log(2, "node node1 now reset. It is off, confirmed by fence_dummy");
+    cluster().wait_log(
+        2, "node node1 now reset. The node is powered off, as confirmed by fence_dummy");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }));
 }
 

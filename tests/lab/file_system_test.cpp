@@ -26,7 +26,8 @@ TEST_F(FileSystem, is_mounted_on_one_node_kept_and_moved) {
     cluster().wait("it is mounted on node1", [&] { return is_mounted(1) && !is_mounted(2); });
 
     EXPECT_EQ(node(1).run({"umount", "/run/srv"}).exit_code, 0);
-    cluster().wait_log(1, word + " has failed (not running): restarting it in place (1 of 3)");
+    cluster().wait_log(
+        1, word + " has failed (not running): restarting it on this node (attempt 1 of 3)");
     cluster().wait("it is put back", [&] { return is_mounted(1); });
 
     // hb-resource dies; its successor finds what is there.
@@ -42,7 +43,8 @@ TEST_F(FileSystem, is_mounted_on_one_node_kept_and_moved) {
     EXPECT_TRUE(is_mounted(1));
 
     EXPECT_EQ(node(1).run({"umount", "/run/srv"}).exit_code, 0);
-    cluster().wait_log(1, "restarting it in place (2 of 3)");  // the successor knows of the first
+    // The successor knows of the first attempt.
+    cluster().wait_log(1, "restarting it on this node (attempt 2 of 3)");
     cluster().wait("it is put back again", [&] { return is_mounted(1); });
 
     cluster().wait("hb-resource is back and takes the wish",

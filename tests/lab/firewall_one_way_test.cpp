@@ -29,9 +29,9 @@ TEST_P(Firewall, gives_a_reason_and_never_a_second_owner) {
         cluster().wait("node2 says why it does not start the group", [&] {
             const nlohmann::json group = cluster().group(2, name);
             return group.is_object() && group.at("state") != "running" &&
-                   group.at("reason").get<std::string>().find("held by") != std::string::npos;
+                   group.at("reason").get<std::string>().find("in use by") != std::string::npos;
         });
-        says(2, "is held by");
+        says(2, "is in use by");
     }
     // Mute: it hears that the other one has the address, and says so, and why it keeps off.
     if (node1_deaf && !node2_deaf) {
@@ -40,8 +40,8 @@ TEST_P(Firewall, gives_a_reason_and_never_a_second_owner) {
             const nlohmann::json group = cluster().group(2, name);
             return group.is_object() && group.at("owner") == "node1" &&
                    group.at("reason").get<std::string>().find(
-                       "node1 is sending heartbeats, but does not receive this node's "
-                       "heartbeats") != std::string::npos;
+                       "heartbeats arrive from node1, but heartbeats sent to node1 are not "
+                       "received") != std::string::npos;
         });
     }
     // The side that still hears names the likely cause.

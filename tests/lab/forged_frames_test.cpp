@@ -72,7 +72,7 @@ class ForgedFrames : public ClusterTest {
         act();
         EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }, 2s));
         nothing_moved();
-        unsaid({"is dead", "(coordinator", "another host claims to be"});
+        unsaid({"is dead", "(coordinator", "another host is also using the node name"});
         for (const unsigned n : {1U, 2U}) {
             EXPECT_EQ(view(n), before);
             EXPECT_LT(complaints(n), 40U) << "a log that a stranger can fill";
@@ -175,7 +175,10 @@ TEST_F(ForgedFrames, of_another_key_are_refused_whatever_they_say) {
     });
     const std::string from = std::string("from ") + Stranger::kAddress + " on eth1: ";
     for (const unsigned n : {1U, 2U})
-        for (const char* why : {"wrong key 1 (sha1)", "key 1 is not for crc", "unknown key 9"})
+        for (const char* why :
+             {"wrong key 1 (sha1)",
+              "the sender uses key 1 with crc, but this node's authkeys has a different method",
+              "unknown key 9"})
             says(n, from + why);
 }
 
@@ -206,8 +209,9 @@ TEST_F(ForgedFrames, a_recording_has_no_effect_on_who_heard_the_true_ones) {
     });
     for (const unsigned n : {1U, 2U}) {
         const std::string name = node(n).name();
-        EXPECT_EQ(
-            lab().log().count(name, "(from 10.77.1.66): either they are being replayed", log_), 1U);
+        EXPECT_EQ(lab().log().count(
+                      name, "(at 10.77.1.66). Either someone is replaying old packets", log_),
+                  1U);
     }
 }
 
@@ -223,7 +227,7 @@ TEST_F(ForgedFrames, a_recording_does_not_disturb_a_restarted_receiver) {
     const std::size_t log = lab().log().mark();
     cluster().start(2);
     cluster().wait_settled();
-    cluster().wait_log(2, "a packet from node1 (from 10.77.1.66) because the sender's start", log);
+    cluster().wait_log(2, "a packet from node1 (at 10.77.1.66), because the packet looks old", log);
     expect_no_effect([] {});
     EXPECT_TRUE(lab().addresses().events_of(kVip, addresses).empty());
 }

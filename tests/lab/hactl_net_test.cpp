@@ -26,19 +26,23 @@ TEST_F(HactlNet, shows_who_answers_and_who_sends) {
     run_cluster(config());
     expect(cluster().hactl(1, {"net"}), 0,
            {fmt::format("  {}: group {}/24/eth0, running on node1\n"
-                        "    here, on eth0:0\n"
-                        "    on eth0, no other host answers for the address\n",
+                        "    the address is configured on this node, on eth0:0\n"
+                        "    no other host on eth0 answers at this address\n",
                         kVip, kVip),
-            fmt::format("running on node2\n    not here\n    on eth0, {} answers for the address\n",
+            fmt::format("running on node2\n"
+                        "    the address is not configured on this node\n"
+                        "    the address is in use on eth0 by {}\n",
                         node(2).mac(Cable::kService)),
-            "  eth1, udp/694\n", "sent from here\n",
-            fmt::format("from {} (node2), key 1\n", node(2).address(Cable::kHeartbeat))});
+            "  eth1, udp/694\n", "sent by this node\n",
+            fmt::format("received from {} (node2), signed with key 1\n",
+                        node(2).address(Cable::kHeartbeat))});
     // Without the suite it still listens.
     cluster().stop(1);
     cluster().wait_owner(2);
     expect(cluster().hactl(1, {"net"}), 7,
            {"  ! ha-suite is not running on this node",
-            fmt::format("from {} (node2), key 1\n", node(2).address(Cable::kHeartbeat))});
+            fmt::format("received from {} (node2), signed with key 1\n",
+                        node(2).address(Cable::kHeartbeat))});
 }
 
 TEST_F(HactlNet, finds_the_firewall) {
@@ -68,13 +72,16 @@ TEST_F(HactlNet, over_ipv6) {
     run_cluster(with);
     expect(cluster().hactl(1, {"net"}), 0,
            {fmt::format("  {0}: group IPv6addr::{0}/64/eth0, running on node1\n"
-                        "    here, on eth0\n"
-                        "    on eth0, no other host answers for the address\n",
+                        "    the address is configured on this node, on eth0\n"
+                        "    no other host on eth0 answers at this address\n",
                         vip),
-            fmt::format("running on node2\n    not here\n    on eth0, {} answers for the address\n",
+            fmt::format("running on node2\n"
+                        "    the address is not configured on this node\n"
+                        "    the address is in use on eth0 by {}\n",
                         node(2).mac(Cable::kService)),
-            "  eth1, udp/694\n", "sent from here\n",
-            fmt::format("from {} (node2), key 1\n", node(2).address_v6(Cable::kHeartbeat))});
+            "  eth1, udp/694\n", "sent by this node\n",
+            fmt::format("received from {} (node2), signed with key 1\n",
+                        node(2).address_v6(Cable::kHeartbeat))});
     node(1).block_heartbeats(Direction::kIn);
     cluster().wait_log(1, "node node2: is dead");
     expect(cluster().hactl(1, {"net"}), 7,
@@ -95,7 +102,8 @@ TEST_F(HactlNet, finds_another_key) {
     const CommandResult result = cluster().hactl(1, {"net"});
     expect(result, 7,
            {fmt::format("from {}: wrong key 1 (sha1)\n", node(2).address(Cable::kHeartbeat)),
-            "  ! no valid heartbeat from node2: the rejected packets may come from that node\n"});
+            "  ! no valid heartbeat was received from node2: the rejected packets listed above may "
+            "be that node's heartbeats\n"});
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // Each kind of health check follows its conventions, a check on the owner restarts its service, and
 // checks survive what happens to the processes that make them (docs/health.md).
 #include "tests/lab/cluster_test.hpp"
+#include "tests/lab/health_results.hpp"
 
 namespace hb::lab {
 namespace {
@@ -56,9 +57,9 @@ TEST_F(HealthKinds, http_is_parsed) {
     cluster().wait("the server listens", [&] { return node(1).has_file("/run/listens"); });
     EXPECT_THAT(
         test(1, 7),
-        AllOf(HasSubstr("head: fails: the response does not contain 'OK'"),
-              HasSubstr("far: passes"), HasSubstr("unlisted: fails: HTTP status 401"),
-              HasSubstr("listed: passes"), HasSubstr("port: passes"), HasSubstr("proxy: passes")));
+        AllOf(has_failed_check("head", "the response does not contain 'OK'"),
+              has_passed_check("far"), has_failed_check("unlisted", "HTTP status 401"),
+              has_passed_check("listed"), has_passed_check("port"), has_passed_check("proxy")));
 }
 
 TEST_F(HealthKinds, programs_and_processes_follow_their_conventions) {
@@ -76,9 +77,9 @@ TEST_F(HealthKinds, programs_and_processes_follow_their_conventions) {
     shell(1, "cp /bin/sleep /run/a-very-long-name-one");
     const auto process = node(1).spawn({"/run/a-very-long-name-one", "600"}, "sleeper");
     cluster().wait("it runs", [&] { return node(1).pid_of("a-very-long-nam").has_value(); });
-    EXPECT_THAT(test(1, 7), AllOf(HasSubstr("plugin: fails: FULL (exited with return code 2)"),
-                                  HasSubstr("home: passes"), HasSubstr("closed: fails"),
-                                  HasSubstr("whole: passes"), HasSubstr("other: fails")));
+    EXPECT_THAT(test(1, 7), AllOf(has_failed_check("plugin", "FULL (exited with return code 2)"),
+                                  has_passed_check("home"), has_failed_check("closed"),
+                                  has_passed_check("whole"), has_failed_check("other")));
     EXPECT_THAT(hactl(1, {"check"}), AllOf(HasSubstr("hacluster cannot execute /run/of-root"),
                                            Not(HasSubstr("root cannot"))));
 }
@@ -94,7 +95,7 @@ TEST_F(HealthKinds, a_file_on_a_hanging_mount_fails_at_its_timeout) {
         shell(n, "mkdir -m 755 /run/share; touch /run/share/ready");
     start_cluster();
     const auto mount = node(1).spawn({"sh", "-ec", kHangingMount}, "mount");
-    says(1, "file /run/share/ready fails: no answer in time");
+    says(1, "'file /run/share/ready' fails: no answer in time");
     cluster().wait_owner(2);
 }
 
@@ -123,9 +124,9 @@ TEST_F(HealthKinds, on_the_owner_a_failure_restarts_the_service_and_then_moves_i
     prepare({"restarts 1", "health all on=owner interval=300ms fall=2 file /run/answers"});
     cluster().write_script("/etc/ha.d/resource.d/shop", kShop);
     start_cluster();
-    shows(2, "node1  passes");
+    shows(2, "node1  has been passing");
     shows(1, "node2  skipped");
-    EXPECT_THAT(test(2, 0), HasSubstr("skipped, because its group does not run here"));
+    EXPECT_THAT(test(2, 0), HasSubstr("skipped, because its group is not running on this node"));
     cluster().respawn(1, "hb-resource");
     cluster().respawn(1, "hb-health");
 
@@ -133,16 +134,17 @@ TEST_F(HealthKinds, on_the_owner_a_failure_restarts_the_service_and_then_moves_i
     shows(1, "node1  skipped");
     node(1).remove_file("/run/answers");
     EXPECT_TRUE(stays([&] { return !node(1).has_file("/run/answers"); }));
-    unsaid({"file /run/answers fails"});
+    unsaid({"'file /run/answers' fails"});
     hactl(1, {"maintenance", "off"});
     says(1,
-         "shop has failed (health check file /run/answers: No such file or directory): restarting");
+         "shop has failed (the health check 'file /run/answers' reported 'No such file or "
+         "directory'): restarting");
     cluster().wait("it answers again", [&] { return node(1).has_file("/run/answers"); });
     nothing_moved();
 
     shell(1, "touch /run/broken; rm /run/answers");
     cluster().wait_owner(2);
-    shows(1, "node2  passes");
+    shows(1, "node2  has been passing");
 }
 
 TEST_F(HealthKinds, a_reload_and_a_new_daemon_are_no_news) {
@@ -150,29 +152,29 @@ TEST_F(HealthKinds, a_reload_and_a_new_daemon_are_no_news) {
     for (const unsigned n : {1U, 2U})
         node(n).write_file("/run/ready", "");
     start_cluster();
-    shows(1, "node1  passes");
-    shows(1, "node2  passes");
+    shows(1, "node1  has been passing");
+    shows(1, "node2  has been passing");
     begin();
     node(1).remove_file("/run/ready");  // a first result would decide at once
     cluster().respawn(1, "hb-health");
     config_.more.emplace_back("health all name=added file /etc");
     node(1).write_file("/etc/ha.d/ha.cf", config_.ha_cf());
     hactl(1, {"reload"});
-    says(1, "added passes");
+    says(1, "'added' passes");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }));
-    unsaid({"steady passes", "steady fails"});
+    unsaid({"'steady' passes", "'steady' fails"});
 }
 
 TEST_F(HealthKinds, a_frozen_checker_is_replaced_and_a_check_without_results_goes_stale) {
     prepare({"health all interval=300ms user=daemon name=frozen tcp 127.0.0.1:1",
              "health all interval=300ms unit nginx"});
     start_cluster();
-    shows(1, "node1  fails");
+    shows(1, "node1  has been failing");
     shell(1, "pkill -STOP -u daemon -x hb-health");
     says(1, "the health check process for user daemon does not answer: killing it");
     says(1, "Respawning client");
     shows(2, "node1  no recent result: cannot query systemd");
-    shows(2, "node1  fails");
+    shows(2, "node1  has been failing");
     nothing_moved();
 }
 

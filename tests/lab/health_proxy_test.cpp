@@ -25,7 +25,7 @@ class HealthProxy : public ClusterTest {
     void works(unsigned n) {
         begin();
         start_web_service(node(n));
-        says(n, "/healthz passes");
+        says(n, "/healthz' passes");
     }
     bool stays_on(unsigned n) {
         return stays([&] { return node(n).holds(kVip) && !node(3 - n).holds(kVip); });

@@ -1,5 +1,6 @@
 // HAProxy runs on both nodes all the time; the address belongs where it answers (docs/health.md).
 #include "tests/lab/cluster_test.hpp"
+#include "tests/lab/health_results.hpp"
 #include "tests/lab/recipe.hpp"
 
 namespace hb::lab {
@@ -49,23 +50,25 @@ class Health : public ClusterTest {
 
 TEST_F(Health, the_address_goes_where_the_service_answers) {
     run();
-    EXPECT_THAT(checks(1), HasSubstr("healthz: passes, after "));
+    EXPECT_THAT(checks(1), has_passed_check("healthz"));
     kill_service(1);
-    EXPECT_THAT(checks(1, 7), HasSubstr("healthz: fails: Connection refused"));
+    EXPECT_THAT(checks(1, 7), has_failed_check("healthz", "Connection refused"));
     cluster().wait_owner(2);
-    says(1, "http http://127.0.0.1/healthz fails: Connection refused");
+    says(1, "'http http://127.0.0.1/healthz' fails: Connection refused");
     says(1, "the group's health check fails on node1");
     cluster().wait("node2 has the result, which travels with the next heartbeat",
                    [&] { return cluster().hactl(2, {"health"}).exit_code == 7; });
     for (const unsigned n : {1U, 2U}) {  // both know of both
         const std::string said = hactl(n, {"health"}, 7);
-        EXPECT_THAT(said, HasSubstr("node1  fails for "));
+        EXPECT_THAT(said, HasSubstr("node1  has been failing for "));
         EXPECT_THAT(said, HasSubstr(": Connection refused"));
-        EXPECT_THAT(said, HasSubstr("node2  passes for "));
+        EXPECT_THAT(said, HasSubstr("node2  has been passing for "));
     }
     EXPECT_TRUE(stays_on(2)) << "no failback to a node where it does not work";
-    EXPECT_THAT(hactl(2, {"status", "--check"}, 7),
-                HasSubstr("will not move to node1, where its health check fails"));
+    EXPECT_THAT(
+        hactl(2, {"status", "--check"}, 7),
+        HasSubstr(
+            "cannot fail over to node1, because the group's health check is failing on node1"));
     const auto other = node(1).spawn({"python3", "-m", "http.server", "80"}, "another server");
     cluster().wait("node2 shows the present reason", [&] {
         return cluster().hactl(2, {"status", "--check"}).out.contains("HTTP status 404");
@@ -108,10 +111,10 @@ TEST_F(Health, a_dns_server_is_asked) {
         servers[n - 1] = node(n).spawn({"python3", "/tmp/dns.py"}, "dns");
     }
     start_cluster();
-    EXPECT_THAT(checks(1), HasSubstr("www.example.org: passes"));
+    EXPECT_THAT(checks(1), has_passed_check("www.example.org"));
     node(1).signal(*servers[0], SIGKILL);
     cluster().wait_owner(2);
-    EXPECT_THAT(checks(1, 7), HasSubstr("fails: Connection refused"));
+    EXPECT_THAT(checks(1, 7), has_failed_check("www.example.org", "Connection refused"));
 }
 
 // An authority that the nodes know and one that they do not; certificates of theirs, with their
@@ -173,10 +176,10 @@ TEST_F(HealthOverTls, the_certificate_has_to_be_good) {
     begin_with(
         "health all interval=2s fall=3 rise=1 word=ready host=www.example.org https "
         "https://127.0.0.1/");
-    EXPECT_THAT(checks(1), HasSubstr("https https://127.0.0.1/: passes, after "));
+    EXPECT_THAT(checks(1), has_passed_check("https https://127.0.0.1/"));
     serve_with("old");
     cluster().wait_owner(2);
-    says(1, "https https://127.0.0.1/ fails: SSL certificate problem: certificate has expired");
+    says(1, "'https https://127.0.0.1/' fails: SSL certificate problem: certificate has expired");
     serve_with("foreign");
     EXPECT_THAT(checks(1, 7), HasSubstr("unable to get local issuer certificate"));
     serve_with("other");
@@ -191,20 +194,20 @@ TEST_F(HealthOverTls, an_issuer_that_is_only_in_the_bundle_is_known) {
     checks(1, 7);
     node(1).write_file("/etc/ssl/certs/ca-certificates.crt",
                        node(1).read_file("/etc/tls/strange.pem"));
-    EXPECT_THAT(checks(1), HasSubstr("passes"));
+    EXPECT_THAT(checks(1), has_passed_check("https://127.0.0.1/"));
 }
 
 TEST_F(HealthOverTls, without_verification_any_will_do) {
     begin_with("health all interval=2s verify=no https https://127.0.0.1/");
     serve_with("foreign");
-    EXPECT_THAT(checks(1), HasSubstr("passes"));
+    EXPECT_THAT(checks(1), has_passed_check("https://127.0.0.1/"));
     kill_service(1);
-    EXPECT_THAT(checks(1, 7), HasSubstr("fails: Connection refused"));
+    EXPECT_THAT(checks(1, 7), has_failed_check("https://127.0.0.1/", "Connection refused"));
     node(1).write_file("/etc/haproxy.cfg",
                        std::string(kHaproxy) +
                            "frontend plain\n    bind 127.0.0.1:443\n    http-request return\n");
     start_service(1);
-    EXPECT_THAT(checks(1, 7), HasSubstr("fails: TLS: "));
+    EXPECT_THAT(checks(1, 7), has_failed_check("https://127.0.0.1/", "TLS: "));
 }
 
 TEST_F(Health, another_user_sees_what_hacluster_does_not) {
@@ -218,9 +221,9 @@ TEST_F(Health, another_user_sees_what_hacluster_does_not) {
         node(n).run({"chown", "daemon", "/etc/secret"});
     }
     start_cluster();
-    EXPECT_THAT(checks(1, 7),
-                AllOf(HasSubstr("cat ...: passes"), HasSubstr("Permission denied"),
-                      HasSubstr("unit nginx.service: cannot be run: cannot query systemd")));
+    EXPECT_THAT(checks(1, 7), AllOf(has_passed_check("cat ..."), HasSubstr("Permission denied"),
+                                    has_health_result("unit nginx.service",
+                                                      "could not be run: cannot query systemd")));
 }
 
 // Both services come up later than the suite, and then work.
@@ -231,25 +234,25 @@ TEST_F(Health, within_its_delay_a_failure_says_nothing) {
     prepare_cluster(config);
     cluster().run();
     for (const unsigned n : {1U, 2U})
-        says(n,
-             "does not pass yet (failures are ignored for the first 30s after the suite starts)");
+        EXPECT_THAT(says(n, "does not pass yet (").text,
+                    HasSubstr("). Failures are ignored for the first 30s after the suite starts"));
     EXPECT_TRUE(stays_on(1)) << "its owner gives nothing up";
     node(2).write_file(kReady, "yes");
-    says(2, "file /run/ready passes");
+    says(2, "'file /run/ready' passes");
     EXPECT_TRUE(stays_on(1)) << "nor for a node where it passes";
-    unsaid({"file /run/ready fails"});
+    unsaid({"'file /run/ready' fails"});
 
     node(1).power_off();
     cluster().wait_owner(2);
     cluster().boot(1);
     cluster().wait_all_active();
     EXPECT_TRUE(stays_on(2)) << "no failback before it has said anything";
-    unsaid({"file /run/ready fails"});
+    unsaid({"'file /run/ready' fails"});
     node(1).write_file(kReady, "yes");
     cluster().wait_owner(1);
     node(1).remove_file(kReady);
     cluster().wait_owner(2);  // it has passed: from then on a failure counts
-    says(1, "file /run/ready fails");
+    says(1, "'file /run/ready' fails");
 }
 
 // Without a restart of the suite.
@@ -275,7 +278,8 @@ TEST_F(Health, the_first_line_and_the_end_of_the_last_are_read_again) {
     cluster().respawn(1, "hb-health");
     node(1).remove_file("/run/ready");
     cluster().wait_owner(2);
-    EXPECT_THAT(hactl(2, {"status", "--check"}, 7), HasSubstr("its health check fails"));
+    EXPECT_THAT(hactl(2, {"status", "--check"}, 7),
+                HasSubstr("the group's health check is failing"));
     reload({});
     cluster().wait_owner(1);
     cluster().wait("hb-health has ended", [&] { return !node(1).pid_of("hb-health"); });

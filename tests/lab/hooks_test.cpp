@@ -102,7 +102,7 @@ TEST_F(Hooks, that_never_end_hold_nothing_up) {
     cluster().wait_log(2, "/bin/false exited with return code 1; restarting it in 1 s");
     node(1).power_off();
     cluster().wait_owner(2);
-    cluster().wait_log(2, "ip-request-resp is not run: it calls 'ResourceManager'");
+    cluster().wait_log(2, "ip-request-resp is not run, because it calls 'ResourceManager'");
     EXPECT_EQ(cluster().stop(2), 0);
     for (const RunningProcess& p : node(2).processes())
         EXPECT_NE(p.name, "sleep") << "left behind";

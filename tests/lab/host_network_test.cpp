@@ -174,7 +174,7 @@ class LatePort : public HostNetwork {
 
 TEST_F(LatePort, is_no_place_to_go_home_to) {
     node1_comes_back({});
-    cluster().wait_log(1, "the switch may not be forwarding yet");
+    cluster().wait_log(1, "The switch port might not be forwarding traffic yet");
     forwards();
 }
 

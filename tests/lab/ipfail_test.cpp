@@ -41,7 +41,7 @@ TEST_F(Ipfail, loss_of_carrier_moves_what_lives_there_and_nothing_else) {
     EXPECT_TRUE(stays([&] { return node(1).holds(kOther); }));
     nothing_moved(kOther);
     node(1).plug(Cable::kService);
-    says(1, "is now as well connected as node2");
+    says(1, "is now as good as that of node2");
     cluster().wait_settled();  // auto_failback, once node1 was no worse for a while
     EXPECT_EQ(moves(), 4U) << "there and back, once";
 }

@@ -37,7 +37,7 @@ TEST_P(Ipv6Media, CarriesACluster) {
     // The cable is out, and in again.
     begin();
     node(2).pull(Cable::kHeartbeat, Carrier::kLost);
-    says(2, "eth1 has no carrier");
+    says(2, "eth1 detects no signal");
     says(2, "Link node1:eth1 dead.");
     says(1, "node node2: is dead");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }));

@@ -115,7 +115,7 @@ TEST_P(Ipv6Firewall, GivesAReasonAndNeverASecondOwner) {
                             (GetParam().node == 1 && GetParam().direction != Direction::kIn);
     if (node2_deaf) {
         says(2, "node node1: is dead");
-        says(2, "is held by");
+        says(2, "is in use by");
     } else {
         says(1, "node node2: is dead");
     }

@@ -41,9 +41,9 @@ TEST_F(Keys, that_are_wrong_are_refused_at_a_bounded_rate_and_put_right) {
     says(1, "bad frame");
     says(1, "node node2: is dead");
     cluster().wait("hactl status says why", [&] {
-        return cluster().hactl(1, {"status"}).out.contains("are refused: wrong key 1");
+        return cluster().hactl(1, {"status"}).out.contains("are rejected (wrong key 1");
     });
-    says(2, "is held by");
+    says(2, "is in use by");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }));
     EXPECT_LT(lab().log().count("node1", "bad frame", log_), 20U);
     node(2).write_file("/etc/ha.d/authkeys", cluster().config().authkeys, 0600);

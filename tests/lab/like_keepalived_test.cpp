@@ -221,7 +221,7 @@ INSTANTIATE_TEST_SUITE_P(
              Fault::kInsideDown,
              "haproxy",
              {{kVip, 1}, {kVipV6, 1}},
-             {"preempt_delay: this delay is ignored. A group fails back as soon as"}},
+             {"preempt_delay is ignored. After a node failure, a group fails back as soon as"}},
         Pair{"many-checks", Fault::kServiceDead, "haproxy", kOne},
         Pair{"vrrp", Fault::kPowerCut, "haproxy",
              first_has({"200.16", "200.13", "201.13", "201.16"})},
@@ -235,12 +235,12 @@ INSTANTIATE_TEST_SUITE_P(
              Fault::kInsideDown,
              "haproxy",
              first_has({"200.20"}),
-             {"put this in the network configuration of the host"}},
+             {"move these settings to the host's own network configuration"}},
         Pair{"vrrp.lvs_syncd",
              Fault::kPowerCut,
              "haproxy",
              first_has({"200.16", "200.19", "201.19"}),
-             {"virtual_server is not converted: keep running keepalived"}},
+             {"virtual_server blocks are not converted, so keep running keepalived"}},
         Pair{"vrrp.scripts", Fault::kPowerCut, "haproxy",
              first_has({"200.16", "200.100", "200.101"})}),
     [](const auto& each) {
@@ -363,7 +363,7 @@ TEST_F(KeepalivedScripts, move_groups_that_have_no_address) {
     };
     node(1).write_file(std::string(kDirectory) + "keepalived.conf", conf(150));
     node(1).write_file(std::string(kDirectory) + "node2.conf", conf(90));
-    EXPECT_THAT(import_files(), HasSubstr("V2 has no address"));
+    EXPECT_THAT(import_files(), HasSubstr("V2 has no floating address"));
     const auto has_both = [this](unsigned n) {
         return node(n).has_file("/run/has1") && node(n).has_file("/run/has2");
     };

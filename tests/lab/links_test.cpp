@@ -59,7 +59,7 @@ TEST_F(Links, one_of_two_is_a_warning_and_nothing_more) {
     EXPECT_TRUE(before.at("round_trip_us").is_number());
     node(1).pull(Cable::kHeartbeat, Carrier::kKept);
     for (unsigned n = 1; n <= 2; ++n) {
-        says(n, "is reachable only over eth0: eth1 does not work");
+        says(n, "is reachable only over eth0; the heartbeat link on eth1 does not work");
         cluster().wait("what came last on it is said", [&] {
             const nlohmann::json seen = link(n, "eth1");
             return seen.is_object() && seen.at("status") == "dead" &&
@@ -73,7 +73,7 @@ TEST_F(Links, one_of_two_is_a_warning_and_nothing_more) {
     for (unsigned n = 1; n <= 2; ++n)
         says(n, n == 1 ? "Link node2:eth1 up." : "Link node1:eth1 up.");
     cluster().wait("it is good again", [&] { return clean("eth1"); });
-    unsaid({"packet loss is"});  // the cut was no loss
+    unsaid({"packet loss on"});  // the cut was no loss
     nothing_happened();
 }
 
@@ -93,7 +93,7 @@ TEST_F(Links, one_that_flaps_is_named_once) {
     }
     EXPECT_EQ(deaths, 2U);
     EXPECT_EQ(ups, 2U);
-    says(2, "Link node1:eth1 flaps: dead for the 3rd time in 10 minutes");
+    says(2, "Link node1:eth1 flaps: it has gone down for the 3rd time in 10 minutes");
     nothing_happened();
 }
 
@@ -102,11 +102,11 @@ TEST_F(Links, one_that_loses_in_one_direction_is_named_on_both_sides) {
     cluster().wait("nothing is lost yet", [&] { return clean("eth1"); });
     log_ = lab().log().mark();
     node(1).lose_packets(Cable::kHeartbeat, 45);
-    says(1,
-         "% (from node2 on eth1), outgoing loss is 0 %: one direction is "
-         "bad");
-    const LogLine other = says(2, " % (from node1 on eth1), outgoing loss is ");
-    EXPECT_TRUE(other.text.contains(" 0 % (from node1")) << other.text;
+    const LogLine loser = says(
+        1, "% from node2 to this node, and 0 % in the other direction. Only one direction is bad");
+    EXPECT_THAT(loser.text, HasSubstr("packet loss on eth1 is "));
+    const LogLine other = says(2, " % from node1 to this node, and ");
+    EXPECT_TRUE(other.text.contains("packet loss on eth1 is 0 % from node1")) << other.text;
     cluster().wait("both say how much", [&] {
         return link(1, "eth1").value("lost", 0) > 20 &&
                link(2, "eth1").value("lost_there_percent", 0) > 20;

@@ -110,7 +110,7 @@ TEST_F(LoadBalancer, follows_a_failover_after_a_power_failure) {
 
 TEST_F(LoadBalancer, stays_with_the_owner_when_the_nodes_lose_each_other) {
     lab().split({1}, {2});
-    says(2, "the witness has not voted");
+    says(2, "the witness has not voted for the takeover");
     expect_served_only_by(1);
     wait_standby(2);
     unsaid({"Server web/node2 is UP"});

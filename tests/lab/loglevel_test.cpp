@@ -22,14 +22,14 @@ TEST_F(LogLevel, goes_up_and_down_by_signal) {
     run_cluster();
     send_garbage();
     node(1).signal(cluster().master(1), SIGUSR1);
-    says(1, "debug level is 1 now (SIGUSR1)");
+    says(1, "the debug level is now 1 (set by SIGUSR1)");
     EXPECT_FALSE(lab().log().find("node1", kDropped, log_));
     cluster().wait("a daemon says what is for debugging", [&] {
         send_garbage();
         return lab().log().find("node1", kDropped, log_).has_value();
     });
     node(1).signal(cluster().master(1), SIGUSR2);
-    says(1, "debug level is 0 now (SIGUSR2)");
+    says(1, "the debug level is now 0 (set by SIGUSR2)");
     EXPECT_EQ(hactl(1, {"loglevel"}).substr(0, 14), "debug level 0:");
 }
 
@@ -37,7 +37,7 @@ TEST_F(LogLevel, is_set_by_command_and_kept_by_who_is_respawned) {
     run_cluster();
     const std::string set = hactl(1, {"loglevel", "2"});
     EXPECT_EQ(set, "debug level 2: debug messages are logged\n");
-    says(1, "debug level is 2 now (root");
+    says(1, "the debug level is now 2 (set by root");
     node(1).run({"sh", "-c", "kill -9 $(pidof hb-membership)"});
     cluster().wait_all_active();
     cluster().wait("the newcomer says what is for debugging", [&] {

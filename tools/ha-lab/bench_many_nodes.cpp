@@ -59,7 +59,9 @@ void power_off(BenchTable& table, const std::string& name, unsigned groups) {
         const LabTime moved = LabClock::now();
         cluster.wait("the client is answered again", [&] { return probe.answered_since(moved); });
         row.take(probe.report());
-        if (lab.log().count("node", "only small heartbeat packets", 0) > 0)
+        // The second wording is that of earlier releases (--beside).
+        if (lab.log().find("node", "large heartbeat packets are being lost") ||
+            lab.log().find("node", "only small heartbeat packets"))
             throw WaitError("a node took the load for a way that loses long packets");
         cluster.boot(1);
         wait_settled(cluster);

@@ -28,12 +28,12 @@ TEST_F(Maintenance, the_suite_of_the_owner_restarts_without_a_gap) {
     begin();
     EXPECT_EQ(cluster().stop(1), 0);
     wait_group(2, "unknown",
-               "node1 was running the group in maintenance mode, then left the cluster and has not "
-               "come back");
+               "node1 left the cluster while it was running the group in maintenance mode, and has "
+               "not come back");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }));
     cluster().start(1);
     cluster().wait_all_active();
-    wait_group(2, "running", "in maintenance");
+    wait_group(2, "running", "group is in maintenance");
     maintenance("off");
     wait_group(1, "running", "");
     EXPECT_FALSE(cluster().group(1, kGroup).value("maintenance", true));
@@ -46,7 +46,7 @@ TEST_F(Maintenance, a_removed_address_is_put_back_afterwards_as_before) {
     maintenance("on");
     maintenance("off");
     node(1).network().ip("addr del 10.77.0.100/24 dev eth0\n");
-    says(1, "Put 10.77.0.100 back");
+    says(1, "Restored the address 10.77.0.100 on");
     cluster().wait_owner(1);
 }
 
@@ -61,7 +61,7 @@ TEST_F(Maintenance, all_suites_restart_at_once_and_nothing_moves) {
     EXPECT_TRUE(node(2).holds(kVip));
     cluster().start_all();
     cluster().wait_all_active();
-    wait_group(1, "running", "in maintenance");
+    wait_group(1, "running", "group is in maintenance");
     EXPECT_TRUE(stays([&] { return node(2).holds(kVip); }));
     nothing_moved();
 }
@@ -71,10 +71,10 @@ TEST_F(Maintenance, nobody_takes_over_from_a_dead_node_before_it_ends_and_that_i
     maintenance("on");
     node(1).power_off();
     wait_group(2, "unknown",
-               "node1 was running the group in maintenance mode, then left the cluster");
+               "node1 left the cluster while it was running the group in maintenance mode");
     EXPECT_TRUE(stays([&] { return !node(2).holds(kVip); }));
     EXPECT_THAT(hactl(2, {"maintenance", "off"}),
-                HasSubstr("will not start anywhere until node1 is back"));
+                HasSubstr("will not start on any node until node1 comes back"));
     EXPECT_TRUE(stays([&] { return !node(2).holds(kVip); }));
     cluster().boot(1);
     cluster().wait_settled();

@@ -1,6 +1,7 @@
 #include "tests/lab/narrator.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <cstdio>
@@ -66,6 +67,22 @@ void Narrator::wait_owner(unsigned n) {
 void Narrator::says(unsigned n, const std::string& text) {
     cluster_.wait_log(n, text, log_mark_);
     ++deeds_.back().lines;
+}
+
+void Narrator::says_one_of(unsigned n, const std::vector<std::string>& texts) {
+    const auto is_logged = [&](const std::string& text) {
+        return lab_.log().find(node(n).name(), text, log_mark_).has_value();
+    };
+    cluster_.wait(fmt::format("node{} logs \"{}\"", n, fmt::join(texts, "\" or \"")),
+                  [&] { return std::ranges::any_of(texts, is_logged); });
+    ++deeds_.back().lines;
+}
+
+void Narrator::says_in_use_by(unsigned n, unsigned holder) {
+    // A node that has never heard the holder cannot name it. The last text is that of releases.
+    says_one_of(n, {fmt::format("is in use by node{} (MAC address {})", holder, mac(holder)),
+                    fmt::format("is in use by another host (MAC address {})", mac(holder)),
+                    "is held by " + mac(holder)});
 }
 
 void Narrator::measure_outage(Duration promised) {

@@ -51,6 +51,10 @@ class Narrator {
     // --- what has to come of it
     void wait_owner(unsigned node);
     void says(unsigned node, const std::string& text);
+    // `ha-lab bench --beside` plays some stories with earlier releases, which have other words.
+    void says_one_of(unsigned node, const std::vector<std::string>& texts);
+    // `node` logs that the address is in use, and names the MAC address of `holder`.
+    void says_in_use_by(unsigned node, unsigned holder);
     void measure_outage(Duration promised);
     void nothing_moved();  // and the client missed nothing
     // Since that place in the record of addresses, whatever the client missed meanwhile.
@@ -72,7 +76,7 @@ class Narrator {
     [[nodiscard]] Cluster& cluster() { return cluster_; }
     [[nodiscard]] Node& node(unsigned n) { return lab_.node(n); }
     [[nodiscard]] const config::Settings& settings() const { return settings_; }
-    // As somebody else sees it: "held by" this one.
+    // The MAC address with which this node answers clients.
     [[nodiscard]] std::string mac(unsigned n) { return node(n).mac(Cable::kService); }
 
   private:

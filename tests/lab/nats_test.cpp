@@ -107,7 +107,8 @@ TEST_F(Nats, goes_on_when_the_server_is_killed) {
                0;
     });
     EXPECT_EQ(node(1).kill("nats-server"), 1U);
-    cluster().wait_log(1, "nats-server has failed (not running): restarting it in place (1 of 3)");
+    cluster().wait_log(
+        1, "nats-server has failed (not running): restarting it on this node (attempt 1 of 3)");
     wait_served_by(1);
     nothing_moved();
 }

@@ -232,10 +232,11 @@ TEST_F(NodeChange, a_named_group_changes_its_mask_and_its_address) {
 TEST_F(NodeChange, a_wrong_new_address_is_refused) {
     run_members(2);
     node(2).network().ip("link add v0 up type veth peer name v1\n");
-    for (const auto& [addresses, why] : {std::pair{"10.77.0.1/24/eth0", "is in use"},
-                                         {"10.77.0.2/24/eth0", "node2's own address"},
-                                         {"10.77.0.100/24/eth0 10.77.0.254/24", "is in use"},
-                                         {"10.77.0.100/24/v0", "no interface v0"}}) {
+    for (const auto& [addresses, why] :
+         {std::pair{"10.77.0.1/24/eth0", "is already in use on"},
+          {"10.77.0.2/24/eth0", "node2's own address"},
+          {"10.77.0.100/24/eth0 10.77.0.254/24", "is already in use on"},
+          {"10.77.0.100/24/v0", "no interface v0"}}) {
         node(2).write_file("/etc/ha.d/haresources",
                            fmt::format("node1 web = {} counted\n", addresses));
         EXPECT_THAT(hactl(2, {"apply"}, 6), HasSubstr(why));
@@ -268,7 +269,7 @@ TEST_F(NodeChange, a_restart_takes_no_draft_along_and_regroups_nothing) {
     edit(1, path, " counted", "\nnode2 counted");
     EXPECT_THAT(hactl(1, {"apply", "--restart"}, 3), HasSubstr("could run on two nodes"));
     node(1).write_file(path, "node1 10.77.0.101/24/eth0\n");
-    EXPECT_THAT(hactl(1, {"apply", "--restart"}, 3), HasSubstr("web would be removed"));
+    EXPECT_THAT(hactl(1, {"apply", "--restart"}, 3), HasSubstr("would remove the group web"));
     nothing_moved();
     service_was_left_alone();
 }
@@ -309,7 +310,7 @@ TEST_F(NodeChange, an_unfinished_call_of_the_same_process_does_not_block_the_sta
         echo "$! $(cut -d ' ' -f 22 /proc/$!/stat)" >/run/ha-suite/calls
         exec /media/libexec/hb-master --libexec-dir /media/libexec --log stderr)sh"},
                   "hb-master");
-    cluster().wait_log(2, "killing an unfinished resource operation");
+    cluster().wait_log(2, "killing a resource operation that is left over");
     wait_well(2);
 }
 

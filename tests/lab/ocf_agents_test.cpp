@@ -183,8 +183,9 @@ TEST_F(OcfAgents, that_are_wrong_are_named_with_their_place) {
                      {.preferred = 1, .resources = "ocf::heartbeat:Dummy ocf::heartbeat:Stateful"}};
     prepare_cluster(config);
     const std::string refusal =
-        "haresources:2:28: error: OCF agent heartbeat:Stateful needs a promotable (master/slave) "
-        "resource. Such resources are not supported, because a group runs on only one node";
+        "haresources:2:28: error: OCF agent heartbeat:Stateful works only as a promotable "
+        "(master/slave) resource. ha-suite does not support such resources, because a group runs "
+        "on only one node";
     const CommandResult check = cluster().hactl(1, {"check"});
     EXPECT_EQ(check.exit_code, 6);
     EXPECT_THAT(check.out, HasSubstr(refusal));
@@ -200,10 +201,11 @@ TEST_F(OcfAgents, that_are_wrong_are_named_with_their_place) {
     const CommandResult asked = cluster().hactl(1, {"check", "--agents"});
     EXPECT_EQ(asked.exit_code, 0) << "what starts is decided without asking them";
     for (const char* said :
-         {"haresources:1:27: warning: ocf::heartbeat:Filesystem::directory=/run/srv: validate-all "
-          "says not configured (6): ",
-          "haresources:2:28: warning: apache::/etc/nothing-there.conf: validate-all says not "
-          "installed (5): "})
+         {"haresources:1:27: warning: the validate-all action of the resource "
+          "'ocf::heartbeat:Filesystem::directory=/run/srv' failed with the result 'not configured "
+          "(6)': ",
+          "haresources:2:28: warning: the validate-all action of the resource "
+          "'apache::/etc/nothing-there.conf' failed with the result 'not installed (5)': "})
         EXPECT_THAT(asked.out, HasSubstr(said));
 }
 
@@ -221,10 +223,10 @@ TEST_F(OcfAgents, that_cannot_run_on_the_spare_node_stop_nothing) {
         std::size_t mark = lab().log().mark();
         cluster().start(2);
         cluster().wait_all_active();
-        cluster().wait_log(2, picky("a") + ": the status action returned: ", mark);
+        cluster().wait_log(2, "the 'status' action of " + picky("a") + " failed (", mark);
         mark = lab().log().mark();
         node(2).kill("hb-resource");
-        cluster().wait_log(2, picky("a") + ": the status action returned: ", mark);
+        cluster().wait_log(2, "the 'status' action of " + picky("a") + " failed (", mark);
         cluster().wait_all_active();
         wait_picky("a", 1, "running");
         wait_picky("b", 1, "running");
@@ -250,8 +252,8 @@ TEST_F(OcfAgents, that_never_came_up_and_fail_to_stop_run_elsewhere) {
     node(2).write_file("/run/thing-code-monitor", "7");
     cluster().start_all();
     cluster().wait_log(2, picky("b") +
-                              " failed to stop: generic error (1): no thing here. The resource is "
-                              "assumed to be stopped");
+                              " failed to stop: generic error (1): no thing here. ha-suite treats "
+                              "the resource as stopped");
     wait_picky("a", 1, "running");
     wait_picky("b", 1, "running");
 }
@@ -262,10 +264,9 @@ TEST_F(OcfAgents, that_fail_at_every_call_run_elsewhere) {
     install(1);
     node(2).write_file("/run/thing-code", "1");
     cluster().start_all();
-    cluster().wait_log(
-        2,
-        "The resource is assumed to be stopped, because it never started successfully on this node "
-        "and its status is generic error (1)");
+    cluster().wait_log(2,
+                       "ha-suite treats the resource as stopped, because it never started "
+                       "successfully on this node. Its status check returned 'generic error (1)'");
     wait_picky("b", 1, "running");
 }
 
@@ -280,7 +281,7 @@ TEST_F(OcfAgents, that_fail_where_they_were_started_start_nowhere_else) {
     node(1).remove_file("/run/thing-installed");
     wait_picky("a", 1, "failed");
     node(1).kill("hb-resource");
-    cluster().wait_log(1, picky("a") + ": not installed (5): no thing here");
+    cluster().wait_log(1, picky("a") + " failed to stop (not installed (5): no thing here)");
     cluster().wait_all_active();
     wait_picky("a", 1, "failed");
     EXPECT_THAT(node(2).read_file("/run/thing-calls"), Not(HasSubstr("start a")));

@@ -149,9 +149,9 @@ TEST_F(OldCommands, that_are_gone_say_what_is_done_instead) {
         const char* said;
     };
     for (const auto& [name, said] :
-         {Case{"hb_setweight", "every node has one vote"},
-          Case{"hb_setsite", "every node has one vote"}, Case{"ha_propagate", "hactl apply"},
-          Case{"ResourceManager", "hactl takeover --group"}, Case{"mach_down", "hb_takeover"},
+         {Case{"hb_setweight", "Every node has one vote"},
+          Case{"hb_setsite", "Every node has one vote"}, Case{"ha_propagate", "hactl apply"},
+          Case{"ResourceManager", "hactl takeover GROUP"}, Case{"mach_down", "hb_takeover"},
           Case{"req_resource", "hb_takeover"}}) {
         const std::string path = std::string("/var/") + name;
         node(1).make_link(path, "/media/bin/heartbeat-gone");

@@ -53,7 +53,7 @@ TEST_F(PingNodes, that_never_answered_anybody_change_nothing) {
     run_cluster(mute);
     for (const unsigned n : {1U, 2U})
         cluster().wait_log(n, "no ping node has ever answered this host");
-    EXPECT_THAT(cluster().hactl(1, {"check"}).out, HasSubstr("10.77.0.222 does not answer a ping"));
+    EXPECT_THAT(cluster().hactl(1, {"check"}).out, HasSubstr("10.77.0.222 does not answer pings"));
     node(2).power_off();
     cluster().wait_log(1, "node node2: is dead");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }, 2s));

@@ -151,7 +151,7 @@ TEST_F(PostgresqlSetUp, overwrites_no_tables_of_the_second_host_unasked) {
     for (const unsigned n : {1U, 2U})
         db().wait_complaint(
             n, "is a different database; ha-suite will not rebuild this copy automatically");
-    db().wait_complaint(1, "has only one copy");
+    db().wait_complaint(1, "has only one up-to-date copy");
     expect_refused_move("a different database");
     EXPECT_THAT(hactl(2, {"data", "rebuild", "db"}, 3), HasSubstr("--yes"));
     db().pass(2s);
@@ -167,13 +167,16 @@ TEST_F(PostgresqlSetUp, overwrites_no_tables_of_the_second_host_unasked) {
 
 TEST_F(Postgresql, only_an_admin_replaces_a_dead_primary_without_a_witness) {
     run(Arbiter::kNone);
-    EXPECT_THAT(hactl(1, {"check"}), HasSubstr("only an admin can promote its replica"));
-    db().wait_complaint(2, "only an admin can promote its replica");
-    EXPECT_THAT(hactl(2, {"data", "force", "db", "--yes"}, 3), HasSubstr("loses no data"));
+    EXPECT_THAT(hactl(1, {"check"}),
+                HasSubstr("the replica does not take over until you promote it"));
+    db().wait_complaint(
+        2, "has no automatic failover: if the primary dies, an admin has to promote the replica");
+    EXPECT_THAT(hactl(2, {"data", "force", "db", "--yes"}, 3), HasSubstr("without losing data"));
 
     node(1).power_off();
     db().wait_complaint(2, "hactl data force db");
-    EXPECT_THAT(hactl(2, {"data", "force", "db"}, 3), HasSubstr("stopped, all data written on"));
+    EXPECT_THAT(hactl(2, {"data", "force", "db"}, 3),
+                HasSubstr("stopped replicating to this node. Any data written on"));
     expect_no_writes();
     hactl(2, {"data", "force", "db", "--yes"});
     EXPECT_EQ(db().wait_writes(), 2U);
@@ -204,7 +207,7 @@ TEST_F(Postgresql, a_primary_that_needs_two_copies_never_acknowledges_alone) {
     EXPECT_THAT(hactl(2, {"data", "rebuild", "db", "--dry-run"}),
                 HasSubstr("writes will be blocked"));
     node(2).power_off();
-    db().wait_complaint(1, "writes to db wait for node2");
+    db().wait_complaint(1, "writes to db are blocked while the primary waits for node2");
     expect_no_writes();
     db().power_on(2);
     cluster().start(2);
@@ -216,7 +219,7 @@ TEST_F(Postgresql, an_option_is_changed_while_the_primary_runs) {
     db().wait_writes();
     const std::string promotion = db().writers().acknowledged().back().promotion;
     node(2).power_off();
-    db().wait_complaint(1, "writes to db wait for node2");
+    db().wait_complaint(1, "writes to db are blocked while the primary waits for node2");
     const std::string edit = "sed -i s/::copies=2// /etc/ha.d/haresources";
     db().shell(1, edit);
     hactl(1, {"reload"});
@@ -234,7 +237,7 @@ TEST_F(Postgresql, a_link_that_is_not_there_is_named) {
     run(Arbiter::kWitness, "::link=eth1");
     db().shell(2, "sed -i s/link=eth1/link=eth7/ /etc/ha.d/haresources");
     hactl(2, {"reload"});
-    db().wait_complaint(1, "(link=eth7) is missing, is down");
+    db().wait_complaint(1, "(link=eth7) cannot be used. Check that it exists, is up");
     db().shell(2, "sed -i s/link=eth7/link=eth1/ /etc/ha.d/haresources");
     hactl(2, {"reload"});
     db().judge_whole();
@@ -285,7 +288,7 @@ TEST_F(Postgresql, a_wrong_password_is_named) {
     db().wait_writes();
     db().sql(1, "ALTER ROLE ha_suite PASSWORD 'another one'");
     cluster().start(2);
-    wait_logged(2, "refuses the password of the role ha_suite");
+    wait_logged(2, "rejected the password for the PostgreSQL role ha_suite");
     EXPECT_EQ(db().wait_writes(), 1U);
 
     hactl(1, {"key", "rotate"});

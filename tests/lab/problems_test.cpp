@@ -143,7 +143,7 @@ TEST_F(Problems, of_a_standby_where_a_check_fails) {
     named(1, "health-fails");
     for (const Argv& words :
          {Argv{"standby"}, Argv{"standby", "--stay"}, Argv{"move", kVip, "node2"}})
-        EXPECT_THAT(hactl(1, words, 3), HasSubstr("--force to move it anyway"));
+        EXPECT_THAT(hactl(1, words, 3), HasSubstr("--force to move the group anyway"));
     hactl(2, {"takeover"}, 3);
     hactl(1, {"move", kVip, "node2", "--force"});
     EXPECT_THAT(hactl(1, {"status", "--json"}), HasSubstr("because an admin moved it there"));
@@ -212,7 +212,8 @@ TEST_F(Problems, of_the_witness) {
     witness.kill();
     named(1, "witness-lost");
     cluster().wait("the cause is known", [&] {
-        return hactl(1, {"status", "--json"}).contains("nothing listens at its port");
+        return hactl(1, {"status", "--json"})
+            .contains("nothing is listening on the witness's port");
     });
 }
 

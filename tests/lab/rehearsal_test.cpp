@@ -49,8 +49,9 @@ class Rehearsal : public ClusterTest {
         EXPECT_EQ(result.exit_code, exit_code) << result.out << result.err;
         return result.out + result.err;
     }
-    void expect_found(unsigned n, const std::string& text) {
-        EXPECT_THAT(rehearse(n, 7), HasSubstr(text));
+    void expect_found(unsigned n, const std::string& text) { expect_report(n, HasSubstr(text)); }
+    void expect_report(unsigned n, const testing::Matcher<const std::string&>& matcher) {
+        EXPECT_THAT(rehearse(n, 7), matcher);
         cluster().wait_owner(1);
         EXPECT_THAT(hactl(1, {"status"}), Not(HasSubstr("last successful rehearsal")));
     }
@@ -62,8 +63,8 @@ TEST_F(Rehearsal, passes_on_a_sound_pair) {
     EXPECT_THAT(hactl(1, {"rehearse"}, 3), HasSubstr("--yes"));
     nothing_moved();
     const std::string said = rehearse(1, 0);
-    for (const char* text :
-         {"silence the link eth1", "kill hb-resource on node1", "passed (tcp/80)", "has passed"})
+    for (const char* text : {"stop heartbeats on the link eth1", "kill hb-resource on node1",
+                             "passed (tcp/80)", "has passed"})
         EXPECT_THAT(said, HasSubstr(text));
     cluster().wait("node2 knows",
                    [&] { return hactl(2, {"status"}).contains("last successful rehearsal"); });
@@ -90,7 +91,7 @@ TEST_F(Rehearsal, finds_a_service_on_another_port) {
 TEST_F(Rehearsal, finds_a_service_that_answers_with_an_error) {
     run_pair();
     configure_site(2, 80, 503);
-    expect_found(1, "HTTP status 200 on node1, but with 503 on node2");
+    expect_found(1, "HTTP status 200 when it runs on node1, but status 503 when it runs on node2");
 }
 
 TEST_F(Rehearsal, does_not_begin_with_a_dead_link) {
@@ -109,7 +110,9 @@ TEST_F(Rehearsal, finds_a_witness_that_cannot_be_reached) {
     WitnessHost::wait_counts(cluster());
     wait_well();
     witness.connect(false);
-    expect_found(1, "Found: the witness");
+    // The cluster may notice the loss before the rehearsal asks the witness.
+    expect_report(1, testing::AnyOf(HasSubstr("Found: the witness"),
+                                    HasSubstr("Found: either the witness does not answer node1")));
 }
 
 TEST_F(Rehearsal, finds_a_wrong_password_of_a_fence_device) {
@@ -117,7 +120,7 @@ TEST_F(Rehearsal, finds_a_wrong_password_of_a_fence_device) {
     run_pair({"stonith_host * fence_ipmilan nodes=node2 " + Bmc::parameters_of(2, "wrong"),
               "fence_check off"});
     const Bmc bmc(lab(), 2);
-    expect_found(1, "password of the device");
+    expect_found(1, "the fence device's address, user and password");
     EXPECT_FALSE(bmc.was_told_off());
 }
 
@@ -136,11 +139,11 @@ TEST_F(Rehearsal, measures_the_steps_by_hand_from_the_other_node) {
     const auto told = [&](const char* text) {
         cluster().wait(text, [&] { return lab().log().count("node1", text, log_) > 0; }, 120s);
     };
-    told("Pull the cable");
+    told("Now pull the cable");
     node(2).pull(Cable::kService, Carrier::kLost);
     told("Plug the cable");
     node(2).plug(Cable::kService);
-    told("Cut the power");
+    told("Now cut the power");
     node(2).power_off();
     told("Switch node2 on");
     cluster().boot(2);

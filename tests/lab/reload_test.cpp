@@ -16,7 +16,7 @@ class Reload : public ClusterTest {
         hactl(n, {"reload"});
     }
     void expect_nothing_noticed(const std::string& given_up = "releasing") {
-        unsaid({"is dead", given_up.c_str()});
+        unsaid({"is dead", given_up.c_str(), "stopping its group"});
         nothing_moved();
     }
 };
@@ -27,13 +27,14 @@ TEST_F(Reload, changes_times_and_no_node_is_taken_for_dead) {
     // Shorter on one node, then on the other; longer again, the other way round.
     for (const auto& [keepalive, deadtime, first] :
          {std::tuple{"100ms", "600ms", 1U}, {"250ms", "2s", 2U}, {"200ms", "1s", 1U}}) {
+        const std::string change = "deadtime changes from " + config.deadtime + " to " + deadtime;
         config.keepalive = keepalive;
         config.deadtime = deadtime;
         for (const unsigned n : {first, 3 - first}) {
             write_ha_cf(n, config);
             const std::string text = hactl(n, {"reload"});
-            EXPECT_THAT(text, HasSubstr(std::string("-> ") + deadtime));
-            EXPECT_THAT(text, HasSubstr("in effect: "));
+            EXPECT_THAT(text, HasSubstr(change));
+            EXPECT_THAT(text, HasSubstr("the reload applied "));
         }
         EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }, 1s));
     }
@@ -87,7 +88,7 @@ TEST_F(Reload, that_one_daemon_does_not_answer_changes_nothing) {
     node(1).signal("hb-ipfail", SIGSTOP);
     const std::string late = hactl(1, {"reload"}, 3);
     EXPECT_THAT(late,
-                HasSubstr("hb-ipfail does not answer: the running configuration is unchanged"));
+                HasSubstr("hb-ipfail does not answer. The running configuration is unchanged"));
     // It goes on, answers the first question late and the second one in time.
     node(1).signal("hb-ipfail", SIGCONT);
     hactl(1, {"reload"});
@@ -99,7 +100,8 @@ TEST_F(Reload, that_one_daemon_does_not_answer_changes_nothing) {
     node(1).signal(cluster().master(1), SIGHUP);
     cluster().wait_log(1, "reloading the configuration", mark);
     node(1).kill("hb-ipfail");
-    cluster().wait_log(1, "hb-ipfail died meanwhile: the running configuration is unchanged", mark);
+    cluster().wait_log(
+        1, "hb-ipfail died during the reload. The running configuration is unchanged", mark);
     cluster().wait_log(1, "started hb-ipfail", mark);
     cluster().wait("the reload that is asked for again",
                    [&] { return cluster().hactl(1, {"reload"}).exit_code == 0; });
@@ -197,7 +199,8 @@ TEST_F(Reload, adds_ping_nodes_and_removes_them) {
         reload(n, config);
     cluster().wait("none is left", [&] { return pings(1).empty() && pings(2).empty(); });
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }));
-    unsaid({"node node", "releasing", "isolated"});
+    unsaid({"node node", "releasing", "stopping its group", "isolated",
+            "cannot reach any peer or ping node"});
     nothing_moved();
 }
 
@@ -347,11 +350,12 @@ TEST_F(ReloadResources, blocks_the_group_when_what_is_gone_does_not_stop) {
     reload_line(1, vip + " one three");
     const auto status = [&] { return cluster().hactl(1, {"status"}).out; };
     cluster().wait("it is said", [&] {
-        return status().find("a removed resource could not be stopped") != std::string::npos;
+        return status().find("a resource that you removed did not stop") != std::string::npos;
     });
     EXPECT_TRUE(node(1).holds(kVip));
     EXPECT_EQ(done(1), "") << "three waits, one is not touched";
-    EXPECT_THAT(reload_line(1, vip + " one", 3), HasSubstr("and they have not stopped yet"));
+    EXPECT_THAT(reload_line(1, vip + " one", 3),
+                HasSubstr("and those resources have not stopped yet"));
     // Nor does the group go elsewhere: the other node's line has what is still here.
     hactl(1, {"standby", "--no-wait"});
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }, 1s));
@@ -388,8 +392,9 @@ TEST_F(ReloadResources, moves_nothing_from_one_group_to_another_at_once) {
     reload_line(1, vip + " one");
     cluster().wait("it is stopped", [&] { return done(1) == "stop two\n"; });
     const std::string second = vip + " one\nnode2 10.77.0.102/24/eth0 two";
-    EXPECT_THAT(reload_line(1, second, 3),
-                HasSubstr("node2: that node may still run two in group"));
+    EXPECT_THAT(
+        reload_line(1, second, 3),
+        HasSubstr("node2 prevents the change, because it might still be running two in group"));
     reload_line(2, vip + " one");
     reload_line(1, second);
     reload_line(2, second);

@@ -75,7 +75,8 @@ class ReplaceHeartbeat : public ClusterTest {
         hactl(2, {"check"});
         cluster().start(2);
         cluster().wait_log(2,
-                           "node1 still runs Heartbeat (its frames come from 10.77.1.1 on eth1)");
+                           "node1 still runs the old Heartbeat software (its packets arrive from "
+                           "10.77.1.1 on eth1)");
         cluster().wait_log(2, "Local status now set to: 'active'");
         cluster().wait("node2 says why it has not started anything", [&] {
             return cluster().hactl(2, {"status"}).out.find("node1 still runs Heartbeat") !=
@@ -180,9 +181,10 @@ TEST_F(ReplaceHeartbeat, beside_it_on_one_host_is_said) {
     run_heartbeat();
     begin();
     cluster().start(1);
-    cluster().wait_log(
-        1, "Heartbeat is running under this node's name, node1 (its frames come from 10.77.1.1");
-    cluster().wait_log(1, "node2 still runs Heartbeat");
+    cluster().wait_log(1,
+                       "the old Heartbeat software is running under this node's name, node1 (its "
+                       "packets arrive from 10.77.1.1");
+    cluster().wait_log(1, "node2 still runs the old Heartbeat software");
     cluster().wait("what runs there is known as its own", [&] {
         const auto group = cluster().group(1, "scribe");
         return group.is_object() && group.at("state") == "running";
@@ -200,7 +202,7 @@ TEST_F(ReplaceHeartbeat, half_way_the_pair_is_still_one) {
     cluster().wait("the client is served",
                    [&] { return client.answered_since(LabClock::now() - 50ms); });
     told("power-off of the node that runs Heartbeat", client.report());
-    cluster().wait_log(2, "Heartbeat on node1 has stopped sending");
+    cluster().wait_log(2, "the old Heartbeat software on node1 has stopped sending");
 }
 
 }  // namespace

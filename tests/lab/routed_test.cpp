@@ -187,7 +187,7 @@ TEST_P(Routed, a_rehearsal_finds_a_wrong_export_on_the_standby) {
     const CommandResult result =
         node(1).run({"/media/bin/hactl", "rehearse", "--yes", "--timeout", "600"}, 120s);
     EXPECT_EQ(result.exit_code, 7);
-    EXPECT_THAT(result.out + result.err, HasSubstr("does not announce 192.0.2.10"));
+    EXPECT_THAT(result.out + result.err, HasSubstr("is not announcing the address 192.0.2.10"));
     expect_served_by(1);
 }
 
@@ -203,17 +203,17 @@ TEST_F(RoutedFiles, the_address_of_the_gateway_is_refused) {
     node(1).write_file(path, before + Lab::kRouterAddress + "\n");
     const CommandResult refused = cluster().hactl(1, {"apply"});
     EXPECT_NE(refused.exit_code, 0);
-    EXPECT_THAT(refused.out + refused.err, HasSubstr("is in use"));
+    EXPECT_THAT(refused.out + refused.err, HasSubstr("is already in use on"));
     node(1).write_file(path, before + kRoutedVip + "\n");
     hactl(1, {"apply"});
 }
 
 TEST_F(RoutedFiles, a_pair_without_witness_or_daemon_is_told_so) {
     run_cluster({.groups = {{1, "web = RoutedAddress::192.0.2.10"}}});
-    EXPECT_THAT(
-        hactl(1, {"check"}),
-        HasSubstr("warning: if the nodes lose contact, they may both run web, because ARP"));
-    cluster().wait_log(1, "no routing daemon answers");
+    EXPECT_THAT(hactl(1, {"check"}),
+                HasSubstr("warning: if the nodes lose contact with each other, both may run web. A "
+                          "node cannot detect that the group's routed address"));
+    cluster().wait_log(1, "cannot connect to the routing daemon");
     cluster().wait("the status names both problems", [&] {
         const std::string status = hactl(1, {"status", "--json"});
         return status.contains("may-run-twice") && status.contains("no-bgp-session");
@@ -223,11 +223,11 @@ TEST_F(RoutedFiles, a_pair_without_witness_or_daemon_is_told_so) {
     EXPECT_EQ(node(1).run({"bird", "-p", "-c", "/run/bird.conf"}).err, "");
     EXPECT_THAT(
         hactl(1, {"bgp", "frr", "--as", "1", "--neighbor-as", "2", "--neighbor", "fd00::1"}, 2),
-        HasSubstr("192.0.2.10 needs a --neighbor with an IPv4 address"));
+        HasSubstr("to announce 192.0.2.10, add a --neighbor option with the IPv4 address"));
     node(1).write_file("/etc/ha.d/ha.cf",
                        node(1).read_file("/etc/ha.d/ha.cf") + "ucast eth0 192.0.2.10\n");
     EXPECT_THAT(hactl(1, {"check"}, 6),
-                HasSubstr("192.0.2.10 already belongs to a host (see ha.cf:"));
+                HasSubstr("192.0.2.10 is already the address of the host named at ha.cf:"));
 }
 
 }  // namespace

@@ -35,7 +35,7 @@ void orderly_stop(Narrator& n) {
     n.says(1, "Heartbeat shutdown in progress.");
     n.says(1, "Giving up all HA resources: node1 is leaving the cluster.");
     n.says(1, "All HA resources relinquished.");
-    n.says(2, "the previous owner is on standby or being stopped");
+    n.says(2, "the previous owner is on standby or is shutting down ha-suite");
     n.says(1, "Heartbeat shutdown complete.");
     n.measure_outage(kPlanned);
     n.step("It is started again.");
@@ -43,8 +43,8 @@ void orderly_stop(Narrator& n) {
     n.cluster().wait_settled();
     n.wait_owner(1);
     n.says(2, "Heartbeat restart on node node1");
-    n.says(2, "node1 is the owner now: failback to its preferred node");
-    n.says(1, "failback to its preferred node");
+    n.says(2, "the group is now assigned to node1 (the group fails back to its preferred node)");
+    n.says(1, "the group fails back to its preferred node");
     n.measure_outage(kPlanned);
     n.show_status(1);
 }
@@ -72,13 +72,13 @@ void witness(Narrator& n) {
         "the line that it prints goes to the witness and to node2.");
     WitnessHost host(n.lab());
     host.serve(n.cluster());
-    n.says(1, "the witness is in use");
-    n.says(2, "the witness is in use");
+    n.says(1, "the witness is now in use");
+    n.says(2, "the witness is now in use");
     n.show_status(1);
     n.step("Switch ports are isolated: the nodes see neither heartbeats nor ARP of each other.");
     n.lab().split({1}, {2});
     n.says(2, "node node1: is dead");
-    n.says(2, "the witness has not voted for this node");
+    n.says(2, "the witness has not voted for the takeover");
     n.watch(2s);
     n.nothing_moved();
     n.lab().heal();
@@ -108,7 +108,7 @@ void power_off(Narrator& n) {
     n.cluster().wait_settled();
     n.wait_owner(1);
     n.says(2, "Heartbeat restart on node node1");
-    n.says(1, "failback to its preferred node");
+    n.says(1, "the group fails back to its preferred node");
     n.measure_outage(kPlanned);
     n.show_status(1);
 }
@@ -148,7 +148,7 @@ void kill_all(Narrator& n) {
     n.node(1).kill_all();
     n.says(2, "node node1: is dead");
     n.says(2, "not taking over");
-    n.says(2, "is held by " + n.mac(1));
+    n.says_in_use_by(2, 1);
     n.watch(2 * n.settings().deadtime);
     n.nothing_moved();
     n.show_status(2);
@@ -165,7 +165,7 @@ void kill_all_watchdog(Narrator& n) {
     n.step("Everything on node1 is killed at one instant: nobody feeds its watchdog any more.");
     n.node(1).kill_all();
     n.says(2, "node node1: is dead");
-    n.says(2, "is held by " + n.mac(1));
+    n.says_in_use_by(2, 1);
     n.cluster().wait("the watchdog of node1 runs off", [&] { return n.watchdog_ran_off(1); });
     n.nothing_moved();
     n.step("The watchdog resets node1.");
@@ -189,13 +189,15 @@ void freeze(Narrator& n) {
     n.step("Every process on node1 is frozen for three deadtimes; its kernel goes on answering.");
     n.node(1).freeze();
     n.watch(3 * n.settings().deadtime);
-    n.says(2, "is held by " + n.mac(1));
+    n.says_in_use_by(2, 1);
     n.nothing_moved();
     n.show_status(2);
     n.step("They go on.");
     n.node(1).thaw();
     n.says(1, "hb-comm did not run for");
-    n.says(1, "stopping the groups that another node may have taken");
+    n.says_one_of(1, {"Stopping the groups that another node may have taken",
+                      "stopping the groups that another node may have taken",
+                      "letting go of what may have been taken"});
     n.says(2, "Cluster node node1 returning after partition.");
     n.says(1, "acquiring");
     n.cluster().wait_settled();
@@ -212,10 +214,10 @@ void firewall(Narrator& n) {
     n.step("A firewall on node2 drops udp/694: node2 hears nothing of node1 any more.");
     n.node(2).block_heartbeats(Direction::kIn);
     n.says(2, "node node1: is dead");
-    n.says(2, "is held by " + n.mac(1));
+    n.says_in_use_by(2, 1);
     n.says(1,
-           "node2 does not receive this node's heartbeats on eth1: is udp/694 open in node2's "
-           "firewall?");
+           "node2 does not receive this node's heartbeats on eth1. Check that udp/694 is open in "
+           "the firewall on node2");
     n.watch(2 * n.settings().deadtime);
     n.nothing_moved();
     n.show_status(2);
@@ -236,7 +238,7 @@ void firewall_from_the_start(Narrator& n) {
     n.says(2, "node node1: is dead");
     n.says(2, "Local status now set to: 'active'");
     n.says(2, "not taking over");
-    n.says(2, "is held by " + n.mac(1));
+    n.says_in_use_by(2, 1);
     n.watch(2 * n.settings().deadtime);
     n.nothing_moved();
     n.show_status(2);
@@ -273,9 +275,9 @@ void public_cable(Narrator& n) {
     n.step("It is plugged in again; failback waits until node1 was no worse off for a while.");
     n.node(1).plug(Cable::kService);
     n.says(1, "eth0 has a carrier again");
-    n.says(1, "is now as well connected as node2");
+    n.says(1, "is now as good as that of node2");
     n.wait_owner(1);
-    n.says(1, "goes to node1: failback to its preferred node");
+    n.says(1, "goes to node1: the group fails back to its preferred node");
     n.measure_outage(kPlanned);
 }
 
@@ -322,6 +324,13 @@ void both_blind(Narrator& n) {
     n.show_status(1);
 }
 
+void says_it_is_isolated(Narrator& n, unsigned node) {
+    n.says_one_of(
+        node, {"this node cannot reach any peer or ping node: stopping all resources",
+               "no ping node answers and no peer acknowledges this node: stopping all resources",
+               "no ping node answers and nobody acknowledges us: letting go of all resources"});
+}
+
 void all_cables(Narrator& n) {
     n.begin();
     wait_for_opinions(n);
@@ -329,7 +338,7 @@ void all_cables(Narrator& n) {
     n.node(1).pull(Cable::kHeartbeat, Carrier::kKept);
     n.node(1).pull(Cable::kService, Carrier::kKept);
     n.wait_owner(2);
-    n.says(1, "this node cannot reach any peer or ping node: stopping all resources");
+    says_it_is_isolated(n, 1);
     n.says(2, "node node1: is dead");
     n.says(2, "Resources being acquired from node1.");
     n.measure_outage(n.settings().deadtime + kBeyondDeadtime);
@@ -353,28 +362,30 @@ void cables_in_turn(Narrator& n) {
     n.says(1, "Link node2:eth1 dead.");
     n.says(2, "Link node1:eth1 dead.");
     n.says(2, "node node1: is dead");
-    n.says(2, "is held by " + n.mac(1));
+    n.says_in_use_by(2, 1);
     n.watch(2 * n.settings().deadtime);
     n.nothing_moved();
     n.show_status(2);
     n.step("Then its public cable: node1 is alone, lets go of everything, and node2 takes over.");
     n.node(1).pull(Cable::kService, Carrier::kLost);
     n.wait_owner(2);
-    n.says(1, "this node cannot reach any peer or ping node: stopping all resources");
+    says_it_is_isolated(n, 1);
     n.says(2, "Resources being acquired from node1.");
     n.measure_outage(after_last_answer(n.settings()));
     n.show_status(1);
     n.step("The heartbeat cable is plugged in: they are one cluster again. Nobody restarts.");
     n.node(1).plug(Cable::kHeartbeat);
     n.says(2, "Cluster node node1 returning after partition.");
-    n.says(1, "goes to node2: the group already runs there");
+    n.says_one_of(1,
+                  {"goes to node2: the group already runs there", "goes to node2: it runs there"});
     n.watch(2 * n.settings().deadtime);
     n.nothing_moved();
     n.step("And the public one: node1 is as good as node2 again, and gets its address back.");
     n.node(1).plug(Cable::kService);
     n.says(1, "eth0 has a carrier again");
     n.wait_owner(1);
-    n.says(1, "goes to node1: failback to its preferred node");
+    n.says_one_of(1, {"goes to node1: the group fails back to its preferred node",
+                      "goes to node1: failback to its preferred node"});
     n.measure_outage(kPlanned);
     n.show_status(1);
 }

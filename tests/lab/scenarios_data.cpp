@@ -45,7 +45,7 @@ void postgresql_fails_over(Narrator& n) {
     db.power_on(1);
     n.cluster().start(1);
     db.judge_whole();
-    n.says(1, "on this node follows");
+    n.says(1, "on this node now replicates from");
     n.show(1, "data");
     n.tell("both copies have every acknowledged commit, and two primaries never acknowledged");
 }

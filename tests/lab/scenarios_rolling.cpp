@@ -74,6 +74,12 @@ std::string twice_deadtime(const Narrator& n) {
     return "deadtime " + hb::to_string(2 * n.settings().deadtime);
 }
 
+void says_node1_lacks_group(Narrator& n, const char* address) {
+    n.says_one_of(
+        2, {fmt::format("node1 does not have the group {}/24/eth0 in its haresources", address),
+            fmt::format("node1 does not know {}/24/eth0: its haresources differs", address)});
+}
+
 void change_on_both(Narrator& n, Apply apply) {
     const Files before(n);
     const Files slower = before.with(double_deadtime);
@@ -85,7 +91,7 @@ void change_on_both(Narrator& n, Apply apply) {
     more.write(n, 2);
     apply(n, 2);
     n.cluster().wait_all_active();
-    n.says(2, fmt::format("node1 does not have the group {}/24/eth0 in its haresources", kSecond));
+    says_node1_lacks_group(n, kSecond);
     n.nothing_moved();
     n.show_status(2);
     n.step("node1, the same: what it ran is handed over. Now both know the new group.");
@@ -103,7 +109,7 @@ void change_on_both(Narrator& n, Apply apply) {
     apply(n, 2);
     n.cluster().wait_all_active();
     wait_holder(n, 1, kSecond);  // it knows no other
-    n.says(2, fmt::format("node1 does not have the group {}/24/eth0 in its haresources", kThird));
+    says_node1_lacks_group(n, kThird);
     n.nothing_moved();
     n.step(fmt::format("node1, the same: {} is gone, {} there.", kSecond, kThird));
     other.write(n, 1);

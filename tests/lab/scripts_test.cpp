@@ -73,14 +73,14 @@ const Row kStarted[] = {
     {"errors", 1, "running", "thing::errors: an error of many"},
     {"endless", 1, "running", "thing::endless: xxxxxxxx"},
     {"reads", 1, "running", "thing::reads: nobody answers"},
-    {"lazy", 2, "running", "thing::lazy has failed (not running) right after its start"},
+    {"lazy", 2, "running", "thing::lazy failed right after it was started (not running)"},
     {"brief", 2, "running", "thing::brief has failed (not running)"},
     {"odd-code", 2, "running", "Return code 255 from /etc/ha.d/resource.d/thing"},
     {"binary", 1, "running", "Running /etc/ha.d/resource.d/thing binary start"},
     {"liar", 1, "running",
-     "thing::liar started successfully, but its status action does not report it as running"},
+     "thing::liar started successfully, but the result of its 'status' action is 'not running'"},
     {"silent", 1, "running",
-     "thing::silent started successfully, but its status action does not report"},
+     "thing::silent started successfully, but the result of its 'status' action is 'not running'"},
     {"mumbles", 1, "running", "thing::mumbles: is it running?"},
     {"director", 1, "running", "thing::director: ldirectord for x.cf is running"},
     {"stays", 1, "running", nullptr},
@@ -147,14 +147,16 @@ TEST_F(Scripts, come_to_the_end_that_the_manual_says) {
 
     const std::string held = node(1).read_file("/run/held");
     EXPECT_EQ(node(1).run({"kill", "-0", held.substr(0, held.find('\n'))}).exit_code, 0);
-    cluster().wait_log(1, "more lines were not logged");
+    cluster().wait_log(1, "more lines, which were not logged");
     EXPECT_LT(lab().log().count("node1", "a line of many"), 2000U);
 
     // A service that dies is back in place, and says so.
     node(1).remove_file("/run/thing.dies");
-    cluster().wait_log(1, "thing::dies has failed (not running): restarting it in place (1 of 2)");
+    cluster().wait_log(
+        1, "thing::dies has failed (not running): restarting it on this node (attempt 1 of 2)");
     cluster().wait("it is up again", [&] { return is_up(1, "dies"); });
-    wait_group("dies", 1, "running", "thing::dies failed (not running), restarted 1 of 2 times");
+    wait_group("dies", 1, "running",
+               "thing::dies failed (not running) and was restarted (attempt 1 of 2)");
 
     // Its status does not answer, twice in a row; nor does it before the new start.
     node(1).write_file("/run/stall", "");
@@ -174,7 +176,7 @@ TEST_F(Scripts, come_to_the_end_that_the_manual_says) {
     }
     wait_group(
         "worn", 0, "failed",
-        "the start is retried every few minutes (run 'hactl cleanup thing::worn' to retry now)");
+        "The start is retried every few minutes. To retry now, run 'hactl cleanup thing::worn'");
     hactl(1, {"cleanup", "thing::worn"});
     wait_group("worn", 1, "running");
 

@@ -97,8 +97,9 @@ TEST_F(Secrets, planted_everywhere_appear_in_no_output) {
     for (const char* path : {"/Marker-4/healthz?token=Marker-5", "/Marker-9?a=1&b=2", "/Marker-url",
                              "/Marker-10/node2"})
         wait_asked(path);
-    cluster().wait_log(2, "webhook: not delivered");
-    cluster().wait_log(2, "ntfy: not delivered");
+    EXPECT_THAT(cluster().wait_log(2, "the webhook message '").text,
+                HasSubstr("' was not delivered"));
+    EXPECT_THAT(cluster().wait_log(2, "the ntfy message '").text, HasSubstr("' was not delivered"));
 
     std::map<std::string, std::string> outputs;
     for (const char* command :
@@ -150,7 +151,7 @@ TEST_F(Secrets, health_and_notify_lines_have_one_rule_for_words) {
     EXPECT_EQ(arguments_of("notify"), "[notify]\n" + arrived + "[]\n");
     EXPECT_EQ(arguments_of("shell"), "[shell]\n" + arrived + "[node2]\n[a]\n[b]\n[]\n");
     EXPECT_EQ(arguments_of("second"), "[second]\n" + arrived + "[]\n");
-    cluster().wait_log(2, "both fails");
+    cluster().wait_log(2, "the health check 'both' fails");
 }
 
 }  // namespace

@@ -59,8 +59,8 @@ TEST_F(Serial, holds_the_cluster_together_when_the_network_is_cut) {
     for (unsigned n = 1; n <= 2; ++n)
         cluster().wait_log(n, "Starting serial heartbeat on tty /run/ttyS0 (38400 baud)");
     node(1).pull(Cable::kHeartbeat, Carrier::kKept);
-    says(1, "node2 is reachable only over /run/ttyS0: eth1 does not work");
-    says(2, "node1 is reachable only over /run/ttyS0: eth1 does not work");
+    says(1, "node2 is reachable only over /run/ttyS0; the heartbeat link on eth1 does not work");
+    says(2, "node1 is reachable only over /run/ttyS0; the heartbeat link on eth1 does not work");
     expect_quiet();
     cluster().wait("the line's round trip is shown", [&] {
         const nlohmann::json seen = cluster().link(1, kLine);
@@ -76,12 +76,12 @@ TEST_F(Serial, holds_the_cluster_together_when_the_network_is_cut) {
 TEST_F(Serial, cut_is_a_warning_and_nothing_more) {
     run(38400, true);
     cable().cut(true);
-    says(1, "node2 is reachable only over eth1: /run/ttyS0 does not work");
+    says(1, "node2 is reachable only over eth1; the heartbeat link on /run/ttyS0 does not work");
     wait_line("dead");
     expect_quiet();
     cable().cut(false);
     wait_line("up");
-    EXPECT_FALSE(lab().log().find("node", "packet loss is", log_))
+    EXPECT_FALSE(lab().log().find("node", "packet loss on", log_))
         << "a slow line leaves frames out";
 }
 
@@ -90,7 +90,7 @@ TEST_F(Serial, cut_with_the_network_is_a_refusal) {
     cable().cut(true);
     node(1).pull(Cable::kHeartbeat, Carrier::kKept);
     says(2, "node node1: is dead");
-    says(2, "is held by " + node(1).mac(Cable::kService));
+    says(2, "is in use by node1 (MAC address " + node(1).mac(Cable::kService) + ")");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }));
     cable().cut(false);
     cluster().wait_settled();
@@ -152,7 +152,7 @@ TEST_F(Serial, an_echo_is_named_and_no_peer) {
     wait_line("dead");
     expect_quiet();
     EXPECT_EQ(lab().log().count("node1", "this node is receiving its own heartbeats", log_), 1U);
-    EXPECT_FALSE(lab().log().find("node", "another host claims to be", log_));
+    EXPECT_FALSE(lab().log().find("node", "another host is also using the node name", log_));
     cable().loop_back(false);
     wait_line("up");
 }
@@ -160,7 +160,7 @@ TEST_F(Serial, an_echo_is_named_and_no_peer) {
 TEST_F(Serial, an_adapter_that_was_unplugged_is_used_again) {
     run(38400, true);
     cable().unplug(1);
-    says(1, "serial /run/ttyS0 is lost");
+    says(1, "serial line /run/ttyS0 can no longer be used");
     says(1, "Unable to open serial /run/ttyS0: No such file or directory");
     wait_line("dead");
     expect_quiet();
@@ -174,7 +174,7 @@ TEST_F(Serial, settings_that_somebody_else_changed_are_put_back) {
     // byte 3 would interrupt it. So stty is the child of a shell.
     const std::string stty = std::string("stty -F ") + kLine + " sane && :";
     ASSERT_EQ(node(1).run({"sh", "-c", stty}).exit_code, 0);
-    says(1, "another program changed its settings (a getty?)");
+    says(1, "another program, perhaps a getty, has changed the line's settings");
     says(1, "Starting serial heartbeat on tty /run/ttyS0");
     wait_line("up");
     expect_quiet();
@@ -203,8 +203,9 @@ TEST_F(Serial, a_line_that_is_a_terminal_is_refused) {
                       "getty");
     cluster().wait_log(1, "here");
     start_cluster();
-    cluster().wait_log(1,
-                       "Unable to open serial /run/ttyS0: the device is the terminal of python3");
+    const LogLine refusal =
+        cluster().wait_log(1, "Unable to open serial /run/ttyS0: the process python3 (pid ");
+    EXPECT_THAT(refusal.text, HasSubstr(") is using the device as its terminal"));
     node(1).kill("python3");
     wait_line("up");
 }

@@ -74,7 +74,7 @@ TEST_F(SetUpFiles, silent_and_slow_connections_do_not_block_a_join) {
     shell(2, "for i in {1..200}; do exec {c}<>/dev/tcp/" + words[1] +
                  "/694; ((i % 2)) || echo slow >&$c; done; sleep infinity >/dev/null 2>&1 &");
     EXPECT_THAT(hactl(2, {"join", words[1], std::string(32, '0')}, 3),
-                HasSubstr("a different secret"));
+                HasSubstr("not using the same secret"));
     hactl(2, words);
 }
 
@@ -117,8 +117,9 @@ TEST_F(FreshHosts, init_names_all_that_is_wrong_in_one_run) {
                "10.99.0.5/24", "nothing.service", "--heartbeat", "eht0"},
               6);
     for (const char* problem :
-         {"10.77.0.1 is node1's own address", "10.77.0.2 is in use", "fd77::2 is in use",
-          "10.99.0.5 is not in any network of node1", "nothing.service", "--heartbeat eht0"})
+         {"10.77.0.1 is node1's own address", "10.77.0.2 is already in use",
+          "fd77::2 is already in use", "10.99.0.5 is not in any network of node1",
+          "nothing.service", "cannot use eht0 for heartbeats"})
         EXPECT_THAT(said, HasSubstr(problem));
     EXPECT_THAT(hactl(1, {"init", "--address", "nginx"}, 6),
                 HasSubstr("'nginx' is not an IP address"));
@@ -141,13 +142,15 @@ TEST_F(FreshHosts, a_closed_port_is_found_before_anything_is_written) {
         node(n).open_firewall();
     }
     EXPECT_THAT(node(1).read_file("/run/init.out"), HasSubstr("has to allow incoming tcp/694"));
-    EXPECT_THAT(hactl(2, words), HasSubstr("both ways: udp/694 on eth0, udp/694 on eth1"));
+    EXPECT_THAT(hactl(2, words),
+                HasSubstr("in both directions on these links: udp/694 on eth0, udp/694 on eth1"));
 }
 
 TEST_F(FreshHosts, one_silent_link_of_two_is_a_warning) {
     node(2).pull(Cable::kHeartbeat, Carrier::kKept);
     EXPECT_THAT(hactl(2, invite("--address 10.77.0.100/24")),
-                HasSubstr("warning: udp/694 on eth1"));
+                HasSubstr("warning: node2 and the first host receive no packets from each other on "
+                          "udp/694 (interface eth1 of node2)"));
 }
 
 TEST_F(FreshHosts, the_files_suit_three_nodes_and_a_second_init_ignores_nothing) {
@@ -155,7 +158,7 @@ TEST_F(FreshHosts, the_files_suit_three_nodes_and_a_second_init_ignores_nothing)
     shell(1, "sed -i 's/^node .*/& node3/' ha.cf");
     hactl(1, {"check"});
     EXPECT_THAT(hactl(1, {"init", "--address", "10.77.0.101/24"}, 6),
-                HasSubstr("does not match --address 10.77.0.101/24"));
+                HasSubstr("does not match your arguments (--address 10.77.0.101/24"));
 }
 
 TEST_F(SetUpFiles, a_host_joins_one_whose_suite_runs_but_not_under_its_own) {
@@ -165,7 +168,7 @@ TEST_F(SetUpFiles, a_host_joins_one_whose_suite_runs_but_not_under_its_own) {
     EXPECT_THAT(hactl(2, words, 6),
                 HasSubstr("is already running on this host with a different configuration"));
     cluster().stop(2);
-    EXPECT_THAT(hactl(2, words), HasSubstr("both ways: udp/694 on eth1"));
+    EXPECT_THAT(hactl(2, words), HasSubstr("in both directions on these links: udp/694 on eth1"));
     nothing_moved();
 }
 

@@ -40,7 +40,7 @@ TEST_F(SourceAddress, goes_where_its_group_goes) {
 
     // The kernel takes the routes along with it; all come back.
     EXPECT_EQ(node(1).run({"ip", "addr", "del", "10.77.0.100/24", "dev", "eth0"}).exit_code, 0);
-    cluster().wait_log(1, "restarting it in place (1 of 3)");
+    cluster().wait_log(1, "restarting it on this node (attempt 1 of 3)");
     cluster().wait("node1 sends from it again", [&] { return sends_from_it(1); });
     cluster().wait_settled();
 

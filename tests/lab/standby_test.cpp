@@ -86,7 +86,7 @@ TEST_F(StandbyOfAService, is_not_done_while_it_stops) {
     hactl(1, {"standby", "--stay", "--no-wait"});
     wait_until_it_is("stopping");
     EXPECT_THAT(hactl(1, {"standby", "--stay", "--timeout", "1"}, 4),
-                HasSubstr("held: stopping on node1"));
+                HasSubstr("the group held is stopping on node1"));
     node(1).remove_file("/run/hold");
     hactl(1, {"standby", "--stay"});
     EXPECT_FALSE(node(1).has_file("/run/held"));
@@ -104,8 +104,9 @@ TEST_F(StandbyOfAService, is_not_done_after_its_stop_has_failed) {
 TEST_F(StandbyOfAService, is_not_done_while_it_stops_after_its_removal) {
     node(1).write_file("/run/hold", "");
     remove_it();
-    EXPECT_THAT(hactl(1, {"standby", "--stay", "--timeout", "1"}, 4),
-                HasSubstr("removed from haresources have not stopped"));
+    EXPECT_THAT(
+        hactl(1, {"standby", "--stay", "--timeout", "1"}, 4),
+        HasSubstr("node1 has not yet stopped the resources that were removed from haresources"));
     node(1).remove_file("/run/hold");
     hactl(1, {"standby", "--stay"});
     EXPECT_FALSE(node(1).has_file("/run/held"));

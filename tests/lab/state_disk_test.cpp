@@ -64,7 +64,7 @@ TEST_F(StateDisk, that_hangs_holds_nothing_up) {
         cluster().wait_settled();
     }
     EXPECT_FALSE(dog(1).expired());
-    EXPECT_EQ(lab().log().find("node1", "no longer sending watchdog keepalives", mark),
+    EXPECT_EQ(lab().log().find("node1", "has stopped sending keepalives to the watchdog", mark),
               std::nullopt);
     EXPECT_EQ(lab().log().find("node2", "node node1: is dead", mark), std::nullopt);
 
@@ -91,10 +91,7 @@ TEST_F(StateDisk, that_is_full_is_said_and_refuses_a_start) {
     const std::string before = kept(1);
     const std::size_t mark = lab().log().mark();
     node2_returns();
-    cluster().wait_log(
-        1,
-        "cannot save the other nodes' start counters (used to detect replayed heartbeats) to disk",
-        mark);
+    cluster().wait_log(1, "cannot save the generation numbers of the other nodes to disk", mark);
     EXPECT_EQ(kept(1), before);
     cluster().wait_settled();
     EXPECT_FALSE(dog(1).expired());
@@ -104,10 +101,9 @@ TEST_F(StateDisk, that_is_full_is_said_and_refuses_a_start) {
     cluster().wait_owner(2);
     const std::size_t stopped = lab().log().mark();
     cluster().start(1);
-    cluster().wait_log(1,
-                       "this node's start counter (generation) cannot be saved to disk, so the "
-                       "same value could be used again after a restart",
-                       stopped);
+    cluster().wait_log(
+        1, "ha-suite will not start, because it cannot save this node's generation number to disk",
+        stopped);
     cluster().wait("node1 does not start", [&] { return !cluster().is_running(1); });
     must(1, {"rm", std::string(kStateDir) + "/junk"});
     cluster().start(1);

@@ -53,7 +53,7 @@ TEST_F(Switches, that_pass_no_question_from_nobody_make_no_second_owner) {
     lab().switch_network().ip("link set " + node(1).port(Cable::kService) +
                               " type bridge_slave neigh_suppress on\n");
     node(1).block_heartbeats(Direction::kBoth);
-    says(2, "is held by");
+    says(2, "is in use by");
     cluster().wait_owner(1);
 }
 
@@ -84,7 +84,7 @@ TEST_F(Switches, that_lose_long_packets_pass_short_ones) {
     for (unsigned n : {1U, 2U})
         lab().switch_network().ip("link set " + node(n).port(Cable::kHeartbeat) + " mtu 1300\n");
     cluster().start_all();
-    cluster().wait_log(1, "only small heartbeat packets get through");
+    cluster().wait_log(1, "large heartbeat packets are being lost");
     cluster().wait_settled();
     node2_takes_over();
 }
@@ -97,7 +97,7 @@ TEST_F(Switches, that_answer_for_the_dead_are_not_believed_once_it_is_known_to_b
     {
         const Noise fabric(lab(), bytes_of(arp_request(parse_mac(mac), parse_mac(mac),
                                                        Cluster::kVip, Cluster::kVip)));
-        says(2, "is held by " + mac);
+        says(2, "is in use by node1 (MAC address " + mac + ")");
         hactl(2, {"fence", "confirm", "node1"});
         cluster().wait_owner(2);
     }

@@ -93,8 +93,8 @@ TEST_F(Troubles, a_daemon_or_a_program_that_keeps_failing) {
     cluster().write_script("/etc/ha.d/picky",
                            "#!/bin/sh\n[ -e /run/go ] || exit 3\ncat; sleep 999\n");
     start_cluster();
-    named("notify-fails", "/etc/ha.d/picky keeps failing on node1: exited with return code 3");
-    named("program-fails", "/etc/ha.d/picky keeps failing on node1: exited with return code 3");
+    named("notify-fails", "'/etc/ha.d/picky' keeps failing on node1: exited with return code 3");
+    named("program-fails", "'/etc/ha.d/picky' keeps failing on node1: exited with return code 3");
     for (int i = 0; i < 4; ++i)
         cluster().respawn(1, "hb-membership");
     named("daemon-crashes", "hb-membership keeps crashing on node1");
@@ -140,7 +140,7 @@ TEST_F(Troubles, messages_count_only_when_they_arrive) {
     node(2).power_off();
     cluster().wait("it is named", [&] { return said(1, "messages-undelivered").contains("301"); });
     node(1).write_file("/run/repaired", "");
-    EXPECT_THAT(hactl(1, test), HasSubstr("hb-message webhook: delivered"));
+    EXPECT_THAT(hactl(1, test), HasSubstr("'hb-message webhook' (line 7 of ha.cf) was delivered"));
     EXPECT_THAT(node(1).read_file("/run/message"),
                 HasSubstr(R"("subject":"test message from node1","health":"at risk")"));
     cluster().wait("it is over", [&] { return said(1, "messages-undelivered").empty(); });

@@ -74,7 +74,8 @@ TEST_F(Upgrade, every_node_says_where_a_restart_is_due) {
     for (const unsigned asked : {1U, 2U}) {
         wait_release(asked, 2, kVersion, true);
         wait_release(asked, 1, kVersion, false);
-        EXPECT_THAT(hactl(asked, {"status"}), HasSubstr("A restart is due on node2:"));
+        EXPECT_THAT(hactl(asked, {"status"}),
+                    HasSubstr("ha-suite needs a restart on node2, because"));
         EXPECT_THAT(hactl(asked, {"status", "--check"}), HasSubstr("All well"));
     }
     cluster().respawn(2, "hb-membership");
@@ -148,7 +149,7 @@ class BesideRelease : public Upgrade {
 
 TEST_F(BesideRelease, apply_is_refused_while_a_node_does_not_know_it) {
     run_with_release(kReleaseBeforeApply, {2});
-    EXPECT_THAT(hactl(1, {"apply"}, 3), HasSubstr("runs an older ha-suite"));
+    EXPECT_THAT(hactl(1, {"apply"}, 3), HasSubstr("runs an older version of ha-suite"));
     EXPECT_THAT(hactl(2, {"apply"}, 5), HasSubstr("too old to understand the request"));
 }
 
@@ -157,7 +158,7 @@ TEST_F(BesideRelease, daemons_that_tell_no_version_are_shown_as_the_first) {
     wait_release(1, 2, kUntoldVersion, nullptr);
     wait_release(2, 2, kUntoldVersion, true);
     wait_release(2, 1, nullptr, nullptr);
-    EXPECT_THAT(hactl(2, {"status"}), HasSubstr("A restart is due on node2:"));
+    EXPECT_THAT(hactl(2, {"status"}), HasSubstr("ha-suite needs a restart on node2, because"));
 }
 
 TEST_F(BesideRelease, a_change_of_all_nodes_waits_for_the_upgrade) {
@@ -186,7 +187,8 @@ TEST_F(BesideRelease, files_travel_both_ways_and_no_new_key_does) {
     EXPECT_THAT(hactl(1, {"key", "rotate"}, 3),
                 HasSubstr("node2 runs ha-suite 0.1.0 and must be upgraded"));
     EXPECT_THAT(hactl(2, {"key", "rotate"}, 3), HasSubstr("Restart ha-suite"));
-    EXPECT_THAT(node(1).run({old_hactl, "key", "rotate"}).err, HasSubstr("must be upgraded"));
+    EXPECT_THAT(node(1).run({old_hactl, "key", "rotate"}).err,
+                HasSubstr("upgrade all nodes that still run ha-suite 0.1.0 first"));
     for (const unsigned n : {1U, 2U})
         EXPECT_EQ(node(n).read_file("/etc/ha.d/authkeys"), keys);
     nothing_moved();
@@ -198,7 +200,9 @@ TEST_F(BesideRelease, what_an_apply_has_stored_is_given_on_after_the_upgrade) {
                    "health all word=\"a\" user=daemon script /bin/true a|b"};
     run_with_release(kFirstReleaseWithApply, {1, 2}, config);
     upgrade(1);
-    EXPECT_THAT(hactl(1, {"status"}), Not(HasSubstr("differs")));
+    EXPECT_THAT(hactl(1, {"status"}),
+                Not(testing::AnyOf(HasSubstr("differs"),
+                                   HasSubstr("does not have the same configuration"))));
     EXPECT_EQ(cluster().stop(1), 0);
     in_node(2, "echo '# while node1 was away' >> /etc/ha.d/haresources");
     cluster().wait("node2 applies alone",

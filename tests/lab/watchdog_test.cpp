@@ -53,14 +53,16 @@ TEST_F(Watchdog, kill_of_a_daemon_does_not) {
             cluster().respawn(1, daemon);
     cluster().wait_settled();
     EXPECT_TRUE(stays([&] { return !dog(1).expired(); }));
-    EXPECT_EQ(lab().log().find("node1", "no longer sending watchdog keepalives"), std::nullopt);
+    EXPECT_EQ(lab().log().find("node1", "has stopped sending keepalives to the watchdog"),
+              std::nullopt);
 }
 
 TEST_F(Watchdog, a_daemon_that_hangs_resets_the_host) {
     run_with_watchdogs();
     node(1).signal("hb-resource", SIGSTOP);
     cluster().wait_log(1,
-                       "no longer sending watchdog keepalives: hb-resource has not reported for");
+                       "has stopped sending keepalives to the watchdog, because hb-resource has "
+                       "shown no sign of life for");
     wait_reset(1);
     cluster().wait_owner(2);
 }
@@ -98,7 +100,7 @@ TEST_F(Watchdog, what_cannot_be_stopped_is_left_to_it) {
     run_with_watchdogs(config);
     node(1).write_file("/run/stuck", "");
     cluster().stop(1);
-    cluster().wait_log(1, "running after a failed stop: the watchdog stays armed");
+    cluster().wait_log(1, "failed to stop and may still be running. The watchdog stays armed");
     EXPECT_TRUE(lab().addresses().holders(Cluster::kVip).contains(1));  // the address stays with it
     wait_reset(1);
     cluster().wait_owner(2);
@@ -136,8 +138,8 @@ TEST_F(Watchdog, is_evidence_where_a_lost_node_has_to_let_go) {
                    .find("waiting for the watchdog to reset") != std::string::npos;
     });
     cluster().wait_log(1,
-                       "no longer sending watchdog keepalives: hb-resource could not release its "
-                       "resources in time");
+                       "has stopped sending keepalives to the watchdog, because hb-resource could "
+                       "not release its resources in time");
     cluster().wait("the watchdog of node1 runs off, and until then nobody takes it", [&] {
         const bool taken = has_thing(2) || has_thing(3);
         EXPECT_FALSE(taken) << "taken before the reset";

@@ -45,13 +45,14 @@ TEST_F(Why, a_move_has_one_id_on_both_nodes) {
     says(1, "[" + id + "]");
     says(2, "[" + id + "]");
     const CommandResult text = cluster().hactl(2, {"why", group()});
-    EXPECT_TRUE(text.out.starts_with(group() + " runs on node2, since ")) << text.out;
+    EXPECT_TRUE(text.out.starts_with(group() + " runs on node2. This has been the case since "))
+        << text.out;
 }
 
 TEST_F(Why, a_group_that_is_nowhere_waits_for_something) {
     run_cluster();
     node(2).block_heartbeats(Direction::kBoth);
-    says(2, "is held by");
+    says(2, "is in use by");
     const nlohmann::json said = why(2);
     EXPECT_NE(said.at("state"), "running");
     const auto& words = said.at("nodes");
@@ -61,7 +62,7 @@ TEST_F(Why, a_group_that_is_nowhere_waits_for_something) {
     };
     EXPECT_FALSE(word("node1").at("heard"));
     EXPECT_EQ(word("node1").at("state"), "running");
-    EXPECT_THAT(word("node2").at("waits_for").get<std::string>(), HasSubstr("held by"));
+    EXPECT_THAT(word("node2").at("waits_for").get<std::string>(), HasSubstr("in use by"));
     EXPECT_TRUE(std::ranges::any_of(said.at("history"), [](const nlohmann::json& moment) {
         return moment.at("kind") == "waits" && moment.at("node") == "node2";
     })) << said.dump(2);

@@ -87,7 +87,7 @@ TEST_F(Witness, keeps_a_group_from_running_twice_when_the_nodes_lose_each_other)
     run_with_witness();
     lab().split({1}, {2});
     says(2, "node node1: is dead");
-    says(2, "not taking over thing: the witness has not voted for this node");
+    says(2, "not taking over thing: the witness has not voted for the takeover");
     EXPECT_TRUE(stays([&] { return has_thing(1) && !has_thing(2); }));
     nothing_moved();
     lab().heal();
@@ -163,7 +163,7 @@ TEST_F(Witness, is_not_changed_on_a_node_that_needs_its_support) {
     node(1).pull(Cable::kHeartbeat, Carrier::kKept);
     says(1, "is dead");
     hactl(1, {"witness", "remove"});
-    EXPECT_TRUE(hactl(1, {"reload"}, 3).contains("would stop this node's groups"));
+    EXPECT_TRUE(hactl(1, {"reload"}, 3).contains("would stop the local groups"));
     both_groups_stayed();
 }
 
@@ -225,8 +225,8 @@ TEST_P(WitnessCuts, never_give_a_group_two_owners) {
         return both_groups_stayed();
     }
     says(1,
-         "this node cannot reach its peer and does not have the witness's vote: stopping all "
-         "resources");
+         "stopping all resources, because this node has lost contact with its peer and the witness "
+         "has not voted for this node");
     cluster().wait("node1 has let go", [&] { return !has_thing(1) && !node(1).holds(kVip); });
     if (GetParam().owner == 0) {
         EXPECT_TRUE(stays([&] { return !has_thing(2) && !node(2).holds(kVip); }));

@@ -21,7 +21,8 @@ struct ReloadChange {
     std::string refused;          // why that needs a restart; empty: it takes effect
     std::string note;             // what that does, or what it does not touch; may be empty
     bool is_new_address = false;  // a named group has another first resource
-    // A group that may be running gets these addresses, for which no gate asks the network.
+    // The group gets these addresses. No gate asks the network for them while all nodes are
+    // present.
     std::vector<IpAddress> gained = {};
     // The difference as a sentence, for a change that is not a plain setting; otherwise empty.
     std::string wording = {};

@@ -218,14 +218,15 @@ class Planner {
     void groups() {
         const Settings& before = running_.settings;
         const Settings& after = fresh_.settings;
-        const auto add_group = [&](const GroupName& name, const Position& at, std::string was,
+        const auto add_group = [&](const Group& group, const GroupName& name, std::string was,
                                    std::string is, const char* note) {
+            const std::string& shown = group.shown();
             std::string wording =
-                fmt::format("the line of group {} changes from '{}' to '{}'", name, was, is);
-            if (was.empty()) wording = fmt::format("group {} is new; its line is '{}'", name, is);
+                fmt::format("the line of group {} changes from '{}' to '{}'", shown, was, is);
+            if (was.empty()) wording = fmt::format("group {} is new; its line is '{}'", shown, is);
             if (is.empty())
-                wording = fmt::format("group {} was removed; its line was '{}'", name, was);
-            found_.push_back({.at = place_of(at),
+                wording = fmt::format("group {} was removed; its line was '{}'", shown, was);
+            found_.push_back({.at = place_of(is.empty() ? Position{} : group.position),
                               .what = fmt::format("group {}", name),
                               .before = std::move(was),
                               .after = std::move(is),
@@ -241,13 +242,12 @@ class Planner {
         for (const Group& group : before.groups)
             if (std::ranges::find(after.groups, group.name, &Group::name) == after.groups.end() &&
                 !is_readdressed(group, before, after))
-                add_group(group.name, {}, words_of(before, group), "",
+                add_group(group, group.name, words_of(before, group), "",
                           "the group will be stopped, and will not be started on any other node");
         for (const Group& group : after.groups) {
             if (const Group* const former = under_other_name(group, after, before);
                 former != nullptr && is_readdressed(*former, before, after)) {
-                add_group(group.label, group.position, words_of(before, *former),
-                          words_of(after, group),
+                add_group(group, group.label, words_of(before, *former), words_of(after, group),
                           "the address is replaced; the group's other resources keep running");
                 found_.back().refused =
                     "all nodes must switch to the group's new address at the same time. Run 'hactl "
@@ -263,23 +263,21 @@ class Planner {
             if (was == is) continue;
             if (old == before.groups.end())
                 add_group(
-                    group.name, group.position, was, is,
+                    group, group.name, was, is,
                     "the group will start as soon as it is listed in haresources on all nodes");
             else if (same_resources(*old, group) && old->preferred == group.preferred)
-                add_group(group.name, group.position, was, is,
+                add_group(group, group.name, was, is,
                           old->label == group.label ? "only the replication options are changed"
                                                     : "only the displayed name changes");
             else if (same_resources(*old, group))
-                add_group(group.name, group.position, was, is,
+                add_group(group, group.name, was, is,
                           "the group gets a new preferred node, and moves to that node if "
                           "auto_failback is on");
             else
-                add_group(group.name, group.position, was, is,
+                add_group(group, group.name, was, is,
                           "removed resources will be stopped, and new resources will be started; "
                           "the group's other resources keep running");
-            if (old != before.groups.end() || under_other_name(group, after, before) != nullptr ||
-                std::ranges::count(group.resources, kRoutedType, &Resource::type) > 0)
-                found_.back().gained = new_addresses(group, layout_before);
+            found_.back().gained = new_addresses(group, layout_before);
             if (const auto moved = moved_into(group, layout_before, layout_after))
                 found_.back().refused = fmt::format(
                     "{} was in group {}, and may still run on another node. To avoid the restart, "

@@ -245,6 +245,23 @@ TEST_F(NodeChange, a_wrong_new_address_is_refused) {
     service_was_left_alone();
 }
 
+TEST_F(NodeChange, a_new_group_cannot_take_the_address_of_a_host) {
+    run_members(2);
+    const std::string before = node(2).read_file("/etc/ha.d/haresources");
+    for (const auto& [address, why] : {std::pair{"10.77.0.1/24", "is already in use on"},
+                                       {"10.77.0.2/24", "node2's own address"},
+                                       {"10.77.0.2/24/eth0", "node2's own address"},
+                                       {"10.77.0.254/24/eth0", "is already in use on"},
+                                       {"192.168.9.9", "is not in any network of node2"}}) {
+        node(2).write_file("/etc/ha.d/haresources",
+                           fmt::format("{}node1 other = {}\n", before, address));
+        EXPECT_THAT(hactl(2, {"apply"}, 6), HasSubstr(why));
+    }
+    node(2).write_file("/etc/ha.d/haresources", before + "node1 other = 10.77.0.101/24/later0\n");
+    hactl(2, {"apply", "--dry-run"});
+    nothing_moved();
+}
+
 TEST_F(NodeChange, an_owner_that_cannot_add_the_new_address_stops_the_whole_group) {
     run_members(2);
     node(1).network().ip("link add v0 type veth peer name v1\n");

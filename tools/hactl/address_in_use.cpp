@@ -58,8 +58,11 @@ std::vector<std::string> addresses_in_use(const std::vector<config::AddressSpec>
 std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& changes,
                                             const std::string& config_dir) {
     std::set<IpAddress> gained;
-    for (const ReloadChange& change : changes)
+    std::set<IpAddress> of_new_groups;
+    for (const ReloadChange& change : changes) {
         gained.insert(change.gained.begin(), change.gained.end());
+        if (change.before.empty()) of_new_groups.insert(change.gained.begin(), change.gained.end());
+    }
     const auto here = facts_of_this_host(config_dir);
     if (gained.empty() || !here) return {};
     auto specs = config::group_addresses(config::load_directory(config_dir).settings);
@@ -73,9 +76,13 @@ std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& cha
         return spec.peer && interface_for(spec, *here) == nullptr;
     });
     std::vector<std::string> problems = addresses_in_use(specs, *here);
-    for (const config::AddressSpec& spec : specs)
+    for (const config::AddressSpec& spec : specs) {
+        // An earlier resource of a new group may create the interface that the address names.
+        const bool may_come_later = of_new_groups.contains(spec.address) && !spec.interface.empty();
+        if (may_come_later && holder_of(spec.address, *here) == nullptr) continue;
         for (std::string& problem : address_problems(spec, *here))
             problems.push_back(std::move(problem));
+    }
     return problems;
 }
 

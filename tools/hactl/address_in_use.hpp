@@ -16,7 +16,7 @@ namespace hb::hactl {
 [[nodiscard]] std::vector<std::string> addresses_in_use(
     const std::vector<config::AddressSpec>& addresses, const HostFacts& here);
 
-// Checks the addresses that a reload would give to existing groups, as `hactl init` checks its own.
+// Checks the addresses that a reload would give to groups, as `hactl init` checks its own.
 [[nodiscard]] std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& changes,
                                                           const std::string& config_dir);
 

@@ -67,7 +67,7 @@ TEST_F(Flood, of_garbage_and_forged_frames_does_no_harm) {
 
     cluster().wait_settled();
     nothing_moved();
-    unsaid({"is dead", ": dead", "flaps: it has gone down"});
+    unsaid({"is dead", ": dead", "eth1 dead.", "flaps: it has gone down"});
     for (const unsigned n : {1U, 2U}) {
         const std::string name = node(n).name();
         SCOPED_TRACE(name);

@@ -241,7 +241,8 @@ TEST_F(Privileges, addresses_need_no_sys_admin) {
 
     node(1).write_file("/etc/ha.d/haresources",
                        "node1 10.77.0.100/24/eth0 Filesystem::/dev/null::/mnt::ext4\n");
-    EXPECT_THAT(hactl(1, {"reload"}, 6), HasSubstr("needs CAP_SYS_ADMIN"));
+    EXPECT_THAT(hactl(1, {"reload"}, 6),
+                HasSubstr("needs the following capabilities: CAP_SYS_ADMIN"));
     node(1).signal(*master, SIGTERM);
     ASSERT_TRUE(node(1).wait_exit(*master, Cluster::kGenerous));
     EXPECT_EQ(master->exit_code(), 0);

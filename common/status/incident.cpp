@@ -5,10 +5,12 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "common/base/text.hpp"
 #include "common/base/words.hpp"
+#include "common/status/downtime.hpp"
 #include "common/status/problem.hpp"
 
 namespace hb {
@@ -33,6 +35,22 @@ std::pair<Level, std::int64_t> weight_of(const Event& event) {
     const bool is_move =
         field_of(event, "HB_AFTER") == "move" && field_of(event, kPlannedField) != "no";
     return {is_move ? Level::kNotice : Level::kError, interval_ms_of(event).value_or(0)};
+}
+
+constexpr const char* kOngoingField = "HB_ONGOING";
+
+// The saved timeline of another node may be older than the end of the outage.
+bool is_open_outage(const Episode& episode, const Incident& outage) {
+    return field_of(outage.event, kOngoingField) == "yes" &&
+           std::ranges::none_of(episode, [&](const Incident& later) {
+               return later.at_ms > outage.at_ms && tells_downtime(later.event) &&
+                      field_of(later.event, "HB_GROUP") == field_of(outage.event, "HB_GROUP");
+           });
+}
+
+// A line of a log file has only a level and a text, so a start-up warning looks like a failure.
+bool is_plain_line(const Incident& incident) {
+    return incident.event.id == "log-line";
 }
 
 }  // namespace
@@ -112,13 +130,19 @@ Event unserved_event(const GroupName& group, const std::string& shown, Duration 
             {{"HB_GROUP", group}, {"HB_INTERVAL_MS", std::to_string(to_ms(length))}}};
 }
 
+Event still_unserved_event(const GroupName& group, const std::string& shown, Duration length) {
+    Event event = unserved_event(group, shown, length);
+    event.text = fmt::format("{} has been without service for {}, and is still down", shown,
+                             people_time(length));
+    event.fields.emplace_back(kOngoingField, "yes");
+    return event;
+}
+
 std::vector<Incident> open_outages(const ClusterStatus& status, std::int64_t now_ms) {
     std::vector<Incident> outages;
     for (const GroupSummary& group : status.groups) {
         if (!group.down_for || *group.down_for < kStepTime) continue;
-        Event event = unserved_event(group.name, group.shown(), *group.down_for);
-        event.text = fmt::format("{} has been without service for {}, and is still down",
-                                 group.shown(), people_time(*group.down_for));
+        Event event = still_unserved_event(group.name, group.shown(), *group.down_for);
         event.fields.emplace_back("HB_REASON", group.reason);
         outages.push_back({now_ms, std::move(event), status.nodes.at(rank(status.self)).name});
     }
@@ -167,20 +191,37 @@ std::vector<Episode> episodes_of(std::vector<Incident> incidents) {
     return episodes;
 }
 
-const Event& worst_of(const Episode& episode) {
-    const auto weight = [](const Incident& incident) { return weight_of(incident.event); };
-    return std::ranges::max_element(episode, {}, weight)->event;
+bool has_open_outage(const Episode& episode) {
+    return std::ranges::any_of(episode,
+                               [&](const Incident& i) { return is_open_outage(episode, i); });
+}
+
+const Incident& worst_of(const Episode& episode) {
+    const auto weight = [&](const Incident& i) {
+        return std::tuple(i.event.id == "split-brain", is_open_outage(episode, i),
+                          weight_of(i.event));
+    };
+    return *std::ranges::max_element(episode, {}, weight);
 }
 
 std::string headline_of(const Episode& episode) {
-    const Event& worst = worst_of(episode);
-    const auto more = std::ranges::count_if(episode, [&](const Incident& incident) {
-        return &incident.event != &worst && tells_downtime(incident.event);
-    });
-    if (more == 0) return worst.text;
+    const Incident& incident = worst_of(episode);
+    const Event& worst = incident.event;
+    if (is_plain_line(incident))
+        return fmt::format("this incident has {}, and its highest log level is '{}'",
+                           counted(episode.size(), "message"), to_string(worst.level));
+    // Several groups and nodes may report one interruption. It counts once, as in the figures.
+    const DowntimeSummary summary = summarize_downtimes(downtimes_of(episode), {0, kLatestMs});
+    const std::size_t all = summary.outages.size() + summary.moves.size();
+    const std::size_t quoted = tells_downtime(worst) ? 1 : 0;
+    if (all <= quoted) return worst.text;
     return fmt::format("{} (and {} of service)", worst.text,
-                       counted(static_cast<std::size_t>(more),
-                               tells_downtime(worst) ? "more interruption" : "interruption"));
+                       counted(all - quoted, quoted > 0 ? "more interruption" : "interruption"));
+}
+
+std::int64_t headline_ms(const Episode& episode) {
+    const Incident& worst = worst_of(episode);
+    return is_plain_line(worst) ? episode.front().at_ms : worst.at_ms;
 }
 
 std::string episodes_json(const std::vector<Episode>& episodes) {

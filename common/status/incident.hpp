@@ -33,6 +33,9 @@ struct Incident {
 // Describes an outage that no start of the group has ended.
 [[nodiscard]] Event unserved_event(const GroupName& group, const std::string& shown,
                                    Duration length);
+// Describes an outage that is still going on.
+[[nodiscard]] Event still_unserved_event(const GroupName& group, const std::string& shown,
+                                         Duration length);
 // Returns the outages that are going on. No log has them, because an outage is logged at its end.
 [[nodiscard]] std::vector<Incident> open_outages(const ClusterStatus& status, std::int64_t now_ms);
 
@@ -53,9 +56,14 @@ using Episode = std::vector<Incident>;
 
 // Without what is no news to an admin. The oldest first.
 [[nodiscard]] std::vector<Episode> episodes_of(std::vector<Incident> incidents);
-[[nodiscard]] const Event& worst_of(const Episode& episode);
-// The line of the worst event.
+// Was an outage still going on at the end of the episode?
+[[nodiscard]] bool has_open_outage(const Episode& episode);
+// A split brain comes first, then an outage that is going on, and then the most severe event.
+[[nodiscard]] const Incident& worst_of(const Episode& episode);
+// Quotes the worst event. The lines of a log file cannot be ranked, so they are only counted.
 [[nodiscard]] std::string headline_of(const Episode& episode);
+// Returns the time of the event that the headline quotes, or else that of the first event.
+[[nodiscard]] std::int64_t headline_ms(const Episode& episode);
 
 // `hactl timeline --json`, and what hb-web keeps on disk.
 [[nodiscard]] std::string episodes_json(const std::vector<Episode>& episodes);

@@ -63,7 +63,7 @@ Badge badge_of(const Episode& events, const std::vector<Downtime>& downtimes) {
     const auto count = [&](Downtime::Kind kind) {
         return std::ranges::count(downtimes, kind, &Downtime::kind);
     };
-    const Event& worst = worst_of(events);
+    const Event& worst = worst_of(events).event;
     if (count(Downtime::Kind::kOutage) > 0) return {"bad fill", "Outage"};
     if (worst.level >= Level::kError || (worst.level >= Level::kWarn && worst.id == "node-dead"))
         return {"bad fill", "Failure"};
@@ -173,18 +173,17 @@ std::string episode(const Episode& events, std::size_t most_lines) {
     const std::vector<Downtime> downtimes = downtimes_of(events);
     const Badge badge = badge_of(events, downtimes);
     const Incident& first = events.front();
-    const auto worst =
-        std::ranges::find(events, &worst_of(events), [](const Incident& i) { return &i.event; });
     // The id stays the same while an outage goes on, so that an update leaves it open.
     const char kind = is_remark(first.event) ? 'r' : tells_downtime(first.event) ? 'd' : 'e';
     std::string text = fmt::format(
         "<details id=\"{}{}\"><summary><b class=\"sign {}\">{}</b> <time>{}</time> "
         "<span>{}</span></summary>\n<div>\n",
-        kind, began_ms(first), badge.classes, badge.word, date_and_time(began_ms(*worst)),
+        kind, began_ms(first), badge.classes, badge.word, date_and_time(headline_ms(events)),
         as_markup(headline_of(events)));
     if (!downtimes.empty())
         text +=
-            fmt::format("<p>Clients were without service for {}.</p>\n",
+            fmt::format("<p>Clients {} without service for {}.</p>\n",
+                        has_open_outage(events) ? "have been" : "were",
                         length(summarize_downtimes(downtimes, {0, events.back().at_ms}).total_ms));
     text +=
         "<table>\n<thead><tr><th scope=\"col\">Time</th><th scope=\"col\">Event</th></tr></thead>\n"

@@ -84,7 +84,7 @@ bool Incidents::note_causes(const ClusterStatus& status, std::int64_t now_ms) {
 }
 
 std::optional<Incident> Incidents::unserved(const GroupName& group, const Away& away,
-                                            std::int64_t now_ms) const {
+                                            std::int64_t now_ms, bool goes_on) const {
     const std::int64_t from_ms = away.down_ms.value_or(now_ms);
     const auto tells_it = [&](const Incident& i) {
         return i.at_ms > now_ms - kPassingMs && tells_downtime(i.event) &&
@@ -93,7 +93,8 @@ std::optional<Incident> Incidents::unserved(const GroupName& group, const Away& 
     };
     const std::int64_t ms = now_ms - from_ms;
     if (ms < kPassingMs || std::ranges::any_of(all_, tells_it)) return std::nullopt;
-    return Incident{now_ms, unserved_event(group, away.shown, std::chrono::milliseconds(ms))};
+    const auto describe = goes_on ? still_unserved_event : unserved_event;
+    return Incident{now_ms, describe(group, away.shown, std::chrono::milliseconds(ms))};
 }
 
 bool Incidents::watch(std::int64_t now_ms) {
@@ -104,9 +105,13 @@ bool Incidents::watch(std::int64_t now_ms) {
 }
 
 std::vector<Incident> Incidents::until(std::int64_t now_ms) const {
+    return with_outages(now_ms, true);
+}
+
+std::vector<Incident> Incidents::with_outages(std::int64_t now_ms, bool go_on) const {
     std::vector<Incident> all(all_.begin(), all_.end());
     for (const auto& [name, away] : away_)
-        if (auto outage = unserved(name, away, now_ms)) all.push_back(std::move(*outage));
+        if (auto outage = unserved(name, away, now_ms, go_on)) all.push_back(std::move(*outage));
     if (watched_ms_ && now_ms - *watched_ms_ > kGapMs)
         all.push_back(unwatched(*watched_ms_, now_ms));
     return all;
@@ -130,7 +135,7 @@ bool Incidents::look(const ClusterStatus& before, const ClusterStatus& after, st
         if (!away.contains(name) && now_ms - was.since_ms < kPassingMs)
             is_news = forget_reasons(name, was.since_ms) || is_news;
         if (away.contains(name) && away.at(name).down_ms) continue;
-        if (auto outage = unserved(name, was, now_ms)) {
+        if (auto outage = unserved(name, was, now_ms, false)) {
             add(std::move(*outage));
             is_news = true;
         }
@@ -164,7 +169,8 @@ void Incidents::recall(std::vector<Incident> incidents) {
 }
 
 std::string Incidents::text(std::int64_t now_ms) const {
-    std::vector<Incident> newest = until(now_ms);
+    // The process that reads this text cannot know whether the outages went on.
+    std::vector<Incident> newest = with_outages(now_ms, false);
     std::string text = episodes_json(episodes_of(newest));
     while (text.size() > kMostBytes) {
         newest.erase(newest.begin(),

@@ -73,7 +73,9 @@ class Incidents {
     };
     // Returns nothing if the outage is short, or if the start of the group has told its length.
     [[nodiscard]] std::optional<Incident> unserved(const GroupName& group, const Away& away,
-                                                   std::int64_t now_ms) const;
+                                                   std::int64_t now_ms, bool goes_on) const;
+    // Adds the present outages and gap to the record. `go_on` says whether those outages continue.
+    [[nodiscard]] std::vector<Incident> with_outages(std::int64_t now_ms, bool go_on) const;
 
     std::optional<std::int64_t> watched_ms_;
     std::map<GroupName, Away> away_;

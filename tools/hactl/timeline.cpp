@@ -106,7 +106,7 @@ std::string show_timeline(const std::vector<Episode>& episodes,
             width = std::max(width, incident.seen_by.size());
     for (const Episode& episode : episodes) {
         text += fmt::format("{}{}  {}\n", text.empty() ? "" : "\n",
-                            html::date_and_time(episode.front().at_ms), headline_of(episode));
+                            html::date_and_time(headline_ms(episode)), headline_of(episode));
         for (const Incident& incident : episode)
             text += fmt::format("  {}  {:<{}}  {}\n", html::time_with_ms(incident.at_ms),
                                 incident.seen_by, width, line_of(incident));

@@ -165,6 +165,29 @@ TEST(Page, CountsAnOutageThatNoStartHasEnded) {
     EXPECT_EQ(figure_in(incidents, kNow + kPageDay, "Without service"), "8.00 s");
 }
 
+TEST(Page, UsesThePastTenseOnlyForAnOutageThatIsOver) {
+    ClusterStatus well = control::two_nodes();
+    well.groups.pop_back();
+    ClusterStatus cut = well;
+    cut.groups[0].unreachable = true;
+    Incidents incidents;
+    incidents.look(well, cut, kNow);
+    const std::string text = page(cut, kNow, incidents, kNow + 5000);
+    EXPECT_THAT(text, HasSubstr("has been without service for 5 s, and is still down"));
+    EXPECT_THAT(text, HasSubstr("Clients have been without service for 5.00 s."));
+    EXPECT_THAT(incidents.text(kNow + 5000), Not(HasSubstr("still down")));
+    incidents.look(cut, well, kNow + 8000);
+    EXPECT_THAT(page(well, kNow, incidents, kNow + 9000), HasSubstr("was without service for 8 s"));
+}
+
+TEST(Page, ShowsASplitBrainAsTheHeadline) {
+    Incidents incidents;
+    incidents.see(kTakeover, kNow);
+    EXPECT_TRUE(incidents.see({"split-brain", Level::kError, "web ran twice", {}}, kNow + 1));
+    EXPECT_THAT(page(control::two_nodes(), kNow, incidents, kNow + 2),
+                HasSubstr("<span>web ran twice"));
+}
+
 TEST(Page, CallsAMovePlannedOnlyIfItsCauseSaysSo) {
     for (const auto& [cause, badge] : {std::pair{CauseKind::kMove, ">Planned move</b>"},
                                        std::pair{CauseKind::kHealth, ">Outage</b>"},

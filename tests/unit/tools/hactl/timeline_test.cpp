@@ -3,6 +3,7 @@
 
 #include <gmock/gmock.h>
 
+#include "common/status/incident_html.hpp"
 #include "tests/unit/tools/control/scene.hpp"
 
 namespace hb::hactl {
@@ -160,6 +161,34 @@ TEST(Timeline, TheReportCountsAnOutageThatIsGoingOn) {
     EXPECT_THAT(report,
                 HasSubstr("10.0.0.6 has been without service for 5 min, and is still down"));
     EXPECT_THAT(report, HasSubstr("<dt>Without service</dt><dd>5 min 0 s</dd>"));
+}
+
+TEST(Timeline, ASplitBrainComesFirstAndThenAnOutageThatIsGoingOn) {
+    std::vector<Incident> all = {seen(0, "node1", "stop-failed", Level::kCrit, "no stop"),
+                                 {kNight + 9000, still_unserved_event("web", "web", 8s), "node1"},
+                                 {kNight + 9100, still_unserved_event("web", "web", 8s), "node2"}};
+    EXPECT_EQ(headline_of(episodes_of(all).at(0)),
+              "web has been without service for 8 s, and is still down");
+    all.push_back({kNight + 9500, unserved_event("web", "web", 8s), "node1"});
+    EXPECT_EQ(headline_of(episodes_of(all).at(0)), "no stop (and 1 interruption of service)");
+    all.back() = seen(5, "node2", "split-brain", Level::kError, "web ran twice");
+    EXPECT_EQ(headline_of(episodes_of(all).at(0)), "web ran twice (and 1 interruption of service)");
+}
+
+TEST(Timeline, TheHeadlineHasTheTimeOfItsEventInBothForms) {
+    const auto episodes = episodes_of({seen(0, "node1", "link-up", Level::kInfo, "up"),
+                                       {kNight + 9000, unserved_event("web", "web", 4s), "node1"}});
+    const std::string time = html::date_and_time(kNight + 9000);
+    EXPECT_THAT(show_timeline(episodes), HasSubstr(time + "  web was without service"));
+    EXPECT_THAT(timeline_html(episodes, kThatNight), HasSubstr("<time>" + time + "</time>"));
+}
+
+TEST(Timeline, QuotesNoLineOfALogFileAsTheHeadline) {
+    const auto episodes = episodes_of({seen(0, "node1", "log-line", Level::kWarn, "a hint"),
+                                       seen(9000, "node1", "log-line", Level::kCrit, "late")});
+    EXPECT_EQ(headline_of(episodes.at(0)),
+              "this incident has 2 messages, and its highest log level is 'critical'");
+    EXPECT_EQ(headline_ms(episodes.at(0)), kNight);
 }
 
 }  // namespace

@@ -33,8 +33,8 @@ class NodeSearch {
             return warn(
                 "node-dead", fmt::format("{} is unreachable{}", n, refused()),
                 fmt::format("check that {0} is powered on, and run 'systemctl status ha-suite' on "
-                            "{0}. To check the network, run 'hactl net' on {1}",
-                            n, status_.nodes.at(rank(status_.self)).name));
+                            "{0}. To check the network, run 'hactl net' on {1}{2}",
+                            n, status_.nodes.at(rank(status_.self)).name, split_warning()));
         }
         look_at_membership();
         look_at_willingness();
@@ -56,6 +56,20 @@ class NodeSearch {
     void allow(Duration grace, std::string progress) {
         out_.back().grace = grace;
         out_.back().progress = std::move(progress);
+    }
+
+    // Without a vote, a dead peer looks like a broken network. The status does not say whether the
+    // peer was fenced.
+    [[nodiscard]] std::string split_warning() const {
+        const auto runs_here = [this](const GroupSummary& group) {
+            return group.owner == status_.self && group.state == GroupState::kRunning;
+        };
+        if (status_.quorum || status_.witness || std::ranges::none_of(status_.groups, runs_here))
+            return {};
+        return fmt::format(
+            ". If only the network between the nodes has failed, and {0} was not fenced, {0} may "
+            "still be running the same groups as {1}",
+            node_.name, status_.nodes.at(rank(status_.self)).name);
     }
 
     void look_at_membership() {

@@ -266,6 +266,19 @@ TEST(Verdict, NamesEachProblem) {
     }
 }
 
+TEST(Verdict, WarnsThatAnUnreachablePeerMayStillRunTheGroups) {
+    ClusterStatus status = healthy();
+    status.nodes[1].status = NodeStatus::kDead;
+    const auto remedy = [&] {
+        for (const Problem& problem : find_problems(status))
+            if (problem.id == "node-dead") return problem.remedy;
+        return std::string();
+    };
+    EXPECT_THAT(remedy(), HasSubstr("node2 may still be running the same groups as node1"));
+    status.witness = WitnessSummary{.host = "third"};
+    EXPECT_THAT(remedy(), testing::EndsWith("run 'hactl net' on node1"));
+}
+
 TEST(Verdict, OutagesComeFirstAndGroupsHaveTheirLabels) {
     ClusterStatus status = healthy();
     status.nodes[1].status = NodeStatus::kDead;

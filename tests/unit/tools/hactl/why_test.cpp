@@ -52,8 +52,8 @@ TEST_F(Why, AGroupThatMoved) {
         shown(0, 72),
         "10.0.0.5 runs on node2. This has been the case since 2025-11-24 16:01:02.000 (10 s ago).\n"
         "Why: node1 is on standby (decided by node1).\n"
-        "The latest decision about this group has the transition ID 3.2-def012, which is the same "
-        "on every node.\n"
+        "The latest decision about this group that node1 knows of has the transition ID "
+        "3.2-def012.\n"
         "\n"
         "What each node reports\n"
         "  node1  stopped: standby was asked for [3.2-def012]\n"

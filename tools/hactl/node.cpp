@@ -52,10 +52,12 @@ class NodeCommand {
 
     [[nodiscard]] Outcome<void> add() {
         if (control::find_node(status_, name_))
-            return nothing_to_do("already a node of this cluster");
+            return nothing_to_do(name_ + " is already a node of this cluster");
         if (name_.empty() || name_.find_first_of(" \t\n,#") != std::string::npos)
             return node_refusal("a node name must be a single word, as 'uname -n' prints it",
                                 ExitCode::kUsage);
+        if (const auto bad = config::bad_node_name(name_))
+            return node_refusal(bad->text, ExitCode::kBadConfig);
         const config::ChangeNotice notice{.author = {}, .joining = name_};
         if (auto agreed = prepare(with({name_, {}}), notice, {}); !agreed || options_.dry_run)
             return agreed;
@@ -97,7 +99,7 @@ class NodeCommand {
 
     [[nodiscard]] Outcome<void> remove() {
         const auto node = control::find_node(status_, name_);
-        if (!node) return nothing_to_do("not a node of this cluster");
+        if (!node) return nothing_to_do(no_such_node(status_, name_));
         if (*node == status_.self)
             return node_refusal(
                 "a node cannot remove itself. Run this command on a node that stays in the "
@@ -136,8 +138,8 @@ class NodeCommand {
     }
 
   private:
-    [[nodiscard]] Outcome<void> nothing_to_do(const char* what) const {
-        fmt::print("Nothing has changed: {} is {}.\n", name_, what);
+    [[nodiscard]] static Outcome<void> nothing_to_do(const std::string& why) {
+        fmt::print("Nothing has changed: {}.\n", why);
         return {};
     }
 

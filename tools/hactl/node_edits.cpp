@@ -133,6 +133,14 @@ std::string haresources_without(const std::string& text, const std::string& node
     });
 }
 
+std::string no_such_node(const ClusterStatus& status, const std::string& name) {
+    std::vector<std::string> names;
+    for (const NodeSummary& node : status.nodes)
+        names.push_back(node.name);
+    return fmt::format("{} is not a node of this cluster. The nodes of the cluster are: {}", name,
+                       fmt::join(names, ", "));
+}
+
 NodeEffects effects_of(const config::Settings& before, const config::Settings& after) {
     NodeEffects effects;
     const auto say = [&](std::string sentence, bool is_less_safe = false) {

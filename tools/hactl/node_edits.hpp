@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "common/base/cluster_status.hpp"
 #include "common/config/settings.hpp"
 #include "tools/hactl/first_files.hpp"
 
@@ -18,6 +19,9 @@ namespace hb::hactl {
 // The groups that prefer `node` come to prefer `heir`.
 [[nodiscard]] std::string haresources_without(const std::string& text, const std::string& node,
                                               const std::string& heir);
+
+// Lists the nodes of the cluster, so that a mistyped name stands out.
+[[nodiscard]] std::string no_such_node(const ClusterStatus& status, const std::string& name);
 
 struct NodeEffects {
     std::vector<std::string> sentences;

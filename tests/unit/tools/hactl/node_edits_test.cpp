@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 
 #include "common/config/parser.hpp"
+#include "tests/unit/tools/control/scene.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -61,6 +62,11 @@ TEST(NodeEdits, OnlyALossOfSafetyNeedsAQuestion) {
     EXPECT_FALSE(effects("node a b c d\n", "node a b c\n").is_less_safe);
     EXPECT_TRUE(effects("node a b c\n", "node a b\n").is_less_safe);
     EXPECT_TRUE(effects("node a b\n", "node a\n").is_less_safe);
+}
+
+TEST(NodeEdits, AnUnknownNameIsShownBesideTheRealOnes) {
+    EXPECT_EQ(no_such_node(control::two_nodes(), "node9"),
+              "node9 is not a node of this cluster. The nodes of the cluster are: node1, node2");
 }
 
 }  // namespace

@@ -208,6 +208,17 @@ std::string Wish::why_cancelled(const GroupSummary& group, const ClusterStatus& 
     return fmt::format("Reason: {}", fmt::join(obstacles, "; "));
 }
 
+// A node that is allowed another attempt is no longer in `cannot_run`, but still reports its error.
+std::string Wish::last_start_error(const GroupSummary& group, const ClusterStatus& now) const {
+    if (request_.stay) return {};
+    const std::optional<NodeId> to = destination(group, now.self);
+    for (const auto& [node, error] : group.failed_before)
+        if ((to ? node == *to : node != now.self) && obstacle(group, node, now).empty())
+            return fmt::format("the request did not succeed, and {}. At the last attempt on {}, {}",
+                               where_it_is(group, now), now.nodes.at(rank(node)).name, error);
+    return {};
+}
+
 std::string Wish::failed(const ClusterStatus& now) const {
     if (std::string gone = removed(now); !gone.empty()) return gone;
     for (const GroupSummary& g : now.groups) {
@@ -230,9 +241,10 @@ std::string Wish::failed(const ClusterStatus& now) const {
                 "{}. The group cannot be moved while it is in maintenance: run 'hactl maintenance "
                 "off' first",
                 where_it_is(g, now));
-        if (is_cancelled(g, now))
-            return fmt::format("the request was cancelled, and {}. {}", where_it_is(g, now),
-                               why_cancelled(g, now));
+        if (!is_cancelled(g, now)) continue;
+        if (std::string error = last_start_error(g, now); !error.empty()) return error;
+        return fmt::format("the request was cancelled, and {}. {}", where_it_is(g, now),
+                           why_cancelled(g, now));
     }
     return {};
 }

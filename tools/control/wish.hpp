@@ -40,6 +40,8 @@ class Wish {
     [[nodiscard]] bool is_cancelled(const GroupSummary& group, const ClusterStatus& now) const;
     [[nodiscard]] std::string why_cancelled(const GroupSummary& group,
                                             const ClusterStatus& now) const;
+    [[nodiscard]] std::string last_start_error(const GroupSummary& group,
+                                               const ClusterStatus& now) const;
 
     ipc::AdminRequest request_;
     std::map<GroupName, Meant> groups_;  // those of its scope when it was made

@@ -225,6 +225,19 @@ TEST(Wish, AMoveIsCancelledWhenItIsNeitherAskedForNorGranted) {
               "the request was cancelled, and 10.0.0.5 runs on node1. Reason: node2 is on standby");
 }
 
+TEST(Wish, AMoveThatFailsToStartEverywhereShowsTheError) {
+    ClusterStatus now = two_nodes();
+    const Wish wish = wish_of(RequestKind::kMove, Scope::kGroup, "10.0.0.5", now, kB);
+    now.groups[0].state = GroupState::kStopped;
+    now.groups[0].course = {.destination = kA};
+    now.groups[0].failed_before[kB] = "app failed to start";
+    EXPECT_EQ(wish.failed(now),
+              "the request did not succeed, and 10.0.0.5 is not running on any node. At the last "
+              "attempt on node2, app failed to start");
+    now.nodes[1].standby = true;
+    EXPECT_THAT(wish.failed(now), HasSubstr("Reason: node2 is on standby"));
+}
+
 TEST(Wish, ATakeoverAndAStandbyAreCancelledToo) {
     ClusterStatus now = two_nodes();
     const Wish takeover = wish_of(RequestKind::kTakeover, Scope::kAll, {}, now);

@@ -60,7 +60,8 @@ void address(const NetFacts& facts, const AddressFacts& a, Writer& out) {
         elsewhere = group->owner && *group->owner != facts.status->self &&
                     group->state == GroupState::kRunning;
     }
-    out.head(fmt::format("  {}: group {}{}", a.address, a.group, where));
+    out.head(fmt::format("  {}: group {}{}", a.address, group != nullptr ? group->shown() : a.group,
+                         where));
     if (!a.here.empty()) {
         const std::string here = "the address is configured on this node, on " + join(a.here);
         if (elsewhere)

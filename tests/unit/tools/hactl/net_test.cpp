@@ -124,6 +124,12 @@ NetFacts well() {
     return facts;
 }
 
+TEST(NetReport, CallsAGroupByItsLabel) {
+    NetFacts facts = well();
+    if (facts.status) facts.status->groups[0].label = "web";
+    EXPECT_TRUE(report(facts).text.contains("  10.0.0.5: group web, running on node1\n"));
+}
+
 TEST(NetReport, AllIsWell) {
     const NetReport found = report(well());
     EXPECT_EQ(found.troubles, 0U);

@@ -281,7 +281,7 @@ void MembershipDaemon::look_at_report(NodeId node, const Report& report) {
         return group == groups_.end() ? name : group->shown();
     };
     for (const Event& e : outages_.see(node, report, host_.now(), shown))
-        node == setup_.self ? say(e) : control_.tell(e);
+        node == setup_.self || Outages::is_logged_here(e) ? say(e) : control_.tell(e);
     for (const Event& e : group_news_.see(node, setup_.settings.node_name(node), report, shown))
         control_.tell(e);
 }

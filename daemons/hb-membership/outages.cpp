@@ -39,6 +39,24 @@ void Outages::found_after_silence(NodeId node, Group& group, GroupState state) {
     group.taken_from.reset();
 }
 
+// Only the first report after a silence is compared, and only with our own state, because both are
+// current. What a third node last said may be out of date. A group without a transition was not
+// started by the cluster: the peer found it running, for example after a boot.
+bool Outages::ends_split_brain(NodeId node, const Group& group, const GroupReport& said) const {
+    return group.unseen.contains(node) && group.on.contains(self_) &&
+           said.state == GroupState::kRunning && static_cast<bool>(said.transition);
+}
+
+Event Outages::split_brain(NodeId peer, const GroupName& name, const std::string& shown) const {
+    return {"split-brain",
+            Level::kError,
+            fmt::format("split brain: {} was running on both {} and {}, because the nodes had lost "
+                        "contact. Check the group's data. A witness or fencing prevents this",
+                        shown, nodes_.at(rank(std::min(self_, peer))),
+                        nodes_.at(rank(std::max(self_, peer)))),
+            {{"HB_GROUP", name}, {"HB_NODE", nodes_.at(rank(peer))}}};
+}
+
 bool Outages::is_lost(NodeId node) const {
     return std::ranges::all_of(groups_,
                                [&](const auto& each) { return each.second.unseen.contains(node); });

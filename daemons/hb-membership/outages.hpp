@@ -1,5 +1,6 @@
 // Outages: how long clients were without a group that runs again, and since what. The journal of
 // its node has that in one line at the end of each start; pages of other nodes show it, too. Pure.
+// It also names a split brain, when a peer that was lost turns out to run a group that runs here.
 #pragma once
 
 #include <map>
@@ -32,6 +33,8 @@ class Outages {
             if (next == groups_.end() || next->first != name)
                 next = groups_.try_emplace(name).first;
             Group& group = (next++)->second;
+            if (ends_split_brain(node, group, said))
+                events.push_back(split_brain(node, name, shown(name)));
             if (group.unseen.contains(node)) found_after_silence(node, group, said.state);
             const bool is_running = said.state == GroupState::kRunning;
             const bool is_told = node == self_ ? !is_first : group.gone.has_value();
@@ -40,6 +43,10 @@ class Outages {
             turn(node, group, is_running, now);
         }
         return events;
+    }
+    // Whether this event about a peer's report belongs in our own log.
+    [[nodiscard]] static bool is_logged_here(const Event& event) {
+        return event.id == "split-brain";
     }
     [[nodiscard]] bool is_lost(NodeId node) const;
     // The node fell silent: what ran there is away since it was last heard.
@@ -61,6 +68,10 @@ class Outages {
     };
     static void turn(NodeId node, Group& group, bool is_running, MonoTime now);
     static void found_after_silence(NodeId node, Group& group, GroupState state);
+    [[nodiscard]] bool ends_split_brain(NodeId node, const Group& group,
+                                        const GroupReport& said) const;
+    [[nodiscard]] Event split_brain(NodeId peer, const GroupName& name,
+                                    const std::string& shown) const;
     // "group-runs" of this node, "group-runs-there" of another one.
     [[nodiscard]] Event runs(NodeId node, const GroupName& name, const std::string& shown,
                              const TransitionId& transition, MonoTime now) const;

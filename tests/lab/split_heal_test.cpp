@@ -12,11 +12,12 @@ TEST_F(Split, of_everything_ends_with_one_owner_that_announces_itself) {
     two_owners_are_allowed();
     run_cluster();
     lab().split({1}, {2});
-    cluster().wait("both have the address", [&] {
-        return lab().addresses().holders(kVip) == std::set<unsigned>{1, 2};
-    });
+    cluster().wait("both have the address",
+                   [&] { return lab().addresses().holders(kVip) == std::set<unsigned>{1, 2}; });
+    says(2, "runs on node2");
     const std::size_t announced = arp().announcements().size();
     lab().heal();
+    says(1, "was running on both node1 and node2, because the nodes had lost contact");
     cluster().wait_settled();
     cluster().wait("node1 announces the address again", [&] {
         const std::vector<Announcement> all = arp().announcements();

@@ -14,6 +14,7 @@ class OutagesTest : public testing::Test {
     std::string says(NodeId node, GroupState state, Duration at) {
         Report report;
         report.groups["10.0.0.5"].state = state;
+        report.groups["10.0.0.5"].transition = transition_;
         const auto events = outages_.see(node, report, kBegin + at,
                                          [](const GroupName&) { return std::string("web"); });
         return events.empty() ? "" : events.at(0).text;
@@ -25,6 +26,7 @@ class OutagesTest : public testing::Test {
         outages_.explain(status);
         return status.groups[0].remarks;
     }
+    TransitionId transition_{.view = 1, .row = 1, .mark = 1};
     Outages outages_{kSelf, {"node1", "node2"}};
 };
 
@@ -106,14 +108,30 @@ TEST_F(OutagesTest, APeerThatReturnsWithoutTheGroupDoesNotShortenTheOutage) {
               "web runs on node2, 60.00 s after node2 was lost");
 }
 
-TEST_F(OutagesTest, TheEndOfASplitBrainIsNoOutage) {
+TEST_F(OutagesTest, ASplitBrainIsNamedOnceAndItsEndIsNoOutage) {
     says(kSelf, GroupState::kStopped, 0s);
     says(kB, GroupState::kRunning, 0s);
     outages_.lost(kB, kBegin);
     says(kSelf, GroupState::kRunning, 1s);
+    EXPECT_EQ(says(kB, GroupState::kRunning, 60s),
+              "split brain: web was running on both node1 and node2, because the nodes had lost "
+              "contact. Check the group's data. A witness or fencing prevents this");
     EXPECT_EQ(says(kB, GroupState::kRunning, 60s), "");
     EXPECT_EQ(says(kSelf, GroupState::kStopped, 61s), "");
     EXPECT_EQ(says(kB, GroupState::kRunning, 62s), "");
+}
+
+TEST_F(OutagesTest, APeerThatHasRebootedIsNoSplitBrain) {
+    says(kSelf, GroupState::kStopped, 0s);
+    says(kB, GroupState::kRunning, 0s);
+    outages_.lost(kB, kBegin);
+    says(kSelf, GroupState::kRunning, 1s);
+    transition_ = {};
+    for (const GroupState found : {GroupState::kStopped, GroupState::kRunning}) {
+        EXPECT_EQ(says(kB, GroupState::kUnknown, 60s), "");
+        EXPECT_EQ(says(kB, found, 60s), "");
+        outages_.lost(kB, kBegin + 60s);
+    }
 }
 
 TEST_F(OutagesTest, TheReasonNamesAFailoverUntilTheNextMove) {

@@ -89,6 +89,13 @@ void GroupHistory::see(NodeId node, const Report& report, std::int64_t now_ns) {
         if (it == groups_.end()) continue;  // its haresources differs
         Known& group = it->second;
         Seen& seen = group.nodes[node];
+        if (std::exchange(seen.is_missed, false))
+            note(group, {.at_ns = now_ns,
+                         .kind = MomentKind::kBack,
+                         .node = node,
+                         .state = said.state,
+                         .transition = said.transition,
+                         .reason = {}});
         const bool news =
             seen.state != said.state || (holds(said.state) && seen.transition != said.transition);
         // That it is not known yet what runs where nothing ran is no news.
@@ -129,17 +136,16 @@ void GroupHistory::lost_track(NodeId node, std::int64_t now_ns) {
     }
 }
 
-void GroupHistory::see_node(NodeId node, bool heard, std::int64_t now_ns) {
-    if (heard && !silent_.contains(node)) return;
-    heard ? silent_.erase(node) : silent_.insert(node);
+void GroupHistory::see_silence(NodeId node, std::int64_t now_ns) {
+    seen_.erase(node);  // its next report is news, whatever it says
     for (auto& [name, group] : groups_) {
         const auto it = group.nodes.find(node);
-        if (it == group.nodes.end() || it->second.heard == heard) continue;
-        it->second.heard = heard;
+        if (it == group.nodes.end() || it->second.is_missed) continue;
         // A node that had nothing of it is not missed.
         if (!holds(it->second.state) && it->second.state != GroupState::kUnknown) continue;
+        it->second.is_missed = true;
         note(group, {.at_ns = now_ns,
-                     .kind = heard ? MomentKind::kBack : MomentKind::kSilent,
+                     .kind = MomentKind::kSilent,
                      .node = node,
                      .state = it->second.state,
                      .transition = it->second.transition,

@@ -13,7 +13,6 @@
 
 #include "common/base/cluster_status.hpp"
 #include "common/base/group_story.hpp"
-#include "common/base/node_set.hpp"
 #include "common/base/status_view.hpp"
 
 namespace hb::membership {
@@ -30,8 +29,8 @@ class GroupHistory {
     void see(NodeId node, const Report& report, std::int64_t now_ns);
     // hb-resource of this node has gone: what its groups do is not known.
     void lost_track(NodeId node, std::int64_t now_ns);
-    // Whether it is heard, at every change.
-    void see_node(NodeId node, bool heard, std::int64_t now_ns);
+    // The node is not heard. It is back with its next report, as it may have rebooted meanwhile.
+    void see_silence(NodeId node, std::int64_t now_ns);
 
     // None: no such group.
     [[nodiscard]] std::optional<GroupStory> tell(const GroupName& group,
@@ -43,7 +42,7 @@ class GroupHistory {
         TransitionId transition;
         std::string wait;   // its reason, without what is in brackets
         bool first = true;  // nothing was seen yet
-        bool heard = true;
+        bool is_missed = false;
     };
     struct Known {
         std::map<NodeId, Seen> nodes;
@@ -57,7 +56,6 @@ class GroupHistory {
     std::size_t most_ = 0;  // moments of one group
     std::map<GroupName, Known> groups_;
     std::map<NodeId, GroupMap<GroupReport>> seen_;  // their newest reports
-    NodeSet silent_;
 };
 
 }  // namespace hb::membership

@@ -378,12 +378,12 @@ void MembershipDaemon::carried_out(const std::vector<MembershipAction>& actions)
     const std::vector<NodeStatus> statuses = core_.node_statuses();
     for (std::size_t n = 0; n < statuses.size(); ++n) {
         if (node_id(n) == setup_.self) continue;
-        history_.see_node(node_id(n), statuses[n] != NodeStatus::kDead, wall_ns());
         if (statuses[n] == NodeStatus::kDead) look_at_silence(node_id(n));
     }
 }
 
 void MembershipDaemon::look_at_silence(NodeId node) {
+    history_.see_silence(node, wall_ns());
     if (outages_.is_lost(node)) return;
     outages_.lost(node, core_.status().nodes.at(rank(node)).last_heard.value_or(host_.now()));
 }

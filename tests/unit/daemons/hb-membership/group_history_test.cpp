@@ -111,11 +111,19 @@ TEST_F(History, IsBounded) {
 TEST_F(History, SilenceOfWhoHadItCounts) {
     says(kA, GroupState::kRunning);
     says(kB, GroupState::kStopped);
-    history.see_node(kB, false, now += kSecond);
-    history.see_node(kA, false, now += kSecond);
-    history.see_node(kA, false, now += kSecond);
-    history.see_node(kA, true, now += kSecond);
+    history.see_silence(kB, now += kSecond);
+    history.see_silence(kA, now += kSecond);
+    history.see_silence(kA, now += kSecond);
+    says(kA, GroupState::kRunning);
     EXPECT_THAT(told(), ElementsAre("found a running", "silent a running", "back a running"));
+}
+
+TEST_F(History, ANodeThatHasRebootedIsBackWithItsNewReport) {
+    says(kA, GroupState::kRunning);
+    history.see_silence(kA, now += kSecond);
+    says(kA, GroupState::kStopped);
+    EXPECT_THAT(told(), ElementsAre("found a running", "silent a running", "back a stopped",
+                                    "is a stopped"));
 }
 
 TEST_F(History, ARespawnOfHbResource) {

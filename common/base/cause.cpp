@@ -43,15 +43,17 @@ const char* to_string(CauseKind kind) {
                           {kOwnerLacksData, "owner-lacks-data"}});
 }
 
+// A status shows the cause of a move for as long as the group stays, so a condition that may have
+// ended since is in the past tense.
 std::string describe(CauseKind kind, std::string_view node) {
     using enum CauseKind;
     const char* const sentence = word_of(
         kind,
         {{kUnknown, "no reason given"},
          {kPreferred, "this is the group's preferred node"},
-         {kPreferredUnable, "the preferred node cannot run the group"},
+         {kPreferredUnable, "the preferred node could not run the group"},
          {kRunsThere, "the group already runs there"},
-         {kNoOtherNode, "the group already runs there, and no other node can take it over"},
+         {kNoOtherNode, "the group already runs there, and no other node could take it over"},
          {kKept, "the group was in maintenance mode, so it was left where it was running"},
          {kMovedThere, "the group was moved there"},
          {kGivenAway, "another node was asked to release the group"},
@@ -60,15 +62,14 @@ std::string describe(CauseKind kind, std::string_view node) {
          {kSentBack, "an admin sent the group back to its preferred node"},
          {kUnpinned, "an admin unpinned the group"},
          {kFailback, "the group fails back to its preferred node"},
-         {kPingNodes, "the new owner reaches more ping nodes"},
-         {kNoCarrier, "{} has no carrier on the group's network interface"},
-         {kNoSession, "{} cannot announce the group's addresses because it has no BGP session"},
-         {kHealth, "the group's health check fails on {}"},
-         {kLetGo,
-          "the owner stopped the group as a precaution, and is now allowed to start it again"},
-         {kOwnerLeaves, "the previous owner is leaving the cluster"},
-         {kOwnerStandsBy, "the previous owner is on standby or is shutting down ha-suite"},
-         {kOwnerIsolated, "the previous owner cannot reach any peer or ping node"},
+         {kPingNodes, "the new owner reached more ping nodes"},
+         {kNoCarrier, "{} had no carrier on the group's network interface"},
+         {kNoSession, "{} could not announce the group's addresses because it had no BGP session"},
+         {kHealth, "the group's health check failed on {}"},
+         {kLetGo, "the group was not running, so its owner was told to start it"},
+         {kOwnerLeaves, "the previous owner was leaving the cluster"},
+         {kOwnerStandsBy, "the previous owner was on standby or was shutting down ha-suite"},
+         {kOwnerIsolated, "the previous owner could not reach any peer or ping node"},
          {kOwnerGivesAway, "the previous owner was asked to release the group"},
          {kOwnerFailed, "the group failed to start on the previous owner"},
          {kStopFailed, "the group failed to stop, and is blocked until you run 'hactl cleanup'"},
@@ -80,7 +81,7 @@ std::string describe(CauseKind kind, std::string_view node) {
          {kAsking, "a node is checking which of its resources are running"},
          {kUndecided, "the nodes have not yet decided where to run the group"},
          {kMaintenance, "a group is not started while it is in maintenance"},
-         {kOwnerLacksData, "the previous owner's copy of the data cannot be used"}});
+         {kOwnerLacksData, "the previous owner's copy of the data could not be used"}});
     return fmt::format(fmt::runtime(sentence), node);
 }
 

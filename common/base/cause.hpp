@@ -60,7 +60,7 @@ struct Cause {
 
 // "no-carrier": for JSON and metrics.
 [[nodiscard]] const char* to_string(CauseKind kind);
-// "node1 has no carrier for it". `node` is the name for Cause::node.
+// "node1 had no carrier ...". `node` is the name for Cause::node.
 [[nodiscard]] std::string describe(CauseKind kind, std::string_view node);
 
 // The kind of the sentence that a node adds to the state of a group.

@@ -189,7 +189,7 @@ class Story {
             return fmt::format("the group stayed on {} when a node last joined or left the cluster",
                                owner);
         if (kind == CauseKind::kNoOtherNode)
-            return "no other node can take the group over from " + owner;
+            return "no other node could take the group over from " + owner;
         if (kind == CauseKind::kKept)
             return fmt::format("the group was left on {} while it was in maintenance mode", owner);
         if (kind == CauseKind::kMovedThere)
@@ -197,10 +197,9 @@ class Story {
         if (kind == CauseKind::kGivenAway)
             return fmt::format("{} got the group when another node was asked to release it", owner);
         if (kind == CauseKind::kPingNodes)
-            return owner + " reaches more ping nodes than the previous owner";
+            return owner + " reached more ping nodes than the previous owner";
         if (kind == CauseKind::kLetGo)
-            return owner +
-                   " stopped the group as a precaution, and was then told to start it again";
+            return fmt::format("the group was not running, so {} was told to start it", owner);
         return row_->reason.empty() ? "the coordinator assigned the group to " + owner
                                     : row_->reason;
     }

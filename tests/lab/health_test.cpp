@@ -55,7 +55,7 @@ TEST_F(Health, the_address_goes_where_the_service_answers) {
     EXPECT_THAT(checks(1, 7), has_failed_check("healthz", "Connection refused"));
     cluster().wait_owner(2);
     says(1, "'http http://127.0.0.1/healthz' fails: Connection refused");
-    says(1, "the group's health check fails on node1");
+    says(1, "the group's health check failed on node1");
     cluster().wait("node2 has the result, which travels with the next heartbeat",
                    [&] { return cluster().hactl(2, {"health"}).exit_code == 7; });
     for (const unsigned n : {1U, 2U}) {  // both know of both

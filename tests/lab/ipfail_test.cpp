@@ -36,7 +36,7 @@ TEST_F(Ipfail, loss_of_carrier_moves_what_lives_there_and_nothing_else) {
     node(1).pull(Cable::kService, Carrier::kLost);
     cluster().wait_owner(2);
     says(1, "eth0 has no carrier: clients cannot reach the groups that use this interface");
-    says(1, "goes to node2: node1 has no carrier on the group's network interface");
+    says(1, "goes to node2: node1 had no carrier on the group's network interface");
     says(1, "NS: We are dead. :<");
     EXPECT_TRUE(stays([&] { return node(1).holds(kOther); }));
     nothing_moved(kOther);
@@ -51,7 +51,7 @@ TEST_F(Ipfail, a_carrier_is_followed_without_any_line) {
     begin();
     node(1).pull(Cable::kService, Carrier::kLost);
     cluster().wait_owner(2);
-    says(1, "goes to node2: node1 has no carrier on the group's network interface");
+    says(1, "goes to node2: node1 had no carrier on the group's network interface");
     node(1).plug(Cable::kService);
     cluster().wait_settled();
     EXPECT_EQ(moves(), 4U) << "there and back, once";

@@ -35,7 +35,7 @@ void orderly_stop(Narrator& n) {
     n.says(1, "Heartbeat shutdown in progress.");
     n.says(1, "Giving up all HA resources: node1 is leaving the cluster.");
     n.says(1, "All HA resources relinquished.");
-    n.says(2, "the previous owner is on standby or is shutting down ha-suite");
+    n.says(2, "the previous owner was on standby or was shutting down ha-suite");
     n.says(1, "Heartbeat shutdown complete.");
     n.measure_outage(kPlanned);
     n.step("It is started again.");
@@ -268,7 +268,7 @@ void public_cable(Narrator& n) {
     n.node(1).pull(Cable::kService, Carrier::kLost);
     n.wait_owner(2);
     n.says(1, "eth0 has no carrier: clients cannot reach the groups that use this interface");
-    n.says(1, "goes to node2: node1 has no carrier on the group's network interface");
+    n.says(1, "goes to node2: node1 had no carrier on the group's network interface");
     n.says(2, "acquiring");
     n.measure_outage(kCarrierLost);
     n.show_status(1);
@@ -292,7 +292,7 @@ void ping_dead(Narrator& n) {
     n.says(1, "NS: We are dead. :<");
     n.says(1, "Giving up because we have less visible ping nodes.");
     n.says(2, "Telling other node that we have more visible ping nodes.");
-    n.says(1, "goes to node2: the new owner reaches more ping nodes");
+    n.says(1, "goes to node2: the new owner reached more ping nodes");
     n.measure_outage(n.settings().deadping + kBeyondDeadping);
     n.show_status(1);
     n.step("It is repaired.");

@@ -79,6 +79,14 @@ TEST(GroupStory, RunsWhereTheTableSays) {
                                                               {kB, GroupState::kStopped}}));
 }
 
+TEST(GroupStory, TheReasonStaysTrueWhenItsCauseHasEnded) {
+    EXPECT_EQ(describe(CauseKind::kHealth, "node2"), "the group's health check failed on node2");
+    Scene s;
+    s.state(kA, GroupState::kRunning).row(kA, CauseKind::kLetGo);
+    expect(s,
+           {kA, GroupState::kRunning, "the group was not running, so node1 was told to start it"});
+}
+
 TEST(GroupStory, RunsOnWeakEvidence) {
     Scene s;
     s.alone(kB).state(kB, GroupState::kRunning).row(kB, "node1 is gone");

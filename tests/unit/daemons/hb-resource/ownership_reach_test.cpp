@@ -48,7 +48,7 @@ TEST(OwnershipReach, WhoReachesMoreGetsItAtOnce) {
     Scene a = running();
     says(a, kA, kOne);
     EXPECT_EQ(owner(a), kB);
-    EXPECT_EQ(a.core().table()->rows.at("g").reason, "the new owner reaches more ping nodes");
+    EXPECT_EQ(a.core().table()->rows.at("g").reason, "the new owner reached more ping nodes");
     EXPECT_TRUE(a.did<StopGroup>());
 }
 
@@ -99,7 +99,7 @@ TEST(OwnershipReach, LossOfCarrierMovesWhatLivesThereAfterAMoment) {
     a.run(1ms);
     EXPECT_EQ(owner(a), kB);
     EXPECT_EQ(a.core().table()->rows.at("g").reason,
-              "a has no carrier on the group's network interface");
+              "a had no carrier on the group's network interface");
 }
 
 // Its `fall` was the wait.
@@ -107,7 +107,7 @@ TEST(OwnershipReach, AFailedCheckMovesWithoutAWait) {
     Scene a = running();
     a.tell(ipc::GroupsHealth{{{"g", "tcp 127.0.0.1:80: refused"}}, {}});
     EXPECT_EQ(owner(a), kB);
-    EXPECT_EQ(a.core().table()->rows.at("g").reason, "the group's health check fails on a");
+    EXPECT_EQ(a.core().table()->rows.at("g").reason, "the group's health check failed on a");
 }
 
 // A link that is set down takes its routes along, and so the places.

@@ -323,7 +323,8 @@ TEST(Metrics, SayWhyAGroupMovedOrIsNotStarted) {
                       0);
     const std::string text = metrics(moved, incidents);
     EXPECT_THAT(
-        text, HasSubstr("cause=\"the group's health check fails on a node\",kind=\"health\"} 1\n"));
+        text,
+        HasSubstr("cause=\"the group's health check failed on a node\",kind=\"health\"} 1\n"));
     for (const char* line : {
              "\nha_suite_group_blocked{group=\"10.0.0.6\",rule=\"G8\"} 1\n",
              "\nha_suite_health_check_passes{node=\"node2\",check=\"tcp 127.0.0.1:80\"} 1\n",

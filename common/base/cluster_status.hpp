@@ -278,12 +278,19 @@ class StatusAges {
     void fill(ClusterStatus& status, MonoTime now);
 
   private:
+    struct Run {
+        TransitionId transition;
+        MonoTime since{};
+    };
     struct Seen {
         std::optional<NodeId> owner;
         GroupState state{};
         MonoTime since{};
         std::optional<MonoTime> down_since = {};
+        std::map<NodeId, Run> runs = {};  // that no node has reported as ended
     };
+    static void continue_run(const GroupSummary& group, Seen& entry);
+
     std::map<GroupName, Seen> seen_;
 };
 

@@ -335,6 +335,24 @@ TEST(StatusAges, CountSinceTheChange) {
     EXPECT_EQ(age_at(kNow + 9s), Duration(2s));
 }
 
+TEST(StatusAges, ARunGoesOnWhileItsNodeIsOutOfSight) {
+    Scene s;
+    StatusAges ages;
+    const auto age_at = [&](NodeStatus owner, Duration time) {
+        s.node(kA).status = owner;
+        ClusterStatus status = compose_status(s.view, {{kWeb, kA}}, kNow + time);
+        ages.fill(status, kNow + time);
+        return status.groups.at(0).age;
+    };
+    s.state(kA, GroupState::kRunning).group(kA).transition = {1, 1, 1};
+    EXPECT_EQ(age_at(NodeStatus::kActive, 0s), Duration(0s));
+    EXPECT_EQ(age_at(NodeStatus::kDead, 5s), Duration(0s));
+    EXPECT_EQ(age_at(NodeStatus::kActive, 9s), Duration(9s));
+    EXPECT_EQ(age_at(NodeStatus::kDead, 10s), Duration(0s));
+    s.group(kA).transition = {2, 1, 1};
+    EXPECT_EQ(age_at(NodeStatus::kActive, 20s), Duration(0s)) << "it was started again meanwhile";
+}
+
 TEST(Quorum, IsThatOfTheView) {
     Scene s;
     EXPECT_EQ(quorum_in(s.view), (QuorumSummary{2, 2, false}));

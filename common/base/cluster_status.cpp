@@ -247,7 +247,7 @@ class Story {
             add_remark(summary, fmt::format("clients cannot reach the group, because {} {}", owner,
                                             lacks_network(r)));
         if (!r.ill.empty())
-            add_remark(summary, fmt::format("the health check fails on {} ({})", owner, r.ill));
+            add_remark(summary, fmt::format("the health check fails on {}: {}", owner, r.ill));
         if (r.weak_evidence)
             add_remark(
                 summary,

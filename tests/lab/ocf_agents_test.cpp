@@ -281,7 +281,7 @@ TEST_F(OcfAgents, that_fail_where_they_were_started_start_nowhere_else) {
     node(1).remove_file("/run/thing-installed");
     wait_picky("a", 1, "failed");
     node(1).kill("hb-resource");
-    cluster().wait_log(1, picky("a") + " failed to stop (not installed (5): no thing here)");
+    cluster().wait_log(1, picky("a") + " failed to stop: not installed (5): no thing here");
     cluster().wait_all_active();
     wait_picky("a", 1, "failed");
     EXPECT_THAT(node(2).read_file("/run/thing-calls"), Not(HasSubstr("start a")));

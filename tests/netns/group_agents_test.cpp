@@ -152,7 +152,7 @@ TEST_F(GroupAgentsTest, AFailedStartIsUndone) {
     const GroupDone done = start();
     EXPECT_EQ(done.answer, Answer::kStopped);
     EXPECT_TRUE(done.after_start);
-    EXPECT_EQ(done.detail, "svc::a::b failed to start (return code 5 (starting a))");
+    EXPECT_EQ(done.detail, "svc::a::b failed to start: return code 5 (starting a)");
     EXPECT_THAT(calls(), ElementsAre("svc a b status", "svc a b start", "svc a b stop"));
     EXPECT_FALSE(has("10.0.0.5") || has("10.0.0.6"));
     EXPECT_THAT(log_, HasSubstr("Return code 5 from " + (dir_ / "resource.d/svc").string()));
@@ -166,7 +166,7 @@ TEST_F(GroupAgentsTest, WhatDoesNotStopKeepsItsAddress) {
     dir_.write("fail-stop", "");
     const GroupDone done = stop();
     EXPECT_EQ(done.answer, Answer::kFailed);
-    EXPECT_EQ(done.detail, "svc::a::b failed to stop (return code 1)");
+    EXPECT_EQ(done.detail, "svc::a::b failed to stop: return code 1");
     EXPECT_THAT(calls(), ElementsAre("svc a b stop", "svc a b status", "svc a b stop",
                                      "svc a b status", "svc a b stop", "svc a b status"));
     EXPECT_TRUE(has("10.0.0.5") && has("10.0.0.6"));

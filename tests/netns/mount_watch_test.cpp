@@ -71,8 +71,8 @@ TEST_F(MountWatchTest, ARefusalIsSaidInTheAgentsWords) {
     const GroupDone done = start();
     EXPECT_EQ(done.answer, Answer::kStopped);
     EXPECT_EQ(done.detail,
-              "Filesystem::it failed to start (not installed (5): the device /dev/not-there does "
-              "not exist)");
+              "Filesystem::it failed to start: not installed (5): the device /dev/not-there does "
+              "not exist");
     EXPECT_THAT(log_, HasSubstr("Running " HB_AGENT " Filesystem start"));
     EXPECT_THAT(log_, HasSubstr("Filesystem::it: ocf-exit-reason:"));
 }

@@ -162,7 +162,7 @@ TEST_F(Scene, HbResourceDiesAfterAllStartsHaveFailed) {
         EXPECT_EQ(said(n).failures, before.failures);
         EXPECT_EQ(said(n).reason, before.reason);
         EXPECT_TRUE(
-            said(n).reason.starts_with(cluster_->config().groups[0].word(0) + " failed to start ("))
+            said(n).reason.starts_with(cluster_->config().groups[0].word(0) + " failed to start: "))
             << said(n).reason;
         EXPECT_FALSE(diary_->started.contains(id(n)));
     }

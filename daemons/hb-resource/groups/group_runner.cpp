@@ -258,7 +258,7 @@ void GroupRunner::note(std::size_t resource, const OperationDone& done) {
                              : phase_ == Phase::kAsking   ? "failed its status check"
                                                           : "could not be restored";
     if (problem.empty())
-        problem = fmt::format("{} {} ({})", word(resource), what,
+        problem = fmt::format("{} {}: {}", word(resource), what,
                               done.detail.empty() ? to_string(done.outcome) : done.detail);
 }
 

@@ -87,6 +87,13 @@ TEST(GroupStory, TheReasonStaysTrueWhenItsCauseHasEnded) {
            {kA, GroupState::kRunning, "the group was not running, so node1 was told to start it"});
 }
 
+TEST(GroupStory, AFailingHealthCheckIsQuotedWithoutMoreBrackets) {
+    Scene s;
+    s.state(kA, GroupState::kRunning).row(kA, CauseKind::kPreferred);
+    s.group(kA).ill = "'tcp 80' (Connection refused)";
+    EXPECT_EQ(s.look().remarks, "the health check fails on node1: 'tcp 80' (Connection refused)");
+}
+
 TEST(GroupStory, RunsOnWeakEvidence) {
     Scene s;
     s.alone(kB).state(kB, GroupState::kRunning).row(kB, "node1 is gone");

@@ -292,9 +292,8 @@ TEST(GroupRunner, SaysWhichResourceFailedAndWhy) {
     runner.handle({2, Outcome::kFailed, "return code 1"}, {}, out);
     runner.handle({3, Outcome::kOk, ""}, {}, out);
     runner.handle({4, Outcome::kOk, ""}, {}, out);
-    EXPECT_EQ(std::get<GroupDone>(out.back()),
-              (GroupDone{"10.0.0.1", GroupAnswer::kStopped, true,
-                         "httpd failed to start (return code 1)"}));
+    EXPECT_EQ(std::get<GroupDone>(out.back()), (GroupDone{"10.0.0.1", GroupAnswer::kStopped, true,
+                                                          "httpd failed to start: return code 1"}));
 }
 
 TEST(GroupRunner, AFailedStopTellsTheReasonOfItsLastTryNotOfTheStart) {
@@ -305,8 +304,8 @@ TEST(GroupRunner, AFailedStopTellsTheReasonOfItsLastTryNotOfTheStart) {
     runner.handle({2, Outcome::kFailed, "device is busy"}, {}, out);
     runner.on_deadline(runner.next_deadline(), out);
     runner.handle({3, Outcome::kTimeout, "killed after 60s"}, {}, out);
-    EXPECT_EQ(std::get<GroupDone>(out.back()), (GroupDone{"fs", GroupAnswer::kFailed, true,
-                                                          "fs failed to stop (killed after 60s)"}));
+    EXPECT_EQ(std::get<GroupDone>(out.back()),
+              (GroupDone{"fs", GroupAnswer::kFailed, true, "fs failed to stop: killed after 60s"}));
 }
 
 TEST(GroupRunner, LogsTheLinesThatHeartbeatUsersKnow) {

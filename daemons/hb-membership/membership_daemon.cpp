@@ -1,5 +1,7 @@
 #include "daemons/hb-membership/membership_daemon.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <tuple>
 #include <utility>

@@ -77,6 +77,11 @@ bool is_good_copy(const DataSummary& data, const CopySummary& copy) {
     return copy.report && copy.report->state == CopyState::kGood && data.is_in_sync(copy);
 }
 
+// A copy whose driver fails may still be in sync, as long as nothing is written.
+bool has_trouble(const CopySummary& copy) {
+    return copy.report && !copy.report->problem.empty();
+}
+
 // The in-sync set has at most two members, so a third copy outside it is no fault.
 bool is_spare_copy(const DataSummary& data, const CopySummary& copy) {
     return data.record.set.size() == 2 && !data.record.names(copy.node);
@@ -134,10 +139,12 @@ class Cards {
         if (has_problem(node.name) || std::ranges::any_of(node.checks, &CheckState::fails))
             return {"odd", "Needs attention"};
         for (const DataSummary& data : status_.data)
-            for (const CopySummary& copy : data.copies)
-                if (name(copy.node) == node.name && !is_good_copy(data, copy) &&
-                    !is_spare_copy(data, copy))
+            for (const CopySummary& copy : data.copies) {
+                if (name(copy.node) != node.name) continue;
+                if (!is_good_copy(data, copy) && !is_spare_copy(data, copy))
                     return {"odd", "Data not in sync"};
+                if (has_trouble(copy)) return {"odd", "Needs attention"};
+            }
         return {"good", "Online"};
     }
 
@@ -173,7 +180,14 @@ class Cards {
         if (status_.quorum && status_.quorum->present <= status_.quorum->needed)
             return {"odd", none + ": the cluster would have no quorum"};
         const auto cannot_fence = [](const NodeSummary& n) { return !n.fence_trouble.empty(); };
+        const auto replica_has_trouble = [&](const DataSummary& data) {
+            return data.group == group.name &&
+                   std::ranges::any_of(data.copies, [&](const CopySummary& copy) {
+                       return copy.node != owner && data.is_in_sync(copy) && has_trouble(copy);
+                   });
+        };
         if (std::ranges::any_of(status_.nodes, cannot_fence) ||
+            std::ranges::any_of(status_.data, replica_has_trouble) ||
             (status_.witness && (!status_.witness->heard || !status_.witness->counts())))
             return {"odd", fmt::format("If {} fails, {} might not be able to take over",
                                        name(owner), fmt::join(able, " or "))};
@@ -262,7 +276,8 @@ class Cards {
         for (const DataSummary& data : status_.data)
             for (const CopySummary& copy : data.copies) {
                 if (copy.node != id) continue;
-                const bool is_good = data.primary() != nullptr && is_good_copy(data, copy);
+                const bool is_good =
+                    data.primary() != nullptr && is_good_copy(data, copy) && !has_trouble(copy);
                 lines += signed_line(
                     {is_good                     ? "good"
                      : is_spare_copy(data, copy) ? "idle"

@@ -90,6 +90,31 @@ TEST(Page, ShowsAGroupOnEachNodeThatRunsIt) {
         EXPECT_THAT(card_in(status, node), HasSubstr("group bad\"><h3>web"));
 }
 
+TEST(Page, PromisesNoFailoverToAReplicaWhoseDriverFails) {
+    ClusterStatus status = control::two_nodes();
+    status.groups.pop_back();
+    status.groups[0].by_node[kB] = GroupState::kStopped;
+    status.nodes[1].links.clear();
+    DataReport replica;
+    replica.entry.copy = 1;
+    replica.role = DataRole::kReplica;
+    replica.state = CopyState::kGood;
+    DataReport primary = replica;
+    primary.token = "t";
+    primary.role = DataRole::kPrimary;
+    DataSummary& data = status.data.emplace_back();
+    data.group = "10.0.0.5";
+    data.failover = DataFailover::kVote;
+    data.record.set = {{kA, 1}, {kB, 1}};
+    data.copies = {{kA, primary}, {kB, replica}};
+    EXPECT_THAT(card_in(status, "node1"), HasSubstr("node2 can take over"));
+    EXPECT_THAT(card_in(status, "node2"), HasSubstr("Online"));
+    replica.problem = "disk error";
+    data.copies[1].report = replica;
+    EXPECT_THAT(card_in(status, "node1"), HasSubstr("node2 might not be able to take over"));
+    EXPECT_THAT(card_in(status, "node2"), HasSubstr("Needs attention"));
+}
+
 TEST(Page, ShowsAMissingCopyAndCountsBlockedWritesAsAnOutage) {
     ClusterStatus status = control::two_nodes();
     status.groups.pop_back();

@@ -23,7 +23,8 @@ struct RcScript {
 [[nodiscard]] std::optional<RcScript> find_rc_script(const std::string& directory,
                                                      const std::string& type);
 
-// The sentence for who has to mend it. `names_path`: false where the path precedes the sentence.
+// Tells the admin why the script is refused, and how to repair it. Set `names_path` to false if the
+// caller prints the path of the script itself.
 [[nodiscard]] std::string refusal_of(const RcScript& script, bool names_path = true);
 
 // Pure: of a script's text.

@@ -119,7 +119,7 @@ class Planner {
         to.emplace_back(at, std::move(change));
     }
 
-    // What happens to the program of a `respawn` or `notify` line that is added or removed.
+    // Says whether adding or removing a `respawn` or `notify` line starts or stops its program.
     [[nodiscard]] const char* program_note(const ReloadChange& change) const {
         const bool is_new = change.before.empty();
         const std::string& line = is_new ? change.after : change.before;

@@ -97,8 +97,9 @@ TEST_F(Rehearsal, finds_a_service_that_answers_with_an_error) {
 TEST_F(Rehearsal, does_not_begin_with_a_dead_link) {
     run_pair();
     node(2).pull(Cable::kHeartbeat, Carrier::kKept);
+    // Until the deadtime has passed, the status may report only that the link loses packets.
     cluster().wait("the link is dead",
-                   [&] { return cluster().hactl(1, {"status", "--check"}).exit_code == 7; });
+                   [&] { return hactl(1, {"status", "--json"}).contains("\"link-dead\""); });
     expect_found(1, "link eth1 to node2 is dead");
     nothing_moved();
 }

@@ -99,8 +99,18 @@ void ResourceProcess::hear(Kind from, ipc::Message message) {
             sent = std::max(sent, a->sent);
         }
         if (const auto* p = std::get_if<ipc::PingAnswered>(of_comm)) seen_.ping_answered = p->when;
+        if (const auto* s = std::get_if<ipc::ProbeStatuses>(of_comm)) note(*s);
     }
     Process::hear(from, std::move(message));
+}
+
+void ResourceProcess::note(const ipc::ProbeStatuses& statuses) {
+    for (const ipc::ProbeStatus& status : statuses.probes) {
+        Seen::Probe& probe = seen_.probes[status.where.address];
+        if (status.crossed || status.answered > probe.answered)
+            probe.contested_at = node().cluster().world().now();
+        probe.answered = std::max(probe.answered, status.answered);
+    }
 }
 
 void ResourceProcess::note(const ipc::MembershipToResource& message) {

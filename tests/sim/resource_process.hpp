@@ -21,6 +21,11 @@ struct Seen {
     std::map<NodeId, MonoTime> lease_sent;     // behind view and report (T9.3)
     std::map<NodeId, MonoTime> straight_sent;  // from hb-comm (L2, L3)
     std::optional<MonoTime> ping_answered;
+    struct Probe {
+        std::optional<MonoTime> answered;
+        std::optional<WorldTime> contested_at;  // another host answered, or probed at the same time
+    };
+    std::map<IpAddress, Probe> probes;
     std::optional<WorldTime> asked_at;  // here, any request, the newest
     std::optional<WorldTime> takeover_asked;
     std::optional<WorldTime> standby_asked;
@@ -48,6 +53,7 @@ class ResourceProcess final : public Process {
     void says(const ipc::Message& message) override;
     void publishes(const ipc::Publish& publish);
     void note(const ipc::MembershipToResource& message);
+    void note(const ipc::ProbeStatuses& statuses);
     void trace_report(const Report& before, const Report& now) const;
     void trace_table(const Table& table) const;
     void trace_watch(const ipc::Watch& watch) const;

@@ -77,8 +77,10 @@ void LeaveChecker::expect_successor(NodeId node, std::size_t group, WorldTime re
         if (!report->groups.contains(name)) return;  // nobody starts it then
         const GroupReport& g = report->groups.at(name);
         // It asked too early, heard the old owner, and waits (G8).
-        if (g.gate_reason.find("is also checking whether the address") != std::string::npos ||
-            g.gate_reason.find("is in use by") != std::string::npos)
+        const auto& probes = n.resource()->seen().probes;
+        const auto probe = probes.find(c.groups[group].address);
+        if (g.gate_rule == "G8" && probe != probes.end() &&
+            probe->second.contested_at >= released - c.deadtime)
             return;
         somebody = somebody || (!g.start_failed && !g.move_away && g.no_data.empty());
     }

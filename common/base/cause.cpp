@@ -45,28 +45,30 @@ const char* to_string(CauseKind kind) {
 
 // A status shows the cause of a move for as long as the group stays, so a condition that may have
 // ended since is in the past tense.
-std::string describe(CauseKind kind, std::string_view node) {
+std::string describe(CauseKind kind, std::string_view owner, std::string_view node) {
     using enum CauseKind;
     const char* const sentence = word_of(
         kind,
         {{kUnknown, "no reason given"},
-         {kPreferred, "this is the group's preferred node"},
+         {kPreferred, "{owner} is the group's preferred node"},
          {kPreferredUnable, "the preferred node could not run the group"},
-         {kRunsThere, "the group already runs there"},
-         {kNoOtherNode, "the group already runs there, and no other node could take it over"},
-         {kKept, "the group was in maintenance mode, so it was left where it was running"},
-         {kMovedThere, "the group was moved there"},
-         {kGivenAway, "another node was asked to release the group"},
+         {kRunsThere,
+          "the group was already running on {owner} when a node last joined or left the cluster"},
+         {kNoOtherNode, "no other node could take the group over from {owner}"},
+         {kKept, "the group was left on {owner} while it was in maintenance mode"},
+         {kMovedThere, "the group was moved to {owner} on request"},
+         {kGivenAway, "{owner} got the group when another node was asked to release it"},
          {kTakeover, "an admin requested a takeover"},
          {kMove, "an admin requested a move"},
          {kSentBack, "an admin sent the group back to its preferred node"},
          {kUnpinned, "an admin unpinned the group"},
          {kFailback, "the group fails back to its preferred node"},
-         {kPingNodes, "the new owner reached more ping nodes"},
-         {kNoCarrier, "{} had no carrier on the group's network interface"},
-         {kNoSession, "{} could not announce the group's addresses because it had no BGP session"},
-         {kHealth, "the group's health check failed on {}"},
-         {kLetGo, "the group was not running, so its owner was told to start it"},
+         {kPingNodes, "{owner} reached more ping nodes than the previous owner"},
+         {kNoCarrier, "{node} had no carrier on the group's network interface"},
+         {kNoSession,
+          "{node} could not announce the group's addresses because it had no BGP session"},
+         {kHealth, "the group's health check failed on {node}"},
+         {kLetGo, "the group was not running, so {owner} was told to start it"},
          {kOwnerLeaves, "the previous owner was leaving the cluster"},
          {kOwnerStandsBy, "the previous owner was on standby or was shutting down ha-suite"},
          {kOwnerIsolated, "the previous owner could not reach any peer or ping node"},
@@ -82,7 +84,7 @@ std::string describe(CauseKind kind, std::string_view node) {
          {kUndecided, "the nodes have not yet decided where to run the group"},
          {kMaintenance, "a group is not started while it is in maintenance"},
          {kOwnerLacksData, "the previous owner's copy of the data could not be used"}});
-    return fmt::format(fmt::runtime(sentence), node);
+    return fmt::format(fmt::runtime(sentence), fmt::arg("owner", owner), fmt::arg("node", node));
 }
 
 }  // namespace hb

@@ -60,8 +60,9 @@ struct Cause {
 
 // "no-carrier": for JSON and metrics.
 [[nodiscard]] const char* to_string(CauseKind kind);
-// "node1 had no carrier ...". `node` is the name for Cause::node.
-[[nodiscard]] std::string describe(CauseKind kind, std::string_view node);
+// "node1 had no carrier ...". `owner` is the name of the node that has or gets the group, and
+// `node` is the name for Cause::node.
+[[nodiscard]] std::string describe(CauseKind kind, std::string_view owner, std::string_view node);
 
 // The kind of the sentence that a node adds to the state of a group.
 enum class TroubleKind : std::uint8_t {

@@ -179,27 +179,11 @@ class Story {
         return names_stranger ? Cause{} : row_->cause;
     }
 
-    // The row's own sentence is written to follow "web goes to node2:". Here it stands alone, so it
-    // has to name the owner.
     [[nodiscard]] std::string table_says() const {
         const std::string owner = name(row_->owner);
-        const CauseKind kind = row_->cause.kind;
-        if (kind == CauseKind::kPreferred) return owner + " is the group's preferred node";
-        if (kind == CauseKind::kRunsThere)
-            return fmt::format("the group stayed on {} when a node last joined or left the cluster",
-                               owner);
-        if (kind == CauseKind::kNoOtherNode)
-            return "no other node could take the group over from " + owner;
-        if (kind == CauseKind::kKept)
-            return fmt::format("the group was left on {} while it was in maintenance mode", owner);
-        if (kind == CauseKind::kMovedThere)
-            return "the group was moved to " + owner + " on request";
-        if (kind == CauseKind::kGivenAway)
-            return fmt::format("{} got the group when another node was asked to release it", owner);
-        if (kind == CauseKind::kPingNodes)
-            return owner + " reached more ping nodes than the previous owner";
-        if (kind == CauseKind::kLetGo)
-            return fmt::format("the group was not running, so {} was told to start it", owner);
+        const Cause& cause = row_->cause;
+        if (cause.kind != CauseKind::kUnknown)
+            return describe(cause.kind, owner, cause.node ? name(*cause.node) : "");
         return row_->reason.empty() ? "the coordinator assigned the group to " + owner
                                     : row_->reason;
     }

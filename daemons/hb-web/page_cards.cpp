@@ -202,13 +202,9 @@ class Cards {
                            group.remarks.empty() ? "" : ". Note: ", group.remarks);
     }
 
-    // Some sentences of describe() refer to a node that was just named. A tile names none.
     [[nodiscard]] std::string cause_of(const GroupSummary& group) const {
-        const CauseKind kind = group.cause.kind;
-        if (kind == CauseKind::kPreferred) return "the group was placed on its preferred node";
-        if (kind == CauseKind::kNoOtherNode) return "no other node can take over the group";
-        if (kind == CauseKind::kMovedThere) return "the group was moved to its current node";
-        return describe(kind, group.cause.node ? name(*group.cause.node) : "");
+        return describe(group.cause.kind, group.owner ? name(*group.owner) : "its owner",
+                        group.cause.node ? name(*group.cause.node) : "");
     }
 
     [[nodiscard]] std::string group_tile(const GroupSummary& group, const Reading& state,

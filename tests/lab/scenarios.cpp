@@ -292,7 +292,7 @@ void ping_dead(Narrator& n) {
     n.says(1, "NS: We are dead. :<");
     n.says(1, "Giving up because we have less visible ping nodes.");
     n.says(2, "Telling other node that we have more visible ping nodes.");
-    n.says(1, "goes to node2: the new owner reached more ping nodes");
+    n.says(1, "goes to node2: node2 reached more ping nodes");
     n.measure_outage(n.settings().deadping + kBeyondDeadping);
     n.show_status(1);
     n.step("It is repaired.");
@@ -376,8 +376,8 @@ void cables_in_turn(Narrator& n) {
     n.step("The heartbeat cable is plugged in: they are one cluster again. Nobody restarts.");
     n.node(1).plug(Cable::kHeartbeat);
     n.says(2, "Cluster node node1 returning after partition.");
-    n.says_one_of(1,
-                  {"goes to node2: the group already runs there", "goes to node2: it runs there"});
+    n.says_one_of(1, {"goes to node2: the group was already running on node2",
+                      "goes to node2: it runs there"});
     n.watch(2 * n.settings().deadtime);
     n.nothing_moved();
     n.step("And the public one: node1 is as good as node2 again, and gets its address back.");

@@ -185,7 +185,8 @@ bool OwnerTable::write_row(const Group& g, Loads& counts, MonoTime now) {
             .pred = old == nullptr ? 0 : old->version,
             .pinned = p->pinned,
             .pinned_generation = p->pinned_generation,
-            .reason = describe(p->cause.kind, p->cause.node ? known_.name_of(*p->cause.node) : "")};
+            .reason = describe(p->cause.kind, known_.name_of(p->owner),
+                               p->cause.node ? known_.name_of(*p->cause.node) : "")};
     row.cause = p->cause;
     row.hold = connectivity_.hold_of(g, now);
     g.reach.put_into(row);

@@ -41,7 +41,7 @@ class Scene {
         return *this;
     }
     Scene& row(NodeId owner, CauseKind kind) {
-        row(owner, describe(kind, {}));
+        row(owner, describe(kind, {}, {}));
         node(view.accepted->id.coordinator).table->rows[kWeb].cause = {kind};
         return *this;
     }
@@ -80,7 +80,8 @@ TEST(GroupStory, RunsWhereTheTableSays) {
 }
 
 TEST(GroupStory, TheReasonStaysTrueWhenItsCauseHasEnded) {
-    EXPECT_EQ(describe(CauseKind::kHealth, "node2"), "the group's health check failed on node2");
+    EXPECT_EQ(describe(CauseKind::kHealth, "node1", "node2"),
+              "the group's health check failed on node2");
     Scene s;
     s.state(kA, GroupState::kRunning).row(kA, CauseKind::kLetGo);
     expect(s,
@@ -171,7 +172,8 @@ TEST(GroupStory, TwoHoldersAreBothNamed) {
         .state(kB, GroupState::kRunning)
         .row(kB, CauseKind::kRunsThere);
     expect(s, {kB, GroupState::kRunning,
-               "the group stayed on node2 when a node last joined or left the cluster. The group "
+               "the group was already running on node2 when a node last joined or left the "
+               "cluster. The group "
                "is also running on node1"});
     EXPECT_EQ(s.look().decided_by, kA);
 }

@@ -48,7 +48,8 @@ TEST(OwnershipReach, WhoReachesMoreGetsItAtOnce) {
     Scene a = running();
     says(a, kA, kOne);
     EXPECT_EQ(owner(a), kB);
-    EXPECT_EQ(a.core().table()->rows.at("g").reason, "the new owner reached more ping nodes");
+    EXPECT_EQ(a.core().table()->rows.at("g").reason,
+              "b reached more ping nodes than the previous owner");
     EXPECT_TRUE(a.did<StopGroup>());
 }
 

@@ -28,7 +28,7 @@ TEST(Ownership, ColdStart) {
     EXPECT_EQ(a.core().table()->rows.at("g"), (Row{.version = 1,
                                                    .owner = kA,
                                                    .pred = 0,
-                                                   .reason = "this is the group's preferred node",
+                                                   .reason = "a is the group's preferred node",
                                                    .transition = transition_id(a.view().id, "g", 1),
                                                    .cause = {CauseKind::kPreferred}}));
     a.forget();

@@ -122,9 +122,9 @@ bool is_heartbeat_frame(std::string_view datagram) {
 std::expected<HeartbeatFrame, std::string> open_heartbeat_frame(std::string_view datagram,
                                                                 const KeyRing& keys) {
     const auto refused = [](std::string_view why) {
-        return std::unexpected(fmt::format("a frame from Heartbeat, {}", why));
+        return std::unexpected(fmt::format("a frame of Heartbeat, {}", why));
     };
-    if (datagram.starts_with(kClassic)) return refused("in an unsupported format");
+    if (datagram.starts_with(kClassic)) return refused("in a form that is not understood");
     // A binary field may contain anything; what stands behind the last field may not.
     const std::size_t end = datagram.rfind(kEnd);
     if (!datagram.starts_with(kBegin) || end == std::string_view::npos) return refused("cut short");
@@ -132,17 +132,15 @@ std::expected<HeartbeatFrame, std::string> open_heartbeat_frame(std::string_view
     const auto claim = claim_of(datagram.substr(covered.size()));
     if (!claim) return refused("without a signature");
     const auto method = keys.method(claim->key_index);
-    if (!method) return refused(fmt::format("signed with unknown key {}", claim->key_index));
+    if (!method) return refused(fmt::format("unknown key {}", claim->key_index));
     if (!is_authentic(*method, *claim, covered, keys))
-        return refused(
-            fmt::format("signed with a key that differs from key {} ({}) in the local authkeys",
-                        claim->key_index, to_string(*method)));
+        return refused(fmt::format("wrong key {} ({})", claim->key_index, to_string(*method)));
 
     HeartbeatFrame frame{.kind = HeartbeatFrame::Kind::kOther};
     std::string_view rest = covered.substr(kBegin.size(), end - kBegin.size());
     while (!rest.empty()) {
         const auto field = take_string(rest);
-        if (!field) return refused("correctly signed, but its fields cannot be read");
+        if (!field) return refused("authentic, but its fields cannot be read");
         if (const auto type = value_of(*field, "t")) {
             if (*type == "status") frame.kind = HeartbeatFrame::Kind::kStatus;
             if (*type == "shutdone") frame.kind = HeartbeatFrame::Kind::kShutdown;

@@ -208,6 +208,8 @@ void HostNetwork::interface_changed(const std::string& name) {
     on_input_(CarrierChanged{name, state.carrier, state.index == 0});
 }
 
+// `why` becomes a label of the metric bad_frames_total. Queries select by it, so the texts that
+// callers pass must not be reworded. docs/log-messages.md explains each of them.
 void HostNetwork::bad_frame(LinkId link, const std::optional<IpAddress>& from,
                             const std::string& why) {
     if (!logs_bad_frames_) return;
@@ -272,8 +274,7 @@ void HostNetwork::old_heartbeat(LinkId link, std::string_view bytes,
         return ::strcasecmp(name.c_str(), frame->node.c_str()) == 0;
     });
     if (named == node_names_.end())
-        return bad_frame(link, from,
-                         "the sender runs the old Heartbeat software and is not listed in ha.cf");
+        return bad_frame(link, from, "a frame of Heartbeat, of a node that ha.cf does not name");
     on_input_(OldHeartbeatSeen{
         .frame = {.node = node_id(static_cast<std::size_t>(named - node_names_.begin())),
                   .generation = frame->generation,
@@ -299,11 +300,8 @@ void HostNetwork::part(LinkId link, std::optional<IpAddress> from, wire::OpenedP
     }
     auto body = proto::decode<FrameBody>(whole->body);
     if (!body)
-        return bad_frame(
-            link, from,
-            fmt::format(
-                "the frame is correctly signed, but cannot be decoded; the decoder reports \"{}\"",
-                body.error().text));
+        return bad_frame(link, from,
+                         fmt::format("authentic, but its body is refused: {}", body.error().text));
     on_input_(FrameArrived{link, whole->header, std::move(*body), from});
 }
 

@@ -10,12 +10,51 @@
 #include <utility>
 
 #include "common/base/version.hpp"
+#include "common/base/words.hpp"
 #include "common/status/data_problems.hpp"
 #include "common/status/verdict.hpp"
 
 namespace hb::web {
 
 namespace {
+
+// Queries and alerts select by these values, so they must not be reworded like other messages.
+const char* cause_label(CauseKind kind) {
+    using enum CauseKind;
+    return word_of(kind, {{kUnknown, "no reason given"},
+                          {kPreferred, "its preferred node"},
+                          {kPreferredUnable, "its preferred node cannot have it"},
+                          {kRunsThere, "it runs there"},
+                          {kNoOtherNode, "it runs there and no node is eligible"},
+                          {kKept, "it runs there, in maintenance"},
+                          {kMovedThere, "it was moved there"},
+                          {kGivenAway, "another node was asked to give it away"},
+                          {kTakeover, "takeover was asked for there"},
+                          {kMove, "a move was asked for"},
+                          {kSentBack, "sent back to its preferred node, by request"},
+                          {kUnpinned, "no longer pinned, by request"},
+                          {kFailback, "failback to its preferred node"},
+                          {kPingNodes, "it reaches more ping nodes"},
+                          {kNoCarrier, "a node has no carrier for it"},
+                          {kNoSession, "a node has no BGP session"},
+                          {kHealth, "its health check fails on a node"},
+                          {kLetGo, "it let go by itself and may have it again"},
+                          {kOwnerLeaves, "moved because it is leaving"},
+                          {kOwnerStandsBy, "moved because it is on standby or being stopped"},
+                          {kOwnerIsolated, "moved because it is isolated"},
+                          {kOwnerGivesAway, "moved because it was asked to give the group away"},
+                          {kOwnerFailed, "moved because the start failed there"},
+                          {kOwnerLacksData, "moved because its copy of the data was unusable"},
+                          {kStopFailed, "its stop failed there: blocked until cleanup"},
+                          {kStartFailed, "its start failed"},
+                          {kStopping, "it is being stopped"},
+                          {kWaits, "its owner may not start it yet"},
+                          {kOutsideView, "it runs on a node outside the view"},
+                          {kOwnerSilent, "the node that had it is silent"},
+                          {kAsking, "a node is asking what runs there"},
+                          {kUndecided, "the nodes have not decided yet"},
+                          {kMaintenance, "no node starts it in maintenance"}});
+}
 
 class Exposition {
   public:
@@ -212,7 +251,7 @@ void write_counters(const ClusterStatus& status, const Incidents& incidents, Exp
                "Number of times that the group moved to another node, by cause.");
     for (const auto& [move, count] : incidents.moves())
         out.value(static_cast<double>(count), {{"group", shown(move.first)},
-                                               {"cause", describe(move.second, "a node")},
+                                               {"cause", cause_label(move.second)},
                                                {"kind", to_string(move.second)}});
     const auto each = [&](const char* name, const char* help, const char* label,
                           const Incidents::Counts& counts) {

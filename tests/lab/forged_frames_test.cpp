@@ -175,10 +175,7 @@ TEST_F(ForgedFrames, of_another_key_are_refused_whatever_they_say) {
     });
     const std::string from = std::string("from ") + Stranger::kAddress + " on eth1: ";
     for (const unsigned n : {1U, 2U})
-        for (const char* why :
-             {"wrong key 1 (sha1)",
-              "the sender uses key 1 with crc, but this node's authkeys has a different method",
-              "unknown key 9"})
+        for (const char* why : {"wrong key 1 (sha1)", "key 1 is not for crc", "unknown key 9"})
             says(n, from + why);
 }
 

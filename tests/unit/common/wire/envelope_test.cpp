@@ -237,15 +237,14 @@ TEST(Envelope, EncryptionHidesTheBodyAndNeverRepeatsANonce) {
     EXPECT_NE(a, b);
 }
 
-TEST(Envelope, SaysWhyInWords) {
+// These texts are values of a metric's label.
+TEST(Envelope, SaysWhyInTheReleasedWords) {
     EXPECT_EQ(to_string(Refusal{Why::kBadTag, 1, 3}), "wrong key 1 (sha1)");
     EXPECT_EQ(to_string(Refusal{Why::kUnknownKey, 9, 3}), "unknown key 9");
-    EXPECT_EQ(to_string(Refusal{Why::kWrongMethod, 2, 2}),
-              "the sender uses key 2 with md5, but this node's authkeys has a different method for "
-              "that key");
-    EXPECT_EQ(to_string(Refusal{Why::kWrongMethod, 2, 77}),
-              "the sender uses key 2 with method 77, but this node's authkeys has a different "
-              "method for that key");
+    EXPECT_EQ(to_string(Refusal{Why::kWrongMethod, 2, 2}), "key 2 is not for md5");
+    EXPECT_EQ(to_string(Refusal{Why::kWrongMethod, 2, 77}), "key 2 is not for method 77");
+    EXPECT_EQ(to_string(Refusal{Why::kVersion, 0, 0}), "another version of the protocol");
+    EXPECT_EQ(to_string(Refusal{Why::kOutOfBounds, 0, 0}), "authentic, but out of bounds");
 }
 
 TEST(KeyRing, RefusesWhatCannotBeUsed) {

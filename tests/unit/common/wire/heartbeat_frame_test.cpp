@@ -92,14 +92,14 @@ TEST(HeartbeatFrame, NotSignedWithOurKeyIsRefused) {
         return opened ? std::string("accepted") : opened.error();
     };
     EXPECT_THAT(why(kSha1Status, ring(AuthMethod::kSha1, 1, "another")),
-                HasSubstr("a key that differs from key 1 (sha1)"));
+                HasSubstr("a frame of Heartbeat, wrong key 1 (sha1)"));
     EXPECT_THAT(why(kSha1Status, ring(AuthMethod::kSha1, 2, "a-key-of-the-lab")),
                 HasSubstr("unknown key 1"));
     EXPECT_THAT(why(kSha1Status, ring(AuthMethod::kHmacSha256, 1, "a-key-of-the-lab")),
-                HasSubstr("a key that differs from key 1 (hmac-sha256)"));
+                HasSubstr("a frame of Heartbeat, wrong key 1 (hmac-sha256)"));
     EXPECT_THAT(why(kSha1Status, ring(AuthMethod::kCrc, 1, "")),
-                HasSubstr("a key that differs from key 1 (crc)"));
-    EXPECT_THAT(why(">>>\nt=status\n<<<\n", sha1()), HasSubstr("unsupported format"));
+                HasSubstr("a frame of Heartbeat, wrong key 1 (crc)"));
+    EXPECT_THAT(why(">>>\nt=status\n<<<\n", sha1()), HasSubstr("in a form that is not understood"));
 }
 
 TEST(HeartbeatFrame, WithAnyByteChangedOrMissingIsRefused) {

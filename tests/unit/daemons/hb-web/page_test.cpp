@@ -328,6 +328,31 @@ TEST(Metrics, AreThoseOfTheStatus) {
         EXPECT_THAT(text, HasSubstr(line));
 }
 
+TEST(Metrics, KeepTheReleasedValuesOfTheLabelCause) {
+    using enum CauseKind;
+    for (const auto& [kind, label] : std::map<CauseKind, std::string>{
+             {kPreferred, "its preferred node"},
+             {kPreferredUnable, "its preferred node cannot have it"},
+             {kTakeover, "takeover was asked for there"},
+             {kMove, "a move was asked for"},
+             {kFailback, "failback to its preferred node"},
+             {kPingNodes, "it reaches more ping nodes"},
+             {kNoCarrier, "a node has no carrier for it"},
+             {kOwnerLeaves, "moved because it is leaving"},
+             {kOwnerStandsBy, "moved because it is on standby or being stopped"},
+             {kOwnerIsolated, "moved because it is isolated"},
+             {kOwnerFailed, "moved because the start failed there"}}) {
+        const ClusterStatus status = control::two_nodes();
+        ClusterStatus moved = status;
+        moved.groups[0].owner = kB;
+        moved.groups[0].cause = {kind, kA};
+        Incidents incidents;
+        incidents.look(status, status, 0);
+        incidents.look(status, moved, 0);
+        EXPECT_THAT(metrics(moved, incidents), HasSubstr("cause=\"" + label + "\","));
+    }
+}
+
 TEST(Metrics, SayWhyAGroupMovedOrIsNotStarted) {
     ClusterStatus status = control::two_nodes();
     Incidents incidents;
@@ -347,9 +372,7 @@ TEST(Metrics, SayWhyAGroupMovedOrIsNotStarted) {
                        {{"HB_REASON", "another key"}, {"HB_COUNT", "5"}}},
                       0);
     const std::string text = metrics(moved, incidents);
-    EXPECT_THAT(
-        text,
-        HasSubstr("cause=\"the group's health check failed on a node\",kind=\"health\"} 1\n"));
+    EXPECT_THAT(text, HasSubstr("cause=\"its health check fails on a node\",kind=\"health\"} 1\n"));
     for (const char* line : {
              "\nha_suite_group_blocked{group=\"10.0.0.6\",rule=\"G8\"} 1\n",
              "\nha_suite_health_check_passes{node=\"node2\",check=\"tcp 127.0.0.1:80\"} 1\n",

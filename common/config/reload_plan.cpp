@@ -354,13 +354,13 @@ class Planner {
             if (old == before.keys.end())
                 add_key(index, "", "there", "is new");
             else if (old->second != key)
-                add_key(index, "there", "a different one", "has changed");
+                add_key(index, "there", "another one", "has changed");
         }
         if (before.witness != after.witness && !before.witness.empty() && !after.witness.empty())
             found_.push_back({.at = kWitnessKeyFile,
                               .what = "witness",
-                              .before = "the old key",
-                              .after = "a new key",
+                              .before = "a key",
+                              .after = "another one",
                               .note = "hb-comm is restarted without losing any heartbeats",
                               .wording = "the key for the witness has changed"});
         if (before.sign_with != after.sign_with)

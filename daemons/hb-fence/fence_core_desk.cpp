@@ -66,7 +66,7 @@ void FenceCore::confirm_by_human(const ipc::FenceRequest& in, MonoTime now, Out&
         return;
     }
     if (job->second.stage != Stage::kConfirmed)
-        confirmed(job->second, fmt::format("an admin, {}", in.who), now, out);
+        confirmed(job->second, fmt::format("a human, {}", in.who), now, out);
     out.emplace_back(ipc::AdminAnswer{
         in.id, true, fmt::format("the cluster now treats {} as switched off", node), {}});
 }

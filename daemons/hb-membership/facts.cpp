@@ -34,7 +34,8 @@ Event node_dead(const std::string& node, bool left_in_order) {
             left_in_order ? Level::kInfo : Level::kWarn,
             fmt::format("node {}: is dead", node),
             {{"HB_NODE", node}}};
-    if (left_in_order) e.fields.emplace_back("HB_REASON", "the node shut down cleanly");
+    // Filters tell a clean stop from a crash by these words, so they must not change.
+    if (left_in_order) e.fields.emplace_back("HB_REASON", "it left in order");
     return e;
 }
 

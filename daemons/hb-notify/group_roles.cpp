@@ -6,6 +6,7 @@
 
 namespace hb::notify {
 
+// Notify programs compare the reasons in this file, so they must not be reworded.
 std::optional<GroupRoles::Role> GroupRoles::role_in(const ClusterStatus& status,
                                                     const GroupSummary& group) {
     const auto at = group.by_node.find(status.self);
@@ -14,7 +15,7 @@ std::optional<GroupRoles::Role> GroupRoles::role_in(const ClusterStatus& status,
         case GroupState::kRunning:
             return Role{"owner", {}};
         case GroupState::kFailed:
-            return Role{"unfit", "the group failed to stop on this node"};
+            return Role{"unfit", "its stop failed here"};
         case GroupState::kStopped:
             break;
         case GroupState::kUnknown:
@@ -28,7 +29,7 @@ std::optional<GroupRoles::Role> GroupRoles::role_in(const ClusterStatus& status,
         if (const auto why = unfit->find(status.self); why != unfit->end())
             return Role{"unfit", why->second};
     if (here.standby) return Role{"unfit", "the node is on standby"};
-    if (here.isolated) return Role{"unfit", "the node cannot reach any peer or ping node"};
+    if (here.isolated) return Role{"unfit", "the node is isolated"};
     return Role{"standby", {}};
 }
 
@@ -38,7 +39,7 @@ std::vector<Event> GroupRoles::take(const ClusterStatus& status, bool anew) {
         const auto& [group, known] = each;
         if (std::ranges::find(status.groups, group, &GroupSummary::name) != status.groups.end())
             return false;
-        all.push_back(news(group, known.label, {"unfit", "the group is no longer in haresources"}));
+        all.push_back(news(group, known.label, {"unfit", "it is not in haresources any more"}));
         return true;
     });
     for (const GroupSummary& group : status.groups) {

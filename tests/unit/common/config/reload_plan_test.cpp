@@ -146,7 +146,7 @@ TEST(ReloadPlan, NoKeyAndNoPasswordIsQuoted) {
         }
     }
     EXPECT_THAT(changes({}, {.authkeys = "auth 2\n1 hmac-sha256 secret\n2 sha1 secret-two\n"}),
-                ElementsAre("authkeys: key 1: 'there' -> 'a different one'",
+                ElementsAre("authkeys: key 1: 'there' -> 'another one'",
                             "authkeys: key 2: '' -> 'there'", "authkeys: auth: '1' -> '2'"));
 }
 

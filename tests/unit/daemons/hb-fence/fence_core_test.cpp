@@ -274,7 +274,7 @@ TEST(FenceCore, a_human_is_asked_once_and_confirms) {
     s.ask(ipc::FenceRequestKind::kConfirm, kB);
     EXPECT_TRUE(s.answer()->ok);
     EXPECT_EQ(s.state()->phase, FencePhase::kConfirmed);
-    EXPECT_EQ(s.state()->text, "an admin, root (pid 1)");
+    EXPECT_EQ(s.state()->text, "a human, root (pid 1)");
 }
 
 TEST(FenceCore, a_human_behind_a_device_that_fails) {

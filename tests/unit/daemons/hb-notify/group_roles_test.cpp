@@ -46,7 +46,7 @@ TEST_F(GroupRolesTest, AWordForEachChange) {
     EXPECT_EQ(told(GroupState::kRunning, true), "owner") << "to one that knows nothing";
     EXPECT_EQ(told(GroupState::kStopping), "");
     EXPECT_EQ(told(GroupState::kStopped), "standby");
-    EXPECT_EQ(told(GroupState::kFailed), "unfit: the group failed to stop on this node");
+    EXPECT_EQ(told(GroupState::kFailed), "unfit: its stop failed here");
 }
 
 TEST_F(GroupRolesTest, ANodeIsUnfitForAReason) {
@@ -81,7 +81,7 @@ TEST_F(GroupRolesTest, AtTheEndItIsStopped) {
 TEST_F(GroupRolesTest, OneThatIsGoneIsNotForThisNode) {
     EXPECT_EQ(told(GroupState::kRunning), "owner");
     status_.groups.clear();
-    EXPECT_EQ(words(roles_.take(status_, false)), "unfit: the group is no longer in haresources");
+    EXPECT_EQ(words(roles_.take(status_, false)), "unfit: it is not in haresources any more");
     EXPECT_EQ(words(roles_.take(status_, false)), "");
 }
 

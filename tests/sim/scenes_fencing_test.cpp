@@ -126,6 +126,19 @@ TEST_F(Scene, AFirstOwnerAsksForStrangers) {
     EXPECT_EQ(owner(), "a");
 }
 
+TEST_F(Scene, TheNextNodeAsksForStrangersIfTheFirstNeverStarted) {
+    build(2, [](ClusterConfig& c) { c.service.proxy = MacAddress{{0x52, 0x54, 0, 0, 2, 7}}; });
+    cluster_->boot_all();
+    run_for(4s);
+    cluster_->wish(id('b'), ipc::RequestKind::kTakeover);
+    run_for(4s);
+    EXPECT_EQ(owner(), "");
+    EXPECT_EQ(node('b').resource()->published()->groups.at("g").gate_rule, "G8");
+    cluster_->service().set_quality({});
+    run_for(2s);
+    EXPECT_EQ(owner(), "b");
+}
+
 TEST_F(Scene, ItWouldBeASecondOwnerIfItDidNot) {
     build(2, [](ClusterConfig& c) {
         c.service.proxy = MacAddress{{0x52, 0x54, 0, 0, 2, 7}};

@@ -70,6 +70,7 @@ struct GroupGate {
     bool is_fencing = false;         // `reason` tells how far that is
     std::optional<NodeId> stranger;  // a member without this group, named in the log
     bool waits_for_data = false;     // the gate is open, and T9.6 is not met
+    std::optional<ViewId> held_in;   // the last view in which a member had the group
 };
 
 // The conditions that replicated data sets for a group. They are empty if it has no such data.

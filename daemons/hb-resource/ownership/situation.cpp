@@ -73,8 +73,8 @@ bool Situation::holds_anything() const {
 }
 
 bool Situation::has_no_owner_yet(const Group& g) const {
-    return g.row() && g.row()->owner == s.self && g.row()->pred == 0 &&
-           g.state() == GroupState::kStopped;
+    if (!g.row() || g.row()->owner != s.self || g.state() != GroupState::kStopped) return false;
+    return g.row()->pred == 0 || (view && g.gate.held_in != view->id);
 }
 
 GroupReport Situation::own_report(const Group& g) const {

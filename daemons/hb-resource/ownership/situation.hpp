@@ -76,7 +76,8 @@ struct Situation {
     [[nodiscard]] bool another_may_have(const GroupName& name) const;
 
     [[nodiscard]] bool holds_anything() const;
-    // Ours by the first row of a view, while every member that was there before says `stopped`.
+    // Whether this node would be the group's first owner in this view. A later row can name the
+    // first owner too: after a reload has added the group, or if the first choice never started it.
     [[nodiscard]] bool has_no_owner_yet(const Group& g) const;
     // Of a group of ours, what its report says for the coordinator.
     [[nodiscard]] GroupReport own_report(const Group& g) const;

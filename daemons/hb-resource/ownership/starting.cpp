@@ -12,6 +12,20 @@
 
 namespace hb::resource {
 
+// Once a member has had the group's addresses, a move need not ask the network for them again (G8).
+void Starting::note_holders(const Group& g) {
+    if (!known_.view || g.gate.held_in == known_.view->id) return;
+    const auto has_group = [&](const Member& m) {
+        GroupState state = g.state();
+        if (m.node != known_.s.self) {
+            const GroupReport* const said = known_.said_by(m.node, g.settings.name);
+            state = said == nullptr ? GroupState::kUnknown : said->state;
+        }
+        return state != GroupState::kStopped && state != GroupState::kUnknown;
+    };
+    if (std::ranges::any_of(known_.view->members, has_group)) gates_[g].held_in = known_.view->id;
+}
+
 bool Starting::wants_to_start(const Group& g) const {
     return known_.membership_there && known_.view_told && known_.view &&
            g.promise.allows_start(known_.s.self) && g.state() == GroupState::kStopped &&
@@ -30,6 +44,7 @@ void Starting::start_what_may(MonoTime now) {
     const bool claims_known = claims_.are_known(now);  // to start a group changes nothing of that
     const SignsOfLife signs = signs_of_life(now);
     for (const auto& [name, g] : known_.groups) {
+        note_holders(g);
         const bool has_waited_for_data = g.gate.rule == kDataRule;
         gates_[g].rule.clear();
         gates_[g].waits_for_data = false;

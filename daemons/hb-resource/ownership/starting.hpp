@@ -43,6 +43,7 @@ class Starting {
     const GroupGate& add_group(GroupSlot slot) { return gates_.add(slot); }
 
   private:
+    void note_holders(const Group& g);
     [[nodiscard]] bool wants_to_start(const Group& g) const;
     [[nodiscard]] std::string start_forbidden(const Group& g, MonoTime now) const;
     [[nodiscard]] std::string forbidden_by(NodeId member, const Group& g, MonoTime now) const;

@@ -46,6 +46,39 @@ TEST_F(Reload, changes_times_and_no_node_is_taken_for_dead) {
     cluster().wait_owner(2);
 }
 
+TEST_F(Reload, starts_no_new_group_while_another_host_has_its_address) {
+    run_cluster();
+    const std::string address = "10.77.0.101";
+    lab().client().ip("addr add 10.77.0.101/24 dev eth0\n");
+    for (const unsigned n : {1U, 2U}) {
+        node(n).write_file("/etc/ha.d/haresources",
+                           cluster().config().haresources() + "node1 10.77.0.101/24/eth0\n");
+        hactl(n, {"reload"});
+    }
+    says(1, "address 10.77.0.101 is in use by");
+    EXPECT_TRUE(stays([&] { return !node(1).holds(address) && !node(2).holds(address); }));
+    lab().client().ip("addr del 10.77.0.101/24 dev eth0\n");
+    cluster().wait("node1 starts the group", [&] { return node(1).holds(address); });
+    nothing_moved();
+}
+
+TEST_F(Reload, adopts_a_service_address_but_not_the_address_of_the_host) {
+    run_cluster();
+    const auto add_group = [&](const char* address) {
+        node(1).write_file("/etc/ha.d/haresources",
+                           fmt::format("{}node1 {}\n", cluster().config().haresources(), address));
+    };
+    for (const char* own : {"10.77.0.1/24/eth0", "fd77::1/64/eth0"}) {
+        add_group(own);
+        EXPECT_THAT(hactl(1, {"reload", "--dry-run"}, 6), HasSubstr("node1's own address"));
+        EXPECT_THAT(hactl(1, {"reload"}, 6), HasSubstr("node1's own address"));
+    }
+    node(1).network().ip("addr add 10.77.0.101/24 dev eth0\n");
+    add_group("10.77.0.101/24/eth0");
+    EXPECT_THAT(hactl(1, {"reload"}), HasSubstr("the reload applied 1 change"));
+    nothing_moved();
+}
+
 TEST_F(Reload, that_is_wrong_is_refused_whole_and_says_where) {
     ClusterConfig config;
     run_cluster(config);

@@ -68,7 +68,7 @@ TEST_F(Reload, adopts_a_service_address_but_not_the_address_of_the_host) {
         node(1).write_file("/etc/ha.d/haresources",
                            fmt::format("{}node1 {}\n", cluster().config().haresources(), address));
     };
-    for (const char* own : {"10.77.0.1/24/eth0", "fd77::1/64/eth0"}) {
+    for (const char* own : {"10.77.0.1/24/eth0", "IPv6addr::fd77::1/64/eth0"}) {
         add_group(own);
         EXPECT_THAT(hactl(1, {"reload", "--dry-run"}, 6), HasSubstr("node1's own address"));
         EXPECT_THAT(hactl(1, {"reload"}, 6), HasSubstr("node1's own address"));

@@ -63,8 +63,12 @@ class Alerts : public ClusterTest {
 
 TEST_F(Alerts, none_of_a_healthy_cluster) {
     run();
-    cluster().wait("the page answers", [&] { return !series(2).empty(); });
-    EXPECT_EQ(judge(series(2), 779, {}), "");
+    std::string said;
+    cluster().wait("the page shows a healthy cluster", [&] {
+        said = series(2);
+        return said.contains("ha_suite_group_served{") && !said.contains("ha_suite_problems{");
+    });
+    EXPECT_EQ(judge(said, 779, {}), "");
 }
 
 TEST_F(Alerts, of_a_node_that_is_lost) {

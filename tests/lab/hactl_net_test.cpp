@@ -24,6 +24,7 @@ class HactlNet : public ClusterTest {
 
 TEST_F(HactlNet, shows_who_answers_and_who_sends) {
     run_cluster(config());
+    hactl(1, {"status", "--check", "--wait", "--timeout", "25"});
     expect(cluster().hactl(1, {"net"}), 0,
            {fmt::format("  {}: group {}/24/eth0, running on node1\n"
                         "    the address is configured on this node, on eth0:0\n"
@@ -70,6 +71,7 @@ TEST_F(HactlNet, over_ipv6) {
     with.groups = {{1, fmt::format("IPv6addr::{}/64/eth0", vip)},
                    {2, fmt::format("IPv6addr::{}/64/eth0", vip2)}};
     run_cluster(with);
+    hactl(1, {"status", "--check", "--wait", "--timeout", "25"});
     expect(cluster().hactl(1, {"net"}), 0,
            {fmt::format("  {0}: group IPv6addr::{0}/64/eth0, running on node1\n"
                         "    the address is configured on this node, on eth0\n"

@@ -159,6 +159,8 @@ TEST_F(HealthKinds, a_reload_and_a_new_daemon_are_no_news) {
     cluster().respawn(1, "hb-health");
     config_.more.emplace_back("health all name=added file /etc");
     node(1).write_file("/etc/ha.d/ha.cf", config_.ha_cf());
+    cluster().wait("all daemons are ready for a reload",
+                   [&] { return cluster().hactl(1, {"reload", "--dry-run"}).exit_code == 0; });
     hactl(1, {"reload"});
     says(1, "'added' passes");
     EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }));

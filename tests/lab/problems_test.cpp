@@ -55,8 +55,7 @@ class Problems : public ClusterTest {
 TEST_F(Problems, of_a_healthy_cluster_there_are_none) {
     run();
     for (const unsigned n : {1U, 2U}) {
-        cluster().wait("all is well",
-                       [&] { return cluster().hactl(n, {"status", "--check"}).exit_code == 0; });
+        hactl(n, {"status", "--check", "--wait", "--timeout", "25"});
         EXPECT_THAT(hactl(n, {"status"}), HasSubstr("All well: 2 nodes, 1 group."));
     }
 }

@@ -191,7 +191,7 @@ TEST_F(StatusPage, that_cannot_read_or_write_its_memory_goes_on) {
     take_over();
     cluster().wait_log(2, "the status page cannot save its list of incidents to disk", mark);
     EXPECT_EQ(lab().log().count("node2", "cannot save its list of incidents", mark), 1U);
-    EXPECT_TRUE(runs_at(2));
+    cluster().wait("the page says that it runs on node2", [&] { return runs_at(2); });
 }
 
 }  // namespace

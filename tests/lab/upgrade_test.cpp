@@ -263,7 +263,8 @@ TEST_P(RollingUpgrade, hands_the_address_over_in_order) {
         upgrade(n);
         EXPECT_TRUE(node(1).holds(kVip)) << "it is home again after node" << n;
         for (const unsigned asked : {1U, 2U}) {
-            EXPECT_THAT(hactl(asked, {"status"}), HasSubstr("2 nodes"));
+            cluster().wait("all is well",
+                           [&] { return hactl(asked, {"status"}).contains("All well: 2 nodes"); });
             // The released tool, too, understands the daemons of both builds.
             in_node(asked, file_of(release, "/usr/bin/hactl") + " status");
         }

@@ -98,6 +98,7 @@ TEST_F(Watchdog, what_cannot_be_stopped_is_left_to_it) {
     ClusterConfig config;
     config.groups = {{1, "10.77.0.100/24/eth0 thing"}};
     run_with_watchdogs(config);
+    cluster().wait("node1 runs it", [&] { return has_thing(1); });
     node(1).write_file("/run/stuck", "");
     cluster().stop(1);
     cluster().wait_log(1, "failed to stop and may still be running. The watchdog stays armed");

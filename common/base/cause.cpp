@@ -55,7 +55,7 @@ std::string describe(CauseKind kind, std::string_view owner, std::string_view no
          {kRunsThere,
           "the group was already running on {owner} when a node last joined or left the cluster"},
          {kNoOtherNode, "no other node could take the group over from {owner}"},
-         {kKept, "the group was left on {owner} while it was in maintenance mode"},
+         {kKept, "the group was left on {owner} during maintenance or a configuration change"},
          {kMovedThere, "the group was moved to {owner} on request"},
          {kGivenAway, "{owner} got the group when another node was asked to release it"},
          {kTakeover, "an admin requested a takeover"},

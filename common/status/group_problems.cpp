@@ -131,6 +131,9 @@ class GroupSearch {
                 "'hactl data force {}' on the remaining node with the most recent copy. The "
                 "command shows which writes may be lost",
                 shown_);
+        if (group_.blocked_by == "G8" && std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
+            return "remove the group's address from the host that is using it, or choose a free "
+                   "address in haresources. 'hactl net' shows which hosts answer for the address";
         return "hactl why " + shown_;
     }
 

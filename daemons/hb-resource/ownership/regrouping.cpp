@@ -119,8 +119,12 @@ void Regrouping::take_groups(const std::map<GroupName, GroupChange>& changed) {
 }
 
 void Regrouping::retire(const Group& g) {
+    const Group* const whole = known_.whole_of(g.settings.name);
     outbox_.say_group(Level::kNotice, "group-removed", g,
-                      fmt::format("{} is no longer in haresources", g.settings.shown()));
+                      whole != nullptr
+                          ? fmt::format("some resources of {} are no longer in haresources",
+                                        whole->settings.shown())
+                          : fmt::format("{} is no longer in haresources", g.settings.shown()));
     lines_[g].held_back.reset();
     maintenance_.remember(g);
     if (g.state() == GroupState::kRunning || g.state() == GroupState::kStarting)

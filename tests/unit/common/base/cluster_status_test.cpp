@@ -386,7 +386,8 @@ TEST(GroupStory, InMaintenanceWhereverItRuns) {
     s.state(kA, GroupState::kRunning).row(kA, CauseKind::kKept);
     s.group(kA).maintenance = kOn;
     expect(s, {kA, GroupState::kRunning,
-               "the group was left on node1 while it was in maintenance mode. The group is in "
+               "the group was left on node1 during maintenance or a configuration change. The "
+               "group is in "
                "maintenance, so ha-suite does not start, stop or move it until you run 'hactl "
                "maintenance off'"});
     EXPECT_EQ(s.look().decided_by, kA);

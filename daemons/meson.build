@@ -124,7 +124,7 @@ daemon_sources += files(
   'hb-web/http_reply.cpp', 'hb-web/incident_file.cpp', 'hb-web/incidents.cpp', 'hb-web/main.cpp',
   'hb-web/incident_writer.cpp', 'hb-web/metrics.cpp', 'hb-web/page.cpp', 'hb-web/web_server.cpp',
   'hb-master/call_record.cpp', 'hb-master/clients.cpp', 'hb-master/needed_capabilities.cpp',
-  'hb-master/daemon_process.cpp', 'hb-master/host_files.cpp',
+  'hb-master/daemon_process.cpp', 'hb-master/host_files.cpp', 'hb-master/new_addresses.cpp',
   'hb-master/host_disk.cpp', 'hb-master/history_store.cpp', 'hb-master/data_store.cpp',
   'hb-master/generation_store.cpp', 'hb-master/log_control.cpp', 'hb-master/log_files.cpp',
   'hb-master/main.cpp', 'hb-master/master_daemon.cpp',

@@ -1,40 +1,19 @@
 #include "daemons/hb-master/host_settings.hpp"
 
 #include <fmt/format.h>
-#include <net/if.h>
 
 #include <algorithm>
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/config/address_spec.hpp"
 #include "common/config/check_system.hpp"
-#include "common/config/regroup.hpp"
 #include "common/config/reload_plan.hpp"
 #include "common/config/secrets.hpp"
 #include "daemons/hb-master/needed_capabilities.hpp"
+#include "daemons/hb-master/new_addresses.hpp"
 #include "daemons/hb-master/reload.hpp"
 
 namespace hb::master {
-
-namespace {
-
-// A new group can wait for its interface, but one that runs would lose its address.
-void check_new_interfaces(const config::Settings& running, const config::Settings& fresh,
-                          config::Diagnostics& to) {
-    for (const config::Group& group : fresh.groups) {
-        if (config::under_other_name(group, fresh, running) == nullptr) continue;
-        for (const config::Resource& resource : group.resources)
-            if (const auto spec = config::address_of(resource);
-                spec && !spec->interface.empty() && ::if_nametoindex(spec->interface.c_str()) == 0)
-                to.error(resource.position,
-                         fmt::format(
-                             "this host has no interface {}, which a new address in group {} needs",
-                             spec->interface, group.label));
-    }
-}
-
-}  // namespace
 
 HostSettings::HostSettings(Suite& suite, LogControl& logs, OnTaken on_taken)
     : suite_(suite), logs_(logs), on_taken_(std::move(on_taken)) {}
@@ -65,7 +44,7 @@ ReloadOutcome HostSettings::check_fresh(bool logs_findings) const {
     check_here(suite_.prepared.options, fresh_, system);
     if (std::string missing = missing_capabilities(fresh_.settings); !missing.empty())
         system.error({"ha.cf", 0, 0}, std::move(missing));
-    check_new_interfaces(running.settings, fresh_.settings, system);
+    check_new_addresses(running, fresh_.settings, system);
     // Only of a node that has a medium now: the reload would cut it off from its peers.
     config::Diagnostics before;
     config::check_any_medium(running.settings, before);

@@ -57,6 +57,9 @@ TEST_F(Reload, starts_no_new_group_while_another_host_has_its_address) {
     }
     says(1, "address 10.77.0.101 is in use by");
     EXPECT_TRUE(stays([&] { return !node(1).holds(address) && !node(2).holds(address); }));
+    const std::string status = hactl(1, {"status"});
+    EXPECT_THAT(status, HasSubstr("remove the group's address from the host that is using it"));
+    EXPECT_THAT(status, Not(HasSubstr("will move back")));
     lab().client().ip("addr del 10.77.0.101/24 dev eth0\n");
     cluster().wait("node1 starts the group", [&] { return node(1).holds(address); });
     nothing_moved();
@@ -73,6 +76,9 @@ TEST_F(Reload, adopts_a_service_address_but_not_the_address_of_the_host) {
         EXPECT_THAT(hactl(1, {"reload", "--dry-run"}, 6), HasSubstr("node1's own address"));
         EXPECT_THAT(hactl(1, {"reload"}, 6), HasSubstr("node1's own address"));
     }
+    add_group("10.77.0.2/24/eth0");
+    EXPECT_THAT(hactl(1, {"apply", "--force"}, 6), HasSubstr("node2's own address"));
+    EXPECT_TRUE(node(2).holds("10.77.0.2"));
     node(1).network().ip("addr add 10.77.0.101/24 dev eth0\n");
     add_group("10.77.0.101/24/eth0");
     EXPECT_THAT(hactl(1, {"reload"}), HasSubstr("the reload applied 1 change"));

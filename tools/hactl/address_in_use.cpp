@@ -2,7 +2,6 @@
 
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <optional>
 #include <set>
 #include <tuple>
@@ -85,24 +84,6 @@ std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& cha
             problems.push_back(std::move(problem));
     }
     return problems;
-}
-
-std::vector<config::AddressSpec> needed_by_the_host(
-    const std::vector<config::AddressSpec>& of_groups, const HostFacts& here) {
-    std::set<IpAddress> floating;
-    for (const config::AddressSpec& spec : of_groups)
-        floating.insert(spec.address);
-    std::vector<config::AddressSpec> needed;
-    for (const config::AddressSpec& spec : of_groups) {
-        const control::LocalInterface* const holder = holder_of(spec.address, here);
-        const auto stays = [&](const control::LocalAddress& own) {
-            return own.address.family == spec.address.family &&
-                   !config::is_link_local(own.address) && !floating.contains(own.address);
-        };
-        if (holder != nullptr && std::ranges::none_of(holder->addresses, stays))
-            needed.push_back(spec);
-    }
-    return needed;
 }
 
 }  // namespace hb::hactl

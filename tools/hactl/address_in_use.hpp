@@ -20,9 +20,4 @@ namespace hb::hactl {
 [[nodiscard]] std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& changes,
                                                           const std::string& config_dir);
 
-// The addresses in haresources whose removal would leave an interface of this host without an
-// address of their family. Link-local addresses do not count.
-[[nodiscard]] std::vector<config::AddressSpec> needed_by_the_host(
-    const std::vector<config::AddressSpec>& of_groups, const HostFacts& here);
-
 }  // namespace hb::hactl

@@ -57,7 +57,6 @@ struct ReloadOptions {
     std::string run_dir;
     bool dry_run = false;
     bool json = false;
-    std::string config_dir = kConfigDir;
 };
 [[nodiscard]] ExitCode run_reload(const ReloadOptions& options);
 struct ApplyOptions {

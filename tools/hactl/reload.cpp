@@ -3,15 +3,12 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "common/config/load.hpp"
 #include "daemons/control/client.hpp"
 #include "tools/hactl/address_in_use.hpp"
 #include "tools/hactl/change_run.hpp"
 #include "tools/hactl/commands.hpp"
 #include "tools/hactl/json.hpp"
 #include "tools/hactl/proposal.hpp"
-#include "tools/hactl/set_up.hpp"
-#include "tools/hactl/wanted_checks.hpp"
 
 namespace hb::hactl {
 
@@ -84,27 +81,6 @@ std::optional<ReloadOutcome> refuse_addresses(const ReloadOutcome& trial,
     return refusal.findings.empty() ? std::nullopt : std::optional(refusal);
 }
 
-// A reload may adopt a service address that an admin has added by hand. It must not take the
-// address by which the host itself is reached, because the suite would remove that address.
-std::optional<ReloadOutcome> refuse_own_addresses(control::Client& client,
-                                                  const std::string& config_dir) {
-    const auto here = facts_of_this_host(config_dir);
-    if (!here) return std::nullopt;
-    const std::vector<config::AddressSpec> needed = needed_by_the_host(
-        config::group_addresses(config::load_directory(config_dir).settings), *here);
-    if (needed.empty()) return std::nullopt;
-    ReloadOutcome refusal{.text =
-                              "a new address in haresources is this host's own address. To use it "
-                              "for a group anyway, run 'hactl apply --force'"};
-    const ReloadOutcome trial = client.reload(true).value_or(ReloadOutcome{});
-    for (const ReloadChange& change : trial.changes)
-        for (const config::AddressSpec& spec : needed)
-            if (std::ranges::count(change.gained, spec.address) > 0)
-                for (std::string& problem : address_problems(spec, *here))
-                    refusal.findings.push_back({Severity::kError, change.at, std::move(problem)});
-    return refusal.findings.empty() ? std::nullopt : std::optional(refusal);
-}
-
 // A warning may be the only sign that an edit has no effect, such as a udpport below all links.
 void show_warnings(const ReloadOutcome& trial) {
     for (const ReloadFinding& finding : trial.findings)
@@ -162,9 +138,7 @@ ExitCode run_reload(const ReloadOptions& options) {
         fmt::print(stderr, "hactl: {}\n", client.error().text);
         return client.error().code;
     }
-    const auto refusal = refuse_own_addresses(*client, options.config_dir);
-    const auto outcome =
-        refusal ? control::Outcome<ReloadOutcome>(*refusal) : client->reload(options.dry_run);
+    const auto outcome = client->reload(options.dry_run);
     if (!outcome) {
         fmt::print(stderr, "hactl: {}\n", outcome.error().text);
         return outcome.error().code;

@@ -49,7 +49,7 @@ std::optional<std::string> interface_that_needs(const config::AddressSpec& spec,
                                                 const std::set<PlacedAddress>& of_host,
                                                 const std::set<IpAddress>& floating) {
     for (const PlacedAddress& own : of_host) {
-        const std::string interface = interface_of(own);
+        std::string interface = interface_of(own);
         if (own.address != spec.address || interface == "lo" ||
             (!spec.interface.empty() && spec.interface != interface))
             continue;

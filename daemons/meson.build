@@ -180,18 +180,18 @@ daemon_dep = declare_dependency(link_with: daemon_lib, dependencies: daemon_deps
 hb_suite = executable('hb-suite', 'programs.cpp', dependencies: daemon_dep,
   install: true, install_dir: libexec_dir)
 link_to = [find_program('ln'), '-sfr', '@INPUT@', '@OUTPUT@']
-subdir('hb-comm')
-subdir('hb-membership')
-subdir('hb-resource')
-subdir('hb-ipfail')
-subdir('hb-fence')
-subdir('hb-health')
-subdir('hb-notify')
-subdir('hb-master')
-subdir('hb-finish')
-subdir('hb-web')
-subdir('hb-message')
-subdir('hb-role')
-subdir('hb-witness')
-subdir('hb-postgresql')
-subdir('hb-drbd')
+
+# A folder is read only through these loops, so no program can be missing from suite_programs, which is
+# what the lab and tools/demo build. The folder hb-NAME defines the target hb_NAME.
+suite_links = []
+foreach folder : ['comm', 'membership', 'resource', 'ipfail', 'fence', 'notify', 'master', 'finish', 'web', 'message', 'role']
+  subdir('hb-' + folder)
+  suite_links += get_variable('hb_' + folder)
+endforeach
+suite_links += hb_agent
+suite_programs = suite_links
+foreach folder : ['health', 'witness', 'postgresql', 'drbd']
+  subdir('hb-' + folder)
+  suite_programs += get_variable('hb_' + folder)
+endforeach
+suite_programs += drbd_peer_outdater

@@ -286,6 +286,15 @@ std::string program_beside_this(const std::string& name) {
     return fmt::format("{}/{}", self.substr(0, self.rfind('/')), name);
 }
 
+// In a build directory each program is in a folder of its own below daemons/ or tools/.
+void prefer_nearby_program(std::string_view folder, const std::string& name, std::string& path) {
+    for (const std::string& place : {name, fmt::format("../../daemons/{}/{}", folder, name)})
+        if (const std::string nearby = program_beside_this(place); is_executable_file(nearby)) {
+            path = nearby;
+            return;
+        }
+}
+
 // ---- systemd
 
 std::optional<Result<FoundAgent>> unit(const Resource& resource, const AgentDirectories& in) {
@@ -364,16 +373,10 @@ AgentDirectories agent_directories(const std::string& config_dir) {
     result.resource_d = config_dir + "/resource.d";
     result.rc_d = config_dir + "/rc.d";
     result.ocf_instances = config_dir + "/conf/OCF";
-    if (const std::string beside = program_beside_this("hb-agent"); is_executable_file(beside))
-        result.hb_agent = beside;
     result.replication_d = config_dir + "/replication.d";
-    // In a build directory each program is in a folder of its own.
-    for (const char* name : {"hb-postgresql", "../hb-postgresql/hb-postgresql"})
-        if (const std::string beside = program_beside_this(name); is_executable_file(beside))
-            result.hb_postgresql = beside;
-    for (const char* name : {"hb-drbd", "../hb-drbd/hb-drbd", "../../daemons/hb-drbd/hb-drbd"})
-        if (const std::string beside = program_beside_this(name); is_executable_file(beside))
-            result.hb_drbd = beside;
+    prefer_nearby_program("hb-resource", "hb-agent", result.hb_agent);
+    prefer_nearby_program("hb-postgresql", "hb-postgresql", result.hb_postgresql);
+    prefer_nearby_program("hb-drbd", "hb-drbd", result.hb_drbd);
     return result;
 }
 

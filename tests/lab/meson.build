@@ -13,6 +13,9 @@ lab_init = executable('hb-lab-init', 'node_init.cpp',
 watchdog_shim = shared_library('watchdog_shim', 'watchdog_shim.cpp',
   cpp_args: get_option('fuzz') ? ['-fno-sanitize=all'] : [])
 
+# All that may run in a lab.
+lab_programs = [lab_init, watchdog_shim, hactl] + suite_programs + heartbeat_commands
+
 lab_lib = static_library('lab',
   'address_watch.cpp', 'arp_packet.cpp', 'arp_watch.cpp', 'bgp_network.cpp', 'bmc.cpp', 'cluster.cpp', 'commit_judge.cpp', 'commit_writers.cpp', 'disk_watch.cpp', 'heartbeat_3.cpp', 'init_link.cpp', 'lab.cpp', 'log_book.cpp', 'loop_device.cpp',
   'net_namespace.cpp', 'node.cpp', 'node_cgroup.cpp', 'probe.cpp', 'pump.cpp', 'replicated_postgresql.cpp', 'rtnl.cpp', 'serial_cable.cpp', 'shared_disk.cpp', 'sql_session.cpp', 'stranger.cpp', 'vault.cpp', 'watchdog_stand_in.cpp', 'web_service.cpp', 'witness_host.cpp',
@@ -131,7 +134,7 @@ lab_test = executable('lab_test', 'lab_main.cpp', 'data_faults.cpp', 'database_t
   cpp_pch: '../pch/gtest.h',
   cpp_args: ['-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
              '-DLAB_BUILD_ROOT="@0@"'.format(meson.project_build_root())],
-  link_depends: [lab_init, watchdog_shim, hb_agent, hb_master, hb_comm, hb_fence, hb_finish, hb_health, hb_ipfail, hb_membership, hb_notify, hb_postgresql, hb_resource, hb_message, hb_role, hb_web, hb_witness, hactl, heartbeat_commands])
+  link_depends: lab_programs)
 stories = []
 foreach name, story : lab_stories
   stories += story['cases']

@@ -51,7 +51,7 @@ void Vault::link_programs(const std::string& build_directory) const {
         }
     }
     // Where the suite is not installed, hactl check looks for these beside itself.
-    for (const std::string name : {"hb-agent", "hb-postgresql"})
+    for (const std::string name : {"hb-agent", "hb-drbd", "hb-postgresql"})
         fs::create_symlink("../libexec/" + name, path("bin/" + name));
 }
 

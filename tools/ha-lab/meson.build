@@ -1,6 +1,5 @@
-# What every `ha-lab scenario` plays with, and what only some do. It looks for them before it begins.
-scenario_programs = [lab_init, hb_agent, hb_master, hb_comm, hb_fence, hb_ipfail, hb_membership, hb_notify, hb_resource, hb_message, hb_web, hactl]
-rare_programs = [hb_health, hb_postgresql, hb_witness, watchdog_shim]
+# What every `ha-lab scenario` plays with. It looks for them before it begins.
+scenario_programs = [lab_init, hactl] + suite_links
 scenario_paths = []
 foreach program : scenario_programs
   scenario_paths += program.full_path()
@@ -25,7 +24,7 @@ ha_lab = executable('ha-lab',
   ],
   link_with: chaos_lib, dependencies: [lab_dep, core_dep, cli11_dep], link_depends: lab_init)
 alias_target('first-story', ha_lab, scenario_programs)
-alias_target('demo', ha_lab, scenario_programs, rare_programs)
+alias_target('demo', ha_lab, lab_programs)
 
 # Every story is judged: two owners, and the lines that tell why.
 scenarios = [
@@ -34,6 +33,6 @@ scenarios = [
 ]
 foreach name : get_option('tests') ? scenarios : []
   test('scenario ' + name, ha_lab, args: ['scenario', name],
-    depends: [scenario_programs, rare_programs],
+    depends: lab_programs,
     suite: 'lab', timeout: 180)
 endforeach

@@ -182,7 +182,8 @@ void HaresourcesParser::parse(std::string_view text, std::string_view file,
     }
     check_source_addresses(settings_, diagnostics_);
     check_shared_resources(settings_, diagnostics_);
-    check_data_specs(settings_, diagnostics_);
+    // Without nodes, ha.cf has an error already, and no group has a real preferred node.
+    if (!settings_.nodes.empty()) check_data_specs(settings_, diagnostics_);
 }
 
 bool HaresourcesParser::is_cut_off(const LogicalLine& line) {

@@ -26,6 +26,13 @@ void judge_changes(ReloadOutcome& outcome) {
             refused, changes);
 }
 
+std::string refusal_for(const std::exception& bug) {
+    return fmt::format(
+        "the files could not be checked because of a bug in ha-suite ({}); the running "
+        "configuration is unchanged",
+        bug.what());
+}
+
 Reload::Reload(runtime::Clock& clock, MasterHost& host, SettingsHost& settings,
                SupervisorCore& supervisor, CarryOut carry_out)
     : clock_(clock),
@@ -69,7 +76,12 @@ void Reload::ask(const Wanted& wanted) {
                                is_signal ? "" : fmt::format(", requested by {}", wanted.who)),
                    {}});
     }
-    fresh_ = settings_.read_fresh(wanted.directory, wanted.dry_run);
+    // Nothing has changed yet, so a bug in the reading of the files need not end the suite.
+    try {
+        fresh_ = settings_.read_fresh(wanted.directory, wanted.dry_run);
+    } catch (const std::exception& bug) {
+        fresh_ = {.outcome = {.text = refusal_for(bug)}, .supervised = {}};
+    }
     then_ = wanted.then;
     is_dry_run_ = wanted.dry_run;
     ReloadOutcome& outcome = fresh_.outcome;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <exception>
 #include <functional>
 #include <string>
 #include <vector>
@@ -16,6 +17,8 @@ namespace hb::master {
 
 // Sets `ok` and `text` of an outcome by its changes: none of them may need a restart.
 void judge_changes(ReloadOutcome& outcome);
+// What an admin is told if the reading of new files has thrown.
+[[nodiscard]] std::string refusal_for(const std::exception& bug);
 
 class Reload {
   public:

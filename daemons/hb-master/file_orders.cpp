@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <exception>
 #include <utility>
 
 #include "common/config/parser.hpp"
@@ -21,6 +22,9 @@ using ipc::FilesTask;
 
 constexpr Duration kLookAgain = 50ms;      // whether a reload is possible
 constexpr Duration kReloadPossible = 15s;  // at most, after a daemon died
+
+constexpr const char* kChangeInProgress =
+    "a cluster-wide configuration change is still in progress: see 'hactl status'";
 
 // The key of the witness belongs to the line of ha.cf that names it.
 bool is_asked_for(std::string_view name, const std::vector<std::string>& names) {
@@ -67,14 +71,11 @@ void FileOrders::begin() {
     if (order_.task == FilesTask::kTake && order_.number == stored_.in_force)
         return answer({.ok = true});
     const bool only_seals = order_.task == FilesTask::kShow || order_.task == FilesTask::kGive;
-    if (!only_seals && order_.task != FilesTask::kTake && files_.has_open_change())
-        return refuse(
-            "a cluster-wide configuration change is still in progress: see 'hactl status'");
-    const Result<void> begun = order_.task == FilesTask::kShow    ? show()
-                               : order_.task == FilesTask::kGive  ? give()
-                               : order_.task == FilesTask::kOffer ? offer()
-                                                                  : open_sealed();
-    if (!begun) return refuse(begun.error().text);
+    // N7: the next phase of the change would replace files that are taken now.
+    if (!only_seals && is_open(files_.change().phase) &&
+        !(order_.task == FilesTask::kTake && is_joining()))
+        return refuse(kChangeInProgress);
+    if (const Result<void> begun = read_order(); !begun) return refuse(begun.error().text);
     if (only_seals) return answer({.ok = true});
     // The new files do not name this node, so it cannot try them.
     if (plan_.to_run.change && plan_.to_run.change->leaving == files_.running().own_node)
@@ -82,7 +83,22 @@ void FileOrders::begin() {
     reload_staged(true, [this](const ReloadOutcome& outcome) { tried(outcome); });
 }
 
+bool FileOrders::is_joining() const {
+    const config::ClusterChange change = files_.change();
+    return is_open(change.phase) && change.notice.joining == files_.running().own_node;
+}
+
 // ---- files and seals
+
+// This parses texts that nothing has judged yet. A bug in a parser must not end the suite.
+Result<void> FileOrders::read_order() try {
+    return order_.task == FilesTask::kShow    ? show()
+           : order_.task == FilesTask::kGive  ? give()
+           : order_.task == FilesTask::kOffer ? offer()
+                                              : open_sealed();
+} catch (const std::exception& bug) {
+    return failure(refusal_for(bug));
+}
 
 // What is shown has no number, so no node takes it for an offer.
 Result<void> FileOrders::show() {
@@ -96,15 +112,27 @@ Result<void> FileOrders::show() {
 Result<void> FileOrders::give() {
     if (order_.number != stored_.in_force)
         return failure("the files were replaced by another 'hactl apply' in the meantime");
-    FileSet set = with_history(stored_, files_.history());
+    if (!may_give_files(files_.change())) return failure(kChangeInProgress);
+    FileSet set = stored_;
     // ha-suite 0.1.0 has stored neither a history nor a time, and the receiver needs one of them.
     if (Result<FileSet> on_disk = files_.read_files()) {
         for (SharedFile& file : set.files)
             if (const SharedFile* const here = on_disk->find(file.name);
                 file.edited_ms == 0 && here != nullptr && here->text == file.text)
                 file.edited_ms = here->edited_ms;
+        // N7: ha-suite 0.2.0 has stored the number of a change without any file.
+        for (const SharedFile& running : files_.running().texts.files) {
+            const SharedFile* const here = on_disk->find(running.name);
+            if (!stored_.files.empty() || here == nullptr) continue;
+            SharedFile file = running;
+            file.is_closed = here->is_closed;
+            file.group = here->group;
+            make_unasked(file);
+            set.put(std::move(file));
+        }
         wipe(*on_disk);
     }
+    set = with_history(std::move(set), files_.history());
     Result<void> sealed = seal(set);
     wipe(set);
     return sealed;
@@ -156,6 +184,11 @@ Result<void> FileOrders::open_sealed() {
     if (!offered) return failure("these files come from a different version of ha-suite");
     if (offered->in_force != order_.number)
         return failure("the received files come from a different run of 'hactl apply'");
+    // N7. A node that joins has got the files from `hactl join`.
+    if (offered->files.empty() && !is_joining())
+        return failure(
+            "a peer with ha-suite 0.2.0 has sent a configuration version without its files. Run "
+            "'hactl diff' to compare the files, and copy those that differ from that peer");
     auto on_disk = files_.read_files();
     if (!on_disk) return std::unexpected(on_disk.error());
     Result<void> done = plan(*offered, *on_disk);
@@ -253,6 +286,12 @@ void FileOrders::remember_number() {
 }
 
 void FileOrders::take() {
+    // N1: the trial has covered the new texts, but they wait in the record of the change.
+    if (plan_.to_run.change) {
+        FileSet before = stored_before_switch(plan_, files_.running().texts);
+        wipe(plan_.to_store);
+        plan_.to_store = std::move(before);
+    }
     write(FilesHost::Write::kKeep, plan_.to_store, [this] {
         wipe(stored_);
         stored_ = plan_.to_store;

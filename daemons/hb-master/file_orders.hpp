@@ -32,7 +32,8 @@ class FilesHost {
     [[nodiscard]] virtual const config::Loaded& running() const = 0;
     [[nodiscard]] virtual ipc::FilesMemory memory() const = 0;
     [[nodiscard]] virtual const FileHistory& history() const = 0;
-    [[nodiscard]] virtual bool has_open_change() const = 0;
+    // The newest one, without its files.
+    [[nodiscard]] virtual config::ClusterChange change() const = 0;
     virtual void note_texts(const config::FileSet& set) = 0;
 
     // Reads the shared files from the configuration directory.
@@ -70,6 +71,8 @@ class FileOrders {
     using Step = std::move_only_function<void()>;
 
     void begin();
+    [[nodiscard]] bool is_joining() const;
+    [[nodiscard]] Result<void> read_order();
     [[nodiscard]] Result<void> show();
     [[nodiscard]] Result<void> give();
     [[nodiscard]] Result<void> offer();

@@ -186,17 +186,46 @@ Result<FilesPlan> plan_files(FileSet offered, const OwnFiles& own, bool is_trial
                 return failure(std::move(why));
         plan.to_run.put(file);
     }
-    // N1: only the number comes into force now. The texts wait in the record of the change.
     plan.to_run.change = std::exchange(offered.change, std::nullopt);
-    if (plan.to_run.change) {
-        wipe(offered);
-        offered.files.clear();
-    }
+    // N7: a node of 0.2.0 forgets its stored files in a change.
+    for (const SharedFile& file : own.stored.files)
+        if (offered.find(file.name) == nullptr) offered.put(file);
     plan.to_store = std::move(offered);
     plan.to_store.seen = std::max(own.stored.seen, plan.to_store.in_force);
     // The wish concerned the nodes that were up. One that was away may have an edit of its own.
     plan.to_store.is_forced = false;
     return plan;
+}
+
+void make_unasked(SharedFile& file) {
+    file.count = 0;
+    file.edited_ms = 1;  // older than every file on a disk; 0 would mean "not known"
+}
+
+FileSet stored_before_switch(const FilesPlan& plan, const FileSet& running) {
+    FileSet set = plan.to_store;
+    std::erase_if(set.files,
+                  [&](const SharedFile& file) { return running.find(file.name) == nullptr; });
+    for (SharedFile& file : set.files) {
+        file.is_pending = false;
+        const SharedFile* const old = running.find(file.name);
+        if (old == nullptr || old->text == file.text || plan.to_run.find(file.name) == nullptr)
+            continue;
+        config::wipe(file.text);
+        file.text = old->text;
+        make_unasked(file);
+    }
+    return set;
+}
+
+bool may_give_files(const config::ClusterChange& change) {
+    using enum ChangePhase;
+    const bool is_undecided =
+        change.phase == kSwitched || change.phase == kArrived || change.phase == kLookingBack;
+    // Of the nodes without the number, only the new one has the new list of nodes and is heard. It
+    // leaves again if the change is rolled back.
+    return !is_undecided ||
+           (!change.notice.joining.empty() && config::runs_new_files(change.phase));
 }
 
 FileSet with_history(FileSet set, const FileHistory& history) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/base/result.hpp"
+#include "common/config/cluster_change.hpp"
 #include "common/config/file_set.hpp"
 #include "common/config/settings.hpp"
 
@@ -55,6 +56,16 @@ struct FilesPlan {
 // effect.
 [[nodiscard]] std::string why_no_restart(const config::FileSet& to_run,
                                          const config::Settings& running);
+
+// No admin has asked to send this text, so it replaces only a text that is known to be older.
+void make_unasked(config::SharedFile& file);
+
+// N7: what a node stores with the number of a change until it switches: the texts that it runs
+// with.
+[[nodiscard]] config::FileSet stored_before_switch(const FilesPlan& plan,
+                                                   const config::FileSet& running);
+// N7: false while nobody knows for which texts the number of this change will stand.
+[[nodiscard]] bool may_give_files(const config::ClusterChange& change);
 
 // The set as another node gets it, with what this node knows about older texts.
 [[nodiscard]] config::FileSet with_history(config::FileSet set, const FileHistory& history);

@@ -6,8 +6,10 @@
 #include <array>
 #include <tuple>
 #include <utility>
+#include <vector>
 
 #include "common/config/secrets.hpp"
+#include "daemons/hb-master/file_rules.hpp"
 
 namespace hb::master {
 
@@ -67,6 +69,58 @@ Result<void> expect_replaceable(const Disk& disk, const std::string& path) {
         return failure(path +
                        " is a mount point and cannot be replaced: mount the directory that "
                        "contains the file instead");
+    return {};
+}
+
+// The files that the change alters, with the texts of its phase.
+std::vector<const SharedFile*> altered_files(const config::ClusterChange& change) {
+    const config::FileSet& others =
+        config::runs_new_files(change.phase) ? change.before : change.after;
+    std::vector<const SharedFile*> files;
+    for (const SharedFile& file : config::texts_of_phase(change).files)
+        if (const SharedFile* const other = others.find(file.name);
+            other == nullptr || other->text != file.text)
+            files.push_back(&file);
+    return files;
+}
+
+// N7
+Result<void> store_texts_of_phase(Disk& disk, const std::string& state_dir,
+                                  const config::ClusterChange& change) {
+    Result<config::FileSet> set = read_stored_files(disk, state_dir);
+    if (!set || !set->in_force) return {};  // this node has no number that it could pass on
+    bool differs = false;
+    for (const SharedFile* const altered : altered_files(change)) {
+        const SharedFile* const stored = set->find(altered->name);
+        if (stored != nullptr && stored->text == altered->text) continue;
+        SharedFile file = stored != nullptr ? *stored : *altered;
+        file.text = altered->text;
+        file.count = set->in_force.count;
+        file.edited_ms = 0;  // that of the file on disk will be sent
+        if (!config::runs_new_files(change.phase)) make_unasked(file);
+        set->put(std::move(file));
+        differs = true;
+    }
+    Result<void> done =
+        differs ? disk.replace(stored_files_path(state_dir), to_text(*set)) : Result<void>();
+    wipe(*set);
+    return done;
+}
+
+Result<void> put_change_in_place(Disk& disk, const std::string& state_dir,
+                                 const std::string& config_dir, const config::ClusterChange& change,
+                                 const std::string& self) {
+    if (config::is_outsider(change, self)) {
+        const std::string path = config_dir + "/ha.cf";
+        if (const auto text = disk.read(path).value_or(std::nullopt))
+            if (auto kept = disk.replace(path + ".removed", *text); !kept) return kept;
+        if (auto removed = disk.remove(path); !removed) return removed;
+        return disk.remove(config::change_path(state_dir));
+    }
+    if (auto stored = store_texts_of_phase(disk, state_dir, change); !stored) return stored;
+    const char* const suffix = config::runs_new_files(change.phase) ? kBeforeApply : kNotApplied;
+    for (const SharedFile* const file : altered_files(change))
+        if (auto done = put_in_place(disk, config_dir, *file, suffix); !done) return done;
     return {};
 }
 
@@ -146,25 +200,23 @@ Result<config::ClusterChange> read_change(const Disk& disk, const std::string& s
     return change;
 }
 
-Result<void> put_change_in_place(Disk& disk, const std::string& state_dir,
-                                 const std::string& config_dir, const config::ClusterChange& change,
-                                 const std::string& self) {
-    if (config::is_outsider(change, self)) {
-        const std::string path = config_dir + "/ha.cf";
-        if (const auto text = disk.read(path).value_or(std::nullopt))
-            if (auto kept = disk.replace(path + ".removed", *text); !kept) return kept;
-        if (auto removed = disk.remove(path); !removed) return removed;
-        return disk.remove(config::change_path(state_dir));
+Result<std::string> follow_change_on_disk(Disk& disk, const std::string& state_dir,
+                                          const std::string& config_dir,
+                                          config::ClusterChange& change, const std::string& self) {
+    const Result<void> done = put_change_in_place(disk, state_dir, config_dir, change, self);
+    if (done) return std::string();
+    if (change.phase == ChangePhase::kSwitched) {  // N4
+        change.phase = ChangePhase::kReverted;
+        if (auto kept = disk.replace(config::change_path(state_dir), to_text(change)); !kept)
+            return std::unexpected(kept.error());
+        std::ignore = put_change_in_place(disk, state_dir, config_dir, change, self);
     }
-    const bool is_new = config::runs_new_files(change.phase);
-    for (const SharedFile& file : config::texts_of_phase(change).files) {
-        const SharedFile* const other = (is_new ? change.before : change.after).find(file.name);
-        if (other != nullptr && other->text == file.text) continue;
-        if (auto done = put_in_place(disk, config_dir, file, is_new ? kBeforeApply : kNotApplied);
-            !done)
-            return done;
-    }
-    return {};
+    // The node runs with the texts in the record. New texts that stay on disk are only a draft.
+    if (config::runs_new_files(change.phase) || config::is_outsider(change, self))
+        return std::unexpected(done.error());
+    if (auto stored = store_texts_of_phase(disk, state_dir, change); !stored)
+        return std::unexpected(stored.error());
+    return done.error().text;
 }
 
 bool is_in_place(const config::FileSet& set) {

@@ -77,10 +77,13 @@ class Disk {
 // Writes the files that the change alters, as its phase needs them. Files that are taken back stay
 // beside them, as NAME.not-applied. A node that is no member any more keeps its ha.cf as
 // ha.cf.removed.
-[[nodiscard]] Result<void> put_change_in_place(Disk& disk, const std::string& state_dir,
-                                               const std::string& config_dir,
-                                               const config::ClusterChange& change,
-                                               const std::string& self);
+//
+// If the new files cannot be written, the change is rolled back where N4 allows that. Returns why a
+// file was not written if the node can go on with the old texts, and otherwise fails.
+[[nodiscard]] Result<std::string> follow_change_on_disk(Disk& disk, const std::string& state_dir,
+                                                        const std::string& config_dir,
+                                                        config::ClusterChange& change,
+                                                        const std::string& self);
 
 // False: store_files() was interrupted.
 [[nodiscard]] bool is_in_place(const config::FileSet& set);

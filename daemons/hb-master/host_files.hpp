@@ -20,9 +20,7 @@ class HostFiles final : public FilesHost {
     [[nodiscard]] const config::Loaded& running() const override { return suite_.prepared.loaded; }
     [[nodiscard]] ipc::FilesMemory memory() const override { return suite_.files_memory(); }
     [[nodiscard]] const FileHistory& history() const override { return suite_.history.history(); }
-    [[nodiscard]] bool has_open_change() const override {
-        return is_open(suite_.prepared.change.phase);
-    }
+    [[nodiscard]] config::ClusterChange change() const override { return suite_.prepared.change; }
     void note_texts(const config::FileSet& set) override { suite_.history.note(set); }
     [[nodiscard]] Result<config::FileSet> read_files() override;
     [[nodiscard]] Result<config::FileSet> take_proposal(std::uint64_t number) override;

@@ -124,7 +124,7 @@ End run(const Options& options) {
     if (end.exit_code != 0 && !end.starts_again && take_change_back(options, log))
         end = {kExitFailed, true};
     // The unit reads ha.cf before it starts the next hb-master.
-    std::ignore = settle_change(options);
+    std::ignore = settle_change(options, log);
     return end;
 }
 

@@ -279,17 +279,22 @@ static config::FileSet finish_files(const Options& options, log::Logger& log) {
     return std::move(*set);
 }
 
-Result<config::ClusterChange> settle_change(const Options& options) {
+Result<config::ClusterChange> settle_change(const Options& options, log::Logger& log) {
     Result<config::ClusterChange> change = read_change(host_disk(), options.state_dir);
     if (!change || change->phase == ChangePhase::kUnknown) return change;
     const std::string self = config::own_node_name(options.config_dir, options.node);
-    const Result<void> done =
-        put_change_in_place(host_disk(), options.state_dir, options.config_dir, *change, self);
+    const Result<std::string> done =
+        follow_change_on_disk(host_disk(), options.state_dir, options.config_dir, *change, self);
     // A node that ran with the files of another phase could arrive where it is not (N3).
     if (!done)
         throw std::runtime_error(
             fmt::format("cannot install the files of a cluster-wide configuration change ({})",
                         done.error().text));
+    if (!done->empty())
+        fail(log, "files-not-kept",
+             fmt::format("cannot install the files of a cluster-wide configuration change ({}), so "
+                         "this node runs with the old configuration",
+                         *done));
     return change;
 }
 
@@ -309,8 +314,8 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
         return std::nullopt;
     }
     exit_code = kExitNotConfigured;
+    Result<config::ClusterChange> change = settle_change(options, log);
     config::FileSet files_of_all = finish_files(options, log);
-    Result<config::ClusterChange> change = settle_change(options);
     // N2: the other nodes may run with other files, and this node would take their groups over.
     if (!change) {
         fail(log, "change-unreadable",

@@ -39,15 +39,15 @@ struct Prepared {
     Options options;
     config::Loaded loaded;
     skeleton::Accounts accounts;
-    ipc::Lookers lookers;         // apiauth
+    ipc::Lookers lookers;  // apiauth
     std::vector<RespawnClient> clients;
-    LogFiles log_files;       // our own log goes there already
+    LogFiles log_files;  // our own log goes there already
     // A directory of hareader below our own, which that user cannot enter by its path.
     runtime::UniqueFd client_memory;
     std::string cgroup_tree;  // of resource operations; empty: there is none
     RunLock lock;
     GenerationStore store;
-    config::FileSet files;  // of `hactl apply`, as on disk
+    config::FileSet files;         // of `hactl apply`, as on disk
     config::ClusterChange change;  // the newest one, without its files
 };
 
@@ -56,7 +56,7 @@ struct Prepared {
                                               int& exit_code);
 
 // Puts the files of an open change in place, and returns its record.
-Result<config::ClusterChange> settle_change(const Options& options);
+Result<config::ClusterChange> settle_change(const Options& options, log::Logger& log);
 
 // What the files and this host make of a configuration, beyond what load_directory() says.
 void check_here(const Options& options, const config::Loaded& loaded, config::Diagnostics& to);

@@ -229,6 +229,32 @@ TEST_F(NodeChange, a_named_group_changes_its_mask_and_its_address) {
     cluster().wait_owner(2, "10.77.1.100");
 }
 
+TEST_F(NodeChange, a_node_that_is_restored_from_before_a_change_catches_up) {
+    run_members(2);
+    const std::string path = "/etc/ha.d/haresources";
+    const auto on_node2 = [&](const std::string& command) {
+        EXPECT_EQ(node(2).run({"sh", "-ec", command}).exit_code, 0) << command;
+    };
+    hactl(1, {"apply"});
+    on_node2("cp -a /var/lib/ha-suite/files /etc/ha.d/haresources /run/");
+    edit(1, path, "100/24", "100/25");
+    on_node2("mount --bind /run/haresources " + path);
+    EXPECT_THAT(hactl(1, {"apply"}, 6), HasSubstr(path));
+    EXPECT_EQ(phase_on(1), ChangePhase::kUnknown);
+    on_node2("umount " + path);
+    hactl(1, {"apply"});
+    wait_well(2);
+    cluster().stop(2);
+    on_node2(
+        "cd /var/lib/ha-suite; rm change file-history; cp -a /run/files .; "
+        "cp -a /run/haresources /etc/ha.d/");
+    cluster().start(2);
+    cluster().wait("node2 has the new file", [&] { return said_by(2, path).contains("100/25"); });
+    wait_well(2);
+    wait_well(1);
+    service_was_left_alone();
+}
+
 TEST_F(NodeChange, a_wrong_new_address_is_refused) {
     run_members(2);
     node(2).network().ip("link add v0 up type veth peer name v1\n");

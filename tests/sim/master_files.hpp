@@ -25,7 +25,7 @@ class MasterFiles final : public master::FilesHost {
     }
     [[nodiscard]] const master::FileHistory& history() const override { return history_; }
     void note_texts(const config::FileSet& set) override;
-    [[nodiscard]] bool has_open_change() const override { return false; }
+    [[nodiscard]] config::ClusterChange change() const override { return {}; }
     [[nodiscard]] Result<config::FileSet> read_files() override;
     [[nodiscard]] Result<config::FileSet> take_proposal(std::uint64_t) override {
         return failure("no simulated admin makes proposals");

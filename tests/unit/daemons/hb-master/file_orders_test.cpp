@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <deque>
+#include <stdexcept>
 #include <utility>
 
 #include "common/config/parser.hpp"
@@ -41,6 +42,7 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
         for (const auto& [name, text] :
              {std::pair{"ha.cf", "cf"}, {"haresources", "old"}, {"authkeys", kKey}})
             on_disk_.put({.name = name, .text = text});
+        running_.own_node = "a";
         running_.texts = on_disk_;
         running_.keys = config::parse_authkeys(kKey).keys;
         note_texts(on_disk_);
@@ -84,7 +86,8 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
         return done.outcome.text;
     }
 
-    FileSet on_disk_, stored_, staged_, kept_;
+    FileSet on_disk_, stored_, staged_, tried_, kept_;
+    config::ClusterChange change_;
     std::optional<FileSet> proposal_;
     config::Loaded running_;
     std::string needs_restart_;   // why the change does
@@ -119,6 +122,7 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
 
     [[nodiscard]] Fresh read_fresh(const std::string& directory, bool dry_run) override {
         EXPECT_EQ(directory, "stage");
+        if (failing_step_ == "bug in the reload") throw std::out_of_range(failing_step_);
         Fresh fresh{.outcome = {.changes = {{.what = "group", .refused = needs_restart_}}}};
         judge_changes(fresh.outcome);
         if (!step(dry_run ? "dry run" : "reload"))
@@ -138,7 +142,7 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
         for (const config::SharedFile& file : set.files)
             history_.note(file);
     }
-    [[nodiscard]] bool has_open_change() const override { return false; }
+    [[nodiscard]] config::ClusterChange change() const override { return change_; }
     [[nodiscard]] Result<FileSet> read_files() override { return on_disk_; }
     [[nodiscard]] Result<FileSet> take_proposal(std::uint64_t) override {
         if (!proposal_) return failure("the proposal is gone");
@@ -154,6 +158,7 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
     [[nodiscard]] Result<void> write(Write how, const FileSet& set, Written written) override {
         if (failing_step_ == "fork") return failure("fork fails");
         const Result<void> done = step(how == Write::kTrial ? "try" : "keep");
+        if (how == Write::kTrial) tried_ = set;
         if (done && how == Write::kKeep) kept_ = set;
         replies_.emplace_back([written = std::move(written), done] { written(done); });
         return {};
@@ -162,6 +167,7 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
         return to_text(set);
     }
     [[nodiscard]] Result<std::string> open(const std::string& sealed) override {
+        if (failing_step_ == "bug in the order") throw std::out_of_range(failing_step_);
         if (sealed.empty()) return failure("it does not open");
         return sealed;
     }
@@ -328,6 +334,47 @@ TEST_F(FileOrdersTest, NoFilesLeaveIfOneIsMissingOrAKeyOnDiskIsNoSecret) {
                 HasSubstr("does not send configuration files to other nodes"));
     on_disk_ = {};
     EXPECT_EQ(refusal_of(offer), "ha.cf: there is no such file");
+}
+
+TEST_F(FileOrdersTest, AnExceptionWhileFilesAreReadIsARefusal) {
+    for (const char* bug : {"bug in the order", "bug in the reload"}) {
+        failing_step_ = bug;
+        EXPECT_THAT(refusal_of(from_peer(FilesTask::kTake)), HasSubstr(bug));
+    }
+    failing_step_.clear();
+    EXPECT_TRUE(answer_to(from_peer(FilesTask::kTake)).outcome.ok);
+}
+
+TEST_F(FileOrdersTest, AChangeTriesTheNewTextsAndStoresItsNumberWithTheRunningOnes) {
+    ipc::FilesOrder order = from_peer(FilesTask::kTake);
+    FileSet set = config::parse_file_set(order.sealed).value();
+    set.change = {.id = 7, .author = "b"};
+    order.sealed = to_text(set);
+    EXPECT_EQ(answer_to(order).memory.in_force, kFive);
+    EXPECT_EQ(tried_.files.at(0).text, "new");
+    EXPECT_FALSE(is_in_place(tried_));
+    EXPECT_EQ(kept_.files.at(0).text, "old");
+    EXPECT_TRUE(is_in_place(kept_));
+}
+
+TEST_F(FileOrdersTest, AnUndecidedChangeNeitherGivesNorTakesFiles) {
+    answer_to(from_peer(FilesTask::kTake));
+    const ipc::FilesOrder give{.task = FilesTask::kGive, .number = kFive};
+    change_.phase = ChangePhase::kSwitched;
+    EXPECT_NE(refusal_of(give), "");
+    EXPECT_NE(refusal_of(from_peer(FilesTask::kTake, {6, node_id(1)})), "");
+    change_.notice.joining = "c";
+    EXPECT_TRUE(answer_to(give).outcome.ok);
+}
+
+TEST_F(FileOrdersTest, ANumberWithoutFilesIsOnlyForANodeThatJoinsAndIsPassedOnWithFiles) {
+    const ipc::FilesOrder bare{
+        .task = FilesTask::kTake, .number = kFive, .sealed = to_text(FileSet{.in_force = kFive})};
+    EXPECT_NE(refusal_of(bare), "");
+    change_ = {.notice = {.id = 7, .joining = "a"}, .phase = ChangePhase::kSwitched};
+    EXPECT_EQ(answer_to(bare).memory.in_force, kFive);
+    const ipc::FilesDone given = answer_to({.task = FilesTask::kGive, .number = kFive});
+    EXPECT_EQ(config::parse_file_set(given.sealed).value().files.size(), 3U);
 }
 
 TEST_F(FileOrdersTest, OnlyHbMembershipMayGiveOrders) {

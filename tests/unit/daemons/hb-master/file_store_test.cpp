@@ -96,6 +96,46 @@ TEST_F(FileStore, WritesOnlyPendingFilesAndKeepsTheirOldText) {
     EXPECT_TRUE(is_in_place(read_stored_files(disk_, "/state").value()));
 }
 
+class FileStoreInChange : public FileStore {
+  protected:
+    FileStoreInChange() {
+        EXPECT_TRUE(store());
+        for (const std::string name : {"ha.cf", "haresources"}) {
+            change_.before.put({.name = name, .text = "old " + name});
+            change_.after.put({.name = name, .text = "new " + name});
+        }
+    }
+    [[nodiscard]] Result<std::string> enter(ChangePhase phase) {
+        change_.phase = phase;
+        return follow_change_on_disk(disk_, "/state", "/etc", change_, "a");
+    }
+    void expect_texts(const std::string& age) {
+        const FileSet stored = read_stored_files(disk_, "/state").value();
+        ASSERT_EQ(stored.files.size(), 2U);
+        for (const SharedFile& file : stored.files) {
+            EXPECT_EQ(file.text, age + " " + file.name);
+            EXPECT_EQ(disk_.texts["/etc/" + file.name], file.text);
+        }
+    }
+
+    config::ClusterChange change_{.notice = {.id = 7, .author = "b"}};
+};
+
+TEST_F(FileStoreInChange, TheStoredTextsFollowThePhase) {
+    EXPECT_EQ(enter(ChangePhase::kSwitched).value(), "");
+    expect_texts("new");
+    EXPECT_EQ(enter(ChangePhase::kReverted).value(), "");
+    expect_texts("old");
+}
+
+TEST_F(FileStoreInChange, AFileThatCannotBeWrittenRollsBackUnlessTheNodeHasConfirmed) {
+    disk_.unwritable = {"/etc/haresources"};
+    EXPECT_NE(enter(ChangePhase::kSwitched).value(), "");
+    EXPECT_EQ(read_change(disk_, "/state").value().phase, ChangePhase::kReverted);
+    expect_texts("old");
+    EXPECT_FALSE(enter(ChangePhase::kArrived));
+}
+
 TEST_F(FileStore, AfterAFailureAtAnyWriteNothingHasChangedOrTheNextStartFinishesIt) {
     pending({.name = "ha.cf", .text = "new ha.cf"});
     pending({.name = "haresources", .text = "new haresources"});

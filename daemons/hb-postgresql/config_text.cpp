@@ -110,11 +110,14 @@ std::string settings_text(const Settings& settings) {
     return text;
 }
 
+bool is_on(std::string_view value) {
+    const auto word = lower_case(value);
+    return word == "on" || word == "1" || word.starts_with('t') || word.starts_with('y');
+}
+
 bool weakens_commits(std::string_view name, std::string_view value) {
     if (name != "synchronous_commit" && name != "fsync" && name != "full_page_writes") return false;
-    const auto word = lower_case(value);
-    return word != "on" && word != "1" && word != "remote_apply" && !word.starts_with('t') &&
-           !word.starts_with('y');
+    return !is_on(value) && lower_case(value) != "remote_apply";
 }
 
 std::string standby_names(std::string_view waits_for) {
@@ -176,16 +179,23 @@ std::string without_overrides(std::string_view text, const Settings& own) {
 }
 
 std::string with_access_lines(std::string_view text, std::string_view user,
-                              std::string_view stream_role) {
+                              std::string_view stream_role, const PeerAddresses& peers) {
     const auto rest = without_own_lines(text);
     std::string lines;
     const auto add = [&](const std::string& line) {
         lines.append(line).append(kOwnLineEnd) += '\n';
     };
     if (!admits_local_user(rest, user)) add(fmt::format("local postgres \"{}\" peer", user));
-    if (!stream_role.empty()) {
-        add(fmt::format("host postgres,replication {} all scram-sha-256", kPeerRole));
-        add(fmt::format("host replication {} all scram-sha-256", stream_role));
+    const auto admit = [&](const std::string& from) {
+        if (stream_role.empty()) return;
+        add(fmt::format("host postgres,replication {} {} scram-sha-256", kPeerRole, from));
+        add(fmt::format("host replication {} {} scram-sha-256", stream_role, from));
+    };
+    if (peers) {
+        for (const auto& address : *peers)
+            admit(address + (address.contains(':') ? "/128" : "/32"));
+    } else {
+        admit("all");
     }
     add(fmt::format("host all,replication +{} all reject", kPeerRole));
     return lines + rest;

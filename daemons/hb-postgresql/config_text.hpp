@@ -5,6 +5,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -19,6 +20,7 @@ inline constexpr std::string_view kNobody = "no-replica";
 
 using Setting = std::pair<std::string, std::string>;  // the name is in lower case
 using Settings = std::map<std::string, std::string, std::less<>>;
+using PeerAddresses = std::optional<std::vector<std::string>>;
 
 // Directives such as `include` are returned like settings.
 [[nodiscard]] std::vector<Setting> parse_settings(std::string_view text);
@@ -28,6 +30,7 @@ using Settings = std::map<std::string, std::string, std::less<>>;
 // This form is right for a value in a connection string, too.
 [[nodiscard]] std::string single_quoted(std::string_view value);
 
+[[nodiscard]] bool is_on(std::string_view value);
 // The value would let a commit be acknowledged before it is on both disks.
 [[nodiscard]] bool weakens_commits(std::string_view name, std::string_view value);
 
@@ -48,9 +51,11 @@ struct Part {
 [[nodiscard]] std::string with_include(std::string_view text, std::string_view file);
 // postgresql.auto.conf is read last, so lines that contradict `own` become comments.
 [[nodiscard]] std::string without_overrides(std::string_view text, const Settings& own);
-// pg_hba.conf with the driver's lines first.
+// pg_hba.conf with the driver's lines first. `peers` are the addresses from which the suite's roles
+// may log in to a primary; if the suite has not said them, any address may.
 [[nodiscard]] std::string with_access_lines(std::string_view text, std::string_view user,
-                                            std::string_view stream_role);
+                                            std::string_view stream_role,
+                                            const PeerAddresses& peers);
 [[nodiscard]] std::string with_manual_start(std::string_view start_conf);
 
 }  // namespace hb::postgresql

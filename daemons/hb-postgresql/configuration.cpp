@@ -76,10 +76,15 @@ bool configure(const Instance& instance, const Part& part) {
         changed |= write_text(auto_file, without_overrides(*text, own));
     const auto access_file = instance.config / value_of(admin, "hba_file", "pg_hba.conf");
     changed |= write_text(access_file, with_access_lines(required_text(access_file), instance.user,
-                                                         part.stream_role));
+                                                         part.stream_role, instance.options.peers));
     if (!instance.cluster.empty()) {
         const auto start_file = instance.config / "start.conf";
-        write_text(start_file, with_manual_start(read_text(start_file).value_or("")));
+        try {
+            write_text(start_file, with_manual_start(read_text(start_file).value_or("")));
+        } catch (const Failure& trouble) {
+            // A server that starts at boot is only a standby, so this is worth no failed promotion.
+            fmt::print("{}\n", trouble.what());
+        }
     }
     return changed;
 }

@@ -1,5 +1,9 @@
 #include "daemons/hb-postgresql/connection.hpp"
 
+#include <sys/socket.h>
+
+#include <array>
+
 #include "common/base/text.hpp"
 
 namespace hb::postgresql {
@@ -9,6 +13,18 @@ void note_warning(void* warning, const PGresult* notice) noexcept {
     const char* severity = PQresultErrorField(notice, PG_DIAG_SEVERITY_NONLOCALIZED);
     if (severity != nullptr && std::string_view(severity) == "WARNING")
         *static_cast<std::string*>(warning) = PQresultErrorMessage(notice);
+}
+
+// A libpq without require_auth answers any request. This look at the server's first message keeps
+// the password from a wrong server. It is no proof, because an attacker can ask later.
+bool asks_for_bare_password(PGconn* handle) {
+    if (PQstatus(handle) != CONNECTION_AWAITING_RESPONSE || PQsslInUse(handle) != 0) return false;
+    constexpr char kCleartext = 3;
+    constexpr char kMd5 = 5;
+    std::array<char, 9> head{};  // the type, the length and the method
+    return ::recv(PQsocket(handle), head.data(), head.size(), MSG_PEEK | MSG_DONTWAIT) ==
+               std::ssize(head) &&
+           head.front() == 'R' && (head.back() == kCleartext || head.back() == kMd5);
 }
 
 }  // namespace
@@ -32,6 +48,9 @@ Connection::Connection(const Settings& parameters, std::string peer, Millisecond
         if (!deadline.await(PQsocket(handle_.get()),
                             step == PGRES_POLLING_READING ? POLLIN : POLLOUT))
             fail("{} did not answer within {} s", peer_, limit_ / 1s);
+        if (parameters.contains("passfile") && asks_for_bare_password(handle_.get()))
+            fail("{} asks for the password without SCRAM, which no primary of ha-suite does",
+                 peer_);
         step = PQconnectPoll(handle_.get());
     }
     was_open_ = true;
@@ -50,6 +69,7 @@ void Connection::fail_with(const char* message) const {
 }
 
 void Connection::send(const std::string& statements) {
+    warning_->clear();
     if (PQsendQuery(handle_.get(), statements.c_str()) == 0)
         fail_with(PQerrorMessage(handle_.get()));
 }
@@ -90,6 +110,16 @@ Rows Connection::answer() {
 Rows Connection::ask(const std::string& statements) {
     send(statements);
     return answer();
+}
+
+Result<void> Connection::attempt(const std::string& statements) {
+    send(statements);
+    const Deadline deadline(limit_);
+    Result<void> outcome;
+    while (const auto result = next_answer(deadline))
+        if (PQresultStatus(result.get()) == PGRES_FATAL_ERROR)
+            outcome = failure(plain_text(split(PQresultErrorMessage(result.get()), '\n')[0], 200));
+    return outcome;
 }
 
 Row Connection::row(const std::string& statements, std::size_t columns) {

@@ -24,6 +24,8 @@ class Connection {
 
     // Returns the rows of the last statement.
     Rows ask(const std::string& statements);
+    // Returns the server's refusal, after which the connection can still be used.
+    [[nodiscard]] Result<void> attempt(const std::string& statements);
     // The answer must have a row of at least so many columns.
     Row row(const std::string& statements, std::size_t columns);
     std::string value(const std::string& statements) { return row(statements, 1)[0]; }
@@ -38,7 +40,7 @@ class Connection {
     void set_limit(Milliseconds limit) { limit_ = limit; }
     [[nodiscard]] int major_version() const { return PQserverVersion(handle_.get()) / 10000; }
     [[nodiscard]] int backend() const { return PQbackendPID(handle_.get()); }
-    // The last warning of the server, if there was any.
+    // The last warning of the server about the newest statements, if there was any.
     [[nodiscard]] const std::string& warning() const { return *warning_; }
 
   private:

@@ -22,6 +22,9 @@ struct Options {
     std::string bindir;
     std::string port;
     std::string user;
+    PeerAddresses peers;
+    bool knows_all_peers = false;  // a session from any other address belongs to no node
+    bool primary_has_tls = false;
 };
 
 enum class Data { kNone, kBroken, kGood };

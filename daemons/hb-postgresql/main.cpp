@@ -1,4 +1,5 @@
 // hb-postgresql, the built-in driver for PostgreSQL (docs/drivers.md).
+#include <arpa/inet.h>
 #include <sys/stat.h>
 
 #include <cstdlib>
@@ -11,13 +12,15 @@
 #include "daemons/hb-postgresql/primary.hpp"
 #include "daemons/hb-postgresql/rejoin.hpp"
 #include "daemons/hb-postgresql/replica.hpp"
+#include "daemons/hb-postgresql/server_proof.hpp"
 #include "daemons/hb-postgresql/status.hpp"
 
 namespace hb::postgresql {
 namespace {
 
 constexpr const char* kUsage =
-    "usage: hb-postgresql ACTION INSTANCE [ARGUMENT]... The actions are status, promote TOKEN "
+    "usage: hb-postgresql ACTION INSTANCE [ARGUMENT]... The actions are status, check, promote "
+    "TOKEN "
     "NAME, wait NAME, probe, demote clean|now, follow [HOST NAME], stop, rejoin HOST [full] and "
     "discard. INSTANCE is a cluster name (such as 15/main) or a data directory. HOST is the "
     "primary's address. NAME identifies the replica, and TOKEN identifies the promotion. Both have "
@@ -41,7 +44,7 @@ bool is_well_formed(const Call& call) {
     const auto& words = call.arguments;
     if (words.empty())
         return action == "status" || action == "probe" || action == "follow" || action == "stop" ||
-               action == "discard";
+               action == "discard" || action == "check";
     if (words.size() == 1)
         return (action == "wait" && is_name(words[0])) ||
                (action == "rejoin" && is_host(words[0])) ||
@@ -51,12 +54,27 @@ bool is_well_formed(const Call& call) {
                                  (action == "rejoin" && is_host(words[0]) && words[1] == "full"));
 }
 
+// One word that is no address would make PostgreSQL refuse the whole of pg_hba.conf.
+Words addresses_in(std::string_view list) {
+    Words addresses;
+    while (!list.empty()) {
+        std::string word(take_until(list, ' '));
+        in6_addr parsed{};
+        if (::inet_pton(word.contains(':') ? AF_INET6 : AF_INET, word.c_str(), &parsed) == 1)
+            addresses.push_back(std::move(word));
+    }
+    return addresses;
+}
+
 void take_environment(Call& call) {
     constexpr std::string_view kPrefix = "HA_DATA_OPTION_";
     for (char** entry = environ; *entry != nullptr; ++entry) {
         std::string_view value = *entry;
         auto name = take_until(value, '=');
         if (name == "HA_DATA_NODE") call.options.node = value;
+        if (name == "HA_DATA_PEERS") call.options.peers = addresses_in(value);
+        if (name == "HA_DATA_PEERS_COMPLETE") call.options.knows_all_peers = value == "yes";
+        if (name == "HA_DATA_TLS") call.options.primary_has_tls = value == "yes";
         if (!name.starts_with(kPrefix)) continue;
         name.remove_prefix(kPrefix.size());
         if (name == "bindir")
@@ -140,7 +158,7 @@ void carry_out(Call call) {
     if (!is_well_formed(call)) fail("{}", kUsage);
     take_environment(call);
     // A mistake in an option must neither hide a running server nor keep it from being stopped.
-    const bool looks = call.action == "status";
+    const bool looks = call.action == "status" || call.action == "check";
     const bool ends = call.action == "stop" || call.action == "demote";
     const auto mistake = option_problem(call);
     if (!mistake.empty() && !looks && !ends) fail("{}", mistake);
@@ -148,7 +166,9 @@ void carry_out(Call call) {
     const auto instance =
         enter_instance(call.instance, call.options, looks ? Access::kLook : Access::kChange);
     const auto problem = instance.missing.empty() ? mistake : instance.missing;
-    if (looks)
+    if (call.action == "check")
+        fmt::print("{}", proof_warning(instance));
+    else if (looks)
         fmt::print("{}", status_text(instance, problem));
     else if (!instance.missing.empty() && !ends)
         fail("{}", instance.missing);

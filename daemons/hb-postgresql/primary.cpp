@@ -5,6 +5,7 @@
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/credentials.hpp"
+#include "daemons/hb-postgresql/roles.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -13,9 +14,6 @@ namespace {
 constexpr const char* kProbeWrite =
     "SET synchronous_commit = on; SELECT pg_logical_emit_message(true, 'ha-suite', '')";
 constexpr const char* kProbeName = "ha-suite probe";
-constexpr const char* kRewindFunctions =
-    "pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text), "
-    "pg_read_binary_file(text, bigint, bigint, boolean)";
 
 // Clients that wait for a replica can take all connections, and free them after a reload.
 Connection connect_patiently(const Server& server, const std::string& name = "ha-suite") {
@@ -42,37 +40,6 @@ void commit_probe(Connection& session) {
     // A commit whose wait was cancelled succeeds with a warning.
     if (!session.warning().empty())
         fail("the replica sent no confirmation. PostgreSQL reported '{}'", session.warning());
-}
-
-void set_up_roles(Connection& session, const Instance& instance, const std::string& stream_role,
-                  const std::string& password) {
-    const auto verifier =
-        scram_verifier(password, std::to_string(instance.control().value().lineage));
-    std::map<std::string, bool> is_right;
-    for (const auto& role : session.ask(fmt::format("SELECT rolname, rolpassword = '{1}' AND "
-                                                    "rolcanlogin AND rolreplication FROM pg_authid "
-                                                    "WHERE rolname ~ '^{0}(_[0-9a-f]{{16}})?$'",
-                                                    kPeerRole, verifier)))
-        is_right[role[0]] = role[1] == "t";
-    const std::string peer_role(kPeerRole);
-    std::string changes;
-    for (const auto& role : {peer_role, stream_role}) {
-        const bool exists = is_right.contains(role);
-        if (!is_right[role])
-            changes += fmt::format("{} ROLE {} LOGIN REPLICATION PASSWORD '{}'{};",
-                                   exists ? "ALTER" : "CREATE", role, verifier,
-                                   exists || role == peer_role ? "" : " IN ROLE " + peer_role);
-        is_right.erase(role);
-    }
-    for (const auto& [earlier, unused] : is_right)
-        changes += fmt::format("DROP ROLE {};", earlier);
-    if (changes.empty()) return;
-    // The replica cannot confirm the role with which it has yet to log in.
-    session.ask(
-        fmt::format("SET LOCAL synchronous_commit = local; {0} GRANT pg_checkpoint TO {1}; "
-                    "GRANT CONNECT ON DATABASE postgres TO {1}; "
-                    "GRANT EXECUTE ON FUNCTION {2} TO {1}",
-                    changes, kPeerRole, kRewindFunctions));
 }
 
 // Each sender of WAL decides for itself whether its replica counts, when it has read the reload.
@@ -229,6 +196,7 @@ void wait_for_replica(const Instance& instance, const std::string& name,
     auto session = connect_patiently(server);
     set_up_roles(session, instance, part.stream_role, password);
     await_standby_name(session, instance, part.waits_for);
+    end_sessions_of_strangers(session, instance);
     if (part.waits_for.empty()) {
         commit_probe(session);  // it passes together with the commits that were waiting
         return;

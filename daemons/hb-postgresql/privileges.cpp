@@ -5,6 +5,10 @@
 #include <pwd.h>
 #include <sys/stat.h>
 
+#include <array>
+#include <climits>
+#include <deque>
+
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/hb-postgresql/failure.hpp"
 
@@ -12,15 +16,30 @@ namespace hb::postgresql {
 namespace {
 
 // The owner of a link decides where it leads, and must not gain the rights of the target's owner.
+// Each name is looked up once, so a name that is swapped meanwhile cannot lead past such a link.
 uid_t controlling_user(const Path& path) {
-    Path walked;
+    constexpr int kMostLinks = 40;  // as in the kernel
+    std::deque<Path> names(path.begin(), path.end());
+    runtime::UniqueFd directory;  // the first name is "/", which needs none
     struct stat found{};
-    for (const auto& name : path) {
-        walked /= name;
-        if (::lstat(walked.c_str(), &found) != 0) return 0;
-        if (S_ISLNK(found.st_mode) && found.st_uid != 0) return found.st_uid;
+    for (int links = 0; !names.empty();) {
+        const Path name = names.front().empty() ? Path(".") : names.front();
+        names.pop_front();
+        runtime::UniqueFd entry(
+            ::openat(directory.get(), name.c_str(), O_PATH | O_NOFOLLOW | O_CLOEXEC));
+        if (!entry || ::fstat(entry.get(), &found) != 0) return 0;
+        if (!S_ISLNK(found.st_mode)) {
+            directory = std::move(entry);
+            continue;
+        }
+        if (found.st_uid != 0) break;
+        std::array<char, PATH_MAX + 1> text{};
+        if (++links > kMostLinks || ::readlinkat(entry.get(), "", text.data(), PATH_MAX) < 0)
+            return 0;
+        const Path target(text.data());
+        names.insert(names.begin(), target.begin(), target.end());
     }
-    return ::stat(path.c_str(), &found) == 0 ? found.st_uid : 0;
+    return found.st_uid;
 }
 
 // Only root can have put this name into its directory, and only root can replace it.

@@ -5,6 +5,7 @@
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/primary.hpp"
+#include "daemons/hb-postgresql/server_proof.hpp"
 #include "daemons/hb-postgresql/upstream.hpp"
 
 namespace hb::postgresql {
@@ -76,7 +77,8 @@ bool streams_already(const Instance& instance, const std::string& host, const st
         return false;
     const auto upstream = value_of(read_record(instance.settings_file()), "primary_conninfo");
     if (!upstream.contains(connection_string({{"application_name", name}})) ||
-        !upstream.contains(connection_string({{"host", host}})))
+        !upstream.contains(connection_string({{"host", host}})) ||
+        !demands_proof(instance, upstream))
         return false;
     if (configure(instance, {.upstream = upstream})) server.signal(SIGHUP);
     const auto now =

@@ -7,6 +7,7 @@
 
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/strays.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -33,6 +34,14 @@ Path current_log(const Instance& instance) {
     return line.empty() ? instance.log : instance.data / line.substr(line.find(' ') + 1);
 }
 
+bool is_server_process(int pid) {
+    const Path process = fmt::format("/proc/{}", pid);
+    struct stat found{};
+    if (::stat(process.c_str(), &found) != 0 || found.st_uid != ::geteuid()) return false;
+    const auto name = read_text(process / "comm");
+    return name == "postgres\n" || name == "postmaster\n";
+}
+
 }  // namespace
 
 std::string process_identity(int pid) {
@@ -48,9 +57,7 @@ std::string process_identity(int pid) {
 bool Server::runs_here(int pid, bool if_hidden) const {
     const Path process = fmt::format("/proc/{}", pid);
     struct stat found{};
-    if (::stat(process.c_str(), &found) != 0 || found.st_uid != ::geteuid()) return false;
-    const auto name = read_text(process / "comm");
-    if (name != "postgres\n" && name != "postmaster\n") return false;
+    if (!is_server_process(pid)) return false;
     if (::stat((process / "cwd").c_str(), &found) != 0) return errno == EACCES && if_hidden;
     std::error_code error;
     if (found.st_nlink == 0)
@@ -59,11 +66,17 @@ bool Server::runs_here(int pid, bool if_hidden) const {
     return std::filesystem::equivalent(process / "cwd", instance_.data, error);
 }
 
-std::vector<int> Server::processes() const {
+std::vector<int> server_processes() {
     std::vector<int> found;
     for (const auto& name : names_in("/proc"))
-        if (const auto pid = whole_number<int>(name); pid && runs_here(*pid, false))
+        if (const auto pid = whole_number<int>(name); pid && is_server_process(*pid))
             found.push_back(*pid);
+    return found;
+}
+
+std::vector<int> Server::processes() const {
+    auto found = server_processes();
+    std::erase_if(found, [this](int pid) { return !runs_here(pid, false); });
     return found;
 }
 
@@ -237,6 +250,7 @@ void Server::signal(int number) const {
 }
 
 void Server::stop(Stop how) const {
+    stop_strays(instance_);
     // A process loses its directory before it has let go of its shared memory and its sockets.
     std::map<int, std::string> ending;
     if (const auto running = find()) ending[running->pid] = process_identity(running->pid);

@@ -15,6 +15,8 @@ namespace hb::postgresql {
 
 // A word for one life of a process; it is empty if the process is gone.
 [[nodiscard]] std::string process_identity(int pid);
+// The processes of all servers of this user.
+[[nodiscard]] std::vector<int> server_processes();
 
 struct ServerNote {
     std::string token;          // of the promotion, once that is complete

@@ -7,6 +7,9 @@
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/credentials.hpp"
 #include "daemons/hb-postgresql/replica.hpp"
+#include "daemons/hb-postgresql/roles.hpp"
+#include "daemons/hb-postgresql/server_proof.hpp"
+#include "daemons/hb-postgresql/strays.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -20,6 +23,7 @@ struct ServerView {
     bool has_user_objects = true;
     std::string weak_setting;  // of a database, or of all roles
     std::string idle_slot;     // on a replica
+    bool has_tls = false;
     Rows replicas;
 };
 
@@ -63,10 +67,10 @@ Result<ServerView> ask_server(const Server& server, const std::string& token, bo
                 "FROM pg_db_role_setting, unnest(setconfig) s WHERE setrole = 0 AND s ~* "
                 "'^synchronous_commit=(of|f|n|0|local|remote_write)'), (SELECT min(slot_name) FROM "
                 "pg_replication_slots WHERE NOT active AND restart_lsn IS NOT NULL AND "
-                "pg_is_in_recovery())",
+                "pg_is_in_recovery()), current_setting('ssl')",
                 token.empty() ? kIsReceiving : "false", may_be_empty ? objects : "true"),
-            5);
-        ServerView view{row[0], row[1] == "t", row[2] == "t", row[3], row[4]};
+            6);
+        ServerView view{row[0], row[1] == "t", row[2] == "t", row[3], row[4], row[5] == "on"};
         // After a lost connection the primary may still have the old sender beside the new one.
         if (!token.empty())
             view.replicas = session.ask(fmt::format(
@@ -137,7 +141,13 @@ std::string role_lines(const Instance& instance, const Server& server,
                        const std::optional<ServerNote>& note,
                        const std::optional<ServerView>& view) {
     const bool is_primary = server.is_primary();
-    if (!server.find()) return "role=stopped\n";
+    if (!server.find()) {
+        const auto strays = find_strays(instance);
+        if (strays.empty()) return "role=stopped\n";
+        return std::ranges::any_of(strays, &Stray::is_primary)
+                   ? "role=primary\nwaits=none\nreplicas=unknown\n"
+                   : "role=replica\n";
+    }
     if (!is_primary) {
         if (!view) return "role=replica\nreplicas=unknown\n";
         // A standby that has paused for a limit piles up WAL. Without this line the suite repeats
@@ -184,7 +194,13 @@ std::string status_text(const Instance& instance, const std::string& problem) {
     if (may_be_empty && (view ? !view->has_user_objects : !running && never_made_objects(*control)))
         text += "empty=yes\n";
     text += progress_line(instance);
+    if (view || (is_good && !running))
+        text += (view ? view->has_tls : is_tls_configured(instance)) ? "tls=yes\n" : "tls=no\n";
     auto problems = problems_of(instance, view);
+    if (auto trouble = role_trouble(instance); !trouble.empty() && note && !note->token.empty()) {
+        text += "unfinished=yes\n";
+        problems.push_back(std::move(trouble));
+    }
     if (!silence.empty()) problems.insert(problems.begin(), silence);
     if (!problem.empty()) problems.insert(problems.begin(), problem);
     if (!problems.empty())

@@ -4,6 +4,7 @@
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/credentials.hpp"
 #include "daemons/hb-postgresql/programs.hpp"
+#include "daemons/hb-postgresql/server_proof.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -43,14 +44,32 @@ Lsn segment_bytes(Connection& primary) {
     return number << (text.ends_with("GB") ? 30U : 20U);
 }
 
+// The primary learns this node's addresses, or a new password, at the same time as this node calls.
+Connection connect_when_admitted(const Settings& parameters, const std::string& peer,
+                                 Milliseconds limit) {
+    const Deadline deadline(2s);
+    for (auto pause = 50ms;; pause *= 2) {
+        try {
+            return {parameters, peer, limit};
+        } catch (const Failure& refusal) {
+            const std::string_view reason = refusal.what();
+            if (deadline.has_passed() || (!reason.contains("pg_hba.conf") &&
+                                          !reason.contains("password authentication failed")))
+                throw;
+        }
+        std::this_thread::sleep_for(pause);
+    }
+}
+
 }  // namespace
 
 Connection Upstream::connect(const Settings& more) const {
     auto parameters = parameters_;
     parameters.insert(more.begin(), more.end());
+    parameters.merge(proof_for_driver(options_));
     const auto peer = fmt::format("PostgreSQL at {} port {}", host_, value_of(parameters, "port"));
     try {
-        Connection connection(parameters, peer, connect_limit_);
+        auto connection = connect_when_admitted(parameters, peer, connect_limit_);
         connection.set_limit(30s);
         return connection;
     } catch (const Failure& refusal) {
@@ -64,7 +83,7 @@ Connection Upstream::connect(const Settings& more) const {
         if (reason.contains("pg_hba.conf"))
             fail(
                 "{} does not allow the connection in pg_hba.conf. Only a primary that ha-suite has "
-                "promoted can be replicated",
+                "promoted can be replicated, and only from the addresses of the nodes",
                 peer);
         throw;
     }
@@ -74,6 +93,7 @@ Upstream::Upstream(const Instance& instance, std::string host, Milliseconds conn
     : host_(std::move(host)),
       connect_limit_(connect_limit),
       local_wal_(instance.data / "pg_wal"),
+      options_(instance.options),
       parameters_(peer_parameters(instance, host_, connect_limit)),
       replication_(connect({{"replication", "true"}})),
       version_(replication_->major_version()) {
@@ -150,6 +170,7 @@ void Upstream::require_can_serve(const History& copy, Lsn copy_end) {
 
 std::string Upstream::for_streaming(const std::string& name) const {
     auto parameters = parameters_;
+    parameters.merge(proof_for_programs(options_, version_));
     parameters["user"] = stream_role_of(history_.back().token);
     parameters["application_name"] = name;
     return connection_string(parameters);
@@ -157,6 +178,7 @@ std::string Upstream::for_streaming(const std::string& name) const {
 
 std::string Upstream::for_tools() const {
     auto parameters = parameters_;
+    parameters.merge(proof_for_programs(options_, version_));
     parameters["dbname"] = "postgres";
     // A copy keeps the disk busy, and then answers late.
     parameters["options"] = "-c wal_sender_timeout=120s -c statement_timeout=0";

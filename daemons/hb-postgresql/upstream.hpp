@@ -39,6 +39,7 @@ class Upstream {
     std::string host_;
     Milliseconds connect_limit_;
     Path local_wal_;
+    Options options_;
     Settings parameters_;
     // A primary whose clients all wait for this replica has no room for an ordinary connection.
     std::optional<Connection> replication_;

@@ -25,7 +25,8 @@ int fuzz_postgresql(const std::uint8_t* data, std::size_t size) {
     const auto own = pg::own_settings({lines.begin(), lines.end()}, {}, "", "/own");
     const auto edited = pg::without_overrides(text, own);
     HB_ASSERT(pg::without_overrides(edited, own) == edited);
-    const auto access = pg::with_access_lines(text, "postgres", "role");
-    HB_ASSERT(pg::with_access_lines(access, "postgres", "role") == access);
+    const std::vector<std::string> peers{"10.0.0.2", "fd00::2"};
+    const auto access = pg::with_access_lines(text, "postgres", "role", peers);
+    HB_ASSERT(pg::with_access_lines(access, "postgres", "role", peers) == access);
     return 0;
 }

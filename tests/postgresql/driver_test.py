@@ -5,6 +5,7 @@
 """
 import os
 import signal
+import subprocess
 import sys
 import time
 import traceback
@@ -527,6 +528,128 @@ def clusters_of_debian():
     has(a.sh('pg_lsclusters'), 'down')
     a.instance = '98/main'
     has(a.status()['problem'], 'apt install postgresql-98')
+
+
+@case
+def grants_and_locks_fail_no_promotion():
+    pair('max_prepared_transactions = 2\n')
+    streaming = "select rolname from pg_roles where rolname ~ '^ha_suite_' and rolcanlogin"
+    granted = a.sql(streaming)
+    a.sql(f'grant select on t to {granted}')
+    move(a, b, 't2')
+    locked = b.sql(streaming)
+    assert granted not in locked
+    b.sql('begin', f'grant select on t to {locked}', 'grant temp on database postgres to ha_suite',
+          "prepare transaction 'p'")
+    move(b, a, 't3')
+    a.shows(unfinished='yes')
+    a.sql("rollback prepared 'p'", f'revoke all on t from {granted}')
+    a.do('wait', 'b_t3')
+    a.shows(unfinished=None, problem=None)
+    same(a.sql("select count(*) from pg_roles where rolname ~ '^ha_suite_'"), '1')
+
+
+@case
+def only_nodes_with_the_present_password_stay_connected():
+    def has_ended(sender):
+        return not a.sql(f'select 1 from pg_stat_activity where pid = {sender}')
+
+    for number, host in enumerate([a, b], 1):
+        host.sh(f'ip address replace fd00::{number}/64 dev eth0 nodad')
+    a.told = {'PEERS': f'{b.address} fd00::2 nonsense', 'PEERS_COMPLETE': 'yes'}
+    pair()
+    sender = a.pid_of('walsender')
+    a.do('wait', 'b_t1')
+    a.do('probe')
+    assert not has_ended(sender)
+    a.do('wait', 'none', password='0' * 64)
+    until(lambda: has_ended(sender))
+    b.shows(receiving=None)
+    a.do('wait', 'none')
+    b.do('follow', 'fd00::1', 'b_t1')
+    sender = a.sql("select pid from pg_stat_replication where client_addr = 'fd00::2' and usename <> 'ha_suite'")
+    a.told = {'PEERS': b.address}
+    a.do('wait', 'b_t1')
+    a.do('probe')
+    assert not has_ended(sender)
+    a.told['PEERS_COMPLETE'] = 'yes'
+    a.do('wait', 'none')
+    until(lambda: has_ended(sender))
+    b.shows(receiving=None)
+    has(b.refuses('follow', 'fd00::1', 'b_t1'), 'pg_hba.conf')
+    b.do('follow', a.address, 'b_t1')
+
+
+# Stands in for a primary, asks for the bare password, and prints the answer.
+IMPOSTOR = """
+import socket, struct
+server = socket.create_server(('', 5432))
+print(flush=True)
+peer = server.accept()[0]
+if len(peer.recv(999)) == 8:
+    peer.send(b'N')
+    peer.recv(999)
+peer.send(b'R' + struct.pack('!ii', 8, 3))
+try:
+    print(peer.recv(999))
+except ConnectionResetError:
+    print(b'')
+"""
+
+
+def told_to_impostor(provoke):
+    impostor = subprocess.Popen([*a.enter, sys.executable, '-uc', IMPOSTOR], stdout=subprocess.PIPE, bufsize=0)
+    impostor.stdout.readline()
+    provoke()
+    told = impostor.communicate(timeout=180)[0].decode()
+    same(impostor.returncode, 0)
+    return told
+
+
+@case
+def the_password_goes_only_to_a_proven_server():
+    assert PASSWORD not in told_to_impostor(lambda: b.refuses('rejoin', a.address))
+    pair()
+    a.shows(tls='no')
+    if 'require_auth' in b.sql('show primary_conninfo'):
+        a.do('stop')
+        assert PASSWORD not in told_to_impostor(lambda: None)
+        a.do('promote', 't2', 'none')
+    else:
+        has(b.do('check'), 'ssl = on')
+    a.sh(f'cd {a.data}; openssl req -x509 -nodes -subj /CN=a -keyout server.key -out server.crt', as_postgres=True)
+    a.sql('alter system set ssl = on', 'select pg_reload_conf()')
+    a.shows(tls='yes')
+    same(a.do('check'), '')
+    b.told = {'TLS': 'yes'}
+    b.do('follow', a.address, 'b_t1')
+    has(b.sql('show primary_conninfo'), 'channel_binding')
+    add(a, b, 'b_t1', ['full'])
+    a.do('stop')
+    assert PASSWORD not in told_to_impostor(lambda: None)  # the replica reconnects by itself
+
+
+@case
+def a_server_in_a_renamed_directory_is_found():
+    pair()
+    b.sh('mv /srv/db /srv/old')
+    b.shows(role='replica', data='none')
+    add(a, b, 'b_t1')
+    a.sh('mv /srv/db /srv/old; mv /srv/db.ha-suite /srv/old.ha-suite')
+    a.shows(role='primary', token=None, waits='none')
+    a.do('demote', 'clean')
+    same(a.processes(), [])
+    same(b.sql(ROWS), '1')
+
+
+@case
+def the_owner_of_a_link_gains_nothing():
+    give_database(a)
+    a.sh('ln -s db /srv/theirs; ln -s /srv/theirs /srv/roots')
+    a.instance = '/srv/roots'
+    a.shows(data='good')
+    a.sh('chown -h nobody /srv/theirs')
+    has(a.shows(data='none')['problem'], 'nobody')
 
 
 def main():

@@ -81,7 +81,7 @@ class Host:
         self.bin = VERSIONS / str(self.version) / 'bin'
         self.home = directory / name
         self.instance = self.data = None
-        self.options = {}
+        self.options, self.told = {}, {}
         mounts = ''
         for place in PRIVATE:
             self.path(place).mkdir(parents=True)
@@ -136,10 +136,11 @@ class Host:
         for place in '/run/postgresql', '/var/lib/postgresql', '/var/log/postgresql':
             shutil.chown(self.path(place), 'postgres', 'postgres')
         self.instance = self.data = '/srv/db'
-        self.options = {}
+        self.options, self.told = {}, {}
 
     def begin(self, action, *arguments, password=PASSWORD):
         environment = {'HA_DATA_NODE': self.name, 'PATH': os.environ['PATH'], 'PGPORT': '1',
+                       **{f'HA_DATA_{key}': value for key, value in self.told.items()},
                        **{f'HA_DATA_OPTION_{key}': value for key, value in self.options.items()}}
         reading, writing = os.pipe()
         os.write(writing, f'{password}\n'.encode())

@@ -55,16 +55,17 @@ TEST(PostgresqlConfig, OverridesOfAlterSystemBecomeComments) {
 
 TEST(PostgresqlConfig, OnlyAPrimaryAdmitsPeers) {
     const std::string admin = "# remark\nhost all all ::1/128 md5\nlocal all postgres trust\n";
-    const auto primary = with_access_lines(admin, "postgres", "ha_suite_1");
+    const auto primary = with_access_lines(admin, "postgres", "ha_suite_1", {});
     EXPECT_TRUE(primary.contains("host replication ha_suite_1 all scram-sha-256"));
-    EXPECT_EQ(with_access_lines(primary, "postgres", ""),
+    EXPECT_EQ(with_access_lines(primary, "postgres", "", {}),
               "host all,replication +ha_suite all reject # managed by ha-suite\n" + admin);
 }
 
 TEST(PostgresqlConfig, TheDriverLetsItselfInWhereItMust) {
     for (const auto* admin : {"", "local all all md5\nlocal all all peer\n", "include other\n",
                               "local all all peer map=m\n", "local all bob peer\n"})
-        EXPECT_TRUE(with_access_lines(admin, "pg", "").starts_with("local postgres \"pg\" peer"));
+        EXPECT_TRUE(
+            with_access_lines(admin, "pg", "", {}).starts_with("local postgres \"pg\" peer"));
 }
 
 TEST(PostgresqlConfig, DebianNoLongerStartsTheCluster) {

@@ -1,0 +1,124 @@
+#include "daemons/hb-postgresql/roles.hpp"
+
+#include <fmt/ranges.h>
+
+#include <algorithm>
+
+#include "daemons/hb-postgresql/credentials.hpp"
+
+namespace hb::postgresql {
+namespace {
+
+constexpr const char* kRewindFunctions =
+    "pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text), "
+    "pg_read_binary_file(text, bigint, bigint, boolean)";
+
+// The replica cannot confirm the role with which it has yet to log in. A prepared transaction keeps
+// its locks through a failover.
+constexpr const char* kForPeers =
+    "SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '200ms'; SET LOCAL "
+    "statement_timeout = '5s';";
+constexpr const char* kForTidiness =
+    "SET LOCAL synchronous_commit = off; SET LOCAL lock_timeout = '10ms';";
+
+struct Role {
+    std::string name;
+    bool is_right = false;
+    bool can_log_in = false;
+    bool has_privileges = false;  // or owns something, in any database
+};
+
+std::string own_role_pattern() {
+    return fmt::format("'^{}(_[0-9a-f]{{16}})?$'", kPeerRole);
+}
+
+Path trouble_file(const Instance& instance) {
+    return instance.own / "role-trouble";
+}
+
+std::vector<Role> own_roles(Connection& session, const std::string& verifier) {
+    std::vector<Role> roles;
+    for (const auto& row : session.ask(fmt::format(
+             "SELECT rolname, rolpassword = '{}' AND rolcanlogin AND rolreplication, rolcanlogin, "
+             "EXISTS (SELECT FROM pg_shdepend WHERE refclassid = a.tableoid AND refobjid = a.oid) "
+             "FROM pg_authid a WHERE rolname ~ {}",
+             verifier, own_role_pattern())))
+        roles.push_back({row[0], row[1] == "t", row[2] == "t", row[3] == "t"});
+    return roles;
+}
+
+void end_sessions(Connection& session, const std::string& condition = "true") {
+    session.ask(fmt::format(
+        "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename ~ {} AND {}",
+        own_role_pattern(), condition));
+}
+
+// pg_hba.conf rejects the role already, so whatever is refused can wait for a later call.
+void retire(Connection& session, const Role& role) {
+    if (!role.has_privileges &&
+        session.attempt(fmt::format("{} DROP ROLE {}", kForTidiness, role.name)))
+        return;
+    if (role.can_log_in)
+        std::ignore = session.attempt(fmt::format(
+            "{} ALTER ROLE {} NOLOGIN NOREPLICATION PASSWORD NULL", kForTidiness, role.name));
+}
+
+// Only `rejoin` needs these, so a refusal must not take the roles back.
+Result<void> grant_for_rewind(Connection& session) {
+    return session.attempt(
+        fmt::format("{0} GRANT pg_checkpoint TO {1}; GRANT CONNECT ON DATABASE postgres TO {1}; "
+                    "GRANT EXECUTE ON FUNCTION {2} TO {1}",
+                    kForPeers, kPeerRole, kRewindFunctions));
+}
+
+}  // namespace
+
+void set_up_roles(Connection& session, const Instance& instance, const std::string& stream_role,
+                  const std::string& password) {
+    const auto verifier =
+        scram_verifier(password, std::to_string(instance.control().value().lineage));
+    const auto roles = own_roles(session, verifier);
+    // A call may be killed between the new password and the end of the old sessions.
+    const auto sessions_marker = instance.own / "ending-sessions";
+    const std::string peer_role(kPeerRole);
+    std::string changes;
+    for (const auto& name : {peer_role, stream_role}) {
+        const auto role = std::ranges::find(roles, name, &Role::name);
+        const bool exists = role != roles.end();
+        if (exists && role->is_right) continue;
+        if (exists) write_text(sessions_marker, "", Lasting::kUntilReboot);
+        changes += fmt::format("{} ROLE {} LOGIN REPLICATION PASSWORD '{}'{};",
+                               exists ? "ALTER" : "CREATE", name, verifier,
+                               exists || name == peer_role ? "" : " IN ROLE " + peer_role);
+    }
+    Result<void> done;
+    if (!changes.empty()) done = session.attempt(kForPeers + changes);
+    // This also frees a lock with which an old session has kept its password from being changed.
+    if (is_present(sessions_marker)) end_sessions(session);
+    remove_file(sessions_marker);
+    if (done && (!changes.empty() || is_present(trouble_file(instance))))
+        done = grant_for_rewind(session);
+    if (done)
+        remove_file(trouble_file(instance));
+    else
+        write_text(trouble_file(instance), done.error().text, Lasting::kUntilReboot);
+    for (const auto& role : roles)
+        if (role.name != peer_role && role.name != stream_role) retire(session, role);
+}
+
+void end_sessions_of_strangers(Connection& session, const Instance& instance) {
+    if (const auto& peers = instance.options.peers; peers && instance.options.knows_all_peers)
+        end_sessions(session,
+                     fmt::format("client_addr <> ALL ('{{{}}}'::inet[])", fmt::join(*peers, ",")));
+}
+
+std::string role_trouble(const Instance& instance) {
+    const auto refusal = read_text(trouble_file(instance));
+    if (!refusal) return "";
+    return fmt::format(
+        "PostgreSQL refused to set up the role {} for the replicas ({}). If a lock is the "
+        "cause, end the transaction that holds it; see pg_locks and pg_prepared_xacts",
+        kPeerRole, *refusal);
+}
+
+}  // namespace hb::postgresql

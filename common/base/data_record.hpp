@@ -12,6 +12,7 @@
 
 #include "common/base/fields.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/ip_address.hpp"
 #include "common/base/mirror.hpp"
 #include "common/base/node_set.hpp"
 
@@ -134,6 +135,15 @@ enum class CopyState : std::uint8_t {
 };
 HB_VALUES(CopyState, kUnknown, kSplit)
 
+// A node's ends of the connections between the copies. Release 0.2.0 does not say them.
+struct DataEnds {
+    std::vector<std::string> hosts;  // where it is reached: one for each link, the best first
+    std::vector<IpAddress> sources;  // from which it connects
+    bool has_tls = false;
+    HB_FIELDS(DataEnds, HB_F(hosts, Most{limits::kDataHosts}, Name{limits::kDataWordBytes}),
+              HB_F(sources, Most{limits::kDataSources}), HB_F(has_tls))
+};
+
 struct DataReport {
     DataEntry entry;  // as hb-resource knows it
     DataRole role{};
@@ -155,6 +165,9 @@ struct DataReport {
     std::optional<MirrorState> mirror;
     bool wants_alone = false;  // the owner asks the other member to outdate its copy (D15)
     std::string weakness;      // a setting with which acknowledged writes can be lost
+    // Only a database has these.
+    DataEnds ends = {};
+    bool has_weak_key = false;  // its password comes from a key that might be guessed
     HB_FIELDS(DataReport, HB_F(entry), HB_F(role, OrUnknown{}), HB_F(state, OrUnknown{}),
               HB_F(lineage, NameOrNone{limits::kDataWordBytes}),
               HB_F(token, NameOrNone{limits::kDataWordBytes}),
@@ -162,7 +175,8 @@ struct DataReport {
               HB_F(wants_yield), HB_F(asks_yield), HB_F(is_blocked), HB_F(needs_admin),
               HB_F(lags, Most{limits::kNodes}, Given{}), HB_F(progress),
               HB_F(problem, Sentence{limits::kDataProblemBytes}), HB_F(mirror), HB_F(wants_alone),
-              HB_F(weakness, Sentence{limits::kDataProblemBytes}))
+              HB_F(weakness, Sentence{limits::kDataProblemBytes}), HB_F(ends, OrNone{}),
+              HB_F(has_weak_key))
 };
 [[nodiscard]] const DataReport* find_report(const std::vector<DataReport>& reports,
                                             const DataName& name);

@@ -51,8 +51,10 @@ inline constexpr std::size_t kReloadTextBytes = 2000;  // one text of it
 inline constexpr std::size_t kFilesBytes = 96 * 1024;
 inline constexpr std::size_t kFilesProblems = 16;  // of one node with them
 
-inline constexpr std::size_t kDataSets = 32;           // the records of all are written as one file
-inline constexpr std::size_t kDataWordBytes = 63;      // PostgreSQL's limit for a replica's name
+inline constexpr std::size_t kDataSets = 32;       // the records of all are written as one file
+inline constexpr std::size_t kDataHosts = 4;       // the links that a replica tries
+inline constexpr std::size_t kDataSources = 16;    // the addresses from which one node may log in
+inline constexpr std::size_t kDataWordBytes = 63;  // PostgreSQL's limit for a replica's name
 inline constexpr std::size_t kDataProblemBytes = 400;  // a driver's last line
 
 inline constexpr std::size_t kRoutedAddresses = 256;  // the routing daemon is asked for each

@@ -1,5 +1,5 @@
 common_sources += files(
-  'address_spec.cpp', 'authkeys.cpp', 'built_in.cpp', 'canonical_text.cpp', 'call_times.cpp', 'check_resources.cpp', 'data_spec.cpp', 'drbd_words.cpp', 'check_system.cpp',
+  'address_spec.cpp', 'authkeys.cpp', 'built_in.cpp', 'canonical_text.cpp', 'call_times.cpp', 'check_resources.cpp', 'data_guards.cpp', 'data_spec.cpp', 'drbd_words.cpp', 'check_system.cpp',
   'check_exposure.cpp', 'command_words.cpp', 'compare.cpp', 'coverage.cpp', 'diagnostic.cpp', 'directives.cpp', 'encoding.cpp', 'fence_types.cpp', 'file_set.cpp', 'find_agent.cpp', 'ha_cf.cpp',
   'ha_cf_fencing.cpp', 'ha_cf_groups.cpp', 'ha_cf_health.cpp', 'ha_cf_lists.cpp', 'ha_cf_media.cpp', 'ha_cf_values.cpp',
   'haresources.cpp', 'interpreter.cpp', 'lexer.cpp', 'load.cpp', 'look_alikes.cpp',

@@ -205,6 +205,14 @@ class Planner {
         return std::ranges::find_first_of(had, resource_fingerprints(*fresh)) != had.end();
     }
 
+    // Such a change stops more than an address, so the admin has to ask for the restart.
+    static bool loses_first_service(const Group& old, const Group& fresh) {
+        const Resource& first = old.resources.front();
+        return !is_address_type(first.type) &&
+               std::ranges::find(fresh.resources, first.word, &Resource::word) ==
+                   fresh.resources.end();
+    }
+
     static std::vector<IpAddress> new_addresses(const Group& group, const Layout& before) {
         const std::vector<std::uint64_t> fingerprints = resource_fingerprints(group);
         std::vector<IpAddress> all;
@@ -247,6 +255,15 @@ class Planner {
         for (const Group& group : after.groups) {
             if (const Group* const former = under_other_name(group, after, before);
                 former != nullptr && is_readdressed(*former, before, after)) {
+                if (loses_first_service(*former, group)) {
+                    add_group(group, group.label, words_of(before, *former), words_of(after, group),
+                              "the group's first resource will be stopped");
+                    found_.back().refused = fmt::format(
+                        "{} would be stopped, and the nodes know the group by this resource",
+                        former->resources.front().type);
+                    found_.back().gained = new_addresses(group, layout_before);
+                    continue;
+                }
                 add_group(group, group.label, words_of(before, *former), words_of(after, group),
                           "the address is replaced; the group's other resources keep running");
                 found_.back().refused =

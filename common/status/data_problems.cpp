@@ -23,6 +23,14 @@ class DataSearch {
         for (const CopySummary& copy : data_.copies)
             if (copy.report) look_at(copy, *copy.report);
         if (data_.copies.size() > 1) look_at_failover(primary);
+        if (std::ranges::any_of(data_.copies, [](const CopySummary& copy) {
+                return copy.report && copy.report->has_weak_key;
+            }))
+            warn("data-weak-key",
+                 fmt::format("the replication password of {} is derived from a key in authkeys "
+                             "that might be guessed",
+                             shown_),
+                 "run 'hactl key rotate'");
     }
 
   private:

@@ -76,13 +76,22 @@ class ChangeRules {
         });
     }
 
+    // D6: a record that names a removed node could not be read after the restart.
+    [[nodiscard]] bool is_in_a_record(NodeId node) const {
+        return std::ranges::any_of(status_.data, [=](const DataSummary& data) {
+            return std::ranges::any_of(data.copies, [=](const CopySummary& copy) {
+                return copy.report && copy.report->entry.record.names(node);
+            });
+        });
+    }
+
     // The leaving node has to know of the change and of the maintenance, or it would take over.
     [[nodiscard]] bool is_leaver_ready() const {
         const auto leaver = std::ranges::find(status_.nodes, notice_.leaving, &NodeSummary::name);
         if (leaver == status_.nodes.end()) return true;
         if (!leaver->in_view) return notice_.is_leaver_away;
         const NodeId id = node_id(static_cast<std::size_t>(leaver - status_.nodes.begin()));
-        return has_change(phase_of(*leaver)) &&
+        return has_change(phase_of(*leaver)) && !is_in_a_record(id) &&
                std::ranges::none_of(status_.groups,
                                     [=](const GroupSummary& group) { return group.owner == id; });
     }

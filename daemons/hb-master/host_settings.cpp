@@ -7,6 +7,7 @@
 
 #include "common/base/text.hpp"
 #include "common/config/check_system.hpp"
+#include "common/config/data_guards.hpp"
 #include "common/config/reload_plan.hpp"
 #include "common/config/secrets.hpp"
 #include "daemons/hb-master/needed_capabilities.hpp"
@@ -45,6 +46,7 @@ ReloadOutcome HostSettings::check_fresh(bool logs_findings) const {
     if (std::string missing = missing_capabilities(fresh_.settings); !missing.empty())
         system.error({"ha.cf", 0, 0}, std::move(missing));
     check_new_addresses(running, fresh_.settings, system);
+    config::check_data_changes(running, fresh_, system);
     // Only of a node that has a medium now: the reload would cut it off from its peers.
     config::Diagnostics before;
     config::check_any_medium(running.settings, before);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/config/compare.hpp"
+#include "common/config/data_guards.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/wire/data_password.hpp"
 #include "daemons/hb-master/supervisor.hpp"
@@ -83,6 +84,7 @@ ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
     }
     if (program == Program::kResource && config::needs_data_password(loaded.settings))
         setup.data_password = wire::data_password(loaded.keys);
+    setup.has_weak_key = !setup.data_password.empty() && config::is_weak_for_data(loaded.keys);
     if (program == Program::kHealth) setup.checks = checks;
     if (program == Program::kResource)
         setup.is_changing = config::holds_groups_still(prepared.change, loaded.own_node);

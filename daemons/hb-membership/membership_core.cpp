@@ -272,7 +272,8 @@ void MembershipCore::Impl::write_to_disk(MonoTime now, Actions& out) {
 
 void MembershipCore::Impl::tell_of_data(Actions& out) {
     if (!resource_there) return;
-    const ipc::DataStanding standing = ledger.standing();
+    ipc::DataStanding standing = ledger.standing();
+    standing.is_removed = own.checks() != nullptr && own.checks()->record.is_removed;
     if (standing.answers != 0 && std::exchange(told_data, standing) != standing)
         out.emplace_back(standing);
 }

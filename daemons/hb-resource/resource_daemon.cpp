@@ -39,6 +39,7 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
     result.pings_known = setup.pings_known;
     result.route_serial = setup.route_serial;
     result.is_changing = setup.is_changing;
+    result.has_weak_key = setup.has_weak_key;
     for (const config::HealthCheck& check : settings.health)
         if (!check.on_owner)
             for (GroupName& group : settings.groups_of(check))

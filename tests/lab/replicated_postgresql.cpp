@@ -53,7 +53,7 @@ ClusterConfig ReplicatedPostgresql::config(Arbiter arbiter, const std::string& o
     config.nodes = arbiter == Arbiter::kThirdNode ? 3 : 2;
     config.keepalive = "200ms";
     config.auto_failback = "off";
-    config.authkeys = "auth 1\n1 hmac-sha256 6b1f0c9d4e7a2358b0d6c1e9f4a7325d\n";
+    config.authkeys = "auth 1\n1 hmac-sha256 6b1f0c9d4e7a2358b0d6c1e9f4a7325d81c3e07a95f2d64b\n";
     config.groups = {{.resources = fmt::format("{} = Replicated::postgresql::{}{} {}/24/eth0",
                                                kGroup, kData, options, kVip)}};
     for (unsigned n = 1; has_fence_devices(arbiter) && n <= config.nodes; ++n)

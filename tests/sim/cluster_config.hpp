@@ -109,7 +109,9 @@ struct ClusterConfig {
     bool health = false;       // every node checks the services of all groups
     bool owner_check = false;  // with `health`: the owner asks the first service of the first group
     bool has_mirrors = false;  // all replicated data is DRBD
-    bool data_has_own_link = false;   // replication goes on while the heartbeats are cut
+    bool data_has_own_link = false;        // replication goes on while the heartbeats are cut
+    bool data_first_link_is_dead = false;  // although the primary has a carrier there
+    bool data_offers_one_link = false;     // drops a part of D8
     bool forces_behind_cuts = false;  // an admin or `failover=risky` overrules a living primary
     bool fencing = false;
     std::optional<Duration> watchdog;     // of every node; its timeout

@@ -26,6 +26,7 @@ void give_data(ClusterConfig& c, Arbiter arbiter) {
 void vary_data(ClusterConfig& c) {
     const unsigned drawn = c.link.duplicate_per_mille;
     c.data_has_own_link = drawn % 2 == 0;
+    c.data_first_link_is_dead = drawn % 11 == 1;
     if (drawn % 5 == 0) c.groups.front().data->emplace_back("copies=2");
     if (drawn % 3 == 0) c.groups.back().data = c.groups.front().data;
     if (drawn % 7 == 0 && c.witness) c.fencing = true;

@@ -407,6 +407,8 @@ const std::vector<Rule>& data_rules() {
              &D::d7_settled, p::data_add_is_written_late),
         rule("d8", "a diverged replica confirms writes that it has not got", kLacks,
              &D::d8_diverged, p::data_with_witness),
+        {"d8-link", "a replica tries a dead link for ever", "rest",
+         [](C& c) { c.data_offers_one_link = true; }, p::data_of_a_pair},
         rule("d9", "a member is half rebuilt when the primary dies", "D9 no member is rebuilt",
              &D::d9_member, p::data),
         rule("d10", "the survivor loses its records, and the stale node serves", kFork,

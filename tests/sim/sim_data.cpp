@@ -151,6 +151,7 @@ std::optional<DriverDone::End> SimData::act(Call& call) {
     const bool can_fail = action.verb == Verb::kPromote || action.verb == Verb::kWait ||
                           action.verb == Verb::kFollow || action.verb == Verb::kRejoin;
     if (can_fail && failing_ == call.node) return kFailed;
+    if (action.host.ends_with(kDeadLink)) return kFailed;
     switch (action.verb) {
         case Verb::kStatus:
         case Verb::kDiscard:
@@ -161,10 +162,12 @@ std::optional<DriverDone::End> SimData::act(Call& call) {
             own.stop();
             own.role = DataRole::kPrimary;
             own.token = action.token;
+            own.admission = action.admission.value();
             own.waits = action.name;
             return kOk;
         case Verb::kWait:
             if (own.role != DataRole::kPrimary) return kFailed;
+            own.admission = action.admission.value();
             own.waits = action.name;
             return kOk;
         case Verb::kProbe:
@@ -211,6 +214,7 @@ std::optional<DriverDone::End> SimData::follow(const Call& call) {
     if (action.host.empty()) return kOk;
     const NodeId primary = node_at(action.host);
     if (!reaches(call.node, primary) || copy(primary).lineage != own.lineage) return kFailed;
+    if (!copy(primary).admission.sources.contains(source_of(call.node))) return kFailed;
     if (!is_prefix(own.log, copy(primary).log) && !cluster_.config().drop_resource.data.d8_diverged)
         return kDiverged;
     own.source = primary;

@@ -25,6 +25,8 @@ struct SimCopy {
     std::optional<NodeId> source;
     std::string name;  // under which it confirms
 
+    resource::Admission admission = {};  // of a primary
+
     void stop();
     [[nodiscard]] bool has_all(const std::vector<std::uint32_t>& writes) const;
 };

@@ -14,6 +14,18 @@ using resource::Verb;
 SimStore::SimStore(Cluster& cluster, std::size_t group)
     : cluster_(cluster), group_(group), name_(cluster.config().data_name(group)) {}
 
+std::vector<std::string> SimStore::hosts_of(NodeId node) const {
+    std::vector<std::string> hosts{cluster_.node(node).name()};
+    if (cluster_.config().data_first_link_is_dead)
+        hosts.insert(hosts.begin(), hosts[0] + kDeadLink);
+    if (cluster_.config().data_offers_one_link) hosts.resize(1);
+    return hosts;
+}
+
+IpAddress SimStore::source_of(NodeId node) {
+    return IpAddress::v4(static_cast<std::uint32_t>(rank(node) + 1));
+}
+
 bool SimStore::is_awake(NodeId node) const {
     const Node& host = cluster_.node(node);
     return host.powered() && host.freeze_state() == Freeze::kNone;
@@ -64,10 +76,11 @@ void SimStore::work(std::uint64_t number) {
 
 void SimStore::finish(std::list<Call>::iterator call, DriverDone::End end) {
     const bool is_status = call->asked.action.verb == Verb::kStatus;
-    const DriverDone done{.id = call->asked.id,
-                          .end = end,
-                          .text = is_status ? status(call->node) : "it went wrong",
-                          .host = cluster_.node(call->node).name()};
+    const DriverDone done{
+        .id = call->asked.id,
+        .end = end,
+        .text = is_status ? status(call->node) : "it went wrong",
+        .ends = {.hosts = hosts_of(call->node), .sources = {source_of(call->node)}}};
     const Done tell = std::move(call->done);
     calls_.erase(call);
     tell(done);

@@ -62,6 +62,9 @@ class SimStore {
     // Lets the checkers look.
     virtual void changed() = 0;
 
+    static constexpr const char* kDeadLink = "-dead";  // ends the name of a host
+    [[nodiscard]] std::vector<std::string> hosts_of(NodeId node) const;
+    [[nodiscard]] static IpAddress source_of(NodeId node);
     [[nodiscard]] bool is_awake(NodeId node) const;
     [[nodiscard]] bool has_cable(NodeId from, NodeId to) const;
     void wake_watches(NodeId node);

@@ -52,8 +52,9 @@ struct DataStanding {
     DataEntries entries;
     std::uint64_t answers = 0;  // the serial of the newest wishes that hb-membership has
     bool is_writing = false;    // other entries are on their way to the disk
+    bool is_removed = false;    // `hactl node remove` is taking this node out of the cluster
     HB_MESSAGE(DataStanding, data_standing, HB_F(entries, Most{limits::kDataSets}), HB_F(answers),
-               HB_F(is_writing))
+               HB_F(is_writing), HB_F(is_removed))
 };
 
 // The contents of the file `data`. The word about the witness is in it because a vote and the

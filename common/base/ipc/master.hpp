@@ -68,6 +68,7 @@ struct Setup {
     std::vector<CheckMemory> checks = {};  // hb-health only: as its predecessor left them
     DataMemory data = {};                  // hb-membership only
     std::string data_password = {};        // hb-resource only, for the drivers of replicated data
+    bool has_weak_key = false;             // the key from which that password comes
     bool is_changing = false;        // hb-resource only: every group begins in maintenance (N2)
     std::uint64_t route_serial = 0;  // hb-resource only: the highest that this host has known (R3)
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
@@ -78,7 +79,8 @@ struct Setup {
               HB_F(pings_known), HB_F(witness_word, Spread{}), HB_F(files, OrNone{}),
               HB_F(suite_age), HB_F(digests, Spread{}), HB_F(witness_address),
               HB_F(checks, Most{limits::kHealthChecks}), HB_F(data, OrNone{}),
-              HB_F(data_password, NameOrNone{kPathBytes}), HB_F(is_changing), HB_F(route_serial))
+              HB_F(data_password, NameOrNone{kPathBytes}), HB_F(has_weak_key), HB_F(is_changing),
+              HB_F(route_serial))
 };
 inline std::string_view fault(const Setup& setup) {
     return rank(setup.self) < setup.settings.nodes.size()

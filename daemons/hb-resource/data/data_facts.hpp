@@ -41,6 +41,8 @@ struct DataFacts {
     bool gate_is_open = false;  // nothing but the data keeps the group from starting here
     bool has_arbiter = false;   // a witness that counts, fencing or a third node
     bool is_leaving = false;    // or the resource was taken out of haresources
+    bool is_dismissed = false;  // D6: it leaves for good, by `nodes=` or `hactl node remove`
+    bool has_weak_key = false;
     bool in_maintenance = false;
     bool is_stopping = false;
     bool must_hurry = false;  // L10

@@ -35,8 +35,8 @@ void DatabaseSet::take(const DataOperationCancelled& cancelled, DataOutput& out)
 }
 
 void DatabaseSet::password_changed() {
-    if (primary_) primary_->repeat_wait();
-    replica_.repeat_follow();
+    if (primary_) primary_->repeat_wait(copy_.runs(Verb::kPromote) || copy_.runs(Verb::kWait));
+    replica_.repeat_follow(copy_.runs(Verb::kFollow));
 }
 
 void DatabaseSet::take(const DriverDone& done, const DataFacts& facts, DataOutput& out) {
@@ -161,6 +161,8 @@ bool DatabaseSet::must_demote(const DataFacts& facts) const {
     if (!copy_.may_be_primary()) return operations_.has(Operation::kStop) && !copy_.is_certain();
     if (operations_.has(Operation::kStop)) return true;
     if (!is_ours(facts)) return false;
+    // An admin may have put a former copy to another use.
+    if (facts.is_dismissed && !facts.is_member() && copy_.status().token.empty()) return false;
     const bool is_deposed = !facts.is_member() && !facts.dropped.d2_member;
     return is_deposed || (!is_owner_ && !facts.in_maintenance);
 }
@@ -168,6 +170,7 @@ bool DatabaseSet::must_demote(const DataFacts& facts) const {
 // Writes would wait from the stop of the replica until the primary has dropped it.
 bool DatabaseSet::may_stop_replica(const DataFacts& facts) const {
     if (!leaves_until_) return false;
+    if (facts.is_dismissed) return !facts.record().names(self_) || facts.record().set.size() == 1;
     const bool has_to_yield = wants_yield(facts, standing(facts)) && !facts.has_yielded(self_);
     const bool is_awaited = facts.is_member() && facts.primary() != nullptr;
     return facts.now >= *leaves_until_ || (!has_to_yield && !is_awaited);
@@ -176,6 +179,10 @@ bool DatabaseSet::may_stop_replica(const DataFacts& facts) const {
 bool DatabaseSet::has_left(const DataFacts& facts) const {
     if (is_owner_) return facts.in_maintenance;
     if (!may_stop_replica(facts) || copy_.running() != nullptr) return false;
+    // No suite will look after this replica again, so it is stopped even in maintenance.
+    if (facts.is_dismissed)
+        return leaves_until_ == kNever || !is_ours(facts) ||
+               copy_.status().role != DataRole::kReplica;
     return leaves_until_ == kNever || facts.in_maintenance || !is_ours(facts) ||
            copy_.status().role == DataRole::kStopped;
 }
@@ -190,7 +197,8 @@ std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) con
     if (!copy_.is_certain()) return std::nullopt;
     if (serves()) {
         if (!facts.is_member() && !facts.dropped.d2_member) return std::nullopt;
-        if (auto action = primary_->next_action(facts, operations_.has(Operation::kStart)))
+        if (auto action = primary_->next_action(facts, peer_ends_.admission(facts),
+                                                operations_.has(Operation::kStart)))
             return action;
         // The copy may have been promoted before it could discard as a replica.
         const bool has_two_copies = facts.record().set.size() == 2 && !primary_->is_blocked(facts);
@@ -204,9 +212,12 @@ std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) con
             return std::nullopt;
         const auto name = facts.dropped.d2_wait ? kNoReplica : primary_->awaited(facts);
         if (!name) return std::nullopt;
-        return DriverAction{.verb = Verb::kPromote, .token = primary_->token(), .name = *name};
+        return DriverAction{.verb = Verb::kPromote,
+                            .token = primary_->token(),
+                            .name = *name,
+                            .admission = peer_ends_.admission(facts)};
     }
-    if (facts.in_maintenance) return std::nullopt;
+    if (facts.in_maintenance && !facts.is_dismissed) return action_in_maintenance(facts);
     if (facts.is_leaving)
         return may_stop_replica(facts) && !has_left(facts)
                    ? std::optional(DriverAction{Verb::kStop})
@@ -215,6 +226,15 @@ std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) con
     const bool may_discard =
         !has_discarded_ && facts.is_member() && !replica_.followed_token().empty();
     return may_discard ? std::optional(DriverAction{Verb::kDiscard}) : std::nullopt;
+}
+
+// The primary ends the sessions of the old password, so a running replica needs the new one.
+std::optional<DriverAction> DatabaseSet::action_in_maintenance(const DataFacts& facts) const {
+    if (!replica_.has_old_password() || facts.is_leaving ||
+        copy_.status().role != DataRole::kReplica)
+        return std::nullopt;
+    const std::optional<DriverAction> action = replica_.next_action(facts, copy_);
+    return action && action->verb == Verb::kFollow ? action : std::nullopt;
 }
 
 bool DatabaseSet::must_cancel(const DriverAction& running, const DataFacts& facts) const {
@@ -294,6 +314,7 @@ void DatabaseSet::answer_the_rest(const DataFacts& facts, DataOutput& out) {
 }
 
 void DatabaseSet::act(const DataFacts& facts, DataOutput& out) {
+    peer_ends_.learn(facts);
     if (!facts.is_member()) has_discarded_ = false;
     if (!facts.is_leaving)
         leaves_until_.reset();
@@ -316,7 +337,7 @@ void DatabaseSet::act(const DataFacts& facts, DataOutput& out) {
     if (copy_.is_known() && operations_.is_empty() && !is_owner_ && has_left(facts)) return;
     Duration interval = std::min(kLongestStatusPause, facts.spec.patience / kStatusesInPatience);
     if (serves() && primary_->expects_candidate(facts)) interval /= 4;
-    copy_.poll(facts.spec, interval, facts.now, out);
+    copy_.poll(facts.spec, interval, facts.now, out, peer_ends_.hosts());
 }
 
 DataReport DatabaseSet::report(const DataFacts& facts) const {
@@ -330,7 +351,9 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
                       .wants_yield = wants_yield(facts, own),
                       .asks_yield = asks_yield(facts, own),
                       .needs_admin = replica_.needs_admin(facts, copy_),
-                      .problem = copy_.problem().substr(0, limits::kDataProblemBytes)};
+                      .problem = copy_.problem().substr(0, limits::kDataProblemBytes),
+                      .ends = copy_.ends(),
+                      .has_weak_key = facts.has_weak_key};
     if (!facts.spec.link.empty() && copy_.is_known() && !IpAddress::parse(copy_.host()))
         report.problem = fmt::format(
             "the replication interface (link={}) cannot be used. Check that it exists, is up and "

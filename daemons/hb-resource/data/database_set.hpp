@@ -8,6 +8,7 @@
 
 #include "daemons/hb-resource/data/data_set.hpp"
 #include "daemons/hb-resource/data/local_copy.hpp"
+#include "daemons/hb-resource/data/peer_ends.hpp"
 #include "daemons/hb-resource/data/primary_side.hpp"
 #include "daemons/hb-resource/data/record_wishes.hpp"
 #include "daemons/hb-resource/data/replica_side.hpp"
@@ -50,6 +51,7 @@ class DatabaseSet final : public DataSet {
     [[nodiscard]] bool must_demote(const DataFacts& facts) const;
     [[nodiscard]] bool may_stop_replica(const DataFacts& facts) const;
     [[nodiscard]] std::optional<DriverAction> next_action(const DataFacts& facts) const;
+    [[nodiscard]] std::optional<DriverAction> action_in_maintenance(const DataFacts& facts) const;
     [[nodiscard]] bool must_cancel(const DriverAction& running, const DataFacts& facts) const;
     void take_status(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput& out);
     void answer_start(const DataFacts& facts, DataOutput& out);
@@ -61,6 +63,7 @@ class DatabaseSet final : public DataSet {
     LocalCopy copy_;
     std::optional<PrimarySide> primary_;  // from before a promotion until the demotion
     ReplicaSide replica_;
+    PeerEnds peer_ends_;
     DataOperations operations_;
     bool is_owner_ = false;
     bool has_looked_ = false;     // a primary that an earlier life has left was taken over

@@ -46,6 +46,8 @@ void read_status_line(std::string_view key, std::string_view value, DriverStatus
     if (key == "replicas") status.knows_replicas = value != "unknown";
     if (key == "replica") read_replica_line(value, status);
     if (key == "receiving") status.is_receiving = value == "yes";
+    if (key == "tls") status.has_tls = value == "yes";
+    if (key == "unfinished") status.is_unfinished = value == "yes";
     if (key == "problem") status.problem = plain_text(value, limits::kDataProblemBytes);
     if (const auto percent = whole_number<std::uint32_t>(value); percent && key == "progress")
         status.progress = std::min(*percent, 100U);
@@ -114,12 +116,20 @@ std::vector<std::string> arguments_of(const DriverAction& action) {
     return words;
 }
 
-std::vector<std::string> driver_environment(const config::DataSpec& spec, const std::string& node) {
+std::vector<std::string> driver_environment(const config::DataSpec& spec, const std::string& node,
+                                            const DriverAction& action) {
     std::vector<std::string> all = {
         "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
         "HA_DATA_NODE=" + node};
     for (const auto& [key, value] : spec.options)
         all.push_back(fmt::format("HA_DATA_OPTION_{}={}", key, value));
+    if (action.needs_tls) all.emplace_back("HA_DATA_TLS=yes");
+    if (!action.admission || action.admission->is_open) return all;
+    std::string peers;
+    for (const IpAddress& source : action.admission->sources)
+        peers += (peers.empty() ? "" : " ") + source.to_string();
+    all.push_back("HA_DATA_PEERS=" + peers);
+    if (action.admission->is_complete) all.emplace_back("HA_DATA_PEERS_COMPLETE=yes");
     return all;
 }
 

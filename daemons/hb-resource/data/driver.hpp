@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -39,6 +40,14 @@ HB_VALUES(Verb, kStatus, kAbandon)
 // Completes "could not ..." in a message: "be promoted to primary".
 [[nodiscard]] const char* purpose_of(Verb verb);
 
+// Who may log in to the primary.
+struct Admission {
+    std::set<IpAddress> sources;
+    bool is_open = false;      // a node of release 0.2.0 may come from anywhere
+    bool is_complete = false;  // every node with a copy has said its addresses
+    bool operator==(const Admission&) const = default;
+};
+
 struct DriverAction {
     Verb verb{};
     std::string host = {};  // of kFollow and kRejoin
@@ -46,13 +55,16 @@ struct DriverAction {
         {};  // of kPromote; of the primary for kFollow and kRejoin; the state for kWatch
     std::string name = {};    // of the replica, for kPromote, kWait and kFollow
     bool is_drastic = false;  // `demote now`, `rejoin full`, `promote force`, `outdate force`
+    std::optional<Admission> admission = {};  // of kPromote and kWait
+    bool needs_tls = false;                   // of kFollow and kRejoin
     bool operator==(const DriverAction&) const = default;
 };
 // The words that follow the instance on the command line.
 [[nodiscard]] std::vector<std::string> arguments_of(const DriverAction& action);
 
 [[nodiscard]] std::vector<std::string> driver_environment(const config::DataSpec& spec,
-                                                          const std::string& node);
+                                                          const std::string& node,
+                                                          const DriverAction& action = {});
 
 // D8: a confirmation counts only for one copy and one promotion.
 [[nodiscard]] std::string replica_name(const DataMember& member, const std::string& token);
@@ -62,7 +74,8 @@ struct DriverCall {
     std::uint64_t id = 0;
     config::DataSpec spec;
     DriverAction action;
-    Duration timeout{};  // zero: none
+    Duration timeout{};                        // zero: none
+    std::vector<std::string> peer_hosts = {};  // of a status, whose answer says the way to them
 };
 // The call is killed, and answered when nothing of it is left.
 struct EndDriverCall {
@@ -74,7 +87,7 @@ struct DriverDone {
     std::uint64_t id = 0;
     End end{};
     std::string text = {};  // all lines of a status that worked; otherwise the reason
-    std::string host = {};  // with a status: the address at which replicas reach this node
+    DataEnds ends = {};     // with a status: the addresses of this node
 };
 [[nodiscard]] DriverDone::End end_of(Verb verb, int exit_code);
 
@@ -95,6 +108,8 @@ struct DriverStatus {
     bool is_receiving = false;
     std::optional<std::uint32_t> progress;
     std::string problem;
+    std::optional<bool> has_tls;
+    bool is_unfinished = false;  // `wait` has left something for another try
     // Only a mirror has these.
     MirrorState mirror;
     std::uint64_t behind = 0;  // the bytes that a resync has to copy

@@ -18,7 +18,7 @@ runtime::ChildSpec driver_process(const DriverCall& call, const DriverRunner::Su
     spec.argv = {with.program, to_string(call.action.verb), call.spec.instance};
     for (std::string& word : arguments_of(call.action))
         spec.argv.push_back(std::move(word));
-    spec.environment = driver_environment(call.spec, with.node);
+    spec.environment = driver_environment(call.spec, with.node, call.action);
     spec.input = with.password + '\n';
     spec.timeout = call.timeout;
     spec.grace = Duration::zero();
@@ -38,7 +38,7 @@ void DriverRunner::run(const DriverCall& asked, const Surroundings& surroundings
     Call& call = calls_[asked.id];
     call.verb = asked.action.verb;
     call.group = asked.spec.group;
-    call.done = {.id = asked.id, .end = DriverDone::End::kFailed, .host = surroundings.host};
+    call.done = {.id = asked.id, .end = DriverDone::End::kFailed, .ends = surroundings.ends};
     // A status starts no server. It runs every second, and making a control group can wait for a
     // lock of the whole kernel.
     if (call.verb != Verb::kStatus && call.verb != Verb::kWatch) call.place = cgroups_.make();

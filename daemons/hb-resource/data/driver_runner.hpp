@@ -29,7 +29,7 @@ class DriverRunner {
         std::string program;
         std::string node;
         std::string password;
-        std::string host;  // goes into the answer
+        DataEnds ends;  // goes into the answer
     };
     DriverRunner(runtime::EventLoop& loop, CallCgroups& cgroups, Callbacks callbacks);
 

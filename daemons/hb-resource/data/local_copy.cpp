@@ -23,12 +23,20 @@ bool changes_copy(Verb verb) {
     return verb != Verb::kProbe && verb != Verb::kDiscard;
 }
 
+// Trying the links in turn must neither skip the pause nor fill the log.
+bool is_same_but_for_link(DriverAction one, const DriverAction& other) {
+    one.host = other.host;
+    return one == other;
+}
+
 }  // namespace
 
 void LocalCopy::begin(const DriverAction& action, const config::DataSpec& spec, MonoTime now,
                       DataOutput& out) {
     if (call_) return;
-    if (failure_ && failure_->action == action && now < failure_->at + failure_->pause) return;
+    if (failure_ && is_same_but_for_link(failure_->action, action) &&
+        now < failure_->at + failure_->pause)
+        return;
     call_ = Call{.id = ++out.last_id, .action = action};
     is_poll_stale_ = is_poll_stale_ || changes_copy(action.verb);
     is_promoting_ = is_promoting_ || action.verb == Verb::kPromote;
@@ -46,13 +54,14 @@ bool LocalCopy::hides_status() const {
     return call_ && changes_copy(call_->action.verb) && call_->action.verb != Verb::kRejoin;
 }
 
-void LocalCopy::poll(const config::DataSpec& spec, Duration interval, MonoTime now,
-                     DataOutput& out) {
+void LocalCopy::poll(const config::DataSpec& spec, Duration interval, MonoTime now, DataOutput& out,
+                     const std::vector<std::string>& peer_hosts) {
     interval_ = interval;
     if (poll_id_ || hides_status() || (polled_at_ && now < *polled_at_ + interval)) return;
     poll_id_ = ++out.last_id;
     is_poll_stale_ = false;
-    out.actions.emplace_back(DriverCall{*poll_id_, spec, {Verb::kStatus}, spec.times.status});
+    out.actions.emplace_back(
+        DriverCall{*poll_id_, spec, {Verb::kStatus}, spec.times.status, peer_hosts});
 }
 
 void LocalCopy::look_again() {
@@ -79,7 +88,8 @@ std::optional<LocalCopy::Ended> LocalCopy::take_status(const DriverDone& done, M
     }
     status_problem_.clear();
     status_ = std::move(*status);
-    host_ = done.host;
+    // A busy server must not make its replicas lower their demands.
+    ends_ = {done.ends.hosts, done.ends.sources, status_.has_tls.value_or(ends_.has_tls)};
     is_in_doubt_ = false;
     return ended;
 }
@@ -115,7 +125,10 @@ std::optional<LocalCopy::Ended> LocalCopy::take(const DriverDone& done, MonoTime
     } else if (!ended.was_cancelled) {
         const bool is_again = failure_ && failure_->action.verb == verb;
         const Duration longest = verb == Verb::kRejoin ? kLongestRejoinPause : kLongestDriverPause;
-        ended.is_repeated_failure = is_again && failure_->text == done.text;
+        ended.is_repeated_failure =
+            is_again && (failure_->text == done.text ||
+                         (done.end == DriverDone::End::kFailed && failure_->action != call.action &&
+                          is_same_but_for_link(failure_->action, call.action)));
         failure_ =
             Failure{call.action, done.text,
                     is_again ? std::min(2 * failure_->pause, longest) : kFirstDriverPause, now};

@@ -47,7 +47,8 @@ class LocalCopy {
     void begin(const DriverAction& action, const config::DataSpec& spec, MonoTime now,
                DataOutput& out);
     void cancel(DataOutput& out);
-    void poll(const config::DataSpec& spec, Duration interval, MonoTime now, DataOutput& out);
+    void poll(const config::DataSpec& spec, Duration interval, MonoTime now, DataOutput& out,
+              const std::vector<std::string>& peer_hosts = {});
     // The next status that counts is one that begins after this call.
     void look_again();
     // As look_again(), and the copy is not certain until then.
@@ -67,7 +68,10 @@ class LocalCopy {
     [[nodiscard]] const DriverAction* running() const { return call_ ? &call_->action : nullptr; }
     [[nodiscard]] bool runs(Verb verb) const { return call_ && call_->action.verb == verb; }
     [[nodiscard]] bool is_idle() const { return !call_ && !poll_id_; }
-    [[nodiscard]] const std::string& host() const { return host_; }
+    [[nodiscard]] const DataEnds& ends() const { return ends_; }
+    [[nodiscard]] std::string host() const {
+        return ends_.hosts.empty() ? "" : ends_.hosts.front();
+    }
     // Why the newest status or action has failed; empty if it has not.
     [[nodiscard]] std::string problem() const;
     [[nodiscard]] bool has_failed_status() const { return !status_problem_.empty(); }
@@ -95,7 +99,7 @@ class LocalCopy {
     void note_effect(const DriverAction& action);
 
     DriverStatus status_;
-    std::string host_;
+    DataEnds ends_;
     std::string status_problem_;
     bool is_in_doubt_ = false;
     bool is_promoting_ = false;

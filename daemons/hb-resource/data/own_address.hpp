@@ -1,15 +1,17 @@
-// The address at which replicas reach the primary on this node.
+// The addresses that this node uses for replication.
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "common/config/data_spec.hpp"
 
 namespace hb::resource {
 
-// Returns this node's own address on the interface that `link=` names, or else on the first
-// heartbeat link that is up. Without one it returns the name of the node.
-[[nodiscard]] std::string own_data_address(const config::DataSpec& spec,
-                                           const config::Settings& settings, NodeId self);
+// The hosts are this node's own address on the interface that `link=` names, or else on each
+// heartbeat link that is up; without any, the name of the node. The sources are the fixed addresses
+// of those interfaces, and those that the kernel would use towards `peer_hosts`.
+[[nodiscard]] DataEnds own_data_ends(const config::DataSpec& spec, const config::Settings& settings,
+                                     NodeId self, const std::vector<std::string>& peer_hosts);
 
 }  // namespace hb::resource

@@ -11,6 +11,7 @@ namespace {
 constexpr std::uint64_t kNearlyCaughtUp = std::uint64_t{4} << 20;
 // A smaller lag is reported as none, or each status would make a new report.
 constexpr std::uint64_t kLeastLagShown = std::uint64_t{1} << 20;
+constexpr Duration kUnfinishedPause = 10s;
 
 bool needs_new_copy(const DataReport& report, const DataMember& named) {
     const bool may_be_good = report.state == CopyState::kGood ||
@@ -23,6 +24,7 @@ bool needs_new_copy(const DataReport& report, const DataMember& named) {
 
 void PrimarySide::see(const DriverStatus& status, MonoTime now) {
     if (applied_ != status.waits) applied_.reset();
+    is_unfinished_ = status.is_unfinished;
     if (!status.knows_replicas) return;
     std::map<std::string, Seen> seen;
     for (const DriverStatus::Replica& replica : status.replicas) {
@@ -44,8 +46,10 @@ void PrimarySide::ended(const LocalCopy::Ended& ended, MonoTime now) {
         if (growth_ && growth_->is_awaited) growth_->is_confirmed = true;
     }
     if (action.verb != Verb::kPromote && action.verb != Verb::kWait) return;
+    if (applied_ != action.name) confirmed_at_ = now;
     applied_ = ended.ok() ? std::optional(action.name) : std::nullopt;
-    confirmed_at_ = now;
+    admitted_ = std::exchange(is_call_outdated_, false) ? std::nullopt : action.admission;
+    told_at_ = now;
     if (growth_ && applied_ == replica_name(growth_->candidate, token_)) growth_->is_awaited = true;
 }
 
@@ -106,10 +110,13 @@ std::optional<std::string> PrimarySide::awaited(const DataFacts& facts) const {
 }
 
 std::optional<DriverAction> PrimarySide::next_action(const DataFacts& facts,
+                                                     const Admission& admission,
                                                      bool wants_probe) const {
     const std::optional<std::string> name = awaited(facts);
     if (!name) return std::nullopt;
-    if (applied_ != name) return DriverAction{.verb = Verb::kWait, .name = *name};
+    const bool tries_again = is_unfinished_ && looked_at_ >= told_at_ + kUnfinishedPause;
+    if (applied_ != name || admitted_ != admission || tries_again)
+        return DriverAction{.verb = Verb::kWait, .name = *name, .admission = admission};
     if (wants_probe || (growth_ && !growth_->is_confirmed)) return DriverAction{Verb::kProbe};
     return std::nullopt;
 }

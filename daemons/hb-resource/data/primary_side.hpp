@@ -21,7 +21,10 @@ class PrimarySide {
     void see(const DriverStatus& status, MonoTime now);
     void ended(const LocalCopy::Ended& ended, MonoTime now);
     // The driver is told once more for whom to wait, with the present password.
-    void repeat_wait() { applied_.reset(); }
+    void repeat_wait(bool is_being_told) {
+        applied_.reset();
+        is_call_outdated_ = is_being_told;
+    }
     // Begins or gives up the steps of D7.
     void judge(const DataFacts& facts);
 
@@ -30,6 +33,7 @@ class PrimarySide {
     [[nodiscard]] std::optional<std::string> awaited(const DataFacts& facts) const;
     // `wants_probe`: the start of the group waits for one.
     [[nodiscard]] std::optional<DriverAction> next_action(const DataFacts& facts,
+                                                          const Admission& admission,
                                                           bool wants_probe) const;
     // Has another program told the primary to wait for no replica?
     [[nodiscard]] bool was_overridden(const DriverStatus& status) const {
@@ -69,6 +73,10 @@ class PrimarySide {
     std::map<std::string, Seen> seen_;    // by the replica's name
     MonoTime looked_at_{};                // the newest status that knew the replicas
     MonoTime confirmed_at_{};             // the awaited replica was last known to confirm
+    std::optional<Admission> admitted_;   // as the driver was last told
+    MonoTime told_at_{};
+    bool is_call_outdated_ = false;  // the running call has the old password
+    bool is_unfinished_ = false;
     std::optional<Growth> growth_;
     GrowingPause pause_;  // after a replica has held writes up
 };

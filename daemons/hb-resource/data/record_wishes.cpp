@@ -30,7 +30,7 @@ bool may_yield_for(const DataFacts& facts, const DataPeer& member, const DataRep
 }
 
 std::optional<ipc::DataWish> wish_of_third_node(const DataFacts& facts) {
-    if (facts.entry.is_relearned) return std::nullopt;
+    if (facts.entry.is_relearned || !facts.spec.nodes.contains(facts.self)) return std::nullopt;
     if (!facts.record().yielded.empty() && !facts.dropped.d5_once) return std::nullopt;
     for (const DataPeer& asker : facts.peers) {
         const DataMember* const named = facts.record().beside(asker.node);
@@ -139,6 +139,8 @@ std::string first_record_waits(const DataFacts& facts, const OwnStanding& own) {
                 "{} has a copy of the same database, and it is not known which copy is newer",
                 peer.name);
     }
+    if (facts.has_weak_key)
+        return "the key in authkeys is too weak for a new database; run 'hactl key rotate'";
     if (!facts.is_preferred)
         return "the first start of the database must take place on the group's preferred node";
     return own.state == CopyState::kGood ? "" : fmt::format("its copy {}", describe(own.state));

@@ -1,5 +1,8 @@
 #include "daemons/hb-resource/data/replica_side.hpp"
 
+#include <algorithm>
+#include <utility>
+
 namespace hb::resource {
 
 void ReplicaSide::see(const DriverStatus& status, Duration patience, MonoTime now) {
@@ -11,9 +14,32 @@ void ReplicaSide::see(const DriverStatus& status, Duration patience, MonoTime no
     if (status.role != DataRole::kReplica || is_stuck) followed_.reset();
 }
 
+// D8: only a try shows whether a link works from end to end, firewalls included.
+std::string ReplicaSide::host_of(const DataReport& primary) const {
+    if (primary.ends.hosts.empty() || primary.token != failed_token_) return primary.host;
+    return std::ranges::min(primary.ends.hosts, {}, [this](const std::string& host) {
+        const auto failed = std::ranges::find(failed_hosts_, host);
+        return failed == failed_hosts_.end() ? -1 : failed - failed_hosts_.begin();
+    });
+}
+
+void ReplicaSide::note_link(const LocalCopy::Ended& ended) {
+    using enum DriverDone::End;
+    const DriverAction& action = ended.action;
+    if (action.host.empty() || ended.was_cancelled ||
+        (ended.end != kFailed && ended.end != kTimedOut))
+        return;
+    if (std::exchange(failed_token_, action.token) != action.token) failed_hosts_.clear();
+    std::erase(failed_hosts_, action.host);
+    if (failed_hosts_.size() == limits::kDataHosts) failed_hosts_.erase(failed_hosts_.begin());
+    failed_hosts_.push_back(action.host);
+}
+
 void ReplicaSide::ended(const LocalCopy::Ended& ended, MonoTime now) {
     const DriverAction& action = ended.action;
     if (action.verb == Verb::kStatus || action.verb == Verb::kDiscard) return;
+    note_link(ended);
+    const bool is_outdated = std::exchange(is_call_outdated_, false);
     followed_.reset();
     if (ended.ok() && action.verb != Verb::kFollow) {
         refusal_.reset();
@@ -25,7 +51,8 @@ void ReplicaSide::ended(const LocalCopy::Ended& ended, MonoTime now) {
         refusal_ = Refusal{action.token, ended.end};
         return;
     }
-    followed_ = action;
+    if (!is_outdated) followed_ = action;
+    if (!action.host.empty()) has_old_password_ = is_outdated;
     received_at_ = now;
     has_crashed_ = false;
     if (refusal_ && (!action.host.empty() || refusal_->token.empty())) refusal_.reset();
@@ -88,9 +115,10 @@ std::optional<DriverAction> ReplicaSide::next_action(const DataFacts& facts,
         const bool has_new_number = used_copy_ != facts.entry.copy && facts.is_settled;
         if (!has_new_number && !facts.dropped.d9_member) return std::nullopt;
         return DriverAction{.verb = Verb::kRejoin,
-                            .host = primary->report->host,
+                            .host = host_of(*primary->report),
                             .token = primary->report->token,
-                            .is_drastic = is_rebuild_asked_};
+                            .is_drastic = is_rebuild_asked_,
+                            .needs_tls = primary->report->ends.has_tls};
     }
     if (!facts.record().exists() || state(facts, copy) != CopyState::kGood) return std::nullopt;
     if (primary == nullptr) {
@@ -100,9 +128,10 @@ std::optional<DriverAction> ReplicaSide::next_action(const DataFacts& facts,
     }
     const DriverAction follow{
         .verb = Verb::kFollow,
-        .host = primary->report->host,
+        .host = host_of(*primary->report),
         .token = primary->report->token,
-        .name = replica_name({facts.self, facts.entry.copy}, primary->report->token)};
+        .name = replica_name({facts.self, facts.entry.copy}, primary->report->token),
+        .needs_tls = primary->report->ends.has_tls};
     return followed_ == follow ? std::nullopt : std::optional(follow);
 }
 

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "daemons/hb-resource/data/data_facts.hpp"
 #include "daemons/hb-resource/data/local_copy.hpp"
@@ -18,7 +19,12 @@ class ReplicaSide {
     // Notes the copy number under which a replica may have confirmed.
     void judge(const DataFacts& facts, const LocalCopy& copy);
     // The driver is told once more whom to follow, with the present password.
-    void repeat_follow() { followed_.reset(); }
+    void repeat_follow(bool is_following) {
+        followed_.reset();
+        has_old_password_ = true;
+        is_call_outdated_ = is_following;
+    }
+    [[nodiscard]] bool has_old_password() const { return has_old_password_; }
     void rebuild() { is_rebuild_asked_ = true; }  // by an admin
 
     [[nodiscard]] CopyState state(const DataFacts& facts, const LocalCopy& copy) const;
@@ -40,6 +46,8 @@ class ReplicaSide {
         DriverDone::End end{};
     };
 
+    [[nodiscard]] std::string host_of(const DataReport& primary) const;
+    void note_link(const LocalCopy::Ended& ended);
     [[nodiscard]] bool may_rejoin(const DataFacts& facts, const LocalCopy& copy) const;
     [[nodiscard]] std::optional<DriverDone::End> refusal(const DataFacts& facts) const;
 
@@ -47,6 +55,10 @@ class ReplicaSide {
     std::optional<Refusal> refusal_;
     MonoTime received_at_{};
     std::optional<std::uint64_t> used_copy_;
+    std::vector<std::string> failed_hosts_;  // the one that has failed last is at the end
+    std::string failed_token_;               // of the promotion that they belong to
+    bool has_old_password_ = false;
+    bool is_call_outdated_ = false;  // the running call has that password
     bool has_crashed_ = false;
     bool is_rebuild_asked_ = false;
 };

@@ -95,10 +95,12 @@ void HostServices::run_data(const DataOperation& operation) {
 
 void HostServices::call_driver(const DriverCall& call, const std::string& password) {
     const bool is_status = call.action.verb == Verb::kStatus;
-    drivers_.run(call, {.program = config::driver_path(call.spec.driver, directories_),
-                        .node = settings_.node_name(self_),
-                        .password = password,
-                        .host = is_status ? own_data_address(call.spec, settings_, self_) : ""});
+    drivers_.run(call,
+                 {.program = config::driver_path(call.spec.driver, directories_),
+                  .node = settings_.node_name(self_),
+                  .password = password,
+                  .ends = is_status ? own_data_ends(call.spec, settings_, self_, call.peer_hosts)
+                                    : DataEnds{}});
 }
 
 void HostServices::driver_done(DriverDone done) {

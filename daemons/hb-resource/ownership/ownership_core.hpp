@@ -59,8 +59,9 @@ using Memory = std::map<GroupName, Remembered>;
 // A reload replaces the whole value.
 struct OwnershipSettings {
     NodeId self{};
-    Incarnation incarnation;  // of this hb-resource process
-    config::Settings config;  // ha.cf and haresources
+    Incarnation incarnation;    // of this hb-resource process
+    config::Settings config;    // ha.cf and haresources
+    bool has_weak_key = false;  // authkeys is not good enough for a new database
 
     // ---- derived from `config` once, because the rules ask often
     std::vector<GroupSettings> groups;

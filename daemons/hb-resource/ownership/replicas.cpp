@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/config/data_guards.hpp"
 #include "daemons/hb-resource/data/admin_steps.hpp"
 #include "daemons/hb-resource/data/database_set.hpp"
 #include "daemons/hb-resource/data/mirror_set.hpp"
@@ -38,7 +39,6 @@ void Replicas::take_settings(bool other_password) {
         if (other_password) set.data->password_changed();
     }
     for (const config::DataSpec& spec : specs_) {
-        if (!spec.nodes.contains(known_.s.self)) continue;
         Set& set = set_for(spec);
         set.spec = spec;
         set.is_retired = false;
@@ -77,6 +77,7 @@ void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
     std::vector<Set*> meant;
     std::string text;
     for (auto& [name, set] : sets_) {
+        if (!set.spec.nodes.contains(known_.s.self)) continue;
         if (set.is_retired || r.scope != ipc::Scope::kGroup || set.spec.group != r.group) continue;
         const DataFacts facts = facts_of(set, now);
         const DataReport own = set.data->report(facts);
@@ -99,6 +100,12 @@ void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
 }
 
 // ---- facts
+
+// A node that `nodes=` leaves out has a record only if it was listed once.
+bool Replicas::has_copy(const Set& set) const {
+    return set.spec.nodes.contains(known_.s.self) ||
+           find_entry(standing_.entries, set.spec.name) != nullptr;
+}
 
 const Group* Replicas::group_of(const Set& set) const {
     for (const auto* all : {&known_.groups, &known_.retired})
@@ -143,7 +150,13 @@ DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
              .ran_heartbeat = p.old_heartbeat.hold > Duration::zero() && p.known_generation == 0});
         if (s.config.nodes.size() == 2 && fencing_.covers(id)) facts.has_arbiter = true;
     }
-    facts.is_leaving = set.is_retired || known_.departure.is_asked();
+    const bool ends_now = set.is_retired || known_.departure.is_asked();
+    const bool is_unwanted =
+        !set.spec.nodes.contains(s.self) || (standing_.is_removed && !set.spec.is_mirror());
+    facts.is_leaving = ends_now || is_unwanted;
+    // A suite that is being stopped cannot wait until its copy is dropped.
+    facts.is_dismissed = is_unwanted && !(ends_now && facts.record().names(s.self));
+    facts.has_weak_key = s.has_weak_key && config::needs_strong_key(set.spec);
     const Group* const g = group_of(set);
     if (g == nullptr) return facts;
     if (g->row()) facts.owner = g->row()->owner;
@@ -245,14 +258,14 @@ void Replicas::judge(MonoTime now) {
         GroupCopies& copies = copies_[g->second];
         judge_peers(spec, g->second, now);
         const auto set = sets_.find(spec.name);
-        if (set == sets_.end()) {
+        DataSet& data = *set->second.data;
+        if (g->second.state() == GroupState::kStopped) data.disown();
+        if (!spec.nodes.contains(known_.s.self)) {
             copies.no_data =
                 "the node is not listed in the resource's nodes= option, so it has no copy of the "
                 "data";
             continue;
         }
-        DataSet& data = *set->second.data;
-        if (g->second.state() == GroupState::kStopped) data.disown();
         const DataFacts facts = facts_of(set->second, now);
         // A driver that has not answered yet is no reason to take a group from its owner.
         const bool can_judge = data.knows_copy() || g->second.state() == GroupState::kStopped;
@@ -296,6 +309,7 @@ void Replicas::act(MonoTime now) {
     if (sets_.empty()) return;
     ask_for_steps(now);
     for (auto& [name, set] : sets_) {
+        if (!has_copy(set)) continue;
         const DataFacts facts = facts_of(set, now);
         set.data->act(facts, output_);
         ask_for_fencing(set, facts);
@@ -303,7 +317,7 @@ void Replicas::act(MonoTime now) {
     std::erase_if(sets_, [&](const auto& entry) {
         const Set& set = entry.second;
         return set.is_retired && !set.data->is_owner() && set.data->is_idle() &&
-               set.data->has_left(facts_of(set, now));
+               (!has_copy(set) || set.data->has_left(facts_of(set, now)));
     });
     for (DataAction& action : std::exchange(output_.actions, {}))
         std::visit([this](auto& one) { outbox_.after_publish(std::move(one)); }, action);
@@ -312,14 +326,15 @@ void Replicas::act(MonoTime now) {
 std::vector<DataReport> Replicas::reports(MonoTime now) const {
     std::vector<DataReport> all;
     for (const auto& [name, set] : sets_)
-        if (all.size() < limits::kDataSets) all.push_back(set.data->report(facts_of(set, now)));
+        if (has_copy(set) && all.size() < limits::kDataSets)
+            all.push_back(set.data->report(facts_of(set, now)));
     return all;
 }
 
 bool Replicas::have_left(MonoTime now) const {
     return std::ranges::all_of(sets_, [&](const auto& entry) {
         const Group* const g = group_of(entry.second);
-        return (g != nullptr && g->state() == GroupState::kFailed) ||
+        return !has_copy(entry.second) || (g != nullptr && g->state() == GroupState::kFailed) ||
                entry.second.data->has_left(facts_of(entry.second, now));
     });
 }

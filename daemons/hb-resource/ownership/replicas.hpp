@@ -52,6 +52,7 @@ class Replicas {
     };
 
     Set& set_for(const config::DataSpec& spec);
+    [[nodiscard]] bool has_copy(const Set& set) const;
     [[nodiscard]] const Group* group_of(const Set& set) const;
     [[nodiscard]] const DataReport* last_report(NodeId peer, const DataName& name) const;
     [[nodiscard]] DataFacts facts_of(const Set& set, MonoTime now) const;

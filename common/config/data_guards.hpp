@@ -1,0 +1,29 @@
+// The changes of the configuration that would stop a replicated database, or expose it. Pure.
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "common/config/data_spec.hpp"
+#include "common/config/load.hpp"
+
+namespace hb::config {
+
+// The signing key does not look like one of `hactl keygen`.
+[[nodiscard]] bool is_weak_for_data(const AuthKeys& keys);
+// Only of its own driver does the suite know that the password opens the data to the network.
+[[nodiscard]] inline bool needs_strong_key(const DataSpec& spec) {
+    return spec.driver == kPostgresqlDriver;
+}
+
+// A weak key is an error, but only a warning for a database that `has_used_it` already.
+void check_data_key(const Loaded& loaded, const std::function<bool(const DataSpec&)>& has_used_it,
+                    Diagnostics& diagnostics);
+
+// Refuses to exchange a group's data for other data, and to give a database a weak key.
+void check_data_changes(const Loaded& running, const Loaded& fresh, Diagnostics& diagnostics);
+
+// Why the copies cannot be reduced to those that `fresh` has; empty if they can.
+[[nodiscard]] std::string why_copies_must_stay(const ClusterStatus& status, const Settings& fresh);
+
+}  // namespace hb::config

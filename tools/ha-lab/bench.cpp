@@ -275,7 +275,7 @@ BenchTable measure_all(const BenchOptions& options, const std::string& programs)
     measure_rest(table);
     measure_percentiles(table);
     if (programs.empty()) measure_routed(table);
-    if (programs.empty()) measure_postgresql(table);  // it is compared with others, not releases
+    if (programs.empty()) measure_postgresql(table);  // it measures the release by itself
     return table;
 }
 

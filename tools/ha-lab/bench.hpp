@@ -22,7 +22,8 @@
 //     name, unit, other_name, kept
 //     ha_suite, other       median, values, error, and the commits `acknowledged` and `lost`;
 //                           `other` is null if it is not installed here
-//     ratio, promised       of the two medians; `more_is_better` says which way the promise goes
+//     ratio, promised       of the two medians; `more_is_better` says which way the promise goes;
+//                           `promised` is 0 if the other is a release (--beside)
 #pragma once
 
 #include <string>

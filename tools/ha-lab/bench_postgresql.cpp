@@ -1,9 +1,12 @@
 // Replicated PostgreSQL: the time without writes beside Patroni's, and the throughput beside
-// synchronous replication that is set up by hand. The disks of the lab are memory for all of them.
+// synchronous replication that is set up by hand. With --beside, a release takes the place of both.
+// The disks of the lab are memory for all of them.
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <filesystem>
 #include <memory>
+#include <optional>
 #include <set>
 #include <thread>
 #include <utility>
@@ -60,8 +63,8 @@ class ManagedDatabase {
 
 class SuiteDatabase final : public ManagedDatabase {
   public:
-    explicit SuiteDatabase(const BenchTable& table)
-        : lab_(table.lab()),
+    explicit SuiteDatabase(const LabOptions& options)
+        : lab_(options),
           cluster_(lab_, ReplicatedPostgresql::config(Arbiter::kWitness)),
           database_(cluster_, Arbiter::kWitness) {
         database_.make_database(1, CommitWriters::kTable, kUsualSettings);
@@ -102,8 +105,8 @@ class SuiteDatabase final : public ManagedDatabase {
 
 class PatroniDatabase final : public ManagedDatabase {
   public:
-    explicit PatroniDatabase(const BenchTable& table)
-        : lab_(table.lab(Patroni::kNodes)), patroni_(lab_, ReplicatedPostgresql::programs()) {
+    explicit PatroniDatabase(const LabOptions& options)
+        : lab_(options), patroni_(lab_, ReplicatedPostgresql::programs()) {
         ask_database(lab_, patroni_.wait_two_copies(), CommitWriters::kTable);
         writers_ = std::make_unique<CommitWriters>(lab_, kVip, kBenchPace);
     }
@@ -191,30 +194,45 @@ class WriteGaps {
     std::set<long> lost_;
 };
 
+// Returns the lab for the release of --beside, if that release can replicate PostgreSQL.
+std::optional<LabOptions> lab_of_release(const BenchTable& table) {
+    const std::string& release = table.beside();
+    if (release.empty() || !std::filesystem::exists(release + "/usr/lib/ha-suite/hb-postgresql"))
+        return std::nullopt;
+    return LabOptions{.programs = release};
+}
+
 // The database is made within the first run, so that a failure of its start is kept in the row.
 template <typename Database>
-void measure_write_gaps(BenchTable& table, DatabaseEvent event, Comparison::Side& side) {
+void measure_write_gaps(BenchTable& table, const LabOptions& lab, DatabaseEvent event,
+                        Comparison::Side& side) {
     std::optional<Database> database;
     std::optional<WriteGaps> gaps;
     table.repeat({&side.runs}, [&] {
-        if (!gaps) gaps.emplace(database.emplace(table), table.runs());
+        if (!gaps) gaps.emplace(database.emplace(lab), table.runs());
         gaps->measure(event, side);
     });
 }
 
-void compare_with_patroni(BenchTable& table, const std::string& name, DatabaseEvent event,
-                          double promised_ratio) {
+void compare_write_gaps(BenchTable& table, const std::string& name, DatabaseEvent event,
+                        double promised_ratio) {
     if (!table.wanted(name)) return;
     Comparison row{.name = name,
                    .unit = "ms without writes",
                    .other = "Patroni, ttl 5",
                    .promised_ratio = promised_ratio};
     row.ours.runs.name = name;
-    measure_write_gaps<SuiteDatabase>(table, event, row.ours);
-    if (Patroni::is_installed()) {
+    measure_write_gaps<SuiteDatabase>(table, table.lab(), event, row.ours);
+    if (const auto release = lab_of_release(table)) {
+        row.other = release->programs;
+        row.promised_ratio = 0;
+        row.theirs = Comparison::Side{};
+        row.theirs->runs.name = "the same with the release";
+        measure_write_gaps<SuiteDatabase>(table, *release, event, *row.theirs);
+    } else if (Patroni::is_installed()) {
         row.theirs = Comparison::Side{};
         row.theirs->runs.name = "the same with Patroni";
-        measure_write_gaps<PatroniDatabase>(table, event, *row.theirs);
+        measure_write_gaps<PatroniDatabase>(table, table.lab(Patroni::kNodes), event, *row.theirs);
     }
     table.keep(std::move(row));
 }
@@ -232,8 +250,8 @@ double run_pgbench(Lab& lab, const std::string& address) {
     return std::stod(said.substr(at + kLabel.size()));
 }
 
-double throughput_with_suite(const BenchTable& table) {
-    SuiteDatabase database(table);
+double throughput_with_suite(const LabOptions& lab) {
+    SuiteDatabase database(lab);
     database.writers().stop();
     const nlohmann::json record = database.record();
     const double result = run_pgbench(database.lab(), kVip);
@@ -271,14 +289,20 @@ void compare_throughput(BenchTable& table) {
                    .more_is_better = true,
                    .theirs = Comparison::Side{}};
     if (!table.wanted(row.name)) return;
+    const auto release = lab_of_release(table);
+    if (release) {
+        row.other = release->programs;
+        row.promised_ratio = 0;
+    }
     Measurement& ours = row.ours.runs;
     Measurement& theirs = row.theirs->runs;
     ours.name = row.name;
     table.repeat({&ours}, [&] {
         const bool suite_is_first = ours.values.size() % 2 == 0;
-        if (suite_is_first) ours.values.push_back(throughput_with_suite(table));
-        theirs.values.push_back(throughput_by_hand(table));
-        if (!suite_is_first) ours.values.push_back(throughput_with_suite(table));
+        if (suite_is_first) ours.values.push_back(throughput_with_suite(table.lab()));
+        theirs.values.push_back(release ? throughput_with_suite(*release)
+                                        : throughput_by_hand(table));
+        if (!suite_is_first) ours.values.push_back(throughput_with_suite(table.lab()));
     });
     table.keep(std::move(row));
 }
@@ -292,9 +316,9 @@ void measure_postgresql(BenchTable& table) {
         return;
     }
     using enum DatabaseEvent;
-    compare_with_patroni(table, "postgresql: the primary's host dies", kPrimaryDies, 0.25);
-    compare_with_patroni(table, "postgresql: the replica's host dies", kReplicaDies, 0.25);
-    compare_with_patroni(table, "postgresql: a planned move", kPlannedMove, 0.5);
+    compare_write_gaps(table, "postgresql: the primary's host dies", kPrimaryDies, 0.25);
+    compare_write_gaps(table, "postgresql: the replica's host dies", kReplicaDies, 0.25);
+    compare_write_gaps(table, "postgresql: a planned move", kPlannedMove, 0.5);
     compare_throughput(table);
 }
 

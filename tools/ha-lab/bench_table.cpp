@@ -54,6 +54,7 @@ std::optional<double> Comparison::ratio() const {
 bool Comparison::kept(unsigned runs) const {
     if (!ours.runs.kept(runs) || ours.lost > 0) return false;
     if (!theirs) return true;
+    if (promised_ratio <= 0) return theirs->runs.kept(runs);
     const std::optional<double> found = ratio();
     return found && (more_is_better ? *found >= promised_ratio : *found <= promised_ratio);
 }
@@ -105,9 +106,11 @@ void BenchTable::print_comparisons() const {
         }
         print_side(c.other, *c.theirs);
         const std::optional<double> ratio = c.ratio();
-        fmt::print("    {:<40} {:>9}  promised: at {} {:.2f}  {}\n", "ratio",
-                   ratio ? fmt::format("{:.3f}", *ratio) : "-", c.more_is_better ? "least" : "most",
-                   c.promised_ratio, c.kept(options_.runs) ? "kept" : "NOT KEPT");
+        fmt::print("    {:<40} {:>9}", "ratio", ratio ? fmt::format("{:.3f}", *ratio) : "-");
+        if (c.promised_ratio > 0)
+            fmt::print("  promised: at {} {:.2f}  {}", c.more_is_better ? "least" : "most",
+                       c.promised_ratio, c.kept(options_.runs) ? "kept" : "NOT KEPT");
+        fmt::print("\n");
     }
 }
 
@@ -130,6 +133,7 @@ void BenchTable::print() const {
 
 // Both tables were measured with the same options, so their rows have the same names.
 void BenchTable::print_ratios(const BenchTable& release) const {
+    if (release.empty()) return;
     fmt::print("\n{:<56} {:>9} {:>9} {:>6}\n", "beside " + release.programs_, "build", "release",
                "ratio");
     const auto print_row = [](const std::string& name, double ours, double theirs) {

@@ -52,7 +52,7 @@ struct Comparison {
     std::string name;
     std::string unit;
     std::string other;
-    double promised_ratio = 0;
+    double promised_ratio = 0;  // 0: nothing is promised
     bool more_is_better = false;
     Side ours = {};
     std::optional<Side> theirs = {};  // none: this machine lacks the other
@@ -71,6 +71,7 @@ class BenchTable {
         return {.nodes = nodes, .programs = programs_};
     }
 
+    [[nodiscard]] const std::string& beside() const { return options_.beside; }
     [[nodiscard]] unsigned runs() const { return options_.runs; }
     [[nodiscard]] bool wanted(const std::string& name) const {
         const auto is_in_name = [&](const std::string& text) { return name.contains(text); };
@@ -129,7 +130,7 @@ void measure_rest(BenchTable& table);
 void measure_health(BenchTable& table);
 // bench_many_nodes.cpp: one failure among sixteen nodes.
 void measure_many_nodes(BenchTable& table);
-// bench_postgresql.cpp: a replicated database, beside Patroni.
+// bench_postgresql.cpp: a replicated database, beside Patroni or a release.
 void measure_postgresql(BenchTable& table);
 // bench_percentiles.cpp: short cycles that can be repeated a thousand times, beside keepalived.
 void measure_percentiles(BenchTable& table);

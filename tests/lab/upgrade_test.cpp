@@ -1,8 +1,10 @@
 // The files of the suite are replaced while it runs, as an upgrade of the package does it.
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
+#include <memory>
 #include <tuple>
 
 #include "common/base/release.hpp"
@@ -108,6 +110,7 @@ TEST_F(Upgrade, every_program_tells_its_version) {
 
 constexpr const char* kReleaseBeforeApply = "f724cc6";
 constexpr const char* kFirstReleaseWithApply = "e360721";
+constexpr const char* kFirstReleaseWithData = "aea21af0";
 
 std::vector<std::string> releases() {
     std::ifstream list(LAB_SOURCE_ROOT "/tests/releases.txt");
@@ -130,9 +133,12 @@ class BesideRelease : public Upgrade {
                           ClusterConfig config = {}) {
         prepare_cluster(std::move(config));
         for (const unsigned n : nodes)
-            in_node(n, fmt::format("mount --bind {} /media/libexec",
-                                   file_of(release, "/usr/lib/ha-suite")));
+            install_release(release, n);
         start_cluster();
+    }
+    void install_release(const std::string& release, unsigned n) {
+        in_node(n, fmt::format("mount --bind {} /media/libexec",
+                               file_of(release, "/usr/lib/ha-suite")));
     }
     // Restarts a node of a release with the daemons of this build.
     void upgrade(unsigned n) {
@@ -229,8 +235,7 @@ TEST_F(BesideRelease, other_groups_go_on_beside_replicated_data) {
     ReplicatedPostgresql db(cluster(), Arbiter::kNone);
     db.make_database(1);
     node(2).write_file("/etc/ha.d/haresources", fmt::format("node2 {}/24/eth0\n", other));
-    in_node(2, fmt::format("mount --bind {} /media/libexec",
-                           file_of(kFirstReleaseWithApply, "/usr/lib/ha-suite")));
+    install_release(kFirstReleaseWithApply, 2);
     cluster().start_all();
     cluster().wait_all_active();
     cluster().wait_owner(2, other);
@@ -279,6 +284,107 @@ INSTANTIATE_TEST_SUITE_P(From, RollingUpgrade,
                          [](const auto& one) {
                              return fmt::format("{}_node{}_first", std::get<0>(one.param),
                                                 std::get<1>(one.param));
+                         });
+
+std::vector<std::string> releases_with_data() {
+    std::vector<std::string> all = releases();
+    all.erase(all.begin(), std::ranges::find(all, kFirstReleaseWithData));
+    return all;
+}
+
+// A pair that a release has set up is upgraded while clients write. The parameters are the release,
+// the arbiter, and the node that is upgraded first. At the beginning, node1 is the primary.
+class DatabaseUpgrade
+    : public BesideRelease,
+      public ::testing::WithParamInterface<std::tuple<std::string, Arbiter, unsigned>> {
+  protected:
+    void SetUp() override {
+        if (const auto why = ReplicatedPostgresql::cannot_run(Arbiter::kNone); !why.empty())
+            GTEST_SKIP() << why;
+        BesideRelease::SetUp();
+    }
+    void TearDown() override {
+        if (db_ && HasFailure()) fmt::print("{}", db_->story());
+        db_.reset();
+        BesideRelease::TearDown();
+    }
+
+    void run_database(const std::string& release, Arbiter arbiter) {
+        ClusterConfig config = ReplicatedPostgresql::config(arbiter);
+        config.deadtime = "4s";  // a busy machine must not add a failover
+        config.initdead = "8s";
+        prepare_cluster(config);
+        db_ = std::make_unique<ReplicatedPostgresql>(cluster(), arbiter);
+        db().make_database(1, CommitWriters::kTable, "wal_keep_size = 64MB\n");
+        for (const unsigned n : {1U, 2U})
+            install_release(release, n);
+        db().start();
+        for (const unsigned n : {1U, 2U})
+            in_node(n, fmt::format("ln {} {}", catalog_file(), kFirstCatalogFile));
+    }
+    void upgrade_under_writes(unsigned n) {
+        node(n).signal(cluster().master(n), SIGTERM);
+        db().wait("the suite has ended", [&] { return !cluster().is_running(n); });
+        EXPECT_EQ(cluster().master(n).exit_code(), 0);
+        EXPECT_EQ(db().wait_writes(), 3 - n);
+        in_node(n, "umount /media/libexec");
+        cluster().start(n);
+        expect_intact(3 - n);
+        wait_release(3 - n, n, kVersion, false);
+    }
+    void move_to(unsigned n) {
+        cluster().ask(n, {"move", ReplicatedPostgresql::kGroup, node(n).name(), "--no-wait"});
+        db().wait("the group has moved", [&] { return db().replicas_of(n).has_value(); });
+        expect_intact(n);
+    }
+    // Both copies are in sync, have every acknowledged commit, and are still the first ones.
+    void expect_intact(unsigned primary) {
+        EXPECT_EQ(db().judge_whole().primary, primary);
+        for (const unsigned n : {1U, 2U})
+            EXPECT_EQ(node(n).run({"test", catalog_file(), "-ef", kFirstCatalogFile}).exit_code, 0)
+                << "the copy on node" << n << " was rebuilt";
+    }
+    ReplicatedPostgresql& db() { return *db_; }
+
+  private:
+    // Only a rebuild replaces this file (pg_class of template1), so a hard link to it reveals one.
+    static std::string catalog_file() {
+        return fmt::format("{}/base/1/1259", ReplicatedPostgresql::kData);
+    }
+    static constexpr const char* kFirstCatalogFile = "/var/lib/first-catalog-file";
+
+    std::unique_ptr<ReplicatedPostgresql> db_;
+};
+
+TEST_P(DatabaseUpgrade, loses_no_commit_and_rebuilds_no_copy) {
+    const auto& [release, arbiter, first] = GetParam();
+    const unsigned second = 3 - first;
+    run_database(release, arbiter);
+    expect_intact(1);
+
+    upgrade_under_writes(first);
+    ASSERT_NE(cluster().status(first).value().at("nodes").at(second - 1).at("version"), kVersion);
+    move_to(first);
+    move_to(second);
+    // Between them, the two orders upgrade the last old node as a replica and as the primary.
+    if (first == 1) move_to(first);
+
+    upgrade_under_writes(second);
+    move_to(second);
+    if (arbiter == Arbiter::kNone) return;
+    node(second).power_off();
+    EXPECT_EQ(db().wait_writes(), first);
+    db().judge(first);
+}
+INSTANTIATE_TEST_SUITE_P(From, DatabaseUpgrade,
+                         ::testing::Combine(::testing::ValuesIn(releases_with_data()),
+                                            ::testing::Values(Arbiter::kNone, Arbiter::kWitness),
+                                            ::testing::Values(1U, 2U)),
+                         [](const auto& one) {
+                             return fmt::format(
+                                 "{}_{}_{}_first", std::get<0>(one.param),
+                                 std::get<1>(one.param) == Arbiter::kNone ? "alone" : "witness",
+                                 std::get<2>(one.param) == 1 ? "primary" : "replica");
                          });
 
 }  // namespace

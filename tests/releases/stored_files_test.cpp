@@ -1,0 +1,136 @@
+// Today's readers open the files that the releases have stored, and lose nothing of them.
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <filesystem>
+#include <fstream>
+#include <iterator>
+#include <nlohmann/json.hpp>
+#include <sstream>
+#include <string>
+#include <vector>
+
+#include "common/config/cluster_change.hpp"
+#include "common/status/incident.hpp"
+#include "daemons/hb-master/data_file.hpp"
+#include "daemons/hb-master/file_rules.hpp"
+#include "daemons/hb-master/generation_store.hpp"
+#include "daemons/hb-postgresql/config_text.hpp"
+#include "daemons/hb-witness/witness_store.hpp"
+
+namespace hb {
+namespace {
+
+struct StoredSample {
+    std::filesystem::path path;
+    std::string text;
+};
+
+// Returns the files of all releases that have this name or extension.
+std::vector<StoredSample> stored_samples(const std::string& name) {
+    std::vector<StoredSample> found;
+    for (const auto& entry : std::filesystem::recursive_directory_iterator(HB_SAMPLES)) {
+        if (entry.path().filename() != name && entry.path().extension() != name) continue;
+        std::ifstream file(entry.path());
+        found.push_back({entry.path(), {std::istreambuf_iterator<char>(file), {}}});
+    }
+    EXPECT_FALSE(found.empty()) << "there is no sample of " << name;
+    return found;
+}
+
+// What was read is written again. That text may have more words, but has all old ones in order.
+void expect_nothing_lost(const StoredSample& sample, const Result<std::string>& written) {
+    ASSERT_TRUE(written) << sample.path << ": " << written.error().text;
+    std::istringstream old_words(sample.text);
+    std::istringstream new_words(*written);
+    for (std::string word; old_words >> word;) {
+        const std::istream_iterator<std::string> end;
+        ASSERT_TRUE(std::find(std::istream_iterator<std::string>(new_words), end, word) != end)
+            << sample.path << " has lost '" << word << "':\n"
+            << *written;
+    }
+}
+
+template <typename Parse>
+void expect_all_open(const std::string& name, const Parse& parse) {
+    for (const StoredSample& sample : stored_samples(name)) {
+        const auto read = parse(sample.text);
+        ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
+        expect_nothing_lost(sample, to_text(*read));
+    }
+}
+
+TEST(ReleasedFiles, Generations) {
+    expect_all_open("generations", master::parse_generations);
+}
+
+TEST(ReleasedFiles, AppliedFiles) {
+    expect_all_open("files", config::parse_file_set);
+}
+
+TEST(ReleasedFiles, Change) {
+    expect_all_open("change", config::parse_cluster_change);
+}
+
+TEST(ReleasedFiles, FileHistory) {
+    for (const StoredSample& sample : stored_samples("file-history")) {
+        const auto read = master::FileHistory::parse(sample.text);
+        ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
+        expect_nothing_lost(sample, read->text());
+    }
+}
+
+TEST(ReleasedFiles, DataRecords) {
+    const std::vector<std::string> nodes = {"node1", "node2"};
+    for (const StoredSample& sample : stored_samples("data")) {
+        const auto read = master::parse_data_text(sample.text, nodes);
+        ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
+        expect_nothing_lost(sample, master::data_text(*read, nodes));
+    }
+}
+
+TEST(ReleasedFiles, WitnessKeyAndBallot) {
+    for (const StoredSample& sample : stored_samples(".ballot")) {
+        SCOPED_TRACE(sample.path);
+        const witness::WitnessStore store(sample.path.parent_path());
+        std::vector<std::string> problems;
+        const auto clusters = store.clusters(problems);
+        ASSERT_TRUE(clusters && clusters->size() == 1 && problems.empty());
+        const auto ballot = store.ballot(clusters->front().name);
+        ASSERT_TRUE(ballot) << ballot.error().text;
+        expect_nothing_lost(sample, witness::to_text(*ballot));
+    }
+}
+
+TEST(ReleasedFiles, PostgresqlDriver) {
+    for (const char* name : {"settings.conf", "server"})
+        for (const StoredSample& sample : stored_samples(name)) {
+            const auto read = postgresql::parse_settings(sample.text);
+            const std::string without_comment = sample.text.substr(sample.text.find('\n'));
+            expect_nothing_lost({sample.path, without_comment},
+                                postgresql::settings_text({read.begin(), read.end()}));
+        }
+}
+
+// Returns each value of each event under its JSON pointer.
+nlohmann::json values_of_events(const std::string& text) {
+    const nlohmann::json whole = nlohmann::json::parse(text);
+    nlohmann::json events = nlohmann::json::array();
+    for (const nlohmann::json& episode : whole.at("episodes"))
+        events.insert(events.end(), episode.at("events").begin(), episode.at("events").end());
+    return events.flatten();
+}
+
+TEST(ReleasedFiles, Incidents) {
+    for (const StoredSample& sample : stored_samples("incidents.json")) {
+        const auto read = parse_episodes(sample.text);
+        ASSERT_TRUE(read) << sample.path << ": " << read.error().text;
+        const nlohmann::json before = values_of_events(sample.text);
+        nlohmann::json after = values_of_events(episodes_json({*read}));
+        for (const auto& value : before.items())
+            EXPECT_EQ(after[value.key()], value.value()) << sample.path << value.key();
+    }
+}
+
+}  // namespace
+}  // namespace hb

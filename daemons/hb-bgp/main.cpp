@@ -1,6 +1,6 @@
 // hb-bgp: asks BIRD or FRR for its sessions and for the routed addresses that it announces, and
-// tells hb-resource. It needs root only to connect, and gives that up before it reads. So it ends
-// with its connection, and hb-resource starts another.
+// tells hb-resource. It needs root only to connect, and gives that up before it reads or waits.
+// So it ends with its connection or its one attempt, and hb-resource starts another.
 #include <fmt/format.h>
 #include <sys/socket.h>
 
@@ -19,6 +19,9 @@ namespace {
 
 // Only people look at the routes, and each of them costs a question.
 constexpr unsigned kRoundsBetweenRoutes = 5;
+
+// Each attempt costs hb-resource a new process.
+constexpr Duration kAfterFailedConnect = 800ms;
 
 // Returns false when hb-resource is gone.
 bool report(const BgpState& state) {
@@ -54,16 +57,16 @@ void watch(Connection& daemon, const std::vector<std::string_view>& neighbors,
 Result<void> run(const std::string& socket, const std::vector<std::string_view>& neighbors,
                  const std::vector<IpAddress>& addresses) {
     Result<Connection> daemon = Connection::open(socket);
-    for (; !daemon; daemon = Connection::open(socket)) {
-        if (!report({.trouble = daemon.error().text})) return {};
-        std::this_thread::sleep_for(kBetweenBgpQuestions);
-    }
     const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
     if (!accounts) return std::unexpected(accounts.error());
     Result<void> dropped =
         runtime::drop_privileges(skeleton::privileges_of(skeleton::Role::kBgp, *accounts));
-    if (dropped) watch(*daemon, neighbors, addresses);
-    return dropped;
+    if (!dropped) return dropped;
+    if (daemon)
+        watch(*daemon, neighbors, addresses);
+    else if (report({.trouble = daemon.error().text}))
+        std::this_thread::sleep_for(kAfterFailedConnect);
+    return {};
 }
 
 }  // namespace

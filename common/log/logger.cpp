@@ -10,6 +10,8 @@
 #include <cerrno>
 #include <cstring>
 
+#include "common/log/secret_values.hpp"
+
 namespace hb::log {
 
 namespace {
@@ -98,17 +100,21 @@ void Logger::log(const Event& event) noexcept {
 
 void Logger::log(const Event& event, const runtime::WallTime& at) noexcept {
     if (!wants(event.level)) return;
+    Event shown = event;
+    shown.text = without_secret_values(shown.text);
+    for (auto& [name, value] : shown.fields)
+        value = without_secret_values(value);
     const LineContext context{.daemon = settings_.daemon,
                               .host = settings_.host,
                               .pid = ::getpid(),
                               .seconds = at.seconds,
                               .nanoseconds = at.nanoseconds};
-    if (!journal_ || !to_journal(event, context)) {
-        put(*stderr_, event, context, &stderr_line);
+    if (!journal_ || !to_journal(shown, context)) {
+        put(*stderr_, shown, context, &stderr_line);
     }
     const auto file_line = settings_.classic_files ? &classic_line : &syslog_style_line;
-    if (logfile_ && event.level != Level::kDebug) put(*logfile_, event, context, file_line);
-    if (debugfile_) put(*debugfile_, event, context, file_line);
+    if (logfile_ && event.level != Level::kDebug) put(*logfile_, shown, context, file_line);
+    if (debugfile_) put(*debugfile_, shown, context, file_line);
 }
 
 // What a sink lost is said before the first line that it takes again.

@@ -98,7 +98,9 @@ Result<void> replace_state_file(const std::string& path, std::string_view text) 
         return {};
     }
     const std::string fresh = path + ".new";
-    const UniqueFd fd(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644));
+    // The text may have the arguments of resources, and a file that was left behind may be open.
+    ::unlink(fresh.c_str());
+    const UniqueFd fd(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, kClosedFile));
     if (!fd) return errno_failure(fresh);
     if (!write_all(fd.get(), text)) return errno_failure(fresh);
     if (::rename(fresh.c_str(), path.c_str()) < 0) return errno_failure(path);

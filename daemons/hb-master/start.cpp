@@ -87,6 +87,12 @@ bool make_directory(const std::string& path, mode_t mode, log::Logger& log) {
     return false;
 }
 
+// Up to 0.2.0, every user could read these files, which have the arguments of resources.
+void close_older_files(const std::string& run_dir) {
+    for (const char* name : {"groups", "started", "maintenance"})
+        ::chmod(fmt::format("{}/{}", run_dir, name).c_str(), 0600);
+}
+
 // Not there: its user does without.
 runtime::UniqueFd make_client_memory(const std::string& path, const skeleton::Accounts& accounts,
                                      log::Logger& log) {
@@ -369,6 +375,7 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
         return std::nullopt;
     }
     wait_for_last_run(*lock, log);
+    close_older_files(options.run_dir);
     runtime::UniqueFd memory = make_client_memory(options.state_dir + "/web", *accounts, log);
     std::string cgroups = cgroup_tree(options.run_dir, log);
     end_left_over_calls(options.run_dir, cgroups, log);

@@ -1,17 +1,19 @@
 #include "daemons/hb-membership/control_server.hpp"
 
 #include <utility>
+#include <variant>
 
 #include "common/base/overloaded.hpp"
 
 namespace hb::membership {
 
 ControlServer::ControlServer(skeleton::Host& host, std::unique_ptr<Clients> clients, Identity us,
-                             ControlDesk::Compose compose, ControlDesk::Parameter parameter,
-                             ControlDesk::Why why,
+                             const config::ShownNames& names, ControlDesk::Compose compose,
+                             ControlDesk::Parameter parameter, ControlDesk::Why why,
                              std::function<void(const ipc::AdminRequest&)> to_resource,
                              std::function<void(const FilesRequest&)> to_core)
     : host_(host),
+      names_(names),
       clients_(std::move(clients)),
       to_resource_(std::move(to_resource)),
       to_core_(std::move(to_core)),
@@ -85,15 +87,25 @@ void ControlServer::tell(const Event& event) {
     carry_out();
 }
 
+void ControlServer::send(ToClient& to) {
+    std::visit(Overloaded{[](ipc::Status&) {}, [](ipc::FilesShown&) {},  // it is sealed
+                          [this](auto& message) { names_.hide_in(message); }},
+               to.message);
+    clients_->send(to.client, to.message);
+}
+
 void ControlServer::carry_out() {
     if (carrying_out_) return;  // what is new is carried out by the loop below
     carrying_out_ = true;
     for (std::size_t i = 0; i < actions_.size(); ++i) {
-        const DeskAction action = std::move(actions_[i]);
+        DeskAction action = std::move(actions_[i]);
         std::visit(
-            Overloaded{[this](const ToClient& to) { clients_->send(to.client, to.message); },
+            Overloaded{[this](ToClient& to) { send(to); },
                        [this](const DropClient& gone) { clients_->drop(gone.client, gone.why); },
-                       [this](const ipc::AdminRequest& request) { to_resource_(request); },
+                       [this](ipc::AdminRequest& request) {
+                           request.group = names_.real(request.group);
+                           to_resource_(request);
+                       },
                        [this](const FilesRequest& request) { to_core_(request); },
                        [this](const ipc::SilenceLink& silence) {
                            host_.send(ipc::Program::kComm, ipc::MembershipToComm(silence));

@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "common/config/shown_names.hpp"
 #include "daemons/hb-membership/clients.hpp"
 #include "daemons/hb-membership/control_desk.hpp"
 #include "daemons/skeleton/host.hpp"
@@ -14,10 +15,12 @@ namespace hb::membership {
 
 class ControlServer {
   public:
-    // `to_resource` and `to_core` send requests on.
+    // `to_resource` and `to_core` send requests on. `compose` hides secrets itself, and `names`
+    // does so in all other answers.
     ControlServer(skeleton::Host& host, std::unique_ptr<Clients> clients, Identity us,
-                  ControlDesk::Compose compose, ControlDesk::Parameter parameter,
-                  ControlDesk::Why why, std::function<void(const ipc::AdminRequest&)> to_resource,
+                  const config::ShownNames& names, ControlDesk::Compose compose,
+                  ControlDesk::Parameter parameter, ControlDesk::Why why,
+                  std::function<void(const ipc::AdminRequest&)> to_resource,
                   std::function<void(const FilesRequest&)> to_core);
 
     void listen(runtime::UniqueFd socket);
@@ -34,8 +37,10 @@ class ControlServer {
 
   private:
     void carry_out();
+    void send(ToClient& to);
 
     skeleton::Host& host_;
+    const config::ShownNames& names_;
     std::unique_ptr<Clients> clients_;
     std::function<void(const ipc::AdminRequest&)> to_resource_;
     std::function<void(const FilesRequest&)> to_core_;

@@ -105,6 +105,7 @@ MembershipDaemon::MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup
     : Shell(host, core_settings(setup, dropped), host.now()),
       setup_(setup),
       groups_(configured_groups(setup.settings)),
+      names_(setup.settings),
       edge_(setup.settings.nodes),
       history_(group_names(setup.settings), wall_ns()),
       outages_(setup.self, setup.settings.nodes),
@@ -113,9 +114,11 @@ MembershipDaemon::MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup
       release_(host.clock(), [this]() noexcept { release(); }),
       passing_ends_(host.clock(), [this]() noexcept { control_.changed(); }),
       control_(
-          host, std::move(clients), us, [this](MonoTime now) { return compose(now); },
+          host, std::move(clients), us, names_, [this](MonoTime now) { return compose(now); },
           [this](const std::string& name) { return parameter(setup_.settings, name); },
-          [this](const GroupName& group) { return history_.tell(group, core_.status()); },
+          [this](const GroupName& group) {
+              return history_.tell(names_.real(group), core_.status());
+          },
           [this](const ipc::AdminRequest& request) { to_resource(request); },
           [this](const FilesRequest& request) { handle(request); }) {}
 
@@ -148,6 +151,7 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
     status.pings = pings_here_.summaries(now);
     outages_.explain(status);
     ages_.fill(status, now);
+    names_.hide_in(status);  // the keys of passing problems are made of the names that tools see
     passing_.fill(status, now);
     passing_ends_.arm(passing_.next_deadline());
     return status;
@@ -418,6 +422,7 @@ std::string MembershipDaemon::prepare_settings(const ipc::Setup& fresh) noexcept
 void MembershipDaemon::adopt_settings(const ipc::Setup& before) noexcept {
     const config::Settings& s = setup_.settings;
     groups_ = configured_groups(s);
+    names_ = config::ShownNames(s);
     history_.keep(group_names(s));
     if (s.health.empty() && !before.settings.health.empty()) handle(ChecksTopic{});
     const auto as_hosts = [](const config::PingNode& p) {

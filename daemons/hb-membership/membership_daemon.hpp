@@ -77,6 +77,7 @@ class MembershipDaemon final
 
     const ipc::Setup& setup_;
     std::vector<ConfiguredGroup> groups_;
+    config::ShownNames names_;
     Edge edge_;
     GroupNews group_news_;
     GroupHistory history_;

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "common/base/fingerprint.hpp"
+#include "common/log/secret_values.hpp"
 
 namespace hb::role {
 
@@ -61,7 +62,7 @@ void RoleScripts::take(std::string_view line) {
     const std::string state(known->second);
     Group& group = groups_[name];
     for (Script& script : scripts_) {
-        if (script.group != name && script.group != label) continue;
+        if (log::without_secret_values(script.group) != name && script.group != label) continue;
         if (!script.node.empty() && script.node != node) continue;
         script.group_name = name;
         if (std::exchange(script.known, state) == state) continue;

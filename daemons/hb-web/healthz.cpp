@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "common/base/group_name.hpp"
+#include "common/log/secret_values.hpp"
 
 namespace hb::web {
 
@@ -33,8 +34,9 @@ HealthAnswer Healthz::answer(const ClusterStatus& status, std::string_view group
                              MonoTime now) const {
     HealthAnswer said = health(status, group);
     if (said.code != 503) return said;
-    const auto named = std::ranges::find_if(
-        status.groups, [&](const GroupSummary& g) { return is_called(group, g.name, g.label); });
+    const auto named = std::ranges::find_if(status.groups, [&](const GroupSummary& g) {
+        return is_called(log::without_secret_values(group), g.name, g.label);
+    });
     const auto yes =
         yes_until_.find(group.empty() || named == status.groups.end() ? "" : named->name);
     if (yes == yes_until_.end() || yes->second == kForever || now >= yes->second) return said;

@@ -9,6 +9,7 @@
 
 #include "common/base/group_name.hpp"
 #include "common/config/suggest.hpp"
+#include "common/log/secret_values.hpp"
 
 namespace hb::control {
 
@@ -43,10 +44,11 @@ std::expected<const GroupSummary*, std::string> find_group(const ClusterStatus& 
     std::vector<std::string_view> known;
     for (const GroupSummary& group : status.groups)
         known.emplace_back(group.shown());
+    const std::string shown = log::without_secret_values(text);  // as the status has it
     for (const Test test : kTests) {
         std::vector<const GroupSummary*> meant;
         for (const GroupSummary& group : status.groups)
-            if (!text.empty() && test(group, text)) meant.push_back(&group);
+            if (!text.empty() && test(group, shown)) meant.push_back(&group);
         if (meant.size() == 1) return meant.front();
         if (meant.empty()) continue;
         std::vector<std::string_view> names;

@@ -16,6 +16,7 @@
 #include "common/base/group_name.hpp"
 #include "common/base/version.hpp"
 #include "common/config/load.hpp"
+#include "common/config/shown_names.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/system_clock.hpp"
@@ -87,8 +88,9 @@ bool is_for_another_node(const config::Loaded& loaded, const config::HealthCheck
     const auto status = client->status();
     if (!status) return false;
     const std::vector<GroupName> names = loaded.settings.groups_of(check);
+    const config::ShownNames shown(loaded.settings);
     return std::ranges::any_of(status->groups, [&](const GroupSummary& group) {
-        return std::ranges::find(names, group.name) != names.end() &&
+        return std::ranges::find(names, shown.real(group.name)) != names.end() &&
                (group.owner != loaded.self || group.state != GroupState::kRunning);
     });
 }

@@ -8,6 +8,7 @@
 
 #include "common/config/address_spec.hpp"
 #include "common/config/load.hpp"
+#include "common/config/shown_names.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/system_clock.hpp"
@@ -71,17 +72,18 @@ class NetLook {
         std::vector<IpAddress> moving;
         for (const config::AddressSpec& spec : config::group_addresses(loaded_.settings))
             moving.push_back(spec.address);
+        const config::ShownNames names(loaded_.settings);
         for (const config::Group& group : loaded_.settings.groups)
             for (const config::Resource& resource : group.resources)
                 if (const auto spec = config::address_of(resource))
-                    find_address(group, *spec, moving);
+                    find_address(names.shown(group.name), *spec, moving);
     }
 
-    void find_address(const config::Group& group, const config::AddressSpec& spec,
+    void find_address(const GroupName& name, const config::AddressSpec& spec,
                       const std::vector<IpAddress>& moving) {
         AddressFacts& a = facts_.addresses.emplace_back();
         a.address = spec.address.to_string();
-        a.group = group.name;
+        a.group = name;
         for (const LocalInterface& interface : here_)
             for (const control::LocalAddress& local : interface.addresses)
                 if (local.address == spec.address) a.here.push_back(local.label);

@@ -17,6 +17,7 @@
 #include "common/config/data_spec.hpp"
 #include "common/config/find_agent.hpp"
 #include "common/config/load.hpp"
+#include "common/log/secret_values.hpp"
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
@@ -153,7 +154,8 @@ Result<void> write_files(const Files& files, const std::string& config_dir) {
     for (const auto& [name, file] : files) {
         const std::string path = fmt::format("{}/{}", config_dir, name);
         const auto before = runtime::read_state_file(path);
-        const mode_t mode = file.is_open ? runtime::kOpenFile : runtime::kClosedFile;
+        const bool has_secret = name == "haresources" && !log::secret_values(file.text).empty();
+        const mode_t mode = file.is_open && !has_secret ? runtime::kOpenFile : runtime::kClosedFile;
         if (auto done = runtime::replace_keeping(path, file.text, ".before-join", mode); !done)
             return done;
         if (before && *before && **before != file.text)

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "common/config/address_spec.hpp"
+#include "common/config/shown_names.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/incident.hpp"
 #include "common/status/verdict.hpp"
@@ -47,9 +48,11 @@ Player::Player(const Options& options, const config::Settings& settings, Cluster
       patience_(std::chrono::seconds(options.timeout)),
       master_(master),
       status_(std::move(status)) {
+    const config::ShownNames names(settings);
     for (const GroupSummary& group : status_.groups) {
         Service& service = services_[group.name];
-        const auto line = std::ranges::find(settings.groups, group.name, &config::Group::name);
+        const auto line =
+            std::ranges::find(settings.groups, names.real(group.name), &config::Group::name);
         if (line == settings.groups.end()) continue;
         bool has_service = false;
         for (const config::Resource& resource : line->resources) {

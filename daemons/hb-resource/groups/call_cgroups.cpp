@@ -8,6 +8,7 @@
 #include <cstring>
 #include <utility>
 
+#include "common/log/secret_values.hpp"
 #include "common/runtime/cgroup_tree.hpp"
 
 namespace hb::resource {
@@ -51,7 +52,10 @@ CallCgroups::Place CallCgroups::make() {
 
 // A process that is just exiting can be neither moved nor left behind, so it gets more chances.
 void CallCgroups::settle(const Place& place, std::string_view group) {
-    if (place.cgroup) unsettled_.push_back({place.cgroup, runtime::group_cgroup(tree_, group)});
+    // Every user can list the control groups.
+    if (place.cgroup)
+        unsettled_.push_back(
+            {place.cgroup, runtime::group_cgroup(tree_, log::without_secret_values(group))});
     std::erase_if(unsettled_, [this](Unsettled& call) {
         const bool is_moved = move_to_group(call);
         if (!is_moved && ++call.tries < kMostMoves) return false;

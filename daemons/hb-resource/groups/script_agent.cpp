@@ -13,8 +13,10 @@
 
 #include "common/base/assert.hpp"
 #include "common/config/interpreter.hpp"
+#include "common/config/redaction.hpp"
 #include "common/log/line_rate.hpp"
 #include "common/log/rate_limiter.hpp"
+#include "common/log/secret_values.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-resource/groups/ocf_rules.hpp"
 #include "daemons/hb-resource/groups/script_rules.hpp"
@@ -99,6 +101,17 @@ class ErrorLines {
     runtime::Timer go_on_;
 };
 
+// A script may print a password without the name by which the log would know it.
+config::Redaction redaction_for(const ScriptOperation& operation) {
+    config::SecretTexts secrets;
+    for (const std::string_view value : log::secret_values(operation.word))
+        secrets.emplace(value, value);
+    if (operation.ocf)
+        for (const auto& [name, value] : operation.ocf->parameters)
+            if (log::is_secret_name(name)) secrets.emplace(value, value);
+    return {{}, secrets};
+}
+
 CallUrgency urgency_of(Operation operation) {
     switch (operation) {
         case Operation::kStop:
@@ -115,6 +128,7 @@ CallUrgency urgency_of(Operation operation) {
 
 struct ScriptAgent::Call {
     ScriptOperation operation;
+    config::Redaction redacted;
     MonoTime deadline{};
     Operation verb{};    // of the script's present run
     std::string output;  // of a status
@@ -163,6 +177,7 @@ void ScriptAgent::run(ScriptOperation operation) {
                                 ? operation.operation
                                 : Operation::kStatus;
     auto made = std::make_unique<Call>();
+    made->redacted = redaction_for(operation);
     made->operation = std::move(operation);
     const auto [at, fresh] = calls_.emplace(id, std::move(made));
     HB_ASSERT(fresh);
@@ -285,7 +300,7 @@ void ScriptAgent::not_run(Call& call, std::string problem) {
 
 void ScriptAgent::line(Call& call, std::string_view text, bool error) {
     if (call.operation.ocf && text.starts_with(kExitReason))
-        call.reason = text.substr(kExitReason.size());
+        call.reason = call.redacted(text.substr(kExitReason.size()));
     if (error && text.contains(" is running with pid")) call.stderr_says_running = true;
     if (call.verb == Operation::kStatus && !error && call.output.size() < kOutputKept) {
         call.output += text;
@@ -293,13 +308,14 @@ void ScriptAgent::line(Call& call, std::string_view text, bool error) {
     }
     if (call.verb != Operation::kStatus &&
         text.find_first_not_of(" \t\r") != std::string_view::npos) {
-        call.last_line = text.substr(0, kLastLineBytes);
+        call.last_line = call.redacted(text).substr(0, kLastLineBytes);
         if (!std::exchange(has_untold_lines_, true)) tell_lines_.arm(runtime::now() + kSlow);
     }
     if (const auto more = call.rate.allow(runtime::now()))
         say(call, call.verb == Operation::kStatus && !error ? Level::kDebug : Level::kInfo,
             "script-output",
-            fmt::format("{}: {}{}", call.operation.word, text, log::more_suffix(*more, 1s)));
+            fmt::format("{}: {}{}", call.operation.word, call.redacted(text),
+                        log::more_suffix(*more, 1s)));
 }
 
 void ScriptAgent::tell_last_lines() noexcept {

@@ -145,6 +145,13 @@ TEST_F(PostgresqlSetUp, overwrites_no_tables_of_the_second_host_unasked) {
     EXPECT_THAT(hactl(2, join, 6), HasSubstr("contains user data"));
     EXPECT_FALSE(node(2).has_file("/etc/ha.d/ha.cf"));
 
+    db().wait("hactl init prints a new secret", [&, used = join[2]] {
+        const std::string said = node(1).read_file("/run/init.out");
+        std::string program;
+        std::istringstream(said.substr(said.rfind("  hactl join "))) >> program >> join[0] >>
+            join[1] >> join[2];
+        return join[2] != used;
+    });
     join.emplace_back("--keep-data");
     hactl(2, join);
     add_witness_and_start();

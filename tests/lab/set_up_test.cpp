@@ -25,14 +25,19 @@ class SetUpFiles : public ClusterTest {
     Argv invite(const std::string& wanted = {}) {
         shell(1,
               "/media/bin/hactl init --no-start " + wanted + " </dev/null >/run/init.out 2>&1 &");
-        std::string said;
-        cluster().wait("init prints its line", [&] {
-            if (node(1).has_file("/run/init.out")) said = node(1).read_file("/run/init.out");
-            return said.contains("hactl join ");
+        return invitation_after({});
+    }
+    Argv invitation_after(const Argv& used) {
+        Argv words = {"", "", "", "--no-start"};
+        cluster().wait("init prints a new line", [&] {
+            if (!node(1).has_file("/run/init.out")) return false;
+            const std::string said = node(1).read_file("/run/init.out");
+            if (!said.contains("  hactl join ")) return false;
+            std::istringstream line(said.substr(said.rfind("  hactl join ")));
+            std::string program;
+            line >> program >> words[0] >> words[1] >> words[2];
+            return words != used;
         });
-        Argv words(3);
-        std::istringstream(said.substr(said.find("join "))) >> words[0] >> words[1] >> words[2];
-        words.emplace_back("--no-start");
         return words;
     }
 };
@@ -134,16 +139,31 @@ TEST_F(FreshHosts, the_address_has_to_fit_the_second_host_too) {
 }
 
 TEST_F(FreshHosts, a_closed_port_is_found_before_anything_is_written) {
-    const Argv words = invite("--address 10.77.0.100/24");
+    Argv words = invite("--address 10.77.0.100/24");
     for (const unsigned n : {1U, 2U}) {
         node(n).block_heartbeats(Direction::kIn);
         EXPECT_THAT(hactl(2, words, 3), HasSubstr("in the firewall of " + node(n).name()));
         nothing_was_written();
         node(n).open_firewall();
+        words = invitation_after(words);
     }
     EXPECT_THAT(node(1).read_file("/run/init.out"), HasSubstr("has to allow incoming tcp/694"));
     EXPECT_THAT(hactl(2, words),
                 HasSubstr("in both directions on these links: udp/694 on eth0, udp/694 on eth1"));
+}
+
+TEST_F(FreshHosts, a_secret_serves_one_attempt_and_can_come_on_standard_input) {
+    const std::string script = "/etc/ha.d/resource.d/share",
+                      text = "#!/bin/sh\necho stopped # status\n";
+    node(1).write_file(script, text, 0755);
+    const Argv first = invite("--address 10.77.0.100/24 share::password=Marker");
+    hactl(2, first, 6);
+    const Argv second = invitation_after(first);
+    node(2).write_file(script, text, 0755);
+    hactl(2, first, 3);
+    nothing_was_written();
+    shell(2, "echo " + second[2] + " | /media/bin/hactl join --no-start " + second[1]);
+    EXPECT_EQ(modes(2, "haresources"), "600 root, ");
 }
 
 TEST_F(FreshHosts, one_silent_link_of_two_is_a_warning) {
@@ -168,7 +188,8 @@ TEST_F(SetUpFiles, a_host_joins_one_whose_suite_runs_but_not_under_its_own) {
     EXPECT_THAT(hactl(2, words, 6),
                 HasSubstr("is already running on this host with a different configuration"));
     cluster().stop(2);
-    EXPECT_THAT(hactl(2, words), HasSubstr("in both directions on these links: udp/694 on eth1"));
+    EXPECT_THAT(hactl(2, invitation_after(words)),
+                HasSubstr("in both directions on these links: udp/694 on eth1"));
     nothing_moved();
 }
 

@@ -34,6 +34,11 @@ class LineDoor {
 
     // The next caller that has proved itself. None: the deadline came first.
     [[nodiscard]] std::optional<Caller> next(MonoTime deadline);
+    // Callers that have begun with the earlier secret are sent away.
+    void change_secret(std::string secret) {
+        secret_ = std::move(secret);
+        callers_.clear();
+    }
 
   private:
     void let_in();

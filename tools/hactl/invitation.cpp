@@ -58,11 +58,8 @@ Result<void> Invitation::open(const config::Settings& settings) {
             if (a.address.is_v4() && host == here_.name &&
                 std::ranges::count(moving, a.address, &config::AddressSpec::address) == 0)
                 host = a.address.to_string();
-    if (port_ != kSetUpPort) host += fmt::format(":{}", port_);
-    fmt::print(
-        "Run this command as root on the other host within 15 minutes:\n\n"
-        "  hactl join {} {}\n\n",
-        host, secret_);
+    place_ = port_ == kSetUpPort ? host : fmt::format("{}:{}", host, port_);
+    print_line();
     fmt::print(
         "Until the other host has joined, this host's firewall has to allow incoming tcp/{}.\n",
         port_);
@@ -71,9 +68,17 @@ Result<void> Invitation::open(const config::Settings& settings) {
     return {};
 }
 
+void Invitation::print_line() const {
+    fmt::print(
+        "Run this command as root on the other host within 15 minutes:\n\n"
+        "  hactl join {} {}\n\n"
+        "If that host has other users, leave the secret out, and enter it when you are asked.\n",
+        place_, secret_);
+}
+
 bool Invitation::wait(const FilesFor& files_for, const Agreed& agreed) {
     std::fflush(stdout);
-    const MonoTime until = runtime::now() + kOpenFor;
+    MonoTime until = runtime::now() + kOpenFor;
     const auto complain = [this](const IpAddress& host, const Error& why) {
         // The socket takes both families, so an IPv4 caller has a mapped address.
         std::string name = host.to_string();
@@ -96,6 +101,12 @@ bool Invitation::wait(const FilesFor& files_for, const Agreed& agreed) {
         const Result<void> done = talk(caller->line, files_for, agreed);
         if (done) return true;
         complain(caller->host, done.error());
+        secret_ = control::PrivateLine::new_secret();
+        door.change_secret(secret_);
+        until = runtime::now() + kOpenFor;
+        fmt::print("That secret is used up. ");
+        print_line();
+        std::fflush(stdout);
     }
     return false;
 }
@@ -136,10 +147,8 @@ Result<void> Invitation::try_links(control::PrivateLine& line, const Files& file
     if (!heard) return std::unexpected(heard.error());
     const LinkVerdict verdict = judge_links(settings, *heard, here_.name, other);
     if (verdict.is_hopeless)
-        return failure(
-            fmt::format("no heartbeat link works in both directions. {}. Then run the same 'hactl "
-                        "join' command again",
-                        fmt::join(verdict.faults, ". ")));
+        return failure(fmt::format("no heartbeat link works in both directions. {}",
+                                   fmt::join(verdict.faults, ". ")));
     print_verdict(verdict, command_);
     return {};
 }

@@ -1,5 +1,6 @@
 // Invitation: the side of `hactl init` and `hactl node add` that waits for `hactl join`. It prints
 // the line for the other host, lets in only a caller that knows its secret, and offers the files.
+// A secret lets one caller in, because others may have seen it in the process list.
 #pragma once
 
 #include <functional>
@@ -15,7 +16,7 @@ class Invitation {
   public:
     // Returns the files of this host, and those of the other one.
     using FilesFor = std::function<Result<std::pair<Files, Files>>(const Joiner&)>;
-    // Is called when the other host has agreed to its files. After a failure the line works again.
+    // Is called when the other host has agreed to its files. A failure leads to a new line.
     using Agreed = std::function<Result<void>(control::PrivateLine&, const Joiner&, const Files&)>;
 
     // `command` is "init" or "node add".
@@ -27,6 +28,7 @@ class Invitation {
     [[nodiscard]] bool wait(const FilesFor& files_for, const Agreed& agreed);
 
   private:
+    void print_line() const;
     [[nodiscard]] Result<void> talk(control::PrivateLine& line, const FilesFor& files_for,
                                     const Agreed& agreed) const;
     [[nodiscard]] Result<void> try_links(control::PrivateLine& line, const Files& files,
@@ -36,6 +38,7 @@ class Invitation {
     HostFacts here_;
     std::string config_dir_;
     unsigned port_;
+    std::string place_;  // HOST or HOST:PORT, as the other host reaches this one
     std::string secret_ = control::PrivateLine::new_secret();
     runtime::UniqueFd listener_;
 };

@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <iostream>
 #include <memory>
 
 #include "common/config/address_spec.hpp"
@@ -148,6 +149,20 @@ void stop_units_without_address(config::Settings settings, const HostFacts& here
     stop_units(settings);
 }
 
+// Every user of this host can see an argument in the process list.
+std::string secret_of(const JoinOptions& options) {
+    if (!options.secret.empty() && options.secret != "-") return options.secret;
+    if (::isatty(STDIN_FILENO) != 0) fmt::print(stderr, "Secret: ");
+    std::string secret;
+    std::cin >> secret;
+    return secret;
+}
+
+ExitCode with_secret_used_up(ExitCode code) {
+    fmt::print(stderr, "To try again, use the newest command that the first host has printed.\n");
+    return code;
+}
+
 }  // namespace
 
 ExitCode run_join(const JoinOptions& options) {
@@ -155,13 +170,16 @@ ExitCode run_join(const JoinOptions& options) {
         return cannot_join("this command must be run as root", ExitCode::kRefused);
     const auto here = facts_of_this_host(options.config_dir);
     if (!here) return cannot_join(here.error().text, ExitCode::kRefused);
+    const std::string secret = secret_of(options);
+    if (secret.empty())
+        return cannot_join("give the secret as an argument or on standard input", ExitCode::kUsage);
     auto socket = connect_to(place_of(options.host));
     if (!socket) return cannot_join(socket.error().text, ExitCode::kRefused);
-    auto line = control::PrivateLine::begin(std::move(*socket), options.secret,
-                                            control::LineEnd::kConnects, runtime::now() + kTalk);
+    auto line = control::PrivateLine::begin(std::move(*socket), secret, control::LineEnd::kConnects,
+                                            runtime::now() + kTalk);
     if (!line) return cannot_join(line.error().text, ExitCode::kRefused);
     const auto offer = ask_for_files(*line, *here);
-    if (!offer) return cannot_join(offer.error().text, ExitCode::kRefused);
+    if (!offer) return with_secret_used_up(cannot_join(offer.error().text, ExitCode::kRefused));
     Checked checked = check_files(offer->files, options.config_dir);
     for (const std::vector<std::string>& more :
          {write_problems(offer->files, options.config_dir, options.run_dir),
@@ -178,11 +196,11 @@ ExitCode run_join(const JoinOptions& options) {
     const auto sent = line->send(problems_message(checked.problems), runtime::now() + kTalk);
     for (const std::string& problem : checked.problems)
         fmt::print(stderr, "{}\n", problem);
-    if (!checked.problems.empty()) return ExitCode::kBadConfig;
-    if (!sent) return cannot_join(sent.error().text, ExitCode::kLost);
+    if (!checked.problems.empty()) return with_secret_used_up(ExitCode::kBadConfig);
+    if (!sent) return with_secret_used_up(cannot_join(sent.error().text, ExitCode::kLost));
     std::uint64_t change = 0;
     const ExitCode agreed = agree_to_start(*line, offer->trial, checked.settings, *here, change);
-    if (agreed != ExitCode::kDone) return agreed;
+    if (agreed != ExitCode::kDone) return with_secret_used_up(agreed);
     if (change != 0) {
         if (const auto noted = note_change(options.state_dir, change, here->name, offer->files);
             !noted)

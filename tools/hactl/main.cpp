@@ -144,8 +144,8 @@ void add_set_up(CLI::App& app, Arguments& arguments) {
         ->required();
     join->add_option("secret", j.secret,
                      "the secret that 'hactl init' or 'hactl node add' printed; it is valid for "
-                     "one host and expires after 15 minutes")
-        ->required();
+                     "one attempt and expires after 15 minutes. If it is missing or '-', it is "
+                     "read from standard input");
     join->add_flag(
         "--keep-data", j.keeps_data,
         "join even if this host's database already contains user data; the data is left untouched");

@@ -3,8 +3,16 @@
 #include <fmt/format.h>
 #include <sys/stat.h>
 
+#include <filesystem>
+#include <set>
+
 #include "common/config/command_words.hpp"
+#include "common/config/data_spec.hpp"
+#include "common/config/find_agent.hpp"
 #include "common/config/public_keys.hpp"
+#include "common/config/rc_scripts.hpp"
+#include "common/log/secret_values.hpp"
+#include "common/runtime/trusted_path.hpp"
 
 namespace hb::config {
 
@@ -18,6 +26,72 @@ void warn_if_all_can_write(const std::string& path, const Position& at, Diagnost
     diagnostics.warning(at, fmt::format("{0} is world-writable, so any user can make ha-suite run "
                                         "arbitrary commands. Run: chmod o-w {0}",
                                         path));
+}
+
+// What root runs, or takes its orders from. Each weak file or directory is named once.
+class RootsPaths {
+  public:
+    explicit RootsPaths(Diagnostics& diagnostics) : diagnostics_(diagnostics) {}
+
+    void check(const std::string& path, const Position& at) {
+        const auto weak = path.starts_with('/') ? runtime::weak_part_of(path) : std::nullopt;
+        if (!weak || !named_.insert(weak->path).second) return;
+        diagnostics_.warning(
+            at, fmt::format("a user other than root can change {}, and so can make ha-suite run "
+                            "arbitrary commands as root. Run: {} {}",
+                            path, weak->remedy, weak->path));
+    }
+    void check_command(const std::string& user, const std::string& command, const Position& at) {
+        if (user != "root") return warn_if_all_can_write(first_program(command), at, diagnostics_);
+        check(first_program(command), at);
+        // An interpreter or hb-role gets its scripts as arguments.
+        for (const std::string& word : split_command(command).words)
+            if (is_executable_file(word) || word.ends_with(".sh") || word.ends_with(".py"))
+                check(word, at);
+    }
+
+  private:
+    Diagnostics& diagnostics_;
+    std::set<std::string> named_;
+};
+
+void warn_of_roots_paths(const Settings& settings, const std::string& config_dir,
+                         Diagnostics& diagnostics) {
+    RootsPaths paths(diagnostics);
+    const AgentDirectories in = agent_directories(config_dir);
+    const Position of_ha_cf{"ha.cf", 0, 0}, of_haresources{"haresources", 0, 0};
+    paths.check(config_dir + "/ha.cf", of_ha_cf);
+    paths.check(config_dir + "/haresources", of_haresources);
+    paths.check(in.resource_d, of_haresources);  // a new script there replaces a unit
+    paths.check(in.rc_d, of_ha_cf);
+    for (const RcScript& hook : find_rc_scripts(in.rc_d))
+        paths.check(hook.path, of_ha_cf);
+    for (const Group& group : settings.groups)
+        for (const Resource& resource : group.resources)
+            if (const auto agent = find_agent(resource, in))
+                paths.check(agent->path, resource.position);
+    for (const DataSpec& spec : data_specs(settings))
+        paths.check(driver_path(spec.driver, in), of_haresources);
+    for (const RespawnLine& line : settings.respawn)
+        if (!line.is_ipfail && !line.is_heartbeat_client)
+            paths.check_command(line.user, line.command, line.position);
+    for (const NotifyLine& line : settings.notify)
+        paths.check_command(line.user, line.command, line.position);
+    for (const HealthCheck& check : settings.health)
+        if (check.runs_program()) paths.check_command(check.user, check.target, check.position);
+}
+
+void warn_of_open_arguments(const Settings& settings, const std::string& path,
+                            Diagnostics& diagnostics) {
+    struct stat status{};
+    if (::stat(path.c_str(), &status) != 0 || (status.st_mode & S_IROTH) == 0) return;
+    for (const Group& group : settings.groups)
+        for (const Resource& resource : group.resources)
+            if (!log::secret_values(with_data_options(resource)).empty())
+                return diagnostics.warning(
+                    resource.position,
+                    fmt::format("any user can read the secret on this line. Run: chmod 600 {}",
+                                path));
 }
 
 void warn_of_open_keys(const Loaded& loaded, Diagnostics& diagnostics) {
@@ -40,13 +114,10 @@ void warn_of_open_keys(const Loaded& loaded, Diagnostics& diagnostics) {
 
 void check_exposure(const Loaded& loaded, const std::string& config_dir, Diagnostics& diagnostics) {
     warn_of_open_keys(loaded, diagnostics);
-    for (const char* name : {"ha.cf", "haresources"})
-        warn_if_all_can_write(config_dir + "/" + name, {name, 0, 0}, diagnostics);
-    for (const NotifyLine& line : loaded.settings.notify)
-        warn_if_all_can_write(first_program(line.command), line.position, diagnostics);
-    for (const HealthCheck& check : loaded.settings.health)
-        if (check.runs_program())
-            warn_if_all_can_write(first_program(check.target), check.position, diagnostics);
+    std::error_code ignored;
+    warn_of_roots_paths(loaded.settings, std::filesystem::absolute(config_dir, ignored),
+                        diagnostics);
+    warn_of_open_arguments(loaded.settings, config_dir + "/haresources", diagnostics);
 }
 
 }  // namespace hb::config

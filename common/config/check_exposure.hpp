@@ -1,4 +1,4 @@
-// Finds keys that are no secret, and files that every user can change. The suite runs with both,
+// Finds keys that are no secret, and files that other users can abuse. The suite runs with both,
 // so they are warnings, and only `hactl check` looks for them.
 #pragma once
 

@@ -21,32 +21,40 @@
 #include "common/config/public_keys.hpp"
 #include "common/config/secrets.hpp"
 #include "common/config/values.hpp"
+#include "common/runtime/trusted_path.hpp"
 
 namespace hb::config {
 namespace {
 
 constexpr std::size_t kMostBytes = 1024 * 1024;  // of one file
 
+// Whoever controls the way to ha.cf can make root run anything, so a link gives that user no more.
+// But the text of a file that ha.cf names goes to programs of other users.
+enum class Links : std::uint8_t { kAny, kTrusted };
+
 class File {
   public:
-    // O_NONBLOCK: a FIFO in place of a file must not hold up the start.
-    explicit File(const std::string& path)
-        : fd_(::open(path.c_str(), O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK)) {}
-    ~File() {
-        if (fd_ >= 0) ::close(fd_);
-    }
-    File(const File&) = delete;
-    File& operator=(const File&) = delete;
-    [[nodiscard]] int fd() const { return fd_; }
+    explicit File(const std::string& path, Links links = Links::kAny) : fd_(open(path, links)) {}
+    [[nodiscard]] int fd() const { return fd_ ? fd_->get() : -1; }
+    [[nodiscard]] std::string problem() const { return fd_ ? strerror(errno) : fd_.error().text; }
 
   private:
-    int fd_;
+    static Result<runtime::UniqueFd> open(const std::string& path, Links links) {
+        // O_NONBLOCK: a FIFO in place of a file must not hold up the start.
+        constexpr int kFlags = O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK;
+        if (links == Links::kTrusted) return runtime::open_trusted(path, kFlags);
+        runtime::UniqueFd fd(::open(path.c_str(), kFlags));
+        if (!fd) return failure(strerror(errno));
+        return fd;
+    }
+
+    Result<runtime::UniqueFd> fd_;
 };
 
 Result<struct stat> stat_of(const File& file, const std::string& path) {
     struct stat status{};
     if (file.fd() < 0 || ::fstat(file.fd(), &status) != 0)
-        return failure(fmt::format("Cannot open [{}]: {}", path, strerror(errno)));
+        return failure(fmt::format("Cannot open [{}]: {}", path, file.problem()));
     if (!S_ISREG(status.st_mode)) return failure(fmt::format("[{}] is not a file", path));
     if (static_cast<std::size_t>(status.st_size) > kMostBytes)
         return failure(fmt::format("[{}] is larger than {} KiB", path, kMostBytes / 1024));
@@ -68,8 +76,8 @@ Result<std::string> read_all(const File& file, const std::string& path) {
     return text;
 }
 
-Result<std::string> read_file(const std::string& path) {
-    const File file(path);
+Result<std::string> read_file(const std::string& path, Links links = Links::kAny) {
+    const File file(path, links);
     if (const auto status = stat_of(file, path); !status) return std::unexpected(status.error());
     return read_all(file, path);
 }
@@ -163,7 +171,7 @@ std::string read_witness_key(const TextSource& source, const Position& line, Fil
 
 // The file of a `stonith` line.
 void read_fence_file(const Places::FenceFile& line, Settings& settings, Diagnostics& diagnostics) {
-    const File file(line.path);
+    const File file(line.path, Links::kTrusted);
     const Result<struct stat> status = stat_of(file, line.path);
     if (!status) return diagnostics.error(line.path_at, status.error().text);
     if ((status->st_mode & 0007) != 0)
@@ -182,7 +190,7 @@ void read_secrets_of(std::string_view text, const Position& at, SecretTexts& to,
     constexpr std::size_t kMostSecretBytes = 4096;
     for (const std::string& path : split_command(text).files) {
         if (!path.starts_with('/') || to.contains(path)) continue;
-        Result<std::string> read = read_file(path);
+        Result<std::string> read = read_file(path, Links::kTrusted);
         if (!read) {
             diagnostics.error(at, read.error().text);
             continue;

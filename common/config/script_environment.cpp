@@ -2,7 +2,19 @@
 
 #include <algorithm>
 
+#include "common/runtime/trusted_path.hpp"
+
 namespace hb::config {
+namespace {
+
+// Scripts run as root, and append to this path through whatever link is there.
+std::string log_of_scripts(const std::string& path) {
+    const bool is_usable =
+        !path.empty() && !runtime::weak_part_of(path.substr(0, path.rfind('/') + 1));
+    return is_usable ? path : "/dev/null";
+}
+
+}  // namespace
 
 std::map<std::string, std::string> ha_variables(const Settings& settings) {
     std::map<std::string, std::string> variables;
@@ -18,16 +30,15 @@ std::map<std::string, std::string> ha_variables(const Settings& settings) {
 
 std::vector<std::string> script_environment(const Settings& settings, NodeId self,
                                             const std::string& config_dir) {
-    const std::string none = "/dev/null";
     std::map<std::string, std::string> variables = ha_variables(settings);
     variables["HA_CURHOST"] = settings.node_name(self);
     variables["HA_DATEFMT"] = "%Y/%m/%d_%T\t";
-    variables["HA_DEBUGLOG"] = settings.debugfile.empty() ? none : settings.debugfile;
+    variables["HA_DEBUGLOG"] = log_of_scripts(settings.debugfile);
     variables["HA_DIR"] = config_dir;
     variables["HA_FUNCS"] = config_dir + "/shellfuncs";
     variables["HA_LOGD"] = "no";
     variables["HA_LOGFACILITY"] = settings.logfacility;
-    variables["HA_LOGFILE"] = settings.logfile.empty() ? none : settings.logfile;
+    variables["HA_LOGFILE"] = log_of_scripts(settings.logfile);
     variables["HA_NICEFAILBACK"] = "yes";
     variables["HA_RCDIR"] = config_dir + "/rc.d";
     variables["HA_RESOURCEDIR"] = config_dir + "/resource.d";

@@ -1,4 +1,4 @@
-common_sources += files('clock.cpp')
+common_sources += files('clock.cpp', 'trusted_path.cpp')
 process_sources += files(
   'cgroup.cpp', 'channel.cpp', 'channel_sockets.cpp', 'child_process.cpp', 'command_line.cpp',
   'event_loop.cpp', 'events.cpp', 'exec_child.cpp', 'private_words.cpp', 'privileges.cpp', 'realtime.cpp',

@@ -8,6 +8,8 @@
 #include <cerrno>
 #include <cstring>
 
+#include "common/runtime/trusted_path.hpp"
+
 namespace hb::master {
 
 LogFiles::LogFiles(std::string logfile, std::string debugfile, gid_t group) : group_(group) {
@@ -37,25 +39,24 @@ bool LogFiles::refresh(std::vector<std::string>& problems) {
 
 bool LogFiles::refresh(File& file, std::vector<std::string>& problems) const {
     if (file.path.empty()) return false;
-    struct stat open {};
-    struct stat there {};
+    struct stat open{};
+    struct stat there{};
     if (file.fd && ::fstat(file.fd.get(), &open) == 0 && ::stat(file.path.c_str(), &there) == 0 &&
         open.st_ino == there.st_ino && open.st_dev == there.st_dev)
         return false;
     // O_NONBLOCK: a FIFO in place of a file must not hold us up.
-    runtime::UniqueFd fd(::open(file.path.c_str(),
-                                O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOCTTY | O_NONBLOCK,
-                                0640));
+    auto fd = runtime::open_trusted(file.path,
+                                    O_WRONLY | O_APPEND | O_CREAT | O_NOCTTY | O_NONBLOCK, 0640);
     if (!fd) {
         if (!file.is_complained)
-            problems.push_back(fmt::format("{}: {}", file.path, std::strerror(errno)));
+            problems.push_back(fmt::format("{}: {}", file.path, fd.error().text));
         file.is_complained = true;
         return false;
     }
-    if (::fchown(fd.get(), static_cast<uid_t>(-1), group_) != 0 && errno != EPERM)
+    if (::fchown(fd->get(), static_cast<uid_t>(-1), group_) != 0 && errno != EPERM)
         problems.push_back(fmt::format("{}: {}", file.path, std::strerror(errno)));
     file.is_complained = false;
-    file.fd = std::move(fd);
+    file.fd = std::move(*fd);
     return true;
 }
 

@@ -14,6 +14,7 @@
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/runtime/trusted_path.hpp"
 #include "daemons/control/client.hpp"
 #include "tools/hactl/journal.hpp"
 #include "tools/hactl/log_file.hpp"
@@ -34,9 +35,10 @@ bool is_standard_output(const std::string& path) {
 
 // As a shell's '>' does it: the path may be a link, a pipe or a device, and stays one.
 Result<void> write_report(const std::string& path, const std::string& text) {
-    const int fd = ::open(path.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_NOCTTY | O_CLOEXEC,
-                          runtime::kOpenFile);
-    std::FILE* const file = fd < 0 ? nullptr : ::fdopen(fd, "w");
+    auto fd =
+        runtime::open_trusted(path, O_WRONLY | O_CREAT | O_TRUNC | O_NOCTTY, runtime::kOpenFile);
+    if (!fd) return failure(path + ": " + fd.error().text);
+    std::FILE* const file = ::fdopen(fd->release(), "w");
     if (file == nullptr) return errno_failure(path);
     const bool is_written = std::fputs(text.c_str(), file) >= 0;
     if (std::fclose(file) != 0 || !is_written) return errno_failure(path);

@@ -49,6 +49,7 @@ Answer start_filesystem(const Call& call) {
     Request request = request_of(call);
     Result<MountTable> table = read_mount_table();
     if (!table) return {Code::kGenericError, table.error().text};
+    const std::string written = request.directory;
     request.directory = real_directory(request.directory, *table);
     const Duration patience = std::min(kUdevTime, (call.deadline - runtime::now()) / 2);
     const Device device = find_device(request, *table, patience);
@@ -61,6 +62,7 @@ Answer start_filesystem(const Call& call) {
         if (Answer checked = check_and_repair(request, device, fstype);
             checked.code != Code::kSuccess)
             return checked;
+    if (Answer links = check_links(written); links.code != Code::kSuccess) return links;
     if (Answer made = make_directory(request.directory); made.code != Code::kSuccess) return made;
     request.directory = real_directory(request.directory, *table);
     const MountTable before = std::move(*table);

@@ -25,6 +25,7 @@
 
 #include "common/runtime/program.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "common/runtime/trusted_path.hpp"
 #include "common/runtime/unique_fd.hpp"
 
 namespace hb::agent::filesystem {
@@ -170,6 +171,12 @@ std::string type_on(const std::string& device) {
     return value_on(device, "TYPE");
 }
 
+Answer check_links(const std::string& directory) {
+    const auto found = runtime::open_trusted(directory, O_PATH | O_DIRECTORY);
+    if (found || errno != ELOOP) return {};
+    return {Code::kGenericError, fmt::format("cannot use {}: {}", directory, found.error().text)};
+}
+
 Answer make_directory(const std::string& directory) {
     std::error_code problem;
     if (std::filesystem::is_directory(directory, problem)) return {};
@@ -306,7 +313,10 @@ Answer accepts_writes(const MountEntry& entry) {
 
 Answer write_status_file(const std::string& path, const std::string& text, bool is_local) {
     std::error_code ignored;
-    std::filesystem::create_directories(std::filesystem::path(path).parent_path(), ignored);
+    // The file system usually belongs to the user of a service.
+    const std::string directory = std::filesystem::path(path).parent_path();
+    if (Answer links = check_links(directory); links.code != Code::kSuccess) return links;
+    std::filesystem::create_directories(directory, ignored);
     const std::unique_ptr<void, void (*)(void*)> block(std::aligned_alloc(kBlock, kBlock),
                                                        std::free);
     const auto failed = [&](const char* what) {
@@ -317,14 +327,14 @@ Answer write_status_file(const std::string& path, const std::string& text, bool 
     std::memset(block.get(), 0, kBlock);
     std::memcpy(block.get(), text.data(), std::min(text.size(), kBlock));
     const int direct = is_local ? O_DIRECT : 0;
-    UniqueFd fd(::open(path.c_str(), O_WRONLY | O_CREAT | O_SYNC | O_CLOEXEC | direct, 0644));
+    auto fd = runtime::open_trusted(path, O_WRONLY | O_CREAT | O_SYNC | direct, 0644);
     if (!fd && errno == EINVAL)  // no direct writes there
-        fd.reset(::open(path.c_str(), O_WRONLY | O_CREAT | O_SYNC | O_CLOEXEC, 0644));
-    if (!fd || ::write(fd.get(), block.get(), kBlock) != static_cast<ssize_t>(kBlock) ||
-        ::fsync(fd.get()) != 0)
+        fd = runtime::open_trusted(path, O_WRONLY | O_CREAT | O_SYNC, 0644);
+    if (!fd || ::write(fd->get(), block.get(), kBlock) != static_cast<ssize_t>(kBlock) ||
+        ::fsync(fd->get()) != 0)
         return failed("write");
-    fd.reset(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-    if (!fd || ::read(fd.get(), block.get(), kBlock) <= 0) return failed("read");
+    fd = runtime::open_trusted(path, O_RDONLY);
+    if (!fd || ::read(fd->get(), block.get(), kBlock) <= 0) return failed("read");
     return {};
 }
 

@@ -20,6 +20,8 @@ namespace hb::agent::filesystem {
 // The type that is on a block device or in an image; empty: none that is known.
 [[nodiscard]] std::string type_on(const std::string& device);
 
+// Fails if the way to the directory has a link that another user has made.
+[[nodiscard]] Answer check_links(const std::string& directory);
 [[nodiscard]] Answer make_directory(const std::string& directory);
 [[nodiscard]] Answer check_and_repair(const Request& request, const Device& device,
                                       const std::string& fstype);

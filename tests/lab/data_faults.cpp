@@ -64,22 +64,11 @@ void replica_paused(FaultPlay& p) {
     primary_goes_on(p);
 }
 
-// The repair comes about when the other node decides, so either outcome is right.
-void short_silence(FaultPlay& p) {
-    const unsigned n = p.pick_member();
-    p.note(fmt::format("node{} is silent", n));
-    if (p.pick(2) == 0)
-        p.pause(n);
-    else
-        p.cut_off(n);
-    p.db.pass(500ms);
-}
-
 // ---- a database or a connection
 
 void primary_database_killed(FaultPlay& p) {
     constexpr unsigned kRestartsInPlace = 3;
-    const unsigned kills = p.pick(3) == 0 ? kRestartsInPlace + 1 : 1;
+    const unsigned kills = p.pick(2) == 0 ? kRestartsInPlace + 1 : 1;
     p.note(fmt::format("it is killed {} times", kills));
     p.ask(p.primary, {"cleanup", kDataGroup});
     unsigned serves = p.primary;
@@ -89,11 +78,6 @@ void primary_database_killed(FaultPlay& p) {
     }
     if ((serves == p.primary) != (kills <= kRestartsInPlace))
         throw LabError(fmt::format("node{} is the primary after {} kills", serves, kills));
-}
-
-void replica_database_killed(FaultPlay& p) {
-    p.kill_database(p.replica);
-    if (p.db.wait_writes() != p.primary) throw LabError("the group has moved");
 }
 
 void replication_blocked(FaultPlay& p) {
@@ -231,42 +215,19 @@ void records_lost(FaultPlay& p) {
     p.force(other);
 }
 
-// ---- the suite and its admin
-
-void kill_daemon_of_member(FaultPlay& p, const std::string& daemon) {
-    const unsigned n = p.pick_member();
-    p.note(fmt::format("on node{}", n));
-    p.db.cluster().respawn(n, daemon);
-    if (p.db.wait_whole().primary != p.primary) throw LabError("the group has moved");
-}
+// ---- in the middle of the driver's work
 
 // `hactl move` would pin the group, and so move it back after each later fault.
 void begin_move(FaultPlay& p) {
     p.ask(p.replica, {"takeover", "--no-wait"});
 }
 
-void planned_move(FaultPlay& p) {
-    begin_move(p);
-    p.db.wait("the replica is the primary",
-              [&] { return p.db.replicas_of(p.replica).has_value(); });
-}
-
-void orderly_stop_of_member(FaultPlay& p) {
-    const unsigned n = p.pick_member();
-    p.note(fmt::format("on node{}", n));
-    p.node(n).signal(p.db.cluster().master(n), SIGTERM);
-    p.db.wait("the suite has ended", [&] { return !p.db.cluster().is_running(n); });
-    p.goes_on(p.primary + p.replica - n, n);
-}
-
-// ---- in the middle of the driver's work
-
 // The driver works on `busy`, and has `file` meanwhile. No outcome is demanded before the repair.
-void strike_driver(FaultPlay& p, unsigned busy, const std::string& file, Duration within,
+void strike_driver(FaultPlay& p, unsigned busy, const std::string& file, Duration after,
                    const std::function<bool()>& is_over) {
     const unsigned other = p.primary + p.replica - busy;
     const unsigned deed = p.pick(6);
-    if (p.catch_driver(busy, file, is_over)) p.pass_up_to(within);
+    if (p.catch_driver(busy, file, is_over)) p.db.pass(after);
     const bool is_in_time = p.driver_has(busy, file);
     if (deed == 0) {
         p.power_off(busy);
@@ -302,7 +263,7 @@ void during_promotion(FaultPlay& p) {
         p.power_off(p.primary);
         p.note("it is off");
     }
-    strike_driver(p, p.replica, "promoting", 30ms, [&] {
+    strike_driver(p, p.replica, "promoting", 10ms, [&] {
         const auto commit = p.db.writers().begun_after(since);
         return commit && commit->node == p.replica;
     });
@@ -328,7 +289,7 @@ void diverge(FaultPlay& p) {
 void during_rewind(FaultPlay& p) {
     diverge(p);
     p.boot(p.primary);
-    strike_driver(p, p.primary, "rejoining", 300ms, [&] {
+    strike_driver(p, p.primary, "rejoining", 100ms, [&] {
         const nlohmann::json copy = p.db.copy(p.primary, p.primary);
         return p.db.whole() || (copy.is_object() && copy.at("needs_admin"));
     });
@@ -340,7 +301,7 @@ void during_rebuild(FaultPlay& p) {
     // The first file is there during the copy, the second while the copy replaces the old data.
     const bool is_early = p.pick(2) == 0;
     p.note(is_early ? "during the copy" : "during the swap");
-    strike_driver(p, p.replica, is_early ? "new" : "rejoining", 100ms,
+    strike_driver(p, p.replica, is_early ? "new" : "rejoining", 30ms,
                   [&] { return p.db.whole() && p.db.data(p.primary).at("record") != record; });
 }
 
@@ -350,33 +311,25 @@ const std::vector<DataFault>& data_faults() {
     static const std::set<Arbiter> all = {kNone, kWitness, kFencing, kThirdNode};
     static const std::set<Arbiter> third_party = {kWitness, kWitnessAndFencing, kThirdNode};
     static const std::vector<DataFault> faults = {
-        {"primary-off", primary_off, all},
+        {"primary-off", primary_off, all, 2},
         {"primary-paused", primary_paused, all},
         {"primary-cut-off", primary_cut_off, all},
         {"primary-split-from-all", primary_split_from_all, {kWitness, kThirdNode}},
-        {"replica-off", replica_off, all},
+        {"replica-off", replica_off, {kFencing, kThirdNode}},
         {"replica-paused", replica_paused, all},
-        {"short-silence", short_silence, all},
-        {"primary-database-killed", primary_database_killed, all},
-        {"replica-database-killed", replica_database_killed, all},
+        {"primary-database-killed", primary_database_killed, {kNone, kWitness}, 2},
         {"replication-blocked", replication_blocked, all},
         {"nodes-split", nodes_split, all},
-        {"diverged-primary-returns", diverge, all},
-        {"replica-then-primary", replica_then_primary, all},
-        {"all-power-lost", all_power_lost, all},
+        {"replica-then-primary", replica_then_primary, all, 2},
+        {"all-power-lost", all_power_lost, all, 4},
         {"arbiter-then-replica", arbiter_then_replica, third_party},
-        {"arbiter-then-primary", arbiter_then_primary, third_party},
-        {"data-of-one-member-lost", data_of_one_member_lost, all},
+        {"arbiter-then-primary", arbiter_then_primary, third_party, 2},
+        {"data-of-one-member-lost", data_of_one_member_lost, all, 2},
         {"data-of-only-member-lost", data_of_only_member_lost, all},
-        {"records-lost", records_lost, all},
-        {"hb-resource-killed", [](FaultPlay& p) { kill_daemon_of_member(p, "hb-resource"); }, all},
-        {"hb-membership-killed", [](FaultPlay& p) { kill_daemon_of_member(p, "hb-membership"); },
-         all},
-        {"planned-move", planned_move, all},
-        {"orderly-stop", orderly_stop_of_member, all},
-        {"during-promotion", during_promotion, all},
-        {"during-rewind", during_rewind, all},
-        {"during-rebuild", during_rebuild, all},
+        {"records-lost", records_lost, all, 4},
+        {"during-promotion", during_promotion, all, 12},
+        {"during-rewind", during_rewind, all, 6},
+        {"during-rebuild", during_rebuild, {kNone, kWitness}, 12},
     };
     return faults;
 }

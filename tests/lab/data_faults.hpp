@@ -1,5 +1,6 @@
-// The faults of a campaign against a replicated PostgreSQL. Each begins with a whole database,
-// strikes at a random instant, and checks that writes go on or wait as docs/replication.md says.
+// The stories of a replicated PostgreSQL that `ha-lab chaos` cannot tell: the table of
+// docs/promises.md, which says who goes on and who waits, and faults inside the driver's work.
+// Each begins with a whole database.
 #pragma once
 
 #include <set>
@@ -14,6 +15,7 @@ struct DataFault {
     std::string name;
     void (*play)(FaultPlay&);
     std::set<Arbiter> arbiters;  // with which it is played
+    unsigned variants = 1;       // the product of the choices that it picks from
 };
 [[nodiscard]] const std::vector<DataFault>& data_faults();
 

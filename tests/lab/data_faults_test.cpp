@@ -1,74 +1,49 @@
-// A campaign of faults against a replicated PostgreSQL under writes (data_faults.cpp).
+// The stories of data_faults.cpp, one after the other and in all their variants, under writes.
 //
-//   HA_LAB_FAULTS=200      the number of faults in all cases together; without it, a sample of 10
-//   HA_LAB_SEED=7          chooses another order, other variants and other instants
-//   HA_LAB_FAULT=NAME      draws only faults whose name contains NAME
+//   HA_LAB_SAMPLE=1        tells only a few
+//   HA_LAB_FAULT=NAME      tells those whose name contains NAME
 #include "tests/lab/data_faults.hpp"
 
 #include <fmt/format.h>
 #include <gtest/gtest.h>
 
-#include <algorithm>
 #include <cstdlib>
+#include <map>
 
 namespace hb::lab {
 namespace {
 
-struct CampaignPart {
+struct DataCluster {
     const char* name;
     Arbiter arbiter;
-    unsigned percent;  // of all faults; each part of 200 has room for all of its kinds
-    std::set<std::string> sample;
+    std::map<std::string, unsigned> sample;  // one variant of each of these stories
 };
-void PrintTo(const CampaignPart& part, std::ostream* out) {
-    *out << part.name;
+void PrintTo(const DataCluster& cluster, std::ostream* out) {
+    *out << cluster.name;
 }
 
-unsigned number_from(const char* variable, unsigned otherwise) {
-    const char* const text = std::getenv(variable);
-    return text == nullptr ? otherwise : static_cast<unsigned>(std::stoul(text));
-}
-
-// No fault comes a second time before all have come once.
-std::vector<const DataFault*> draw_faults(const CampaignPart& part, std::mt19937& random) {
+std::vector<std::pair<const DataFault*, unsigned>> wanted_variants(const DataCluster& cluster) {
     const char* const name = std::getenv("HA_LAB_FAULT");
-    const unsigned all = number_from("HA_LAB_FAULTS", 0);
-    std::vector<const DataFault*> deck;
+    const bool wants_all = std::getenv("HA_LAB_SAMPLE") == nullptr;
+    std::vector<std::pair<const DataFault*, unsigned>> wanted;
     for (const DataFault& fault : data_faults()) {
-        const bool is_wanted = name != nullptr ? fault.name.contains(name)
-                                               : all != 0 || part.sample.contains(fault.name);
-        if (is_wanted && fault.arbiters.contains(part.arbiter)) deck.push_back(&fault);
+        if (!fault.arbiters.contains(cluster.arbiter)) continue;
+        if (name != nullptr && !fault.name.contains(name)) continue;
+        const auto sampled = cluster.sample.find(fault.name);
+        for (unsigned variant = 0; variant < fault.variants; ++variant)
+            if (wants_all || (sampled != cluster.sample.end() && sampled->second == variant))
+                wanted.emplace_back(&fault, variant);
     }
-    const std::size_t count = all == 0 ? deck.size() : (all * part.percent + 50) / 100;
-    std::vector<const DataFault*> drawn;
-    while (!deck.empty() && drawn.size() < count) {
-        std::ranges::shuffle(deck, random);
-        drawn.insert(drawn.end(), deck.begin(), deck.end());
-    }
-    drawn.resize(std::min(drawn.size(), count));
-    return drawn;
+    return wanted;
 }
 
-void play_fault(const DataFault& fault, ReplicatedPostgresql& db, std::mt19937& random) {
-    db.cluster().lab().log().write("fault", fault.name);
-    FaultPlay play(db, random);
-    play.pass_up_to(1s);
-    fault.play(play);
-    play.pass_up_to(1s);
-    play.repair();
-    fmt::print("{}\n", play.notes());
-}
-
-class DataFaults : public ::testing::TestWithParam<CampaignPart> {};
+class DataFaults : public ::testing::TestWithParam<DataCluster> {};
 
 TEST_P(DataFaults, lose_no_acknowledged_commit) {
     const Arbiter arbiter = GetParam().arbiter;
     if (const std::string why = ReplicatedPostgresql::cannot_run(arbiter); !why.empty())
         GTEST_SKIP() << why;
-    const unsigned seed = number_from("HA_LAB_SEED", 1);
-    std::seed_seq seeds{seed, static_cast<unsigned>(arbiter)};
-    std::mt19937 random(seeds);
-    const std::vector<const DataFault*> faults = draw_faults(GetParam(), random);
+    const auto faults = wanted_variants(GetParam());
     if (faults.empty()) return;
 
     const ClusterConfig config = ReplicatedPostgresql::config(arbiter);
@@ -78,30 +53,35 @@ TEST_P(DataFaults, lose_no_acknowledged_commit) {
     try {
         db.make_database(1);
         db.start();
-        for (const DataFault* fault : faults) {
+        for (const auto& [fault, variant] : faults) {
             fmt::print("{:7.1f} s  {}: ", lab.log().seconds(LabClock::now()), fault->name);
             std::fflush(stdout);
-            play_fault(*fault, db, random);
+            lab.log().write("fault", fault->name);
+            FaultPlay play(db, variant);
+            fault->play(play);
+            play.repair();
+            fmt::print("{}\n", play.notes());
         }
         fmt::print("{} faults, {} acknowledged commits\n", faults.size(),
                    db.writers().acknowledged().size());
     } catch (const std::exception& e) {
-        FAIL() << e.what() << " (HA_LAB_SEED=" << seed << ")\n" << db.story();
+        FAIL() << e.what() << "\n" << db.story();
     }
 }
 
 INSTANTIATE_TEST_SUITE_P(
     With, DataFaults,
-    ::testing::Values(CampaignPart{"a_witness",
-                                   Arbiter::kWitness,
-                                   55,
-                                   {"nodes-split", "primary-split-from-all", "all-power-lost",
-                                    "hb-resource-killed", "during-promotion", "during-rewind",
-                                    "during-rebuild"}},
-                      CampaignPart{"nothing", Arbiter::kNone, 14, {"replica-paused"}},
-                      CampaignPart{"fencing", Arbiter::kFencing, 14, {"primary-cut-off"}},
-                      CampaignPart{"three_nodes", Arbiter::kThirdNode, 14, {"primary-off"}},
-                      CampaignPart{"a_witness_and_fencing", Arbiter::kWitnessAndFencing, 3, {}}),
+    ::testing::Values(DataCluster{"a_witness",
+                                  Arbiter::kWitness,
+                                  {{"primary-split-from-all", 0},
+                                   {"all-power-lost", 1},
+                                   {"during-promotion", 7},
+                                   {"during-rewind", 0},
+                                   {"during-rebuild", 9}}},
+                      DataCluster{"nothing", Arbiter::kNone, {{"replica-paused", 0}}},
+                      DataCluster{"fencing", Arbiter::kFencing, {{"primary-cut-off", 0}}},
+                      DataCluster{"three_nodes", Arbiter::kThirdNode, {{"primary-off", 0}}},
+                      DataCluster{"a_witness_and_fencing", Arbiter::kWitnessAndFencing, {}}),
     [](const auto& part) { return part.param.name; });
 
 // ---- the judge finds what it is there for

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <utility>
 
 namespace hb::lab {
 namespace {
@@ -12,8 +13,8 @@ constexpr Duration kWatchOfWaiting = 3s;
 
 }  // namespace
 
-FaultPlay::FaultPlay(ReplicatedPostgresql& database, std::mt19937& random)
-    : db(database), arbiter(database.arbiter()), random_(random) {
+FaultPlay::FaultPlay(ReplicatedPostgresql& database, unsigned variant)
+    : db(database), arbiter(database.arbiter()), variant_(variant) {
     const ReplicatedPostgresql::Pair pair = db.wait_whole();
     primary = pair.primary;
     replica = pair.replica;
@@ -22,11 +23,7 @@ FaultPlay::FaultPlay(ReplicatedPostgresql& database, std::mt19937& random)
 }
 
 unsigned FaultPlay::pick(unsigned choices) {
-    return static_cast<unsigned>(random_() % choices);
-}
-
-void FaultPlay::pass_up_to(Duration time) {
-    db.pass(time * pick(1000) / 1000);
+    return std::exchange(variant_, variant_ / choices) % choices;
 }
 
 void FaultPlay::note(const std::string& text) {

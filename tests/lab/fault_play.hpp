@@ -2,7 +2,6 @@
 // repair. A check that fails throws LabError.
 #pragma once
 
-#include <random>
 #include <set>
 #include <string>
 
@@ -12,7 +11,7 @@ namespace hb::lab {
 
 class FaultPlay {
   public:
-    FaultPlay(ReplicatedPostgresql& database, std::mt19937& random);
+    FaultPlay(ReplicatedPostgresql& database, unsigned variant);
 
     ReplicatedPostgresql& db;
     const Arbiter arbiter;
@@ -22,9 +21,9 @@ class FaultPlay {
     unsigned third = 0;
 
     [[nodiscard]] Node& node(unsigned n) { return db.cluster().node(n); }
-    [[nodiscard]] unsigned pick(unsigned choices);  // from 0
+    // The next digit of the variant, from 0. So the variants take every way through a story.
+    [[nodiscard]] unsigned pick(unsigned choices);
     [[nodiscard]] unsigned pick_member() { return pick(2) == 0 ? primary : replica; }
-    void pass_up_to(Duration time);
     // Adds to the log, and to the line that tells the fault.
     void note(const std::string& text);
     [[nodiscard]] const std::string& notes() const { return notes_; }
@@ -61,7 +60,7 @@ class FaultPlay {
     void bring_back(unsigned n);
     void do_admins_part(unsigned n);
 
-    std::mt19937& random_;
+    unsigned variant_;
     std::string notes_;
     std::set<unsigned> paused_;
     bool has_killed_database_ = false;

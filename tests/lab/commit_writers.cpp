@@ -23,7 +23,8 @@ constexpr const char* kAskPromotion =
 
 }  // namespace
 
-CommitWriters::CommitWriters(Lab& lab, const std::string& address, Pace pace) : pace_(pace) {
+CommitWriters::CommitWriters(Lab& lab, const std::string& address, Pace pace, long base)
+    : pace_(pace), last_number_(base) {
     std::vector<std::string> targets = {address, address};
     for (unsigned n = 1; n <= lab.size(); ++n)
         targets.push_back(lab.node(n).address(Cable::kService));

@@ -1,4 +1,4 @@
-// The clients of a replicated PostgreSQL. Two write through the group's address. One for each node
+// The clients of a PostgreSQL group. Two write through the group's address. One for each node
 // writes to that node's own address, so a deposed primary is asked even without the group's.
 //
 // Each commit inserts a new number. A client waits for its answer as long as the connection holds,
@@ -26,12 +26,14 @@ class CommitWriters {
         Duration before_retry = 100ms;
     };
 
-    CommitWriters(Lab& lab, const std::string& address, Pace pace);
+    // The numbers count up from `base`.
+    CommitWriters(Lab& lab, const std::string& address, Pace pace, long base = 0);
     ~CommitWriters() { stop(); }
     CommitWriters(const CommitWriters&) = delete;
     CommitWriters& operator=(const CommitWriters&) = delete;
 
     void stop();
+    [[nodiscard]] long last_sent() const { return last_number_; }
     // In the order of their answers.
     [[nodiscard]] AcknowledgedCommits acknowledged() const;
     // The newest acknowledged commit that began after `time`.
@@ -43,7 +45,7 @@ class CommitWriters {
 
     const Pace pace_;
     std::atomic<bool> stop_ = false;
-    std::atomic<long> last_number_ = 0;
+    std::atomic<long> last_number_;
     mutable std::mutex mutex_;
     AcknowledgedCommits acknowledged_;
     std::vector<std::thread> threads_;

@@ -5,6 +5,7 @@
 #include <filesystem>
 
 #include "tests/lab/replicated_postgresql.hpp"
+#include "tests/lab/sql_session.hpp"
 
 namespace hb::lab {
 namespace {
@@ -77,7 +78,8 @@ void DatabaseTest::run_database(const std::string& service, const std::string& c
                            fmt::format(kScriptText, programs_, kData));
     make_database(creation);
     start_cluster();
-    writer_ = std::make_unique<RowWriter>(lab(), kVip);
+    writer_ = std::make_unique<CommitWriters>(
+        lab(), kVip, CommitWriters::Pace{.between_commits = 10ms, .before_retry = 50ms});
     wait_served_by(1);
     begin();
 }
@@ -101,7 +103,7 @@ void DatabaseTest::make_database(const std::string& creation) {
                     "cat {0}/access.conf > {0}/pg_hba.conf\n"
                     "echo '{2}' | runuser -u postgres -- {1}/postgres --single -D {0} postgres\n"
                     "umount {3}",
-                    kData, programs_, RowWriter::kTable, kMountPoint));
+                    kData, programs_, CommitWriters::kTable, kMountPoint));
     cluster().wait("nobody has the disk", [&] { return disk().holders().empty(); });
 }
 
@@ -122,7 +124,9 @@ bool DatabaseTest::runs_on(unsigned n) {
 void DatabaseTest::wait_served_by(unsigned n) {
     cluster().wait(fmt::format("the group runs on node{} alone", n), [&] { return runs_on(n); });
     const LabTime there = LabClock::now();
-    cluster().wait("the client goes on", [&] { return writer_->acknowledged_since(there); });
+    cluster().wait("the client goes on", [&] {
+        return writer_->begun_after(there, /*only_through_address=*/true).has_value();
+    });
 }
 
 unsigned DatabaseTest::wait_served() {
@@ -139,14 +143,21 @@ unsigned DatabaseTest::wait_served() {
 void DatabaseTest::expect_nothing_lost() {
     wait_served();
     writer_->stop();
-    const std::set<long> acknowledged = writer_->acknowledged();
-    const std::set<long> there = RowWriter::read(lab(), kVip);
-    for (const long number : acknowledged)
-        EXPECT_TRUE(there.contains(number)) << "row " << number << " was acknowledged and is lost";
-    EXPECT_LE(there.empty() ? 0 : *there.rbegin(), writer_->last_sent());
-    std::printf("%zu rows acknowledged, %zu there, %ld sent, %zu connections, %zu mounts\n",
-                acknowledged.size(), there.size(), writer_->last_sent(), writer_->connections(),
-                disk().mounts());
+    SqlAnswer answer;
+    lab().client().inside([&] {
+        const SqlSession::GivesUp is_late = SqlSession::after(Cluster::kGenerous);
+        answer = SqlSession(kVip, is_late).ask("SELECT n FROM commits ORDER BY n", is_late);
+    });
+    if (!answer.error.empty()) throw LabError("the rows cannot be read: " + answer.error);
+    std::vector<long> there;
+    for (const std::string& value : answer.values)
+        there.push_back(std::stol(value));
+    const AcknowledgedCommits acknowledged = writer_->acknowledged();
+    for (const AcknowledgedCommit& lost : lost_commits(acknowledged, there))
+        ADD_FAILURE() << "row " << lost.number << " was acknowledged and is lost";
+    EXPECT_LE(there.empty() ? 0 : there.back(), writer_->last_sent());
+    std::printf("%zu rows acknowledged, %zu there, %ld sent, %zu mounts\n", acknowledged.size(),
+                there.size(), writer_->last_sent(), disk().mounts());
 }
 
 void DatabaseTest::TearDown() {

@@ -10,7 +10,7 @@
 #include <string>
 
 #include "tests/lab/cluster_test.hpp"
-#include "tests/lab/row_writer.hpp"
+#include "tests/lab/commit_writers.hpp"
 #include "tests/lab/shared_disk.hpp"
 
 namespace hb::lab {
@@ -32,7 +32,7 @@ class DatabaseTest : public ClusterTest {
 
     [[nodiscard]] const std::string& group() const { return group_; }
     [[nodiscard]] const DiskWatch& disk() const { return disk_->watch(); }
-    RowWriter& writer() { return *writer_; }
+    CommitWriters& writer() { return *writer_; }
 
     // The group is up there and nowhere else, and a row that was sent after that is acknowledged.
     void wait_served_by(unsigned n);
@@ -53,7 +53,7 @@ class DatabaseTest : public ClusterTest {
     std::string group_;
     SharedDisk* disk_ = nullptr;
     long killed_mounts_ = 0;
-    std::unique_ptr<RowWriter> writer_;
+    std::unique_ptr<CommitWriters> writer_;
 };
 
 }  // namespace hb::lab

@@ -16,8 +16,11 @@ watchdog_shim = shared_library('watchdog_shim', 'watchdog_shim.cpp',
 # All that may run in a lab.
 lab_programs = [lab_init, watchdog_shim, hactl] + suite_programs + heartbeat_commands
 
+commit_judge_lib = static_library('commit_judge', 'commit_judge.cpp',
+  include_directories: root_inc, dependencies: fmt_dep)
+
 lab_lib = static_library('lab',
-  'address_watch.cpp', 'arp_packet.cpp', 'arp_watch.cpp', 'bgp_network.cpp', 'bmc.cpp', 'cluster.cpp', 'commit_judge.cpp', 'commit_writers.cpp', 'disk_watch.cpp', 'heartbeat_3.cpp', 'init_link.cpp', 'lab.cpp', 'log_book.cpp', 'loop_device.cpp',
+  'address_watch.cpp', 'arp_packet.cpp', 'arp_watch.cpp', 'bgp_network.cpp', 'bmc.cpp', 'cluster.cpp', 'commit_writers.cpp', 'disk_watch.cpp', 'heartbeat_3.cpp', 'init_link.cpp', 'lab.cpp', 'log_book.cpp', 'loop_device.cpp',
   'net_namespace.cpp', 'node.cpp', 'node_cgroup.cpp', 'probe.cpp', 'pump.cpp', 'replicated_postgresql.cpp', 'rtnl.cpp', 'serial_cable.cpp', 'shared_disk.cpp', 'sql_session.cpp', 'stranger.cpp', 'vault.cpp', 'watchdog_stand_in.cpp', 'web_service.cpp', 'witness_host.cpp',
   include_directories: root_inc, link_with: lab_os_lib,
   dependencies: [nlohmann_dep, threads_dep, tool_dep, dependency('libpq')],
@@ -27,7 +30,7 @@ lab_lib = static_library('lab',
     '-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()),
   ],
 )
-lab_dep = declare_dependency(link_with: [lab_lib, lab_os_lib], include_directories: root_inc,
+lab_dep = declare_dependency(link_with: [lab_lib, lab_os_lib, commit_judge_lib], include_directories: root_inc,
   dependencies: [nlohmann_dep, threads_dep, tool_dep])
 
 # What `ha-lab scenario` tells (tools/ha-lab).
@@ -35,12 +38,12 @@ scenario_files = files('narrator.cpp', 'scenario_needs.cpp', 'scenarios.cpp', 's
 
 # The plans and judges of `ha-lab chaos`. They need no lab, and the unit tests use them too.
 chaos_core_files = []
-foreach name : ['circumstances', 'judge_commands', 'judge_groups', 'judge_processes', 'judge_status', 'judges',
+foreach name : ['circumstances', 'judge_commands', 'judge_data', 'judge_groups', 'judge_processes', 'judge_status', 'judges',
     'kinds', 'plan', 'service', 'story']
   chaos_core_files += files('../../tools/ha-lab/chaos' / name + '.cpp')
 endforeach
 chaos_core_dep = declare_dependency(dependencies: common_dep,
-  link_with: static_library('chaos_core', chaos_core_files, dependencies: common_dep))
+  link_with: static_library('chaos_core', chaos_core_files, link_with: commit_judge_lib, dependencies: common_dep))
 
 if not get_option('tests')
   subdir_done()
@@ -129,7 +132,7 @@ foreach name, story : lab_stories
   lab_files += story['file']
 endforeach
 joined_stories = custom_target(output: 'stories.cpp', input: lab_files, command: join)
-lab_test = executable('lab_test', 'lab_main.cpp', 'data_faults.cpp', 'database_test.cpp', 'fault_play.cpp', 'nats_client.cpp', 'recipe.cpp', 'row_writer.cpp', '../../tools/ha-lab/keepalived.cpp',
+lab_test = executable('lab_test', 'lab_main.cpp', 'data_faults.cpp', 'database_test.cpp', 'fault_play.cpp', 'nats_client.cpp', 'recipe.cpp', '../../tools/ha-lab/keepalived.cpp',
   get_option('unity') == 'on' ? joined_stories : lab_files,
   dependencies: [lab_dep, gtest_dep, gmock_dep, core_dep],
   cpp_pch: '../pch/gtest.h',

@@ -49,6 +49,7 @@ class WitnessHost {
     // Its cable.
     void connect(bool connected) const;
     [[nodiscard]] std::string log() const;
+    [[nodiscard]] std::filesystem::path state_directory() const { return directory_ / "state"; }
 
   private:
     // `hb-witness WORDS...`

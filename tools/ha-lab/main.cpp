@@ -233,10 +233,13 @@ void add_chaos_command(CLI::App& app, chaos::CampaignOptions& o, Action& chosen)
     const auto option = [&](const char* name, auto& value, const char* type, const char* what) {
         return sub->add_option(name, value, what)->type_name(type);
     };
-    option("--seeds", o.seeds, "N[..M]", "one history for each seed and profile")
+    option("--seeds", o.seeds, "N[..M]", "one history for each seed, profile and workload")
         ->capture_default_str();
     option("--profile", o.profiles, "NAME",
            "pair, witness, three, nodes or routed; all if none is named");
+    option("--workload", o.workloads, "NAME", "services or postgresql; both if none is named");
+    option("--theme", o.theme, "NAME", "of every round: plain, cut, rollback or any")
+        ->capture_default_str();
     option("--rounds", o.rounds, "N", "of each history")
         ->check(CLI::Range(1, 1000))
         ->capture_default_str();
@@ -244,12 +247,17 @@ void add_chaos_command(CLI::App& app, chaos::CampaignOptions& o, Action& chosen)
         ->check(CLI::Range(1, 64))
         ->capture_default_str();
     option("--minutes", o.minutes, "N", "begin no history after that time");
+    option("--histories", o.histories, "N", "end when that many are judged, and fail with fewer");
+    option("--least-judged", o.least_judged, "PERCENT", "fail if fewer of the rounds are judged")
+        ->check(CLI::Range(0, 100))
+        ->capture_default_str();
     option("--programs", o.programs, "DIR", "run those of this unpacked package, not of the build");
     option("--without", o.without, "KIND", "leave the steps of these kinds out");
     option("--logs", o.logs, "DIR", "keep story and log of each history that fails");
     sub->add_flag("--plan", o.only_plan, "print the plans, and play nothing");
     sub->add_flag("--story", o.all_stories, "tell the histories that pass, too");
-    sub->footer("Exit code 1: a history broke a promise of the manual, or could not be played.");
+    sub->footer(
+        "Exit code 1: a history broke a promise or could not be played, or too few were judged.");
 }
 
 // What follows `exec WHERE` is somebody else's command line: it is kept from our parser.

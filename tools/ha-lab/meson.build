@@ -7,8 +7,8 @@ endforeach
 
 # What plays the histories of `ha-lab chaos`. Their plans and judges are listed in tests/lab/meson.build.
 chaos_lib = static_library('chaos',
-  'chaos/admin.cpp', 'chaos/campaign.cpp', 'chaos/observer.cpp', 'chaos/player.cpp', 'chaos/stage.cpp',
-  'chaos/stall_watch.cpp',
+  'chaos/admin.cpp', 'chaos/campaign.cpp', 'chaos/database.cpp', 'chaos/disks.cpp', 'chaos/observer.cpp',
+  'chaos/player.cpp', 'chaos/stage.cpp', 'chaos/stall_watch.cpp',
   dependencies: [lab_dep, chaos_core_dep])
 
 # For people, from the build directory; it is not installed.

@@ -4,6 +4,8 @@
 #include <iterator>
 #include <sstream>
 
+#include "tools/ha-lab/chaos/judges.hpp"
+
 namespace hb::chaos {
 
 void Admin::give(const Step& step, unsigned node, const std::string& words, bool is_undo) {
@@ -17,6 +19,12 @@ void Admin::give(const Step& step, unsigned node, const std::string& words, bool
 }
 
 void Admin::begin(const Step& step) {
+    if (step.kind->has(kRollsBack)) {
+        rollback_ = step;
+        rollback_->group = kDataGroup;
+        data_complaints_ = 0;
+        has_forced_ = false;
+    }
     if (!step.kind->remedies.empty()) remedied_[std::string(step.kind->name)] = step;
     if (step.kind->command.empty()) return;
     const std::string words = step.fill(step.kind->command);
@@ -54,7 +62,79 @@ void Admin::watch() {
     }
 }
 
+// `hactl node remove` asks the admin to stop a node that has an in-sync copy, until it has none.
+void Admin::free_guest(const Scene& scene) {
+    const std::optional<DataLook>& data = scene.looks.front().data;
+    if (!data) return;
+    const bool is_in_the_way =
+        data->in_sync.contains(kGuest) && std::ranges::any_of(debts_, [](const auto& debt) {
+            return debt.second.step.kind->has(kRemovesGuest);
+        });
+    if (has_stopped_guest_ && (!is_in_the_way || clock_.now() >= next_tidying_)) {
+        // Another copy has to take its place first, or it would be in sync again.
+        if (data->in_sync.size() < 2 && clock_.now() < next_tidying_) return;
+        stage_.start_suite(kGuest);
+        has_stopped_guest_ = false;
+        next_tidying_ = clock_.now();
+    } else if (!has_stopped_guest_ && is_in_the_way && running_.empty() && data->all_follow &&
+               data->in_sync.size() > 1 && scene.looks.front().maintained.empty() &&
+               !scene.looks.front().problems.contains("node-standby")) {
+        stage_.stop_suite(kGuest);
+        has_stopped_guest_ = true;
+        next_tidying_ = clock_.now() + 10 * kDeadtime;
+    }
+}
+
+void Admin::force_fullest_copy(const Scene& scene) {
+    const std::vector<Commit> commits = stage_.database()->commits();
+    Erasure erasure{clock_.now()};
+    unsigned fullest = 0;
+    std::ptrdiff_t most = -1;
+    for (const Look& look : scene.looks) {
+        const Numbers copy = stage_.database()->in_copy(look.node);
+        erasure.erased.insert(copy.begin(), copy.end());
+        const std::ptrdiff_t count = std::ranges::count_if(
+            commits, [&](const Commit& commit) { return copy.contains(commit.number); });
+        if (count <= most) continue;
+        most = count;
+        fullest = look.node;
+        erasure.left = {copy};
+    }
+    give(*rollback_, fullest, rollback_->fill("data force {group} --yes"), true);
+    commands_.back().gives_up = std::move(erasure);
+}
+
+// The admin acts only on what a status asks for, and has asked for some time.
+void Admin::decide_on_data(const Scene& scene) {
+    constexpr unsigned kComplaints = 4;
+    if (!rollback_ || stage_.database() == nullptr) return;
+    std::set<unsigned> waiting;
+    unsigned primary = 0;
+    bool is_split = false;
+    bool is_asked = false;
+    for (const Look& look : scene.looks) {
+        if (look.data->primary == look.node) primary = look.node;
+        if (says_all_well(look)) continue;
+        if (look.data->need_admin.contains(look.node)) waiting.insert(look.node);
+        is_split |= look.problems.contains("data-split-brain");
+        is_asked |= look.problems.contains("data-needs-admin") || look.data->primary == 0;
+    }
+    data_complaints_ = is_asked || is_split || !waiting.empty() ? data_complaints_ + 1 : 0;
+    if (data_complaints_ < kComplaints) return;
+    data_complaints_ = 0;
+    has_forced_ =
+        primary == 0 || waiting.empty() || waiting.contains(primary) || (is_split && !has_forced_);
+    if (has_forced_) return force_fullest_copy(scene);
+    const Database& database = *stage_.database();
+    for (const unsigned node : waiting) {
+        Erasure erasure{clock_.now(), database.in_copy(node), {database.in_copy(primary)}};
+        give(*rollback_, node, rollback_->fill("data rebuild {group} --yes"), true);
+        commands_.back().gives_up = std::move(erasure);
+    }
+}
+
 void Admin::tidy_up(const Scene& scene) {
+    free_guest(scene);
     // The nodes have to find each other by themselves.
     const bool are_together = std::ranges::all_of(
         scene.looks, [&](const Look& look) { return look.members == scene.looks.size(); });
@@ -75,6 +155,7 @@ void Admin::tidy_up(const Scene& scene) {
         for (const auto& [words, step] : due)
             give(*step, look.node, words, true);
     }
+    decide_on_data(scene);
     if (!debts_.empty()) {
         // One at a time and in turn, because one of them may be refused until another is through.
         const auto turn = static_cast<std::ptrdiff_t>(repetitions_++ % debts_.size());

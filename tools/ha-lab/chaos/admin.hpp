@@ -1,10 +1,12 @@
 // The admin of a history. It gives the commands of the steps without waiting for them, and notes
 // how they end. After a round it does only what the manual leaves to an admin: it gives a command
-// again that did not get through, and applies the remedies of the steps so far.
+// again that did not get through, and applies the remedies of the steps so far. It decides
+// between copies of the data only in a round with a rollback.
 #pragma once
 
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -17,6 +19,7 @@ class Admin {
     Admin(Stage& stage, Observer& observer, const Clock& clock)
         : stage_(stage), observer_(observer), clock_(clock) {}
 
+    void begin_round() { rollback_.reset(); }
     void begin(const Step& step);
     void end(const Step& step);
     // To be called often, so that the end of a command is seen soon.
@@ -29,6 +32,9 @@ class Admin {
 
   private:
     void give(const Step& step, unsigned node, const std::string& words, bool is_undo);
+    void free_guest(const Scene& scene);
+    void decide_on_data(const Scene& scene);
+    void force_fullest_copy(const Scene& scene);
 
     Stage& stage_;
     Observer& observer_;
@@ -41,6 +47,10 @@ class Admin {
     };
     std::map<std::string, Debt> debts_;     // by the words of the command
     std::map<std::string, Step> remedied_;  // by the name of the kind
+    std::optional<Step> rollback_;          // of this round
+    unsigned data_complaints_ = 0;  // tidyings in a row at which the data waited for an admin
+    bool has_forced_ = false;       // as the last decision
+    bool has_stopped_guest_ = false;
     Time next_tidying_{};
     std::size_t repetitions_ = 0;
 };

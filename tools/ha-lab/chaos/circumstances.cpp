@@ -15,8 +15,11 @@ Circumstances::Circumstances(const Record& record, Time at)
         effects_ |= act.step.kind->effects;
     }
     // The cluster may answer a stall at the end of one round in the next.
-    const Span watched{round_->span.from - 2 * kDeadtime, at};
-    stalled_ = std::ranges::any_of(record.stalls, [&](Span stall) { return stall.meets(watched); });
+    stalled_ = stalled_during(record, {round_->span.from - 2 * kDeadtime, at});
+}
+
+bool stalled_during(const Record& record, Span span) {
+    return std::ranges::any_of(record.stalls, [&](Span stall) { return stall.meets(span); });
 }
 
 bool Circumstances::has_on(unsigned node, Effects any) const {

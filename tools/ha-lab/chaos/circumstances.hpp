@@ -27,9 +27,9 @@ class Circumstances {
     [[nodiscard]] bool may_be_outside(unsigned node) const {
         return record_.profile.changes_nodes && node == kGuest;
     }
-    // By one fault, or by one on each link.
+    // By one fault, by one on each link, or by an old key.
     [[nodiscard]] bool heartbeats_were_cut() const {
-        return (effects_ & kCutsHeartbeats) == kCutsHeartbeats;
+        return (effects_ & kCutsHeartbeats) == kCutsHeartbeats || has(kRevertsFiles);
     }
     // The suite's promises rest on time, so they do not cover a machine that stands still.
     [[nodiscard]] bool machine_stalled() const { return stalled_; }
@@ -41,6 +41,8 @@ class Circumstances {
     Effects effects_ = 0;
     bool stalled_ = false;
 };
+
+[[nodiscard]] bool stalled_during(const Record& record, Span span);
 
 // Whether the suite itself may have ended a daemon of that node in the span, as a command asked.
 [[nodiscard]] bool was_rehearsing(const Record& record, unsigned node, Span span);

@@ -10,6 +10,14 @@
 
 namespace hb::chaos {
 
+// What can go back to an earlier state, as bits.
+using Parts = unsigned;
+inline constexpr Parts kConfiguration = 1U << 0;
+inline constexpr Parts kState = 1U << 1;
+inline constexpr Parts kData = 1U << 2;
+inline constexpr Parts kVolume = 1U << 3;   // the data, and the driver's files beside it
+inline constexpr Parts kBallots = 1U << 4;  // of the witness
+
 class Hands {
   public:
     enum class Wire { kService, kHeartbeat };
@@ -25,6 +33,14 @@ class Hands {
 
     virtual void power_off(unsigned node) = 0;
     virtual void boot(unsigned node) = 0;
+
+    virtual void back_up(unsigned node, Parts parts, const std::string& backup) = 0;
+    // The machine is off. A backup that was never made is empty.
+    virtual void restore(unsigned node, Parts parts, const std::string& backup) = 0;
+    // From the next boot on.
+    virtual void attach_volume(unsigned node, bool attached) = 0;
+    // The node reaches no other database, but clients and heartbeats reach it.
+    virtual void block_replication(unsigned node, bool blocked) = 0;
 
     // If that was hb-master, the suite is cleaned up and started again, as systemd does it.
     virtual void kill(unsigned node, const std::string& daemon) = 0;
@@ -52,6 +68,7 @@ class Hands {
     virtual void edit_files(unsigned node) = 0;
     // Changes a setting of ha.cf that needs a restart.
     virtual void edit_setting(unsigned node) = 0;
+    virtual void copy_files(unsigned from, unsigned to) = 0;
 };
 
 }  // namespace hb::chaos

@@ -58,6 +58,7 @@ std::string doubt_keys(const Record& record, const Command& command) {
         return &other != &command && other.step.kind->claim == Claim::kKeysEverywhere &&
                other.span.meets(command.span);
     });
+    if (Circumstances(record, command.span.until).has(kRevertsFiles)) return {};
     return command.keys_agree || has_rival ? "" : "the nodes had different keys";
 }
 

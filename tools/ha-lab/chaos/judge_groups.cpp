@@ -30,7 +30,10 @@ bool stopped_too_slowly(const Record& record, const Run& first, Time second_bega
 // The tables of docs/promises.md, for a group that one node has when a second one begins it.
 bool never_is_promised(const Record& record, const Run& first, const Run& second) {
     const Circumstances so_far(record, second.span.from);
-    if (so_far.machine_stalled() || so_far.has_copy_of(first.group)) return false;
+    // A stall matters only between the loss of contact and the takeover, or just before.
+    const Span near{second.span.from - 2 * kDeadtime - kLongestSafeStop,
+                    second.span.from + kClockTick};
+    if (stalled_during(record, near) || so_far.has_copy_of(first.group)) return false;
     const bool is_cut = so_far.heartbeats_were_cut();
     const bool is_abandoned = so_far.has_on(first.node, kAbandonsGroups);
     const bool is_unheard = is_cut || so_far.has_on(first.node, kEndsSuite);
@@ -66,6 +69,14 @@ bool stop_has_cause(const Record& record, const Run& run) {
            so_far.has_for(run.group, kMovesGroup);
 }
 
+// Of two nodes alone, a replica follows its primary only if that has said goodbye.
+bool data_waits_for(const Record& record, const Act& loss, const Circumstances& so_far) {
+    return record.profile.has_database && record.profile.nodes == 2 &&
+           !so_far.round().witness_counts && loss.step.kind->has(kLosesMemory | kCutsHeartbeats) &&
+           had_service(record, kDataGroup, loss.step.node,
+                       {loss.span.from - kClockTick, loss.span.from});
+}
+
 }  // namespace
 
 Violations judge_two_runs(const Record& record) {
@@ -91,14 +102,23 @@ Violations judge_two_runs(const Record& record) {
 
 Violations judge_takeovers(const Record& record) {
     Violations found;
+    const Time limit = takeover_limit(record.profile);
     for (const Act& act : record.acts) {
-        const Time due = act.span.from + kTakeoverLimit;
+        const Time due = act.span.from + limit;
         if (!act.step.kind->has(kIsTakenOver) || act.span.until < due) continue;
         const Circumstances so_far(record, due);
         if (so_far.acts().size() > 1 || so_far.machine_stalled()) continue;
+        const bool waits = data_waits_for(record, act, so_far);
+        const auto is_new = [&](const Commit& commit) {
+            return commit.node != act.step.node && commit.span.from > act.span.from + kDeadtime &&
+                   commit.span.until <= due;
+        };
+        if (record.profile.has_database && !waits && std::ranges::none_of(record.commits, is_new))
+            found.push_back({due, fmt::format("{} ms after node{} was lost, writes still wait",
+                                              limit.count(), act.step.node)});
         // The router still has the route of the lost node, and must not prefer it.
         for (const Look& look : record.looks)
-            if (look.span.from > due - kDeadtime && look.span.until < act.span.until &&
+            if (!waits && look.span.from > due - kDeadtime && look.span.until < act.span.until &&
                 Circumstances(record, look.span.until).acts().size() == 1 && look.next_hop &&
                 (look.next_hop == 0U || look.next_hop == act.step.node))
                 found.push_back({look.span.from, "the router does not use the new owner's route"});
@@ -106,9 +126,9 @@ Violations judge_takeovers(const Record& record) {
             bool runs = false;
             for (unsigned node = 1; node <= record.profile.nodes; ++node)
                 runs |= node != act.step.node && had_service(record, group.name, node, {due, due});
-            if (runs) continue;
+            if (runs || (waits && group.name == kDataGroup)) continue;
             found.push_back({due, fmt::format("{} ms after node{} was lost, no other node runs {}",
-                                              kTakeoverLimit.count(), act.step.node, group.name)});
+                                              limit.count(), act.step.node, group.name)});
         }
     }
     return found;

@@ -53,8 +53,7 @@ Violations judge_crashes(const Record& record) {
             return act.step.kind->has(kEndsDaemon) && act.step.node == now.node &&
                    act.step.choice == now.name && act.span.meets(between);
         });
-        const bool stalled =
-            std::ranges::any_of(record.stalls, [&](Span stall) { return stall.meets(between); });
+        const bool stalled = stalled_during(record, between);
         const bool may_restart = was_rehearsing(record, now.node, {before.at, now.at}) ||
                                  (now.generation != before.generation &&
                                   Circumstances(record, now.at).has(kRestartsSuites));

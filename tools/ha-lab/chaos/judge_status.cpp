@@ -14,9 +14,10 @@ namespace {
 // machine.
 constexpr Time kLongestLag = 3 * kDeadtime;
 
-// The manual says that a whole cluster may have these: the first as long as it has no witness, the
-// others for minutes after a repair.
-bool is_advice(const std::string& problem) {
+// The manual says that a whole cluster may have these: the first two as long as it has no witness,
+// the others for minutes after a repair.
+bool is_advice(const Look& look, const std::string& problem) {
+    if (problem == "data-no-failover") return look.configured == 2 && !look.witness_counts;
     return problem == "may-run-twice" || problem == "link-flaps" || problem == "link-loses" ||
            problem == "witness-aside";
 }
@@ -34,7 +35,9 @@ std::set<std::string> untruths(const Record& record, const Look& look) {
         if (!had_service(record, group.name, said->second, lately))
             found.insert(fmt::format("that {} runs on node{}", group.name, said->second));
     }
-    if (!std::ranges::all_of(look.problems, is_advice)) return found;
+    if (!says_all_well(look)) return found;
+    if (look.data && !look.data->need_admin.empty())
+        found.insert("that all is well, although a copy waits for an admin");
     const auto hits_cluster = [&](const Step& step) {
         return !so_far.may_be_outside(step.node) || look.configured == kGuest;
     };
@@ -75,6 +78,11 @@ void look_at_group(const Scene& scene, const Group& group, std::vector<std::stri
 
 }  // namespace
 
+bool says_all_well(const Look& look) {
+    return std::ranges::all_of(look.problems,
+                               [&](const std::string& id) { return is_advice(look, id); });
+}
+
 Violations judge_status(const Record& record) {
     Violations found;
     for (unsigned node = 1; node <= record.profile.nodes; ++node) {
@@ -96,6 +104,27 @@ Violations judge_status(const Record& record) {
     return found;
 }
 
+Violations judge_witness(const Record& record) {
+    const auto is_short_cut = [](const Act* act) {
+        return (act->step.kind->effects & kCutsHeartbeats) == kCutsHeartbeats &&
+               act->span.until - act->span.from < 3 * kDeadtime / 4;
+    };
+    const auto are_close = [](const Act* first, const Act* second) {
+        return second->span.from - first->span.until < kDeadtime / 3;
+    };
+    for (const Look& look : record.looks) {
+        if (!look.problems.contains("witness-aside")) continue;
+        const Circumstances so_far(record, look.span.until);
+        const std::vector<const Act*>& acts = so_far.acts();
+        if (so_far.round().witness_counts && !so_far.machine_stalled() &&
+            std::ranges::all_of(acts, is_short_cut) &&
+            std::ranges::adjacent_find(acts, are_close) == acts.end())
+            return {{look.span.from,
+                     fmt::format("node{} does without a witness that never failed", look.node)}};
+    }
+    return {};
+}
+
 std::vector<std::string> what_is_amiss(const Scene& scene) {
     std::vector<std::string> amiss;
     for (const Look& look : scene.looks) {
@@ -105,12 +134,17 @@ std::vector<std::string> what_is_amiss(const Scene& scene) {
             amiss.push_back(fmt::format("node{} is not together with all others", look.node));
         else if (scene.witness_is_due && !look.witness_counts)
             amiss.push_back(fmt::format("the witness does not count for node{}", look.node));
+        if (look.data &&
+            (look.data->primary == 0 || look.data->in_sync.size() < 2 || !look.data->all_follow))
+            amiss.push_back(
+                fmt::format("node{} does not say that all copies are whole", look.node));
         for (const std::string& problem : look.problems)
-            if (!is_advice(problem))
+            if (!is_advice(look, problem))
                 amiss.push_back(fmt::format("node{} names the problem {}", look.node, problem));
     }
     for (const Group& group : kGroups)
         look_at_group(scene, group, amiss);
+    if (scene.writes_wait) amiss.emplace_back("the clients get no commit through");
     if (!scene.keys_agree) amiss.emplace_back("the nodes have different keys");
     for (const unsigned node : scene.without_last_edit)
         amiss.push_back(fmt::format("haresources of node{} lacks the last edit", node));

@@ -20,12 +20,28 @@ using Violations = std::vector<Violation>;
 // All judges. The earliest violation comes first.
 [[nodiscard]] Violations judge(const Record& record);
 
+// The rounds of one history or of many. A round in which the machine stalled has excused too much
+// to count as passed. The start of a cluster counts only if it fails.
+struct Tally {
+    unsigned passed = 0;
+    unsigned failed = 0;
+    unsigned not_judged = 0;
+
+    [[nodiscard]] unsigned all() const { return passed + failed + not_judged; }
+    [[nodiscard]] bool has_judged(unsigned percent) const {
+        return 100 * (passed + failed) >= percent * all();
+    }
+};
+[[nodiscard]] Tally tally_rounds(const Record& record, const Violations& violations);
+
 // Two nodes never have a group at once, where docs/promises.md says "never".
 [[nodiscard]] Violations judge_two_runs(const Record& record);
 // The groups of a node that is lost, with nothing else amiss, are taken over.
 [[nodiscard]] Violations judge_takeovers(const Record& record);
 // No group is stopped without a cause.
 [[nodiscard]] Violations judge_stops(const Record& record);
+// A cut that is too short for a vote leaves a healthy witness in use.
+[[nodiscard]] Violations judge_witness(const Record& record);
 // When all is repaired, the cluster comes to rest.
 [[nodiscard]] Violations judge_recovery(const Record& record);
 // Commands end, with an exit code of hactl(8) that is true.
@@ -37,6 +53,16 @@ using Violations = std::vector<Violation>;
 // No daemon gains descriptors or memory round after round.
 [[nodiscard]] Violations judge_growth(const Record& record);
 
+// An acknowledged commit is served, and is in each in-sync copy. Only after a rollback it may be
+// missing: if the fault or the admin took its last copy, or if it was new and a rewind has kept it.
+[[nodiscard]] Violations judge_commits(const Record& record);
+// A primary acknowledges nothing after its successor has.
+[[nodiscard]] Violations judge_primaries(const Record& record);
+// Nothing is copied to the place of a volume that is missing.
+[[nodiscard]] Violations judge_mount_points(const Record& record);
+
+// It names no problem but those that a whole cluster may have.
+[[nodiscard]] bool says_all_well(const Look& look);
 // In what the scene differs from a whole cluster at rest; empty: in nothing.
 [[nodiscard]] std::vector<std::string> what_is_amiss(const Scene& scene);
 

@@ -25,6 +25,10 @@ bool is_routed(const Profile& profile) {
     return profile.is_routed;
 }
 
+bool has_database(const Profile& profile) {
+    return profile.has_database;
+}
+
 // The condition has the name of the kind.
 void begin_condition(Hands& h, const Step& s) {
     h.set_condition(s.node, std::string(s.kind->name), s.choice.empty() ? "yes" : s.choice);
@@ -46,6 +50,27 @@ void heal(Hands& h, const Step& /*step*/) {
     h.heal();
 }
 
+void boot(Hands& h, const Step& s) {
+    h.boot(s.node);
+}
+
+void restore_node(Hands& h, const Step& s) {
+    h.power_off(s.node);
+    h.restore(s.node, s.kind->restores, s.choice);
+}
+
+void reboot(Hands& h, unsigned node, bool has_volume) {
+    h.power_off(node);
+    h.attach_volume(node, has_volume);
+    h.boot(node);
+}
+
+constexpr Effects kReboots = kMovesAny | kEndsSuite | kLosesMemory;
+// The node forgets what it has agreed about the witness, and may restart to catch up.
+constexpr Effects kOldState = kForgetsVotes | kLosesWitness | kRestartsSuites;
+constexpr Effects kOldFiles = kRevertsFiles | kRestartsSuites;
+
+const std::vector<std::string_view> kBackups = {kFirstBackup, kLatestBackup};
 const std::vector<Remedy> kCleanUp = {{"no-takeover", "cleanup"}, {"group-failed", "cleanup"}};
 
 const std::vector<Kind> kKinds = {
@@ -122,13 +147,13 @@ const std::vector<Kind> kKinds = {
     // --- hosts and processes
     {.name = "power-off",
      .weight = 6,
-     .effects = kMovesAny | kEndsSuite | kLosesMemory | kIsTakenOver | kIsProblem,
+     .effects = kReboots | kIsTakenOver | kIsProblem,
      .length = Length::kAny,
      .occupies = "the power of {node}",
      .told = "{node} loses power",
      .begin = [](Hands& h, const Step& s) { h.power_off(s.node); },
      .told_repair = "{node} boots",
-     .repair = [](Hands& h, const Step& s) { h.boot(s.node); }},
+     .repair = boot},
     {.name = "kill-daemon",
      .weight = 5,
      .effects = kEndsDaemon,
@@ -176,6 +201,152 @@ const std::vector<Kind> kKinds = {
      .begin = [](Hands& h, const Step&) { h.run_witness(false); },
      .told_repair = "hb-witness is started",
      .repair = [](Hands& h, const Step&) { h.run_witness(true); }},
+
+    // --- disks
+    {.name = "restore-data",
+     .weight = 4,
+     .fits = has_database,
+     .effects = kReboots | kIsProblem | kRollsBack,
+     .length = Length::kAny,
+     .occupies = "the power of {node}",
+     .choices = kBackups,
+     .restores = kData,
+     .told = "{node} loses power, and gets its data directory from the {choice} backup",
+     .begin = restore_node,
+     .told_repair = "{node} boots",
+     .repair = boot,
+     .remedies = kCleanUp},
+    {.name = "restore-volume",
+     .weight = 2,
+     .fits = has_database,
+     .effects = kReboots | kIsProblem | kRollsBack,
+     .length = Length::kAny,
+     .occupies = "the power of {node}",
+     .choices = kBackups,
+     .restores = kVolume,
+     .told = "{node} loses power, and gets its data volume from the {choice} backup",
+     .begin = restore_node,
+     .told_repair = "{node} boots",
+     .repair = boot,
+     .remedies = kCleanUp},
+    {.name = "restore-state",
+     .weight = 2,
+     .effects = kReboots | kIsProblem | kRollsBack | kOldState,
+     .length = Length::kAny,
+     .occupies = "the power of {node}",
+     .choices = kBackups,
+     .restores = kState,
+     .told = "{node} loses power, and gets its state directory from the {choice} backup",
+     .begin = restore_node,
+     .told_repair = "{node} boots",
+     .repair = boot},
+    {.name = "restore-files",
+     .weight = 1,
+     .effects = kReboots | kIsProblem | kRollsBack | kOldFiles,
+     .length = Length::kAny,
+     .occupies = "the power of {node}",
+     .choices = kBackups,
+     .restores = kConfiguration,
+     .told = "{node} loses power, and gets its configuration from the {choice} backup",
+     .begin = restore_node,
+     .told_repair = "{node} boots",
+     .repair = boot,
+     .taken_back_by = "copy-files"},
+    {.name = "restore-node",
+     .weight = 3,
+     .effects = kReboots | kIsProblem | kRollsBack | kOldState | kOldFiles,
+     .length = Length::kAny,
+     .occupies = "the power of {node}",
+     .choices = kBackups,
+     .restores = kConfiguration | kState | kVolume,
+     .told = "{node} loses power, and gets all its disks from the {choice} backup",
+     .begin = restore_node,
+     .told_repair = "{node} boots",
+     .repair = boot,
+     .remedies = kCleanUp,
+     .taken_back_by = "copy-files"},
+    {.name = "restore-witness",
+     .weight = 3,
+     .fits = has_witness,
+     .effects = kLosesWitness | kRollsBack | kForgetsVotes,
+     .length = Length::kMoment,
+     .occupies = "hb-witness",
+     .choices = kBackups,
+     .restores = kBallots,
+     .told = "hb-witness is killed, and gets its state from the {choice} backup",
+     .begin =
+         [](Hands& h, const Step& s) {
+             h.run_witness(false);
+             h.restore(s.node, s.kind->restores, s.choice);
+         },
+     .told_repair = "hb-witness is started",
+     .repair = [](Hands& h, const Step&) { h.run_witness(true); }},
+    {.name = "volume-missing",
+     .fits = has_database,
+     .effects = kReboots | kIsProblem | kBootsTwice,
+     .length = Length::kLong,
+     .occupies = "the power of {node}",
+     .told = "{node} is reset, and boots without its data volume",
+     .begin = [](Hands& h, const Step& s) { reboot(h, s.node, false); },
+     .told_repair = "{node} is reset, and boots with its data volume",
+     .repair = [](Hands& h, const Step& s) { reboot(h, s.node, true); }},
+    {.name = "volume-empty",
+     .fits = has_database,
+     .effects = kReboots | kRollsBack | kBootsTwice,
+     .length = Length::kLong,
+     .occupies = "the power of {node}",
+     .told = "{node} is reset, and boots with an empty data volume",
+     .begin =
+         [](Hands& h, const Step& s) {
+             h.power_off(s.node);
+             h.back_up(s.node, kVolume, "aside");
+             h.restore(s.node, kVolume, "nothing");
+             h.boot(s.node);
+         },
+     .told_repair = "{node} is reset, and boots with what its data volume had before",
+     .repair =
+         [](Hands& h, const Step& s) {
+             h.power_off(s.node);
+             h.restore(s.node, kVolume, "aside");
+             h.boot(s.node);
+         },
+     .remedies = kCleanUp},
+    {.name = "copy-files",
+     .fits = [](const Profile&) { return false; },  // it is in no plan
+     .effects = kReboots,
+     .told = "the admin copies the configuration of {other} to {node}, and resets {node}",
+     .begin =
+         [](Hands& h, const Step& s) {
+             h.power_off(s.node);
+             h.copy_files(s.other, s.node);
+             h.boot(s.node);
+         }},
+
+    // --- the database
+    {.name = "kill-database",
+     .weight = 4,
+     .fits = has_database,
+     .effects = kMovesGroup | kBreaksService | kCutsReplication,
+     .choices = {"postgres", "postgres", "hb-postgresql"},
+     .group = kDataGroup,
+     .told = "every {choice} of {node} is killed",
+     .begin = [](Hands& h, const Step& s) { h.kill(s.node, s.choice); },
+     .remedies = kCleanUp},
+    {.name = "replication-blocked",
+     .weight = 4,
+     .fits = has_database,
+     .effects = kCutsReplication,
+     .length = Length::kAny,
+     .occupies = "the replication of {node}",
+     .told = "the firewall of {node} keeps it from the other databases",
+     .begin = [](Hands& h, const Step& s) { h.block_replication(s.node, true); },
+     .told_repair = "{node} reaches the other databases again",
+     .repair = [](Hands& h, const Step& s) { h.block_replication(s.node, false); }},
+    {.name = "data-rebuild",
+     .fits = has_database,
+     .effects = kDiscardsCopy,
+     .group = kDataGroup,
+     .command = "data rebuild {group} --yes"},
 
     // --- BGP
     {.name = "bgp-shutdown",

@@ -37,6 +37,17 @@ inline constexpr Effects kKillsOwnDaemons = 1U << 18;  // the command does, on t
 inline constexpr Effects kRemovesGuest = 1U << 19;
 inline constexpr Effects kAddsGuest = 1U << 20;
 inline constexpr Effects kChangesNodes = kRemovesGuest | kAddsGuest;
+inline constexpr Effects kCutsReplication = 1U << 21;
+inline constexpr Effects kDiscardsCopy = 1U << 22;  // of the data, because the admin asks for it
+inline constexpr Effects kRollsBack = 1U << 23;     // a disk returns to an earlier state
+inline constexpr Effects kForgetsVotes = 1U << 24;  // so a second primary may get its permission
+inline constexpr Effects kRevertsFiles = 1U << 25;  // perhaps to a key that no other node has
+inline constexpr Effects kBootsTwice = 1U << 26;    // without its data, and at the repair with it
+inline constexpr Effects kTouchesDisk = kRollsBack | kBootsTwice;
+
+// The choices of a step that restores: the backup from before the first round, or before its own.
+inline constexpr std::string_view kFirstBackup = "first";
+inline constexpr std::string_view kLatestBackup = "latest";
 
 // What the exit code 0 of a command says.
 enum class Claim {
@@ -87,6 +98,7 @@ struct Kind {
     // Steps that occupy the same thing never overlap, because one's repair would end both.
     std::string_view occupies;
     std::vector<std::string_view> choices;
+    Parts restores = 0;       // from the backup that the choice names
     std::string_view group;   // empty: any
     std::string_view brings;  // a kind that follows at once, since this one shows only then
 
@@ -105,7 +117,8 @@ struct Kind {
     // Repeated instead of the command while another edit is unfinished too, as hactl advises.
     std::string_view narrower_command = {};
     std::vector<Remedy> remedies;
-    // The kind of step by which an admin ends a copy that the suite leaves alone.
+    // The kind of step by which an admin ends a copy, or replaces files, that the suite leaves
+    // alone.
     std::string_view taken_back_by;
 
     [[nodiscard]] bool has(Effects any) const { return (effects & any) != 0; }

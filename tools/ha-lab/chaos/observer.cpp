@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <sstream>
@@ -11,6 +12,23 @@
 
 namespace hb::chaos {
 namespace {
+
+unsigned node_number(const nlohmann::json& name) {
+    return name.is_string() ? static_cast<unsigned>(name.get<std::string>().back() - '0') : 0;
+}
+
+DataLook read_copies(const nlohmann::json& all) {
+    if (all.empty()) return {};
+    DataLook data{.primary = node_number(all.front().at("primary"))};
+    for (const nlohmann::json& copy : all.front().at("copies")) {
+        const unsigned node = node_number(copy.at("node"));
+        if (copy.at("in_sync").get<bool>()) data.in_sync.insert(node);
+        if (copy.at("needs_admin").get<bool>()) data.need_admin.insert(node);
+        if (node != data.primary)
+            data.all_follow &= copy.at("state") == "good" && copy.at("role") == "replica";
+    }
+    return data;
+}
 
 void read_status(const nlohmann::json& status, Look& look) {
     if (const nlohmann::json& view = status.at("view"); view.is_object())
@@ -24,8 +42,7 @@ void read_status(const nlohmann::json& status, Look& look) {
         const auto name = label.get<std::string>();
         if (group.at("maintenance").get<bool>()) look.maintained.insert(name);
         if (group.at("state").get<std::string>() != "running") continue;
-        const auto owner = group.at("owner").get<std::string>();
-        look.running[name] = static_cast<unsigned>(owner.back() - '0');
+        look.running[name] = node_number(group.at("owner"));
     }
     for (const nlohmann::json& problem : status.at("problems"))
         look.problems.insert(problem.at("id").get<std::string>());
@@ -79,7 +96,10 @@ Look Observer::look(unsigned node) {
     look.span.until = clock_.now();
     look.answered = said.exit_code == 0;
     look.next_hop = stage_.next_hop();
-    if (look.answered) read_status(nlohmann::json::parse(said.out), look);
+    if (!look.answered) return look;
+    const nlohmann::json status = nlohmann::json::parse(said.out);
+    read_status(status, look);
+    if (stage_.database() != nullptr) look.data = read_copies(status.at("data"));
     return look;
 }
 
@@ -133,6 +153,13 @@ bool Observer::keys_agree() {
     return true;
 }
 
+bool Observer::files_agree(unsigned one, unsigned other) {
+    return std::ranges::all_of(kConfigurationFiles, [&](const char* path) {
+        return lines_with_meaning(stage_.node(one).read_file(path)) ==
+               lines_with_meaning(stage_.node(other).read_file(path));
+    });
+}
+
 Scene Observer::scene() {
     Scene scene;
     for (unsigned node = 1; node <= stage_.members(); ++node) {
@@ -144,6 +171,7 @@ Scene Observer::scene() {
         if (run.span.until == kNever)
             (run.is_address ? scene.addresses : scene.services)[run.group].insert(run.node);
     scene.keys_agree = keys_agree();
+    scene.writes_wait = stage_.database() != nullptr && !stage_.database()->has_written_lately();
     return scene;
 }
 

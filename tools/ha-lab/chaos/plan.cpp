@@ -14,11 +14,19 @@ constexpr Time kLastBeginning = 13s;
 // takeover. So some rounds have only steps that move nothing, and some have a single fault.
 enum class Style { kMixed, kGentle, kSingle };
 
+// It has lots of its own, so that a plain round does not depend on the other themes.
+Theme draw_theme(std::uint64_t seed) {
+    const std::uint64_t lot = sim::Prng(~seed).below(100);
+    return lot < 12 ? Theme::kCut : lot < 32 ? Theme::kRollback : Theme::kPlain;
+}
+
 class RoundPlanner {
   public:
-    RoundPlanner(const Profile& profile, std::uint64_t seed) : profile_(profile), prng_(seed) {
+    RoundPlanner(const Profile& profile, std::uint64_t seed, Theme theme)
+        : profile_(profile), prng_(seed), theme_(theme == Theme::kAny ? draw_theme(seed) : theme) {
         const std::uint64_t lot = prng_.below(100);
         style_ = lot < 8 ? Style::kSingle : lot < 25 ? Style::kGentle : Style::kMixed;
+        if (theme_ != Theme::kPlain) style_ = Style::kMixed;
         focus_ = any_node();
         desk_ = any_node();
         if (profile.changes_nodes && desk_ == kGuest) desk_ = 1;
@@ -39,11 +47,20 @@ class RoundPlanner {
     std::vector<Step> plan() {
         if (style_ == Style::kSingle) {
             Step step = make_step(draw_kind(kIsTakenOver), 0s);
-            step.lasts = kTakeoverLimit + 500ms;
+            step.lasts = takeover_limit(profile_) + 500ms;
             return {step};
         }
+        if (theme_ == Theme::kCut) add_cut_and_fault();
+        if (theme_ == Theme::kRollback) add_rollback();
+        if (theme_ == Theme::kPlain) add_at_random(prng_.between(3, 6));
+        std::ranges::stable_sort(steps_, {}, &Step::at);
+        return steps_;
+    }
+
+  private:
+    void add_at_random(std::int64_t count) {
         Time at = 0s;
-        for (auto left = prng_.between(3, 6); left > 0; --left) {
+        for (auto left = count; left > 0; --left) {
             const Step step = make_step(draw_kind(), at);
             add_with_followers(step);
             if (step.kind->has(kSlowsService) && prng_.chance(600)) add_loss_during(step);
@@ -51,16 +68,82 @@ class RoundPlanner {
             // Most steps fall into the one before; some come just after its repair.
             at = (prng_.chance(800) ? step.at : step.at + step.lasts) + draw_gap();
         }
-        std::ranges::stable_sort(steps_, {}, &Step::at);
-        return steps_;
     }
 
-  private:
+    // Every length is as likely as any other, because a gap between two rules may be anywhere.
+    void add_cut_and_fault() {
+        Step cut = make_step(draw_kind(kCutsHeartbeats), 0s);
+        cut.lasts = between(kDeadtime / 10, 3 * kDeadtime);
+        add(cut);
+        // What a cut hits depends on its place between two heartbeats, so it often comes again.
+        const Time flaps_until = prng_.chance(600) ? kLastBeginning : 0s;
+        for (;;) {
+            const Time next = cut.at + cut.lasts + between(kDeadtime / 2, kDeadtime);
+            if (next > flaps_until) break;
+            cut.at = next;
+            add(cut);
+        }
+        focus_ = cut.other;
+        const Kind& kind = draw_kind(prng_.chance(700) ? kIsTakenOver : kIsProblem);
+        Step fault = make_step(kind, cut.at + cut.lasts + between(1ms, kDeadtime / 2));
+        fault.lasts = draw_length(Length::kLong);
+        steps_.push_back(fault);
+    }
+
+    // One in a round: a second one could erase all that the cluster knows of the first. It comes
+    // late, so that the backup lacks commits whose position has been saved.
+    void add_rollback() {
+        const Kind& kind = draw_kind(0, /*touches_disk=*/true);
+        Step step = make_step(kind, between(kDeadtime, kLastBeginning));
+        if (profile_.changes_nodes) {
+            // The guest's disks are wiped when it leaves, and older files name other nodes.
+            if (step.node == kGuest) step.node = desk_;
+            step.other = kGuest - step.node;
+            if (kind.restores != 0) step.choice = kLatestBackup;
+        }
+        if (kind.has(kBootsTwice)) step.lasts *= 2;  // a new copy has time to get in sync
+        Time leaves = kind.has(kBootsTwice) ? step.at + step.lasts : step.at;
+        if (!kind.has(kEndsSuite)) {
+            // The witness has something to forget only if it has voted.
+            leaves = step.at / 2;
+            step.at = leaves + draw_length(Length::kLong);
+            add_outage(step.node, leaves, step.at + step.lasts);
+        }
+        steps_.push_back(step);
+        add_outage_of_others(step.node, leaves, step.at + step.lasts);
+        add_at_random(prng_.between(0, 2));
+    }
+
+    // A primary that runs corrects an old disk at once. So the others mostly go too: before the
+    // node, with it, or just before it returns. They are back with it, or when it has acted alone.
+    void add_outage_of_others(unsigned node, Time leaves, Time returns) {
+        const std::uint64_t lot = prng_.below(100);
+        if (lot < 20) return;
+        const Time from = lot < 35   ? between(0s, leaves)
+                          : lot < 70 ? leaves - between(1ms, 100ms)
+                                     : returns - between(400ms, kDeadtime / 2);
+        const Time later =
+            prng_.chance(600) ? between(0s, kDeadtime) : draw_length(Length::kLong) + 2 * kDeadtime;
+        for (unsigned other = 1; other <= profile_.nodes; ++other)
+            if (other != node && (other != kGuest || prng_.chance(500)))
+                add_outage(other, from, returns + later);
+    }
+
+    void add_outage(unsigned node, Time from, Time until) {
+        Step outage = make_step(draw_kind(kLosesMemory), from);
+        outage.lasts = until - from;
+        outage.node = node;
+        outage.other = node % profile_.nodes + 1;
+        steps_.push_back(outage);
+    }
+
     Time between(Time low, Time high) { return Time(prng_.between(low.count(), high.count())); }
     unsigned any_node() { return 1 + static_cast<unsigned>(prng_.below(profile_.nodes)); }
 
     [[nodiscard]] bool allows(const Kind& kind) const {
         if (kind.has(kChangesNodes)) return false;
+        // After a rollback it may be the last copy, and the admin looks before he discards that.
+        if (kind.has(kDiscardsCopy) && theme_ == Theme::kRollback) return false;
         if (kind.fits != nullptr && !kind.fits(profile_)) return false;
         return style_ != Style::kGentle ||
                (!kind.has(kMovesAny | kMovesGroup) && kind.brings.empty());
@@ -68,12 +151,13 @@ class RoundPlanner {
 
     // Each kind draws as many lots as its weight, by its name, and the highest lot wins. So a new
     // row of the table changes only the rounds in which it wins, and most seeds keep their meaning.
-    const Kind& draw_kind(Effects needed = 0) {
+    const Kind& draw_kind(Effects needed = 0, bool touches_disk = false) {
         const std::uint64_t salt = prng_.next();
         const Kind* winner = &kinds().front();
         std::uint64_t highest = 0;
         for (const Kind& kind : kinds()) {
             if (!allows(kind) || (kind.effects & needed) != needed) continue;
+            if (kind.has(kTouchesDisk) != touches_disk) continue;
             std::uint64_t seed = salt;
             for (const char letter : kind.name)
                 seed = seed * 131 + static_cast<unsigned char>(letter);
@@ -160,6 +244,7 @@ class RoundPlanner {
 
     const Profile& profile_;
     sim::Prng prng_;
+    Theme theme_;
     Style style_ = Style::kMixed;
     unsigned focus_ = 1;
     unsigned desk_ = 1;
@@ -168,11 +253,13 @@ class RoundPlanner {
 
 }  // namespace
 
-Plan make_plan(const Profile& profile, std::uint64_t seed, unsigned rounds) {
-    sim::Prng prng(seed * 64 + std::uint64_t{profile.nodes} * 2 + (profile.witness ? 1 : 0));
+Plan make_plan(const Profile& profile, std::uint64_t seed, unsigned rounds, Theme theme) {
+    std::uint64_t salt = std::uint64_t{profile.nodes} * 2 + (profile.witness ? 1 : 0);
+    if (profile.has_database) salt += profile.changes_nodes || profile.is_routed ? 32U : 16U;
+    sim::Prng prng(seed * 64 + salt);
     Plan plan{.profile = profile, .seed = seed, .auto_failback = prng.chance(600)};
     for (unsigned n = 0; n < rounds; ++n) {
-        RoundPlanner round(profile, prng.next());
+        RoundPlanner round(profile, prng.next(), theme);
         const Effects change = n % 2 == 0 ? kRemovesGuest : kAddsGuest;
         plan.rounds.push_back(profile.changes_nodes ? round.plan_with(change) : round.plan());
     }

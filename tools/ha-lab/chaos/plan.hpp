@@ -1,7 +1,8 @@
 // The plan of a history: rounds of steps that overlap and repeat. Each round begins with a cluster
 // at rest, and repairs all that it breaks.
 //
-// A plan is a pure function of profile and seed. More rounds leave the first ones as they are.
+// A plan is a pure function of profile, seed and theme. More rounds leave the first ones as they
+// are.
 #pragma once
 
 #include <cstdint>
@@ -12,6 +13,14 @@
 
 namespace hb::chaos {
 
+// What a round is built around.
+enum class Theme {
+    kAny,       // each round draws one
+    kPlain,     // steps at random
+    kCut,       // a cut of any length, and a second fault right after its repair
+    kRollback,  // a disk goes back or is missing, most often while the other nodes are away too
+};
+
 struct Plan {
     Profile profile;
     std::uint64_t seed = 0;
@@ -19,7 +28,8 @@ struct Plan {
     std::vector<std::vector<Step>> rounds;  // the steps of each in the order of their beginnings
 };
 
-[[nodiscard]] Plan make_plan(const Profile& profile, std::uint64_t seed, unsigned rounds);
+[[nodiscard]] Plan make_plan(const Profile& profile, std::uint64_t seed, unsigned rounds,
+                             Theme theme = Theme::kAny);
 
 // The same plan without the steps of these kinds; the others keep their times.
 [[nodiscard]] Plan without(Plan plan, const std::vector<std::string>& names);

@@ -13,7 +13,6 @@ namespace hb::chaos {
 namespace {
 
 constexpr Time kTick = 25ms;
-constexpr Time kBetweenLooks = 500ms;
 // The suite may wait a minute before it tries a failed start again.
 constexpr Time kRecoveryLimit = 90s;
 // A witness that was lost stays aside for longer each time. A round may begin without it.
@@ -45,14 +44,18 @@ class Player {
             record_.rounds.emplace_back();
             stage_.open();
             finish_round();
+            for (const std::vector<Step>& steps : plan_.rounds)
+                back_up(steps, kFirstBackup);
             for (const std::vector<Step>& steps : plan_.rounds) {
                 if (!history_.violations.empty()) break;
+                back_up(steps, kLatestBackup);
                 play_round(steps);
                 finish_round();
             }
         } catch (const std::exception& e) {
             history_.violations.push_back({clock_.now(), e.what(), "the lab failed"});
         }
+        if (!history_.violations.empty()) log_last_words();
         copy_log();
     }
 
@@ -63,7 +66,15 @@ class Player {
         bool is_repair = false;
     };
 
+    // Only what these steps will restore, since a database takes its time.
+    void back_up(const std::vector<Step>& steps, std::string_view backup) {
+        for (const Step& step : steps)
+            if (step.kind->restores != 0 && step.choice == backup)
+                stage_.back_up(step.node, step.kind->restores, step.choice);
+    }
+
     void play_round(const std::vector<Step>& steps) {
+        admin_.begin_round();
         const Time began = clock_.now();
         const bool counts = witness_counts(record_.rounds.back().last);
         record_.rounds.push_back({.span = {began, kNever}, .witness_counts = counts});
@@ -102,13 +113,33 @@ class Player {
         for (const Act* act : so_far.acts()) {
             Step step = act->step;
             const auto nodes = scene.services.find(step.group);
-            if (step.kind->taken_back_by.empty() || nodes == scene.services.end() ||
-                nodes->second.size() < 2 || !nodes->second.contains(step.node) ||
-                !copy_is_left_alone(record_, *act))
+            if (!step.kind->has(kStartsCopy) || step.kind->taken_back_by.empty() ||
+                nodes == scene.services.end() || nodes->second.size() < 2 ||
+                !nodes->second.contains(step.node) || !copy_is_left_alone(record_, *act))
                 continue;
             step.kind = find_kind(step.kind->taken_back_by);
             return begin(step);
         }
+    }
+
+    // The suite takes restored files for an edit, and overwrites no edit.
+    void take_back_files() {
+        const Circumstances so_far(record_, clock_.now());
+        for (const Act* act : so_far.acts()) {
+            Step step = act->step;
+            if (!step.kind->has(kRevertsFiles) || observer_.files_agree(step.node, step.other))
+                continue;
+            step.kind = find_kind(step.kind->taken_back_by);
+            return begin(step);
+        }
+    }
+
+    // A round with a database is not at rest before its commits have been counted.
+    bool audit(Round& round) {
+        if (stage_.database() == nullptr) return true;
+        round.audit = stage_.database()->audit(round.last.looks.front());
+        round.last.writes_wait = !round.audit;
+        return round.audit.has_value();
     }
 
     // The suite of a removed host looks after nothing that other programs have started there.
@@ -126,7 +157,7 @@ class Player {
             if (now >= then) return;
             // A look takes time, and must not delay a step that is due.
             if (looks && now >= next_look_ && then - now > 4 * kTick) {
-                next_look_ = now + kBetweenLooks;
+                next_look_ = now + between_looks_;
                 const unsigned node = turns_++ % plan_.profile.nodes + 1;
                 record_.looks.push_back(observer_.look(node));
                 note_processes(node);
@@ -147,8 +178,9 @@ class Player {
         const Time repaired = clock_.now();
         // A change that is taken back has several phases to wait out, and is then made again.
         const Time limit = kRecoveryLimit * (plan_.profile.changes_nodes ? 2 : 1);
+        Time files_due = kWaitForCopies;
         for (unsigned calm = 0;;) {
-            wait_until(clock_.now() + kBetweenLooks, false);
+            wait_until(clock_.now() + between_looks_, false);
             Scene& scene = round.last = observer_.scene();
             scene.unfinished = admin_.unfinished();
             scene.witness_is_due =
@@ -161,13 +193,19 @@ class Player {
             const Time waited = clock_.now() - repaired - stalls_.stalled_since(repaired);
             const bool awaits_witness =
                 plan_.profile.witness && !witness_counts(scene) && waited < kWaitForWitness;
-            if (calm >= kScenesOfRest && !awaits_witness) return;
+            if (calm >= kScenesOfRest && !awaits_witness) {
+                if (audit(round)) return;
+                calm = 0;
+            }
             if (calm > 0) continue;
             round.at_rest.clear();
             if (waited > limit || !record_.deaths.empty()) return;
             admin_.tidy_up(scene);
             if (waited > kWaitForCopies) dismiss_outsider(scene);
             if (waited > kWaitForCopies) take_back_copy(scene);
+            if (waited < files_due) continue;
+            files_due = waited + 3 * kWaitForCopies;
+            take_back_files();
         }
     }
 
@@ -178,7 +216,21 @@ class Player {
         record_.runs = observer_.runs();
         record_.commands = admin_.commands();
         record_.stalls = stalls_.stalls();
+        record_.erasures = stage_.erasures();
+        if (stage_.database() != nullptr) record_.commits = stage_.database()->commits();
         history_.violations = judge(record_);
+    }
+
+    void log_last_words() {
+        const std::string commands =
+            fmt::format("{0} status; {0} data; tail -n 40 {1}/postgresql.log", kHactl,
+                        lab::ReplicatedPostgresql::kDriverFiles);
+        for (unsigned n = 1; n <= plan_.profile.nodes; ++n) {
+            lab::Node& node = stage_.node(n);
+            if (node.is_on())
+                stage_.lab().log().write(node.name(),
+                                         node.run({"sh", "-c", commands}, kPatience).out);
+        }
     }
 
     // The log gets the times of the story.
@@ -197,6 +249,7 @@ class Player {
     Stage stage_;
     Observer observer_{stage_, clock_};
     Admin admin_{stage_, observer_, clock_};
+    const Time between_looks_ = plan_.profile.has_database ? 1000ms : 500ms;
     Time next_look_{};
     unsigned turns_ = 0;
     bool witness_was_lost_ = false;

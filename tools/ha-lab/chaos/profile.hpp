@@ -19,7 +19,21 @@ struct Profile {
     bool witness = false;
     bool changes_nodes = false;  // the guest is removed in one round, and added in the next
     bool is_routed = false;      // BIRD announces the address
+    bool has_database = false;   // the workload: kDataGroup begins with a replicated PostgreSQL
+
+    [[nodiscard]] constexpr Profile with_database(bool has = true) const {
+        Profile profile = *this;
+        profile.has_database = has;
+        return profile;
+    }
 };
+
+// Each profile is played with each of these.
+struct Workload {
+    std::string_view name;
+    bool has_database = false;
+};
+inline constexpr std::array kWorkloads = {Workload{"services"}, Workload{"postgresql", true}};
 
 inline constexpr std::array kProfiles = {
     Profile{"pair", 2, false}, Profile{"witness", 2, true}, Profile{"three", 3, false},
@@ -35,6 +49,7 @@ struct Group {
 };
 
 inline constexpr std::array kGroups = {Group{"web", 1, "10.77.0.100"}, Group{"jobs", 2, ""}};
+inline constexpr std::string_view kDataGroup = kGroups.front().name;
 
 [[nodiscard]] constexpr std::string_view address_of(const Group& group, const Profile& profile) {
     return profile.is_routed && !group.address.empty() ? "192.0.2.10" : group.address;
@@ -45,7 +60,10 @@ inline constexpr Time kDeadtime = 2s;
 inline constexpr Time kHandover = 2s;
 // The longest stop for which docs/promises.md says "never" of a node that is cut off.
 inline constexpr Time kLongestSafeStop = kDeadtime / 4 + kHandover;
-// The groups of a lost node run elsewhere after this time. Half of it is for a busy machine.
-inline constexpr Time kTakeoverLimit = 2 * (kDeadtime + kLongestSafeStop);
+// The groups of a lost node run elsewhere after this time. Half of it is for a busy machine. A
+// database has to be promoted besides, and to be found by its clients.
+[[nodiscard]] constexpr Time takeover_limit(const Profile& profile) {
+    return 2 * (kDeadtime + kLongestSafeStop) + (profile.has_database ? 6s : 0s);
+}
 
 }  // namespace hb::chaos

@@ -39,6 +39,31 @@ struct Run {
     Time stop_began = kNever;  // never: it still runs, died, or lost power
 };
 
+// A commit, from its sending until its acknowledgement.
+struct Commit {
+    long number = 0;
+    unsigned node = 0;
+    std::string promotion;  // differs each time that a node has become the primary
+    Span span;
+};
+using Numbers = std::set<long>;  // of commits
+
+// A fault or an admin, and not the suite, has done away with a copy of the data.
+struct Erasure {
+    Time at{};
+    Numbers erased;
+    std::vector<Numbers> left;  // what each remaining copy had then
+};
+
+// Where the commits are when a round has come to rest.
+struct Audit {
+    Time at{};
+    Numbers served;
+    std::map<unsigned, Numbers> in_sync;  // in the files of the copies that are said to be
+    Numbers rewound;                      // in the WAL that rewinds have kept
+    std::set<unsigned> filled_mount_points;
+};
+
 struct Command {
     Step step;             // the one that it belongs to
     bool is_undo = false;  // or a remedy: it claims nothing
@@ -48,6 +73,15 @@ struct Command {
     std::optional<int> exit_code;
     bool keys_agree = true;   // on the disks of all nodes, at its end
     bool is_tidying = false;  // it was given after the round, and is in no plan
+    std::optional<Erasure> gives_up;
+};
+
+// What a node says of the copies of the data.
+struct DataLook {
+    unsigned primary = 0;  // 0: none
+    std::set<unsigned> in_sync;
+    std::set<unsigned> need_admin;
+    bool all_follow = true;  // each other copy is good, and a replica
 };
 
 // One answer of `hactl status --json`.
@@ -62,6 +96,7 @@ struct Look {
     std::set<std::string> problems;
     unsigned configured = 0;           // nodes
     std::optional<unsigned> next_hop;  // of the routed address at the router, at that time
+    std::optional<DataLook> data;
 };
 
 // The whole cluster at one time.
@@ -73,6 +108,7 @@ struct Scene {
     bool witness_is_due = false;  // there is one, and it was never lost
     std::set<unsigned> without_last_edit;
     std::vector<std::string> unfinished;  // commands that the admin has not got through
+    bool writes_wait = false;  // there is a database, and its clients get no commit through
 };
 
 // A daemon, or hb-master, at one time.
@@ -99,6 +135,7 @@ struct Round {
     bool witness_counts = false;  // at its beginning
     Scene last;
     std::vector<Sighting> at_rest;  // each with the least figures that were seen at its end
+    std::optional<Audit> audit;
 };
 
 struct Record {
@@ -112,6 +149,8 @@ struct Record {
     std::vector<Sighting> sightings;
     std::vector<Death> deaths;
     std::vector<Span> stalls;  // in which the machine did not run a small program in time
+    std::vector<Commit> commits;
+    std::vector<Erasure> erasures;
 };
 
 }  // namespace hb::chaos

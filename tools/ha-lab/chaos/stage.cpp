@@ -27,17 +27,21 @@ lab::ClusterConfig configuration(const Plan& plan) {
     config.media = {"bcast eth0 eth1"};
     config.auto_failback = plan.auto_failback ? "on" : "off";
     config.more = {fmt::format("handover {}ms", kHandover.count()), "monitor 1s"};
-    config.authkeys = "auth 1\n1 hmac-sha256 8c1f5e0b7a9d4c36e2b8f1a04d7c9e53\n";
+    config.authkeys =
+        "auth 1\n1 hmac-sha256 8c1f5e0b7a9d4c36e2b8f1a04d7c9e5361d0a7f3b94e28c5d7f60a1e3b8c4927\n";
     config.groups.clear();
     for (const Group& group : kGroups) {
-        // The address comes first, so that it protects the service during its start and its stop.
+        // The address comes before the service, so that it protects that during its start and its
+        // stop.
         const std::string address =
             group.address.empty() ? ""
             : plan.profile.is_routed
                 ? fmt::format("RoutedAddress::{} ", address_of(group, plan.profile))
                 : fmt::format("{}/24/eth0 ", group.address);
+        const bool has_data = plan.profile.has_database && group.name == kDataGroup;
         config.groups.push_back(
-            {group.preferred, fmt::format("{0} = {1}service::{0}", group.name, address)});
+            {group.preferred, fmt::format("{0} = {1}{2}service::{0}", group.name,
+                                          has_data ? Database::resource() + " " : "", address)});
     }
     return config;
 }
@@ -52,14 +56,17 @@ Stage::Stage(const Plan& plan, const std::string& programs, const Clock& clock)
     : clock_(clock),
       profile_(plan.profile),
       lab_({.nodes = plan.profile.nodes, .programs = programs}),
-      cluster_(lab_, configuration(plan)) {
+      cluster_(lab_, configuration(plan)),
+      witness_(plan.profile.witness ? std::make_unique<lab::WitnessHost>(lab_) : nullptr),
+      disks_(lab_, witness_ ? witness_->state_directory() : Disks::Path()) {
     cluster_.write_script(kScriptPath, std::string(kServiceScript));
     for (unsigned n = 1; n <= lab_.size(); ++n) {
         hosts_[n] = {};
         for (const Group& group : kGroups)
             node(n).write_file(diary_path(group.name), "");
     }
-    if (plan.profile.witness) witness_.emplace(lab_);
+    if (plan.profile.has_database)
+        database_ = std::make_unique<Database>(cluster_, disks_, clock_, address(kGroups.front()));
     if (!plan.profile.is_routed) return;
     bgp_ = std::make_unique<lab::BgpNetwork>(lab_, lab::BgpOptions{.keeps_segment = true});
     for (unsigned n = 1; n <= lab_.size(); ++n) {
@@ -165,6 +172,7 @@ void Stage::accept_invitation() {
 
 void Stage::dismiss_guest() {
     power_off(kGuest);
+    restore(kGuest, kVolume, "nothing");
     boot(kGuest);
     node(kGuest).run({"rm", "-rf", kHaCfPath, "/var/lib/ha-suite"}, kPatience);
     invitation_.clear();
@@ -200,6 +208,11 @@ void Stage::split(unsigned n, std::vector<unsigned> from) {
         for (unsigned other = 1; other <= lab_.size(); ++other)
             if (other != n) from.push_back(other);
     lab_.split({n}, from);
+}
+
+void Stage::block_replication(unsigned n, bool blocked) {
+    hosts_.at(n).replicates = !blocked;
+    if (node(n).is_on()) database_->block_replication(n, blocked);
 }
 
 void Stage::allow_bgp(unsigned n, bool allowed) {
@@ -250,6 +263,8 @@ void Stage::boot(unsigned n) {
     for (const auto& [cable, carrier] : host.pulled)
         node(n).pull(cable, carrier);
     if (host.dropped) node(n).block_heartbeats(*host.dropped);
+    if (database_) database_->boot(n, host.has_volume);
+    if (!host.replicates) database_->block_replication(n, true);
 }
 
 void Stage::kill(unsigned n, const std::string& daemon) {
@@ -280,6 +295,31 @@ void Stage::stop_suite(unsigned n) {
 void Stage::run_witness(bool runs) {
     witness_->kill();
     if (runs) witness_->start();
+}
+
+// --- disks ---------------------------------------------------------------------------------------
+
+// The server stands still meanwhile, so the backup is what a snapshot of the volume would be.
+void Stage::back_up(unsigned n, Parts parts, const std::string& backup) {
+    const bool pauses = node(n).is_on() && (parts & (kData | kVolume)) != 0;
+    if (pauses) node(n).signal("postgres", SIGSTOP);
+    disks_.back_up(n, parts, backup);
+    if (pauses) node(n).signal("postgres", SIGCONT);
+}
+
+void Stage::restore(unsigned n, Parts parts, const std::string& backup) {
+    if ((parts & kConfiguration) != 0) last_edit_.clear();  // no other node may have got it
+    if (!database_ || (parts & (kData | kVolume)) == 0) return disks_.restore(n, parts, backup);
+    Erasure erasure{clock_.now(), database_->on_volume(n)};
+    disks_.restore(n, parts, backup);
+    for (unsigned each = 1; each <= lab_.size(); ++each)
+        erasure.left.push_back(database_->in_copy(each));
+    erasures_.push_back(std::move(erasure));
+}
+
+void Stage::copy_files(unsigned from, unsigned to) {
+    for (const std::string path : kConfigurationFiles)
+        node(to).write_file(path, node(from).read_file(path), path.ends_with("keys") ? 0600 : 0644);
 }
 
 // --- behind the suite's back ---------------------------------------------------------------------

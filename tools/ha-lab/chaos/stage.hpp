@@ -13,12 +13,15 @@
 #include "tests/lab/cluster.hpp"
 #include "tests/lab/witness_host.hpp"
 #include "tools/ha-lab/chaos/clock.hpp"
+#include "tools/ha-lab/chaos/database.hpp"
 #include "tools/ha-lab/chaos/plan.hpp"
 #include "tools/ha-lab/chaos/record.hpp"
 
 namespace hb::chaos {
 
 inline constexpr const char* kHactl = "/media/bin/hactl";
+inline constexpr std::array kConfigurationFiles = {"/etc/ha.d/ha.cf", "/etc/ha.d/haresources",
+                                                   "/etc/ha.d/authkeys"};
 // A busy machine runs a small command within this time.
 inline constexpr Time kPatience = 120s;
 
@@ -51,6 +54,9 @@ class Stage final : public Hands {
     [[nodiscard]] std::optional<unsigned> next_hop() const;
     // The line that was written into haresources last.
     [[nodiscard]] const std::string& last_edit() const { return last_edit_; }
+    // Null if the workload has none.
+    [[nodiscard]] Database* database() { return database_.get(); }
+    [[nodiscard]] const std::vector<Erasure>& erasures() const { return erasures_; }
 
     void pull(unsigned node, Wire wire, bool keeps_carrier) override;
     void plug(unsigned node, Wire wire) override;
@@ -59,6 +65,12 @@ class Stage final : public Hands {
     void heal() override { lab_.heal(); }
     void power_off(unsigned node) override;
     void boot(unsigned node) override;
+    void back_up(unsigned node, Parts parts, const std::string& backup) override;
+    void restore(unsigned node, Parts parts, const std::string& backup) override;
+    void attach_volume(unsigned node, bool attached) override {
+        hosts_.at(node).has_volume = attached;
+    }
+    void block_replication(unsigned node, bool blocked) override;
     void kill(unsigned node, const std::string& daemon) override;
     void kill_everything(unsigned node) override;
     void stop_suite(unsigned node) override;
@@ -73,6 +85,7 @@ class Stage final : public Hands {
     void set_address(unsigned node, const std::string& group, bool present) override;
     void edit_files(unsigned node) override;
     void edit_setting(unsigned n) override;
+    void copy_files(unsigned from, unsigned to) override;
 
   private:
     struct Host {
@@ -85,6 +98,8 @@ class Stage final : public Hands {
         std::shared_ptr<lab::Process> cleaning;
         std::shared_ptr<lab::Process> joining;
         unsigned starts = 0;
+        bool has_volume = true;
+        bool replicates = true;
         bool has_sessions = true;
         bool wants_bird = true;
         std::optional<Time> bird_due;  // it does not run, and may be started then
@@ -98,8 +113,11 @@ class Stage final : public Hands {
     Profile profile_;
     lab::Lab lab_;
     lab::Cluster cluster_;
-    std::optional<lab::WitnessHost> witness_;
+    std::unique_ptr<lab::WitnessHost> witness_;
+    Disks disks_;
     std::unique_ptr<lab::BgpNetwork> bgp_;
+    std::unique_ptr<Database> database_;
+    std::vector<Erasure> erasures_;
     std::map<unsigned, Host> hosts_;
     std::size_t log_read_ = 0;
     std::string invitation_;

@@ -41,6 +41,22 @@ void tell_run(const Run& run, std::vector<Remark>& lines) {
     tell(run.span.until, run.stop_began == kNever ? "has lost" : "has stopped");
 }
 
+// One line for the first and one for the last commit of each primary.
+void tell_primaries(const Record& record, std::vector<Remark>& lines) {
+    std::map<std::string, std::pair<const Commit*, const Commit*>> terms;
+    for (const Commit& commit : record.commits)
+        terms.try_emplace(commit.promotion, &commit, &commit).first->second.second = &commit;
+    const auto tell = [&](const Commit* commit, std::string_view which) {
+        lines.push_back(
+            {commit->span.until, fmt::format("    node{} acknowledges its {} commit, {}",
+                                             commit->node, which, commit->number)});
+    };
+    for (const auto& [promotion, ends] : terms) {
+        tell(ends.first, "first");
+        tell(ends.second, "last");
+    }
+}
+
 }  // namespace
 
 std::string tell_plan(const Plan& plan) {
@@ -69,6 +85,7 @@ std::string tell_history(const Record& record, const Violations& violations) {
         tell_step(act.step, act.span, lines);
     for (const Run& run : record.runs)
         tell_run(run, lines);
+    tell_primaries(record, lines);
     for (const Command& command : record.commands) {
         if (command.is_tidying)
             lines.push_back({command.span.from,

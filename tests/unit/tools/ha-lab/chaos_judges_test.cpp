@@ -118,6 +118,18 @@ TEST(ChaosJudges, a_witness_that_was_lost_promises_nothing) {
     EXPECT_EQ(aside.verdict(), "");
 }
 
+TEST(ChaosJudges, a_short_cut_leaves_the_witness_in_use) {
+    const auto aside_after = [](const char* fault, Time until) {
+        Case c(kWithWitness);
+        c.did(fault, 2, {12s, until}).said_all_well({16s, 16s});
+        c.record.looks[0].problems = {"witness-aside"};
+        return c.verdict();
+    };
+    EXPECT_EQ(aside_after("all-cables", 13300ms), "witness aside");
+    EXPECT_EQ(aside_after("all-cables", 15s), "");
+    EXPECT_EQ(aside_after("witness-cable", 13300ms), "");
+}
+
 TEST(ChaosJudges, a_slow_stop_excuses_two_runs_and_a_late_one_does_not) {
     EXPECT_EQ(web_twice(kThree, "all-cables").stopped_web({14s, 18s}).verdict(), "");
     EXPECT_EQ(web_twice(kThree, "all-cables").stopped_web({16s, 18s}).verdict(), "two runs");
@@ -158,6 +170,118 @@ TEST(ChaosJudges, a_machine_that_stalls_is_no_fault_of_the_suite) {
     EXPECT_EQ(Case(kPair).stopped_web({20s, 20s}).stalled({16s, 19s}).verdict(), "");
 }
 
+TEST(ChaosJudges, a_stall_excuses_only_an_overlap_near_it) {
+    Case c(kThree);
+    c.did("all-cables", 1, {30s, 39s}).ran("web", 2, {35s, 39s});
+    EXPECT_EQ(Case(c).stalled({12s, 13s}).verdict(), "two runs");
+    EXPECT_EQ(Case(c).stalled({31s, 32s}).verdict(), "");
+}
+
+TEST(ChaosJudges, a_stalled_round_never_passes) {
+    const auto tally = [](const Case& c) {
+        const Tally rounds = tally_rounds(c.record, judge(c.record));
+        return std::vector{rounds.passed, rounds.failed, rounds.not_judged};
+    };
+    using ::testing::ElementsAre;
+    EXPECT_THAT(tally(Case(kPair).stalled({1s, 2s})), ElementsAre(1, 0, 0));
+    EXPECT_THAT(tally(Case(kPair).stalled({30s, 31s})), ElementsAre(0, 0, 1));
+    EXPECT_THAT(tally(web_twice(kThree, "split").stalled({30s, 31s})), ElementsAre(0, 1, 0));
+    EXPECT_TRUE((Tally{.passed = 2, .not_judged = 2}.has_judged(50)));
+    EXPECT_FALSE((Tally{.passed = 2, .not_judged = 3}.has_judged(50)));
+}
+
+Numbers numbers_up_to(long last) {
+    Numbers numbers;
+    for (long number = 1; number <= last; ++number)
+        numbers.insert(number);
+    return numbers;
+}
+
+// node1 acknowledges commit N in second N, until the fault at 40 s. The first `served` are left.
+Case commits_after(const char* fault, long served) {
+    Case c(kWithWitness.with_database());
+    c.did(fault, 1, {40s, 45s});
+    for (const long number : numbers_up_to(39))
+        c.record.commits.push_back({number, 1, "first", {number * 1s, number * 1s + 5ms}});
+    c.record.rounds[1].audit = Audit{.at = 59s, .served = numbers_up_to(served)};
+    return c;
+}
+
+TEST(ChaosJudges, without_a_rollback_nothing_excuses_a_lost_commit) {
+    for (const char* fault : {"power-off", "volume-missing"}) {
+        EXPECT_EQ(commits_after(fault, 39).verdict(), "");
+        Case c = commits_after(fault, 38);
+        c.stalled({39s, 45s}).record.rounds[1].audit->rewound = {39};
+        EXPECT_EQ(c.verdict(), "lost commit");
+    }
+}
+
+TEST(ChaosJudges, a_rollback_excuses_only_commits_whose_last_copy_it_took) {
+    const auto with_peer_up_to = [](long last) {
+        Case c = commits_after("restore-data", 10);
+        c.record.erasures = {{40s, numbers_up_to(39), {numbers_up_to(10), numbers_up_to(last)}}};
+        return c.verdict();
+    };
+    EXPECT_EQ(with_peer_up_to(10), "");
+    EXPECT_EQ(with_peer_up_to(11), "");  // the last row may be there without its commit
+    EXPECT_EQ(with_peer_up_to(12), "lost commit");
+}
+
+TEST(ChaosJudges, only_new_commits_may_be_left_in_the_wal_of_a_rewind) {
+    const auto with = [](long served, long rewound) {
+        Case c = commits_after("restore-data", served);
+        c.record.rounds[1].audit->rewound = numbers_up_to(rewound);
+        return c.verdict();
+    };
+    EXPECT_EQ(with(29, 39), "");
+    EXPECT_EQ(with(28, 39), "lost commit");
+    EXPECT_EQ(with(29, 38), "lost commit");
+}
+
+TEST(ChaosJudges, an_admin_gives_up_only_what_the_discarded_copy_had) {
+    const auto with = [](long discarded, int exit_code) {
+        Case c = commits_after("restore-data", 10);
+        c.asked("data-rebuild", {50s, 51s}, exit_code).record.commands[0].gives_up =
+            Erasure{50s, numbers_up_to(discarded), {numbers_up_to(10)}};
+        return c.verdict();
+    };
+    EXPECT_EQ(with(39, 0), "");
+    EXPECT_EQ(with(30, 0), "lost commit");
+    EXPECT_EQ(with(39, 3), "lost commit");
+}
+
+TEST(ChaosJudges, a_copy_is_complete_and_on_its_volume) {
+    Case c = commits_after("volume-missing", 39);
+    c.record.rounds[1].audit->in_sync[2] = numbers_up_to(38);
+    c.record.rounds[1].audit->filled_mount_points = {1};
+    EXPECT_EQ(c.verdict(), "lost commit, bare mount point");
+}
+
+TEST(ChaosJudges, only_a_forgotten_vote_excuses_two_primaries) {
+    const auto after = [](const char* fault) {
+        Case c = commits_after(fault, 41);
+        c.record.commits.push_back({40, 2, "second", {42s, 43s}});
+        c.record.commits.push_back({41, 1, "first", {44s, 45s}});
+        return c.verdict();
+    };
+    EXPECT_EQ(after("split"), "two primaries");
+    EXPECT_EQ(after("restore-data"), "two primaries");
+    EXPECT_EQ(after("restore-witness"), "");
+}
+
+TEST(ChaosJudges, writes_go_on_without_the_primary_if_there_is_an_arbiter) {
+    const auto without_primary = [](const Profile& profile) {
+        return Case(profile.with_database())
+            .did("power-off", 1, {12s, 30s})
+            .stopped_web({12s, 12s});
+    };
+    EXPECT_EQ(without_primary(kPair).verdict(), "");
+    Case c = without_primary(kWithWitness);
+    EXPECT_EQ(c.ran("web", 2, {17s}).verdict(), "no takeover");
+    c.record.commits = {{1, 2, "second", {18s, 19s}}};
+    EXPECT_EQ(c.verdict(), "");
+}
+
 TEST(ChaosJudges, the_groups_of_a_lost_node_are_taken_over) {
     Case c(kPair);
     c.did("power-off", 1, {12s, 30s}).stopped_web({12s, 12s});
@@ -186,6 +310,8 @@ TEST(ChaosJudges, a_round_ends_with_a_whole_cluster) {
         [](Scene& s) { s.looks[0].members = 1; },
         [](Scene& s) { s.looks[1].running["web"] = 2; },
         [](Scene& s) { s.looks[1].problems = {"files-differ"}; },
+        [](Scene& s) { s.looks[0].data = DataLook{.primary = 1, .in_sync = {1}}; },
+        [](Scene& s) { s.writes_wait = true; },
         [](Scene& s) { s.keys_agree = false; },
         [](Scene& s) { s.witness_is_due = true; },
         [](Scene& s) { s.without_last_edit = {2}; },

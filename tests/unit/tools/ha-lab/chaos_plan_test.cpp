@@ -2,6 +2,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
+
 #include "tools/ha-lab/chaos/plan.hpp"
 #include "tools/ha-lab/chaos/service.hpp"
 #include "tools/ha-lab/chaos/story.hpp"
@@ -38,9 +40,13 @@ TEST(ChaosPlan, follows_from_profile_and_seed) {
 }
 
 TEST(ChaosPlan, uses_every_kind_that_fits_and_no_other) {
-    for (const Profile& profile : kProfiles) {
+    std::vector<Profile> profiles;
+    for (const Profile& profile : kProfiles)
+        for (const Workload& workload : kWorkloads)
+            profiles.push_back(profile.with_database(workload.has_database));
+    for (const Profile& profile : profiles) {
         std::set<const Kind*> used;
-        for (const std::vector<Step>& round : make_plan(profile, 1, kRounds).rounds)
+        for (const std::vector<Step>& round : make_plan(profile, 1, 2 * kRounds).rounds)
             for (const Step& step : round) {
                 used.insert(step.kind);
                 ASSERT_TRUE(step.node >= 1 && step.node <= profile.nodes);
@@ -56,7 +62,8 @@ TEST(ChaosPlan, uses_every_kind_that_fits_and_no_other) {
 TEST(ChaosPlan, faults_overlap_and_come_back_but_never_share_a_repair) {
     unsigned overlaps = 0;
     unsigned returns = 0;
-    for (const std::vector<Step>& round : make_plan(kProfiles[1], 2, kRounds).rounds)
+    for (const std::vector<Step>& round :
+         make_plan(kProfiles[1].with_database(), 2, kRounds).rounds)
         for (auto first = round.begin(); first != round.end(); ++first)
             for (auto second = first + 1; second != round.end(); ++second) {
                 const Time pause = second->at - (first->at + first->lasts);
@@ -72,8 +79,28 @@ TEST(ChaosPlan, faults_overlap_and_come_back_but_never_share_a_repair) {
     EXPECT_GT(returns, kRounds / 5);
 }
 
+TEST(ChaosPlan, a_cut_has_any_length_and_a_fault_follows_at_once) {
+    std::set<std::int64_t> tenths;
+    for (const std::vector<Step>& round : make_plan(kProfiles[1], 1, kRounds, Theme::kCut).rounds) {
+        ASSERT_GE(round.size(), 2U);
+        const Step& cut = round[round.size() - 2];
+        const Time pause = round.back().at - cut.at - cut.lasts;
+        EXPECT_TRUE(pause > 0s && pause < kDeadtime);
+        tenths.insert(10 * round[0].lasts / kDeadtime);
+    }
+    for (std::int64_t tenth = 1; tenth < 30; ++tenth)
+        EXPECT_TRUE(tenths.contains(tenth)) << tenth;
+}
+
+TEST(ChaosPlan, a_round_of_rollbacks_has_exactly_one) {
+    const auto touches_disk = [](const Step& step) { return step.kind->has(kTouchesDisk); };
+    for (const Profile& profile : kProfiles)
+        for (const auto& round : make_plan(profile.with_database(), 1, 50, Theme::kRollback).rounds)
+            EXPECT_EQ(std::ranges::count_if(round, touches_disk), 1);
+}
+
 TEST(ChaosPlan, a_kind_can_be_left_out) {
-    const Plan plan = make_plan(kProfiles[0], 1, 20);
+    const Plan plan = make_plan(kProfiles[0], 1, 20, Theme::kPlain);
     EXPECT_TRUE(tell_plan(plan).contains("loses power"));
     const std::string told = tell_plan(without(plan, {"power-off"}));
     EXPECT_FALSE(told.contains("loses power"));

@@ -1,0 +1,48 @@
+// The PostgreSQL workload of a history: a small database on a volume of each node, and its clients.
+//
+// The number of each commit is stored beside a mark that nothing else has. So the files of a copy
+// tell which commits it holds, although its server is down or must not be started.
+#pragma once
+
+#include <optional>
+
+#include "tests/lab/replicated_postgresql.hpp"
+#include "tools/ha-lab/chaos/clock.hpp"
+#include "tools/ha-lab/chaos/disks.hpp"
+#include "tools/ha-lab/chaos/record.hpp"
+
+namespace hb::chaos {
+
+class Database {
+  public:
+    // Its word in haresources.
+    [[nodiscard]] static std::string resource();
+
+    // Makes the database on node1, and starts the clients.
+    Database(lab::Cluster& cluster, const Disks& disks, const Clock& clock,
+             const std::string& address);
+
+    // Does what the boot of a host does for its database.
+    void boot(unsigned node, bool has_volume);
+    void block_replication(unsigned node, bool blocked);
+
+    [[nodiscard]] std::vector<Commit> commits() const;
+    // Through the group's address.
+    [[nodiscard]] bool has_written_lately() const;
+    // In the data directory. One that is half rewound or replaced holds nothing.
+    [[nodiscard]] Numbers in_copy(unsigned node) const;
+    // Also in what the driver has put aside.
+    [[nodiscard]] Numbers on_volume(unsigned node) const;
+    // Of a cluster at rest. None if the primary does not answer.
+    [[nodiscard]] std::optional<Audit> audit(const Look& look);
+
+  private:
+    [[nodiscard]] Disks::Path driver_files(unsigned node) const;
+
+    const Disks& disks_;
+    const Clock& clock_;
+    lab::ReplicatedPostgresql servers_;
+    std::optional<lab::CommitWriters> writers_;
+};
+
+}  // namespace hb::chaos

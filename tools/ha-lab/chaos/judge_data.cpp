@@ -1,0 +1,134 @@
+// The judges of the commits that the database has acknowledged.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "daemons/control/exit_code.hpp"
+#include "tests/lab/commit_judge.hpp"
+#include "tools/ha-lab/chaos/circumstances.hpp"
+#include "tools/ha-lab/chaos/judges.hpp"
+
+namespace hb::chaos {
+namespace {
+
+// A node saves the acknowledged position every 5 s. The rest is for a busy machine.
+constexpr Time kUnsavedWindow = 10s;
+
+// The files show a row before its commit. A row that was sent after the answer proves the commit.
+bool surely_holds(const Record& record, const Numbers& copy, const Commit& commit) {
+    return copy.contains(commit.number) &&
+           std::ranges::any_of(record.commits, [&](const Commit& later) {
+               return later.span.from > commit.span.until && later.promotion == commit.promotion &&
+                      copy.contains(later.number);
+           });
+}
+
+bool took_last_copy(const Record& record, const Erasure& erasure, const Commit& commit) {
+    return erasure.erased.contains(commit.number) &&
+           std::ranges::none_of(erasure.left, [&](const Numbers& copy) {
+               return surely_holds(record, copy, commit);
+           });
+}
+
+// What the faults of the round have erased, and what its admin has given up.
+std::vector<const Erasure*> erasures_in(const Record& record, const Round& round) {
+    std::vector<const Erasure*> all;
+    for (const Erasure& erasure : record.erasures)
+        all.push_back(&erasure);
+    for (const Command& command : record.commands)
+        if (command.gives_up && command.exit_code != static_cast<int>(control::ExitCode::kRefused))
+            all.push_back(&*command.gives_up);
+    std::erase_if(all, [&](const Erasure* one) { return !round.span.meets({one->at, one->at}); });
+    return all;
+}
+
+bool may_be_unsaved(const Circumstances& so_far, const Commit& commit) {
+    // An act is noted just before it strikes.
+    const Span soon{commit.span.from - kDeadtime / 2, commit.span.until + kUnsavedWindow};
+    return std::ranges::any_of(so_far.acts(), [&](const Act* act) {
+        const Kind& kind = *act->step.kind;
+        return kind.has(kEndsSuite | kCutsHeartbeats | kCutsReplication) &&
+               (soon.meets({act->span.from, act->span.from}) ||
+                (kind.has(kBootsTwice) && soon.meets({act->span.until, act->span.until})));
+    });
+}
+
+bool may_be_missing(const Record& record, const Round& round, const Commit& commit) {
+    const Circumstances so_far(record, round.audit->at);
+    if (!so_far.has(kRollsBack)) return false;
+    if (round.audit->rewound.contains(commit.number) && may_be_unsaved(so_far, commit)) return true;
+    return std::ranges::any_of(erasures_in(record, round), [&](const Erasure* erasure) {
+        return took_last_copy(record, *erasure, commit);
+    });
+}
+
+std::string tell_commits(const std::vector<const Commit*>& commits) {
+    return fmt::format("{} acknowledged commits, from {} (node{}, at {} ms) to {} (at {} ms)",
+                       commits.size(), commits.front()->number, commits.front()->node,
+                       commits.front()->span.until.count(), commits.back()->number,
+                       commits.back()->span.until.count());
+}
+
+}  // namespace
+
+Violations judge_commits(const Record& record) {
+    Violations found;
+    Numbers missing;  // each is judged in the round in which it went
+    for (const Round& round : record.rounds) {
+        if (!round.audit) continue;
+        const Audit& audit = *round.audit;
+        std::map<std::string, std::vector<const Commit*>> lacking;
+        for (const Commit& commit : record.commits) {
+            if (commit.span.until >= audit.at) continue;
+            if (!audit.served.contains(commit.number)) {
+                if (missing.insert(commit.number).second && !may_be_missing(record, round, commit))
+                    lacking["the database"].push_back(&commit);
+                continue;
+            }
+            for (const auto& [node, copy] : audit.in_sync)
+                if (!copy.contains(commit.number))
+                    lacking[fmt::format("the in-sync copy on node{}", node)].push_back(&commit);
+        }
+        for (const auto& [who, commits] : lacking)
+            found.push_back({audit.at, fmt::format("{} lacks {}", who, tell_commits(commits))});
+    }
+    return found;
+}
+
+Violations judge_primaries(const Record& record) {
+    Violations found;
+    for (const Round& round : record.rounds) {
+        lab::AcknowledgedCommits commits;
+        for (const Commit& commit : record.commits)
+            if (round.span.meets(commit.span))
+                commits.push_back({.number = commit.number,
+                                   .node = commit.node,
+                                   .promotion = commit.promotion,
+                                   .begun = lab::LabTime(commit.span.from),
+                                   .acknowledged = lab::LabTime(commit.span.until)});
+        for (const lab::TwoPrimaries& both : lab::find_two_primaries(commits)) {
+            const Time at =
+                std::chrono::duration_cast<Time>(both.of_deposed.begun.time_since_epoch());
+            if (Circumstances(record, at).has(kForgetsVotes)) continue;
+            found.push_back(
+                {at, fmt::format("node{} acknowledged commit {} after node{} had taken over",
+                                 both.of_deposed.node, both.of_deposed.number,
+                                 both.of_successor.node)});
+        }
+    }
+    return found;
+}
+
+Violations judge_mount_points(const Record& record) {
+    Violations found;
+    for (const Round& round : record.rounds) {
+        if (!round.audit) continue;
+        for (const unsigned node : round.audit->filled_mount_points)
+            found.push_back(
+                {round.audit->at,
+                 fmt::format("node{} has a database in the mount point of its volume", node)});
+    }
+    return found;
+}
+
+}  // namespace hb::chaos

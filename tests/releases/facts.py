@@ -49,7 +49,10 @@ def of_events(events, names):
 
 
 def of_metrics(text):
-    """A series is one fact with all its labels, because a further label makes it another series."""
+    """A series is one fact with all its labels, because a further label makes it another series.
+
+    The story `phrases` has the values of the label `cause`.
+    """
     found = {(name, kind) for name, kind in re.findall(r'^# TYPE (\S+) (\S+)$', text, re.M)}
     for name, labels, value in re.findall(r'^(\w+)(?:\{(.*)\})? (\S+)$', text, re.M):
         pairs = sorted(re.findall(r'(\w+)=("(?:[^"\\]|\\.)*")', labels))

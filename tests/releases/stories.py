@@ -8,7 +8,7 @@ import re
 import time
 
 from hosts import CannotRun
-from probes import PAGE
+from probes import CURL, PAGE, json_lines
 
 VIP = '10.77.0.100/24/eth0'
 GROUP = f'.groups[{VIP}]'
@@ -234,6 +234,39 @@ def witness(hosts, see):
     see.events('/tmp/notified', 'snapshot', 'problems', 'group-role')
 
 
+def phrases(hosts, see):
+    """Some values read like sentences, but are fixed, because alerts and notify programs compare them."""
+    def labels():
+        text = hosts.shell('node1', f'{CURL} http://{PAGE}/metrics', check=False).stdout
+        return set(re.findall(r'^(\w+)\{.*?\b((?:cause|reason)="[^"]*")', text, re.M))
+
+    def reasons():
+        return {(event['event'], event['reason'])
+                for event in json_lines(hosts.shell('node1', 'cat /tmp/notified').stdout)
+                if event['event'] in ('node', 'group-role') and 'reason' in event}
+
+    boot(hosts, f'{NOTIFY}status_page {PAGE}\n', f'web = {VIP}')
+    hosts.start()
+    runs_on(see, 'node1')
+    see.succeeds(f'{CURL} http://{PAGE}/metrics | grep -q "^ha_suite_group_running.* 1$"')
+    see.succeeds('grep -q \'"role":"owner"\' /tmp/notified; : >/tmp/notified')
+    see.scene = 'on standby'
+    see.do('hactl standby --stay')
+    runs_on(see, 'node2')
+    see.state('labels', labels)
+    see.state('reasons', reasons)
+
+    see.scene = 'a stopped peer'
+    hosts.shell('node2', 'sed -i s/6b1f/7c2a/ /etc/ha.d/authkeys')
+    see.do('hactl reload --dry-run --json', node='node2')
+    hosts.lab('stop', 'node2')
+    see.until('.nodes[node2] status="dead"')
+    see.state('reasons', reasons)
+    see.scene = 'a wrong key'
+    hosts.lab('start', 'node2')
+    see.state('labels', labels)
+
+
 def two_copies(see, data, primary, yields=False):
     replica, = set(BOTH) - {primary}
     runs_on(see, primary, group=f'.groups[Replicated::{data}]')
@@ -338,5 +371,5 @@ def change(hosts, see):
 
 # Each story, with the first release that can play it.
 STORIES = {story.__name__: (release, story) for release, story in (
-    ('f724cc6', pair), ('f724cc6', quorum), ('f724cc6', fencing), ('e360721', witness),
+    ('f724cc6', pair), ('f724cc6', quorum), ('f724cc6', fencing), ('e360721', witness), ('e360721', phrases),
     ('aea21af0', postgresql), ('aea21af0', driver), ('aea21af0', change))}

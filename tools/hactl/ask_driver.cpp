@@ -2,9 +2,15 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+
 #include "common/base/text.hpp"
+#include "common/base/version.hpp"
+#include "common/config/data_guards.hpp"
 #include "common/config/find_agent.hpp"
 #include "common/runtime/child_process.hpp"
+#include "common/runtime/state_file.hpp"
+#include "daemons/hb-master/data_file.hpp"
 #include "daemons/hb-resource/data/driver.hpp"
 
 namespace hb::hactl {
@@ -58,6 +64,30 @@ void check_drbd_options(const config::Settings& settings, const std::string& con
             for (const std::string_view line : split(lines, '\n'))
                 if (!line.empty()) diagnostics.warning(resource.position, std::string(line));
         }
+}
+
+void check_database_logins(const config::Loaded& loaded, const std::string& config_dir,
+                           config::Diagnostics& diagnostics) {
+    if (!loaded.ok() || !loaded.self) return;
+    const NodeId self = *loaded.self;
+    const config::Settings& settings = loaded.settings;
+    // Only this host's records can show that a database is new.
+    const auto may_have_run = [&](const config::DataSpec& spec) {
+        const auto text = runtime::read_state_file(fmt::format("{}/data", kStateDir));
+        if (!text || !spec.nodes.contains(self)) return true;
+        if (!*text) return false;
+        const auto file = master::parse_data_text(**text, settings.nodes);
+        return !file || find_entry(file->entries, spec.name) != nullptr;
+    };
+    config::check_data_key(loaded, may_have_run, diagnostics);
+    for (const config::DataSpec& spec : config::data_specs(settings)) {
+        if (spec.driver != config::kPostgresqlDriver || !spec.nodes.contains(self)) continue;
+        // Only root can ask the driver, and other checks report a driver that is missing.
+        const std::string lines = ask_driver("check", spec, config_dir).value_or("");
+        const auto group = std::ranges::find(settings.groups, spec.group, &config::Group::name);
+        for (const std::string_view line : split(lines, '\n'))
+            if (!line.empty()) diagnostics.warning(group->position, std::string(line));
+    }
 }
 
 }  // namespace hb::hactl

@@ -159,6 +159,7 @@ ExitCode run_check(const CheckOptions& given) {
         check_pings(loaded.settings, system);
         check_rights_of_checks(loaded.settings, system);
         check_drbd_options(loaded.settings, options.config_dir, system);
+        check_database_logins(loaded, options.config_dir, system);
         config::check_exposure(loaded, options.config_dir, system);
     }
     if (options.agents && loaded.ok() && loaded.self)

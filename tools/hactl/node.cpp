@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "common/config/data_guards.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/values.hpp"
 #include "common/runtime/system_clock.hpp"
@@ -104,13 +105,6 @@ class NodeCommand {
             return node_refusal(
                 "a node cannot remove itself. Run this command on a node that stays in the "
                 "cluster");
-        for (const DataSummary& data : status_.data)
-            if (data.record.names(*node))
-                return node_refusal(
-                    fmt::format("{0} cannot be removed while it holds an in-sync copy of {1}. Stop "
-                                "ha-suite on {0}, and wait until 'hactl data' no longer shows that "
-                                "copy as in sync. Then run this command again",
-                                name_, data.name));
         Files files = files_;
         files["ha.cf"].text = ha_cf_without(files["ha.cf"].text, settings_, name_);
         files["haresources"].text =
@@ -130,6 +124,12 @@ class NodeCommand {
         if (auto begun = accepted(run.begin()); !begun) return begun;
         if (auto done = finish(run); !done) return done;
         if (!notice.is_leaver_away) fmt::print("ha-suite on {} will stop automatically.\n", name_);
+        for (const DataSummary& data : status_.data)
+            if (std::ranges::count(data.copies, *node, &CopySummary::node) > 0)
+                fmt::print(
+                    "The files of {} remain on {}. Delete them if that host should not have "
+                    "them.\n",
+                    data.name, name_);
         fmt::print(
             "{} still has the cluster's authentication key. Run 'hactl key rotate' to replace the "
             "key.\n",
@@ -180,6 +180,9 @@ class NodeCommand {
                             "the same command again:\n  {}",
                             options_.config_dir, fmt::join(checked.problems, "\n  ")),
                 ExitCode::kBadConfig);
+        if (const std::string why = config::why_copies_must_stay(status_, checked.settings);
+            !why.empty())
+            return node_refusal(why);
         config::Settings running = settings_;
         running.nodes.clear();
         for (const NodeSummary& node : status_.nodes)

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "common/config/data_guards.hpp"
 #include "daemons/control/client.hpp"
 #include "tools/hactl/address_in_use.hpp"
 #include "tools/hactl/change_run.hpp"
@@ -29,6 +30,10 @@ void print(const std::string& text, bool is_good) {
     std::fflush(stdout);
 }
 
+bool sends_haresources(const ApplyOptions& options) {
+    return options.names.empty() || std::ranges::count(options.names, "haresources") > 0;
+}
+
 bool needs_restart(const ReloadChange& change) {
     return !change.refused.empty();
 }
@@ -51,7 +56,15 @@ bool is_refused_by_peers(const ReloadOutcome& outcome, const ClusterStatus& stat
     });
 }
 
-control::Outcome<ReloadOutcome> apply_by_restart(const ApplyOptions& options) {
+control::Outcome<ReloadOutcome> apply_by_restart(const ClusterStatus& status_before,
+                                                 const ApplyOptions& options) {
+    if (sends_haresources(options)) {
+        const config::Loaded fresh = config::load_directory(
+            options.config_dir, status_before.nodes.at(rank(status_before.self)).name);
+        if (std::string why = config::why_copies_must_stay(status_before, fresh.settings);
+            !why.empty())
+            return ReloadOutcome{.text = std::move(why)};
+    }
     ChangeRun run(options.run_dir, {.is_forced = options.force}, options.names);
     auto outcome = run.try_out();
     if (!outcome || !outcome->ok) return outcome;
@@ -69,9 +82,7 @@ control::Outcome<ReloadOutcome> apply_by_restart(const ApplyOptions& options) {
 // Returns the refusal, if a group would get an address that is wrong or that a host has already.
 std::optional<ReloadOutcome> refuse_addresses(const ReloadOutcome& trial,
                                               const ApplyOptions& options) {
-    const bool is_sent =
-        options.names.empty() || std::ranges::count(options.names, "haresources") > 0;
-    if (options.force || !is_sent) return std::nullopt;
+    if (options.force || !sends_haresources(options)) return std::nullopt;
     ReloadOutcome refusal{
         .text =
             "a new address in haresources is already in use, or is not valid on "
@@ -101,7 +112,7 @@ control::Outcome<ReloadOutcome> ask_to_apply(control::Client& client, const Clus
     if (!outcome || outcome->ok) return outcome;
     if (may_restart_for(*outcome, options) ||
         (options.restart && is_refused_by_peers(*outcome, status)))
-        return apply_by_restart(options);
+        return apply_by_restart(status, options);
     if (std::ranges::any_of(outcome->changes, needs_restart) &&
         std::ranges::count(outcome->changes, "node", &ReloadChange::what) == 0)
         outcome->text += ". Try 'hactl apply --restart', which keeps the groups running";

@@ -294,13 +294,14 @@ std::optional<MonoTime> CommCore::Impl::acknowledge(Peer& peer, const Heard& ech
 // ---- what neighbours are told of them
 
 // Before hb-membership calls a peer late, or wakes up to see whether it stood still itself; before
-// a lease ends, or hb-resource begins to ask for the addresses of who is late.
+// a lease ends, or hb-resource begins to ask for the addresses of who is late. With a witness,
+// hb-membership counts every acknowledged frame (Q3).
 FrameNews::Pace CommCore::Impl::pace() const {
     const Duration shortest = links.shortest_deadtime();
     return {.keepalive = settings.keepalive,
             .received_within = std::min(shortest * 3 / 8, settings.warntime * 3 / 4),
             .acknowledged_within = shortest / 2,
-            .every_frame = !settings.ping_nodes.empty()};
+            .every_frame = !settings.ping_nodes.empty() || witness.has_value()};
 }
 
 // L2 and L3 want to hear it without hb-membership. Where neither applies its word is enough, while

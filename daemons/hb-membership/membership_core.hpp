@@ -46,6 +46,9 @@ struct TestOnlyRulesDropped {
     bool q11_at_once = false;  // after a vote both set the witness aside, as after its loss
     bool q12_in_time = false;  // any answer of the witness will do, and those that one node hears
     bool q3_level = false;     // steps also while the other node is behind
+    bool q3_contact = false;   // the witness's silence counts during a cut shorter than a lease
+    bool q11_unused = false;   // a vote that was never used sets the witness aside
+    bool q13_behind = false;   // a node trusts a word that the witness has left behind
     bool f1_seen = false;      // numbers go by what is in force alone
     bool f2_one = false;       // several offers at once
     bool f2_life = false;      // an answer to an earlier life is an answer

@@ -59,15 +59,22 @@ void Witness::heard(const ipc::WitnessSeen& seen) {
     else if (!whole_since_ || was_away || other_doubts())
         whole_since_ = seen.received;
     if (is_in_time) in_time_at_ = seen.received;
-    if (is_in_time && frame.word == word_ && !frame.vote) counted_at_ = seen.received;
+    if (is_in_time && frame.word == word_ && !frame.vote) silence_.restart(seen.received);
+    // L4: an earlier process has won the vote, and the loser may still be within its `handover`.
+    if (!voted_ && frame.vote == settings_.self && is_vote(frame.word, word_))
+        voted_ = seen.received;
     seen_ = seen;
 }
 
-// A cable that is out for nearly a deadtime takes the witness along, though no view changes.
 void Witness::acknowledged(MonoTime sent) {
-    if (acknowledged_ != kNever && sent - acknowledged_ > lease_length(settings_.deadtime))
-        apart_until_ = std::max(apart_until_, sent);
+    silence_.acknowledged(sent);
+    with_winner_.acknowledged(sent);
     acknowledged_ = std::max(acknowledged_, sent);
+}
+
+bool Witness::waits_for_other() const {
+    return reason_since_ || (word_.step() == Step::kWith &&
+                             (had_lost_ ? with_winner_ : silence_).has_reached_deadtime());
 }
 
 WitnessWord Witness::word_of_other() const {
@@ -111,7 +118,8 @@ void Witness::kept(WitnessWord word, MonoTime now, std::vector<Event>& events) {
     const bool by_vote = is_vote(before, word);
     reason_since_.reset();
     if (by_vote) voted_ = now;
-    if (word.step() == Step::kWith) counted_at_ = counts_since_ = now;
+    if (word.step() == Step::kWith) counts_since_ = now;
+    silence_.restart(now);
     if (word.step() == Step::kParting)
         hold_ = now - counts_since_ >= kLossForgotten ? 2 * settings_.deadtime
                                                       : std::min(2 * hold_, kLongestAside);
@@ -138,12 +146,25 @@ bool Witness::has_voted_in_this_round() const {
 bool Witness::waits_for_next_round(WitnessWord theirs, MonoTime now) {
     const bool has_lost = settings_.witness && !settings_.dropped.q11_at_once &&
                           word_.step() == Step::kWith && theirs == word_.next().next();
-    if (!has_lost) {
-        met_winner_.reset();
-        return false;
-    }
-    if (!met_winner_) met_winner_ = now;
-    return now < *met_winner_ + settings_.deadtime;
+    if (!std::exchange(had_lost_, has_lost)) with_winner_.restart(now);
+    return has_lost && !with_winner_.has_reached_deadtime();
+}
+
+// The nodes have met again before this one could use its vote. The round is spent, and only the
+// holder of the vote may leave it: the other node would have the witness's support again.
+bool Witness::has_unused_vote(MonoTime now) const {
+    return !settings_.dropped.q11_unused && word_.step() == Step::kWith &&
+           has_voted_in_this_round() && seen_ && seen_->frame.vote == settings_.self &&
+           is_whole_for(Duration::zero(), now);
+}
+
+// ---- Q13
+
+// The witness enters only a round that this node has had on disk. If it is in a later one, the disk
+// has gone back, and the node knows no more than one that has no word.
+WitnessWord Witness::trusted_word() const {
+    const bool has_gone_back = seen_ && seen_->frame.word > word_ && !is_confirmed_;
+    return has_gone_back && !settings_.dropped.q13_behind ? WitnessWord{} : word_;
 }
 
 // ---- Q3, Q8
@@ -153,7 +174,7 @@ bool Witness::has_reason(MonoTime now) const {
         case Step::kNone:
             return false;
         case Step::kWith:
-            return !settings_.witness || now >= counts_until();
+            return !settings_.witness || silence_.has_reached_deadtime() || has_unused_vote(now);
         case Step::kParting:
             return true;
         case Step::kWithout:
@@ -169,10 +190,12 @@ WitnessWord Witness::next_word(const std::optional<View>& view, MonoTime now) {
     if (settings_.dropped.q2_disk && word_.step() == Step::kNone && seen_ && !seen_->frame.vote)
         return seen_->frame.word;
     const bool is_connected = other().connected() && other().published.view.has_value();
-    if (!std::exchange(was_connected_, is_connected) && is_connected) apart_until_ = now;
     const WitnessWord theirs = is_connected ? word_of_other() : WitnessWord{};
     if (is_connected && word_.step() == Step::kNone)
         return theirs.number != 0 ? theirs : kFirstWitnessWord;
+    if (theirs.number != 0 && theirs <= word_) is_confirmed_ = true;
+    // The witness cannot enter a round before both nodes are in it.
+    if (!std::exchange(was_level_, theirs == word_)) silence_.restart(now);
     const bool leads_into_round = word_.step() == Step::kWithout && has_voted_in_this_round();
     const bool is_level = theirs == word_ || leads_into_round || settings_.dropped.q3_level;
     const bool follows = !waits_for_next_round(theirs, now) && theirs > word_;
@@ -184,13 +207,15 @@ WitnessWord Witness::next_word(const std::optional<View>& view, MonoTime now) {
     if (acknowledged_ < *reason_since_) return word_;
     // `with` forbids the most, so no step before it has to be seen by the other node.
     if (follows && theirs.step() == Step::kWith) return theirs;
+    if (!follows && has_unused_vote(now)) return word_.next().next().next();
     const bool skips = settings_.dropped.q2_parting && word_.step() == Step::kWith;
     return skips ? word_.next().next() : word_.next();
 }
 
 std::optional<WitnessWord> Witness::step(const std::optional<View>& view, MonoTime listening_since,
                                          Pace pace, MonoTime now) {
-    listening_since_ = listening_since;
+    silence_.restart(listening_since);
+    with_winner_.restart(listening_since);
     judged_at_ = now;
     if (!matters()) return std::nullopt;
     if (wanted_ && now < asked_at_ + settings_.deadtime) return std::nullopt;
@@ -212,7 +237,7 @@ ipc::WitnessStanding Witness::standing() const {
     const bool is_next_round =
         word_.step() == Step::kWith && seen_ && seen_->frame.vote && seen_->frame.word < word_;
     // The line may have been removed before this node had a word.
-    return {.word = matters() ? word_ : std::max(word_, kFirstWitnessWord),
+    return {.word = matters() ? trusted_word() : std::max(word_, kFirstWitnessWord),
             .supports_other = given && seen_->frame.vote != settings_.self,
             .voted = voted_,
             .is_returning = is_ahead_by_vote(word_, theirs) || is_ahead_by_vote(theirs, word_) ||
@@ -225,7 +250,7 @@ std::optional<WitnessView> Witness::view() const {
     const bool is_answered = seen_ && is_heard(judged_at_);
     const bool has_free_vote = seen_ && seen_->frame.word == word_ && !seen_->frame.vote;
     return WitnessView{.is_heard = is_answered,
-                       .word = word_,
+                       .word = trusted_word(),
                        .vote = is_of_round ? seen_->frame.vote : std::nullopt,
                        .doubt = doubt(),
                        .round_trip = seen_ ? round_trip_of(*seen_).value_or(0ns) : 0ns,
@@ -240,9 +265,7 @@ MonoTime Witness::next_deadline() const {
         if (t > judged_at_) next = std::min(next, t);
     };
     if (wanted_) consider(asked_at_ + settings_.deadtime);
-    if (word_.step() == Step::kWith) consider(counts_until());
     if (whole_since_) consider(*whole_since_ + hold_);
-    if (met_winner_) consider(*met_winner_ + settings_.deadtime);
     if (in_time_at_ != kNever) consider(in_time_at_ + settings_.deadtime);
     if (seen_) consider(seen_->received + settings_.deadtime);  // then it is lost
     return next;

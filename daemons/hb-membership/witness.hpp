@@ -1,5 +1,5 @@
 // Witness: what this node thinks of the witness of two nodes, in step with the other node: rules
-// Q2, Q3, Q5, Q8, Q11 and Q12 of docs/protocol.md. Each word is on disk before it is said.
+// Q2, Q3, Q5, Q8 and Q11 to Q13 of docs/protocol.md. Each word is on disk before it is said.
 #pragma once
 
 #include <algorithm>
@@ -11,6 +11,7 @@
 #include "common/base/ipc/comm_membership.hpp"
 #include "common/base/ipc/membership_resource.hpp"
 #include "common/base/witness.hpp"
+#include "daemons/hb-membership/contact_time.hpp"
 #include "daemons/hb-membership/membership_core.hpp"
 #include "daemons/hb-membership/peer.hpp"
 
@@ -37,7 +38,7 @@ class Witness {
     // Two nodes have a witness, or had one and have not both set it aside yet.
     [[nodiscard]] bool matters() const;
     // The next step waits for the other node to acknowledge a frame.
-    [[nodiscard]] bool waits_for_other() const { return reason_since_.has_value(); }
+    [[nodiscard]] bool waits_for_other() const;
     [[nodiscard]] WitnessWord word() const { return word_; }
     [[nodiscard]] ipc::WitnessStanding standing() const;
     [[nodiscard]] bool is_heard(MonoTime now) const;
@@ -57,10 +58,8 @@ class Witness {
     [[nodiscard]] bool waits_for_next_round(WitnessWord theirs, MonoTime now);
     [[nodiscard]] WitnessDoubt doubt() const;
     [[nodiscard]] bool has_reason(MonoTime now) const;
-    // While the nodes were apart it may have had no chance to enter the round (Q11).
-    [[nodiscard]] MonoTime counts_until() const {
-        return std::max({counted_at_, listening_since_, apart_until_}) + settings_.deadtime;
-    }
+    [[nodiscard]] bool has_unused_vote(MonoTime now) const;
+    [[nodiscard]] WitnessWord trusted_word() const;
 
     const MembershipSettings& settings_;
     const Peers& peers_;
@@ -68,18 +67,18 @@ class Witness {
     std::optional<WitnessWord> wanted_;  // on its way to the disk
     MonoTime asked_at_ = kNever;         // to put it there
     std::optional<ipc::WitnessSeen> seen_;
-    MonoTime counted_at_ = kNever;         // it said that it is in this round, its vote not given
+    ContactTime silence_{settings_};  // since it said that it is in this round, its vote not given
+    ContactTime with_winner_{settings_};   // since this node knows that it has lost the vote
     MonoTime in_time_at_ = kNever;         // its newest answer that was of use (Q12)
     std::optional<MonoTime> whole_since_;  // all three hear each other in time
-    std::optional<MonoTime> met_winner_;   // since when this node knows that it has lost the vote
-    MonoTime apart_until_ = kNever;        // when the nodes reached each other again
-    bool was_connected_ = false;
+    bool was_level_ = false;
+    bool had_lost_ = false;
+    bool is_confirmed_ = false;  // the other node has been seen with no later word (Q13)
     std::optional<MonoTime> reason_since_;
     MonoTime acknowledged_ = kNever;  // the newest frame from here that the other node had
     std::optional<MonoTime> voted_;
-    Duration hold_;               // of whole_since_, until it counts again
-    MonoTime counts_since_{};     // the present round
-    MonoTime listening_since_{};  // this node
+    Duration hold_;            // of whole_since_, until it counts again
+    MonoTime counts_since_{};  // the present round
     MonoTime judged_at_ = kNever;
 };
 

@@ -58,6 +58,10 @@ struct Node {
         if (word && disk_works) witness.kept(*word, now, events);
         now += 100ms;
     }
+    void looks(int times) {
+        for (int i = 0; i < times; ++i)
+            look();
+    }
     void hears_witness_for_a_while() {
         for (int i = 0; i < 30; ++i) {
             witness_says({});
@@ -160,17 +164,78 @@ TEST(Witness, StaysAsItIsWhileTheNodesDoNotHearEachOther) {
 }
 
 TEST(Witness, IsNotSetAsideForATimeInWhichTheOtherNodeWasOutOfReachToo) {
+    for (Duration cut = 0ms; cut <= 3s; cut += 50ms) {
+        Node a(kWith1);
+        a.other_says(kWith1);
+        a.witness_says(kWith1);
+        a.look();
+        a.now += cut;
+        a.looks(10);
+        EXPECT_EQ(a.witness.word(), kWith1) << to_string(cut);
+        a.looks(3);
+        EXPECT_EQ(a.witness.word(), kParting1) << to_string(cut);
+    }
+}
+
+TEST(Witness, TheMomentsOfContactOfALooseCableDoNotAddUp) {
     Node a(kWith1);
     a.other_says(kWith1);
+    for (int cut = 0; cut < 20; ++cut) {
+        a.looks(4);
+        a.now += 400ms;
+    }
+    EXPECT_EQ(a.witness.word(), kWith1);
+}
+
+TEST(Witness, IsSetAsideOverASlowLineToo) {
+    Node a(kWith1);
+    a.other_says(kWith1);
+    for (int frame = 0; frame < 14; ++frame) {
+        a.look();
+        a.now += 500ms;
+    }
+    EXPECT_EQ(a.witness.word(), kParting1);
+}
+
+TEST(Witness, ItsSilenceCountsOnlyOnceBothNodesAreInTheRound) {
+    Node a(kWith1);
+    a.other_says(kWithout0);
+    a.looks(30);
+    a.other_says(kWith1);
+    a.looks(9);
+    EXPECT_EQ(a.witness.word(), kWith1);
+}
+
+TEST(Witness, TheLoserOfAVoteDoesNotCountACutAsWaiting) {
+    Node a(kWith1);
+    a.other_says(kWithout1);
+    a.look();
+    a.now += 600ms;
+    a.looks(9);
+    EXPECT_EQ(a.witness.word(), kWith1);
+    a.looks(8);
+    EXPECT_EQ(a.witness.word(), kWithout1);
+}
+
+TEST(Witness, OnlyTheHolderOfAnUnusedVoteBeginsTheNextRound) {
+    for (const std::size_t holder : {0U, 1U}) {
+        Node a(kWith1);
+        a.other_says(kWith1);
+        a.witness_says(kWith1, node_id(holder));
+        a.looks(3);
+        EXPECT_EQ(a.witness.word(), holder == 0 ? kWithout1.next() : kWith1);
+    }
+}
+
+TEST(Witness, AWordThatTheWitnessHasLeftBehindAllowsNothingUntilThePeerHasItToo) {
+    Node a(kWithout0);
+    a.other_is_lost();
     a.witness_says(kWith1);
     a.look();
-    a.now += 800ms;  // all cables are out, for less than a deadtime
-    for (int i = 0; i < 8; ++i)
-        a.look();
-    EXPECT_EQ(a.witness.word(), kWith1);
-    for (int i = 0; i < 8; ++i)
-        a.look();
-    EXPECT_EQ(a.witness.word(), kParting1);
+    EXPECT_EQ(a.witness.standing().word.step(), Step::kNone);
+    a.other_says(kWithout0);
+    a.look();
+    EXPECT_EQ(a.witness.standing().word, kWithout0);
 }
 
 TEST(Witness, ALineThatIsRemovedBeforeThereWasAWordForbidsNothing) {
@@ -193,6 +258,13 @@ TEST(Witness, WithItsVoteANodeGoesOnAlone) {
     EXPECT_TRUE(a.witness.standing().voted);
     ASSERT_EQ(a.events.size(), 1U);
     EXPECT_EQ(a.events.front().id, "witness-vote");
+}
+
+TEST(Witness, TheNextProcessOfTheWinnerWaitsForTheHandoverToo) {
+    Node a(kWithout1);
+    a.other_is_lost();
+    a.witness_says(kWith1, node_id(0), false);
+    EXPECT_EQ(a.witness.standing().voted, a.now);
 }
 
 TEST(Witness, SaysNothingThatIsNotOnDisk) {

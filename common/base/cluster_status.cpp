@@ -498,6 +498,7 @@ std::vector<NodeId> nodes_named_by(const GroupSummary& g) {
     std::vector<NodeId> all = g.unchecked;
     all.insert(all.end(), g.no_session.begin(), g.no_session.end());
     all.push_back(g.preferred);
+    if (g.slow_stop) all.push_back(g.slow_stop->node);
     for (const std::optional<NodeId>& node : {g.owner, g.cause.node, g.decided_by})
         if (node) all.push_back(*node);
     if (!g.by_node.empty()) all.push_back(g.by_node.rbegin()->first);

@@ -93,6 +93,16 @@ struct GroupTroubleOn {
     HB_FIELDS(GroupTroubleOn, HB_F(node), HB_F(kind, OrUnknown{}), HB_F(text))
 };
 
+// A stop that took longer than the peers of a node that is cut off would wait (L12).
+struct SlowStop {
+    NodeId node{};
+    Duration took{};
+    Duration allowed{};
+    Duration handover{};     // with which it would fit
+    bool is_unsafe = false;  // removing the group's addresses in time does not prevent the harm
+    HB_FIELDS(SlowStop, HB_F(node), HB_F(took), HB_F(allowed), HB_F(handover), HB_F(is_unsafe))
+};
+
 struct GroupSummary {
     GroupName name;
     NodeId preferred{};
@@ -133,6 +143,7 @@ struct GroupSummary {
     std::string addresses = {};
     // For how long is_down() has held, through all attempts to start the group.
     std::optional<Duration> down_for = {};
+    std::optional<SlowStop> slow_stop = {};  // the longest, of the nodes that are heard
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     HB_FIELDS(GroupSummary, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(preferred), HB_F(owner),
               HB_F(state), HB_F(reason, Sentence{limits::kEventTextBytes}), HB_F(age),
@@ -147,7 +158,7 @@ struct GroupSummary {
               HB_F(failed_before, Most{limits::kNodes}, Given{}),
               HB_F(unchecked, Most{limits::kNodes}), HB_F(no_data, Most{limits::kNodes}, Given{}),
               HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(no_session, Most{limits::kNodes}),
-              HB_F(addresses), HB_F(down_for))
+              HB_F(addresses), HB_F(down_for), HB_F(slow_stop))
 };
 
 // Appends to `reason` and `remarks`.

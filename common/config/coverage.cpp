@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "common/base/probe_window.hpp"
 #include "common/config/address_spec.hpp"
 
 namespace hb::config {
@@ -13,6 +14,13 @@ bool has_address(const Group& group) {
     return std::ranges::any_of(group.resources, [](const Resource& resource) {
         return is_address_type(resource.type) && resource.type != kRoutedType;
     });
+}
+
+// The built-in agent, the OCF agent, or a mount unit of systemd.
+bool mounts_something(const Resource& resource) {
+    if (resource.type == "Filesystem" || resource.word.ends_with(".mount")) return true;
+    return resource.type == "ocf" && !resource.args.empty() &&
+           (":" + resource.args.front()).ends_with(":Filesystem");
 }
 
 }  // namespace
@@ -30,6 +38,27 @@ bool may_run_twice(const Settings& settings, NodeId self, const Group& group, bo
     for (std::size_t peer = 0; peer < settings.nodes.size(); ++peer)
         if (peer != rank(self) && !settings.fencing.covers(self, node_id(peer))) return true;
     return false;
+}
+
+bool lets_go_when_cut_off(const Settings& settings) {
+    return settings.has_quorum() || settings.witness ||
+           (!settings.pings.empty() && settings.isolation_stop);
+}
+
+Duration stop_allowance(const Settings& settings) {
+    return settings.deadtime - lease_length(settings.deadtime) + settings.handover;
+}
+
+bool relies_on_timely_stop(const Settings& settings, NodeId node) {
+    if (!lets_go_when_cut_off(settings) || settings.watchdog_evidence) return false;
+    for (std::size_t peer = 0; peer < settings.nodes.size(); ++peer)
+        if (peer != rank(node) && !settings.fencing.covers(node_id(peer), node)) return true;
+    return false;
+}
+
+bool is_harmed_by_late_stop(const Group& group) {
+    return std::ranges::any_of(group.resources, mounts_something) ||
+           std::ranges::none_of(group.resources, is_address_type, &Resource::type);
 }
 
 }  // namespace hb::config

@@ -18,4 +18,13 @@ enum class Uncovered : std::uint8_t {
 [[nodiscard]] bool may_run_twice(const Settings& settings, NodeId self, const Group& group,
                                  bool no_arp);
 
+// Whether a node that is cut off stops its groups by itself (L2, L3, Q7).
+[[nodiscard]] bool lets_go_when_cut_off(const Settings& settings);
+// The time that it has for this (L4).
+[[nodiscard]] Duration stop_allowance(const Settings& settings);
+// Whether a peer would take over after that time, without knowing that `node` is off.
+[[nodiscard]] bool relies_on_timely_stop(const Settings& settings, NodeId node);
+// Whether a late stop does harm although the addresses are removed in time (L11).
+[[nodiscard]] bool is_harmed_by_late_stop(const Group& group);
+
 }  // namespace hb::config

@@ -6,6 +6,7 @@
 
 #include "common/base/line_budget.hpp"
 #include "common/base/ping_times.hpp"
+#include "common/config/coverage.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/values.hpp"
@@ -278,7 +279,7 @@ void Validator::check_quorum() {
                              "with 'quorum off', a network failure can split the cluster into "
                              "parts that each run all groups (split brain). Only another "
                              "safeguard, such as fencing, can then prevent this");
-    const bool some_let_go = s.has_quorum() || s.witness || (!s.pings.empty() && s.isolation_stop);
+    const bool some_let_go = lets_go_when_cut_off(s);
     if (is_given("handover") && is_sound({"handover"}) && !some_let_go &&
         s.handover > Duration::zero())
         diagnostics_.warning(

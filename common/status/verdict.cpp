@@ -12,6 +12,7 @@
 #include "common/status/node_problems.hpp"
 #include "common/status/passing.hpp"
 #include "common/status/route_problems.hpp"
+#include "common/status/slow_stops.hpp"
 
 namespace hb {
 
@@ -36,6 +37,7 @@ class Search {
         for (const DataSummary& data : status_.data)
             add_data_problems(status_, data, found_);
         add_route_problems(status_, found_);
+        add_slow_stop_problems(status_, found_);
         look_at_maintenance();
         for (std::size_t r = 0; r < status_.nodes.size(); ++r)
             add_node_problems(status_, node_id(r), found_);

@@ -37,6 +37,7 @@ struct Kept {
     bool data = false;
     bool history = false;
     bool witness_address = false;
+    bool stop_times = false;
     bool files = false;
     bool change = false;
     bool trial_of_files = false;
@@ -74,6 +75,7 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             {"keep-data", "", &keep.data},
             {"keep-history", "", &keep.history},
             {"keep-witness-address", "", &keep.witness_address},
+            {"keep-stop-times", "", &keep.stop_times},
             {"keep-files", "", &keep.files},
             {"keep-change", "", &keep.change},
             {"try-files", "", &keep.trial_of_files},
@@ -174,6 +176,11 @@ int keep_witness_address(const Options& options) {
         write_witness_address(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
 }
 
+int keep_stop_times(const Options& options) {
+    return ended(
+        write_stop_times(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
+}
+
 int keep_data(const Options& options) {
     return ended(
         write_data_file(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
@@ -194,6 +201,7 @@ int hb::master_main(int argc, char** argv) {
         if (const auto end = master::parse(argc, argv, options, keep)) return *end;
         if (keep.generations) return master::keep_generations(options);
         if (keep.witness_address) return master::keep_witness_address(options);
+        if (keep.stop_times) return master::keep_stop_times(options);
         if (keep.data) return master::keep_data(options);
         if (keep.history) return master::keep_history(options);
         if (keep.files || keep.trial_of_files)

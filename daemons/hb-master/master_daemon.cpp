@@ -106,6 +106,7 @@ int MasterDaemon::run() {
     suite_.service.status("starting");
     supervisor_.start();
     suite_.loop.run();
+    suite_.stop_times.finish();
     return exit_code_;
 }
 
@@ -378,6 +379,9 @@ void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
                        if (const auto& witness = settings_for(from).settings.witness)
                            suite_.witness_address.remember(witness->host, m.address);
                    },
+                   [&](const ipc::RememberStopTime& m) {
+                       suite_.stop_times.remember(m, settings_for(from).settings);
+                   },
                    [&](const ipc::RememberChecks& m) { suite_.checks = m.checks; },
                    [&](const ipc::CheckerSilent& m) { replace_checker(m.user); },
                    [&](const ipc::CallStarted& m) {
@@ -511,6 +515,7 @@ void MasterDaemon::reap_orphans() noexcept {
         suite_.history.check();
         suite_.data.check();
         suite_.witness_address.check();
+        suite_.stop_times.check();
         ::waitid(P_PID, static_cast<id_t>(info.si_pid), &info, WEXITED | WNOHANG);
     }
     reap_more_.schedule();

@@ -46,6 +46,8 @@ Suite::Suite(Prepared with, log::Logger& to)
               prepared.options.state_dir, prepared.files),
       witness_address(loop, log, find_program(prepared.options.libexec_dir, "hb-master"),
                       prepared.options.state_dir),
+      stop_times(loop, log, find_program(prepared.options.libexec_dir, "hb-master"),
+                 prepared.options.state_dir),
       data(loop, log,
            {.program = find_program(prepared.options.libexec_dir, "hb-master"),
             .state_dir = prepared.options.state_dir,
@@ -89,6 +91,7 @@ ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
     if (program == Program::kResource)
         setup.is_changing = config::holds_groups_still(prepared.change, loaded.own_node);
     if (program == Program::kResource) setup.route_serial = prepared.store.route_serial();
+    if (program == Program::kResource) setup.stop_times = stop_times.of(loaded.settings);
     if (program != Program::kComm) return setup;
     if (loaded.settings.witness)
         setup.witness_address = witness_address.of(loaded.settings.witness->host);

@@ -14,6 +14,7 @@
 #include "daemons/hb-master/data_store.hpp"
 #include "daemons/hb-master/history_store.hpp"
 #include "daemons/hb-master/start.hpp"
+#include "daemons/hb-master/stop_time_store.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"
 #include "daemons/hb-master/witness_address.hpp"
 
@@ -43,6 +44,7 @@ struct Suite {
     std::map<Program, std::unique_ptr<DaemonProcess>> daemons;
     HistoryStore history;
     WitnessAddress witness_address;
+    StopTimeStore stop_times;
     DataStore data;
     wire::SealReader reader;   // of the files that other nodes send
     WitnessWord witness_kept;  // Q2: on disk

@@ -38,6 +38,7 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
         result.watchdog = watchdog_surely_fired(settings.deadtime);
     result.pings_known = setup.pings_known;
     result.route_serial = setup.route_serial;
+    result.stop_times = setup.stop_times;
     result.is_changing = setup.is_changing;
     result.has_weak_key = setup.has_weak_key;
     for (const config::HealthCheck& check : settings.health)
@@ -273,6 +274,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](StartGroup& m) { agents_->start(m.group); },
             [&](StopGroup& m) { agents_->stop(m.group); },
             [&](EndStart& m) { agents_->end_start(m.group); },
+            [&](RemoveAddresses& m) { agents_->remove_addresses(m.group); },
             [&](AskGroup& m) { agents_->ask(m.group); },
             [&](GroupReleased& m) {
                 agents_->release(m.group);
@@ -287,6 +289,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](KeepAnnouncing& m) { agents_->keep_announcing(m.on); },
             [&](UseRouteMetric& m) { agents_->use_route_metric(m.metric); },
             [&](ipc::RememberRouteSerial& m) { host_.tell_master(m); },
+            [&](ipc::RememberStopTime& m) { host_.tell_master(m); },
             [&](LeaveDone& m) {
                 forget_groups(m);
                 host_.tell_master(ipc::LeaveDone{m.all_stopped});

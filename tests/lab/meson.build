@@ -124,6 +124,7 @@ lab_stories = {
   'troubles': {'file': 'troubles_test.cpp', 'cases': 'Troubles.*:Roles.*', 'timeout': 300, 'parts': 2},
   'upgrade': {'file': 'upgrade_test.cpp', 'cases': 'Upgrade.*'},
   'watchdog': {'file': 'watchdog_test.cpp', 'cases': 'Watchdog.*', 'parts': 2, 'long': true},
+  'slow stop': {'file': 'slow_stop_test.cpp', 'cases': 'SlowService.*'},
   'why': {'file': 'why_test.cpp', 'cases': 'Why.*'},
   'witness': {'file': 'witness_test.cpp', 'cases': 'Witness.*:WitnessCuts.*:Each/WitnessCuts.*', 'timeout': 300, 'parts': 3, 'long': true},
   'wrong config': {'file': 'wrong_config_test.cpp', 'cases': 'WrongConfig.*'},

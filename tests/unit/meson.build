@@ -81,6 +81,7 @@ pure_tests = files(
   'daemons/hb-resource/departure_test.cpp', 'daemons/hb-resource/owner_table_test.cpp',
   'daemons/hb-resource/publication_test.cpp', 'daemons/hb-resource/watchdog_rules_test.cpp',
   'daemons/hb-membership/witness_test.cpp', 'daemons/hb-resource/witness_support_test.cpp',
+  'daemons/hb-resource/letting_go_test.cpp', 'common/status/slow_stops_test.cpp',
   'daemons/hb-drbd/events_test.cpp', 'daemons/hb-drbd/options_test.cpp', 'daemons/hb-resource/data/mirror_rules_test.cpp',
   'common/config/data_guards_test.cpp', 'daemons/hb-resource/peer_ends_test.cpp',
   'daemons/hb-postgresql/config_text_test.cpp', 'daemons/hb-postgresql/history_test.cpp',

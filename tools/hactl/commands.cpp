@@ -163,7 +163,9 @@ bool is_undone_by_change(const RequestOptions& options, const ClusterStatus& sta
 // A cleanup also forgets failed starts, which its wish does not wait for.
 bool changes_anything(const ipc::AdminRequest& request, const ClusterStatus& before) {
     const auto has_failed = [&](const GroupSummary& group) {
-        return group.cannot_run.contains(before.self) || group.failed_before.contains(before.self);
+        return group.cannot_run.contains(before.self) ||
+               group.failed_before.contains(before.self) ||
+               (group.slow_stop && group.slow_stop->node == before.self);
     };
     return !Wish(request, before).missing(before).empty() ||
            (request.kind == ipc::RequestKind::kCleanup &&

@@ -109,6 +109,12 @@ Json group_json(const ClusterStatus& status, const GroupSummary& group) {
         cannot_run[name(node)] = why;
     for (const auto& [node, why] : group.ill)
         ill[name(node)] = why;
+    Json slow_stop = nullptr;
+    if (const auto& stop = group.slow_stop)
+        slow_stop = {{"node", name(stop->node)},
+                     {"took_ms", to_ms(stop->took)},
+                     {"allowed_ms", to_ms(stop->allowed)},
+                     {"handover_ms", to_ms(stop->handover)}};
     return {
         {"name", group.name},
         {"preferred", name(group.preferred)},
@@ -123,6 +129,7 @@ Json group_json(const ClusterStatus& status, const GroupSummary& group) {
         {"maintenance", group.maintenance},
         {"transition", group.transition ? Json(to_string(group.transition)) : Json(nullptr)},
         {"may_run_twice", group.may_run_twice},
+        {"slow_stop", slow_stop},
         {"label", group.label.empty() ? Json(nullptr) : Json(group.label)},
         {"unreachable", group.unreachable},
         {"cannot_run", cannot_run},

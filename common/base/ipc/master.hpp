@@ -71,6 +71,7 @@ struct Setup {
     bool has_weak_key = false;             // the key from which that password comes
     bool is_changing = false;        // hb-resource only: every group begins in maintenance (N2)
     std::uint64_t route_serial = 0;  // hb-resource only: the highest that this host has known (R3)
+    std::map<GroupName, Duration> stop_times = {};  // hb-resource only (L12)
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
@@ -80,7 +81,8 @@ struct Setup {
               HB_F(suite_age), HB_F(digests, Spread{}), HB_F(witness_address),
               HB_F(checks, Most{limits::kHealthChecks}), HB_F(data, OrNone{}),
               HB_F(data_password, NameOrNone{kPathBytes}), HB_F(has_weak_key), HB_F(is_changing),
-              HB_F(route_serial))
+              HB_F(route_serial),
+              HB_F(stop_times, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 inline std::string_view fault(const Setup& setup) {
     return rank(setup.self) < setup.settings.nodes.size()
@@ -210,6 +212,13 @@ struct RememberRouteSerial {
     std::uint64_t serial = 0;
     HB_MESSAGE(RememberRouteSerial, remember_route_serial, HB_F(serial, Given{}))
 };
+// hb-resource: keep this on disk as the group's longest stop (L12).
+struct RememberStopTime {
+    GroupName group;
+    Duration took{};  // 0: forget it
+    HB_MESSAGE(RememberStopTime, remember_stop_time, HB_F(group, Name{limits::kGroupNameBytes}),
+               HB_F(took))
+};
 // hb-membership: keep this on disk (Q2). Answered by WitnessKept.
 struct RememberWitness {
     WitnessWord word;
@@ -296,6 +305,7 @@ using DaemonToMaster =
     std::variant<Ready, RememberGeneration, Fault, CallStarted, CallFinished, LeaveDone, Alive,
                  EnlargeBuffer, OpenLine, SettingsPrepared, SettingsAdopted, ReloadRequest,
                  SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress,
-                 RememberChecks, CheckerSilent, StillHere, RememberData, RememberRouteSerial>;
+                 RememberChecks, CheckerSilent, StillHere, RememberData, RememberRouteSerial,
+                 RememberStopTime>;
 
 }  // namespace hb::ipc

@@ -84,6 +84,12 @@ void GroupAgents::end_start(const GroupName& group) {
     carry_out(actions);
 }
 
+void GroupAgents::remove_addresses(const GroupName& group) {
+    std::vector<RunnerAction> actions;
+    groups_.at(group).runner->remove_addresses(actions);
+    carry_out(actions);
+}
+
 void GroupAgents::ask(const GroupName& group) {
     suspend_copies(group);
     std::vector<RunnerAction> actions;

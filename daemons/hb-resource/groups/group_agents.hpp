@@ -80,6 +80,8 @@ class GroupAgents {
     virtual void stop(const GroupName& group);
     // Its stop does not wait for a call that is starting a resource: that call is ended.
     void end_start(const GroupName& group);
+    // L11: its addresses do not wait for the resources that stop before them.
+    void remove_addresses(const GroupName& group);
     void ask(const GroupName& group);
     virtual void announce(const GroupName& group) = 0;
     virtual void keep_announcing(bool /*on*/) {}

@@ -6,6 +6,7 @@
 
 #include "common/base/cause.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/time.hpp"
 
 namespace hb::resource {
 
@@ -26,6 +27,7 @@ struct GroupDone {
     std::string detail;  // which resource, why
     // kStopped after it had run: it failed again and again. No other try before a cleanup.
     bool worn_out = false;
+    Duration stop_took{};  // of kStopped, from the first call of the stop; 0: there was no stop
     bool operator==(const GroupDone&) const = default;
 };
 

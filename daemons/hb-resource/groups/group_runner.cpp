@@ -115,6 +115,7 @@ void GroupRunner::stop(MonoTime now, std::vector<RunnerAction>& out) {
         case Phase::kClearing:  // is half of it already
             restart_ = {};
             phase_ = Phase::kStopping;
+            stop_began_ = now;
             return;
         case Phase::kUndoing:  // is one already; its answer still tells that the start had failed
         case Phase::kStopping:
@@ -137,7 +138,45 @@ void GroupRunner::end_start(std::vector<RunnerAction>& out) {
     }
 }
 
+void GroupRunner::remove_addresses(std::vector<RunnerAction>& out) {
+    early_.is_wanted = true;
+    call_early_stops(out);
+}
+
+void GroupRunner::call_early_stops(std::vector<RunnerAction>& out) {
+    if (!early_.is_wanted) return;
+    const auto is_for_address = [&](const auto& one) {
+        return settings_.resources[one.second].is_address;
+    };
+    const bool is_stopping = phase_ == Phase::kStopping || phase_ == Phase::kUndoing;
+    // An address could still come up behind its removal.
+    if (!idle() && !is_stopping &&
+        (!wanted_.stop || std::ranges::any_of(step_.waiting_for, is_for_address)))
+        return;
+    early_.is_wanted = false;
+    end_monitoring(out);
+    for (std::size_t i = settings_.resources.size(); i-- > 0;) {
+        if (!settings_.resources[i].is_address || !may_need(i)) continue;
+        if (early_.calls.empty())
+            out.emplace_back(Event{
+                "addresses-removed-early",
+                Level::kWarn,
+                fmt::format("Removing the addresses of group {} before its other resources have "
+                            "stopped, because another node might take over the group now",
+                            settings_.group),
+                {{"HB_GROUP", settings_.group}}});
+        early_.calls.insert(next_id_);
+        out.emplace_back(RunOperation{.id = next_id_++,
+                                      .group = settings_.group,
+                                      .resource = i,
+                                      .operation = Operation::kStop,
+                                      .timeout = timeout(i, Operation::kStop),
+                                      .is_early = true});
+    }
+}
+
 void GroupRunner::ask(MonoTime now, std::vector<RunnerAction>& out) {
+    early_.is_wanted = false;
     if (phase_ == Phase::kIdle)
         begin_ask(now, out);
     else if (phase_ != Phase::kAsking)
@@ -172,6 +211,7 @@ void GroupRunner::begin_stop(std::size_t last_wave, MonoTime now, std::vector<Ru
         problem_.clear();
     }
     wanted_.stop = wanted_.at_once = false;
+    stop_began_ = now;
     restart_ = {};
     change_ = {};
     stop_problem_.clear();
@@ -213,12 +253,17 @@ void GroupRunner::handle(const OperationDone& done, MonoTime now, std::vector<Ru
         guard_.statuses.emplace_back(asked.mapped(), done);
         return;
     }
+    if (early_.calls.erase(done.id) > 0) {
+        if (std::exchange(early_.holds_wave, false)) wave_ended(now, out);
+        return call_early_stops(out);
+    }
     const auto waiting = step_.waiting_for.find(done.id);
     if (waiting == step_.waiting_for.end()) return;
     const std::size_t resource = waiting->second;
     step_.waiting_for.erase(waiting);
     note(resource, done);
     if (step_.waiting_for.empty()) wave_ended(now, out);
+    call_early_stops(out);
 }
 
 void GroupRunner::note(std::size_t resource, const OperationDone& done) {
@@ -263,6 +308,8 @@ void GroupRunner::note(std::size_t resource, const OperationDone& done) {
 }
 
 void GroupRunner::wave_ended(MonoTime now, std::vector<RunnerAction>& out) {
+    early_.holds_wave = !early_.calls.empty();
+    if (early_.holds_wave) return;
     switch (phase_) {
         case Phase::kStarting:
             return start_wave_ended(now, out);
@@ -674,11 +721,13 @@ void GroupRunner::finish(GroupAnswer answer, bool after_start, MonoTime now,
     change_ = {};
     ended_stopped_ = answer == GroupAnswer::kStopped;
     in_part_ = answer == GroupAnswer::kPartial || answer == GroupAnswer::kFailed;
+    const Duration took = now - std::exchange(stop_began_, std::nullopt).value_or(now);
     out.emplace_back(GroupDone{.group = settings_.group,
                                .answer = answer,
                                .after_start = after_start,
                                .detail = answer == GroupAnswer::kFailed ? stop_problem_ : problem_,
-                               .worn_out = std::exchange(worn_out_, false)});
+                               .worn_out = std::exchange(worn_out_, false),
+                               .stop_took = ended_stopped_ ? took : Duration::zero()});
     run_ = Run{now, asked};
     if (answer == GroupAnswer::kRunning) monitor_.begin(now, asked);
     if (std::exchange(wanted_.ask, false)) begin_ask(now, out);

@@ -10,6 +10,9 @@
 // address stays while something that was started after it may still use it. Idempotent: a stop of
 // what is stopped succeeds.
 //
+// Only remove_addresses() breaks that order. Its calls run beside the present wave, and the stop
+// still comes to each address in its turn, so a removal that has failed is tried again.
+//
 // While the group runs its resources are asked for their status now and then (GroupMonitor). One
 // that failed is restarted in place: everything right of it is stopped, then it, then all are
 // started again; a resource that stands `alone` is just started again. All that time the group
@@ -59,8 +62,9 @@ struct RunOperation {  // answered by OperationDone with the same id
     std::size_t resource = 0;  // index in the group
     Operation operation{};
     Duration timeout{};
-    Duration interval{};   // of a status that is asked again and again
-    bool of_copy = false;  // by CopyWatch: the group is stopped here
+    Duration interval{};    // of a status that is asked again and again
+    bool of_copy = false;   // by CopyWatch: the group is stopped here
+    bool is_early = false;  // the stop of an address, ahead of its turn (L11)
     bool operator==(const RunOperation&) const = default;
 };
 // The call is to end now. The answer of a status is ignored; that of a start is waited for, because
@@ -115,6 +119,7 @@ struct RunnerResource {
     Copies copies{};
     bool is_guarded = false;  // a route or a rule
     bool is_shared = false;   // guarded, and in another group too: it says nothing of this one
+    bool is_address = false;
 };
 
 struct RunnerSettings {
@@ -140,6 +145,7 @@ class GroupRunner {
     void start(MonoTime now, std::vector<RunnerAction>& out);
     void stop(MonoTime now, std::vector<RunnerAction>& out);
     void end_start(std::vector<RunnerAction>& out);          // after stop()
+    void remove_addresses(std::vector<RunnerAction>& out);   // of a group that has to stop
     void ask(MonoTime now, std::vector<RunnerAction>& out);  // status of every resource
     void handle(const OperationDone& done, MonoTime now, std::vector<RunnerAction>& out);
     void on_deadline(MonoTime now, std::vector<RunnerAction>& out);
@@ -208,6 +214,7 @@ class GroupRunner {
     void call(std::size_t resource, Operation operation, std::vector<RunnerAction>& out);
     void call_wave(Operation operation, std::vector<RunnerAction>& out);
     void call_next_fresh(std::size_t from_wave, MonoTime now, std::vector<RunnerAction>& out);
+    void call_early_stops(std::vector<RunnerAction>& out);
     void note(std::size_t resource, const OperationDone& done);
     void wave_ended(MonoTime now, std::vector<RunnerAction>& out);
     void start_wave_ended(MonoTime now, std::vector<RunnerAction>& out);
@@ -262,6 +269,11 @@ class GroupRunner {
         bool start = false;
         bool ask = false;
     };
+    struct Early {  // stops of addresses
+        bool is_wanted = false;
+        std::set<std::uint64_t> calls;
+        bool holds_wave = false;  // which has ended; else these calls could hit the next start
+    };
     struct Restart {  // in place
         std::optional<std::size_t> resource;
         bool alone = false;
@@ -284,6 +296,8 @@ class GroupRunner {
     Step step_;
     Found found_;
     Wanted wanted_;
+    Early early_;
+    std::optional<MonoTime> stop_began_;
     Restart restart_;
     Guard guard_;
     Change change_;

@@ -20,6 +20,7 @@ class AddressKind final : public ResourceKind {
         RunnerResource result = configured_calls(settings, written_, {});
         result.together = true;
         result.alone = true;
+        result.is_address = true;
         result.monitor.trusted = true;
         result.monitor.is_service = false;
         result.identity = spec_.address.to_string();

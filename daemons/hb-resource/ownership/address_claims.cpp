@@ -98,6 +98,7 @@ void AddressClaims::announce_while_a_node_is_missing() {
 // Where it is not known what an earlier life of this process published, too.
 bool AddressClaims::is_claimed(const Group& g) const {
     if (known_.s.dropped.claim_starting && g.state() == GroupState::kStarting) return false;
+    if (known_.s.dropped.l11_claims && g.are_addresses_removed()) return false;
     if (g.state() != GroupState::kUnknown) return g.is_active();
     return g.status().before != GroupState::kStopped;
 }

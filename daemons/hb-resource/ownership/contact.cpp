@@ -3,6 +3,8 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <functional>
+#include <vector>
 
 #include "common/base/probe_window.hpp"
 #include "daemons/hb-resource/ownership/soonest.hpp"
@@ -95,6 +97,21 @@ bool Contact::is_unsupported(MonoTime now) const {
     return !has_a_peer(now) && !witness_.lets_go_on(now);
 }
 
+MonoTime Contact::leased_until(std::size_t peers) const {
+    std::vector<MonoTime> ends;
+    for (const auto& [id, p] : known_.peers)
+        ends.push_back(straight_.until(id));
+    std::ranges::sort(ends, std::greater<>{});
+    return peers == 0 || ends.size() < peers ? kNever : ends[peers - 1];
+}
+
+// L11. The time counts from the end of the lease, because a new process learns of that late. Half
+// of the last quarter of the deadtime is left for the removal, and the peer's clock may run faster.
+void Contact::begin_letting_go(MonoTime since, Duration handover, MonoTime now) {
+    const Duration in_order = known_.short_deadtime(now) / 8 + handover - handover / 100;
+    addresses_due_ = std::min(addresses_due_, std::min(since, now) + in_order);
+}
+
 void Contact::tell_of_majority(bool lost, bool holds_anything) {
     const bool by_witness = !known_.s.config.has_quorum();
     if (lost && holds_anything)
@@ -133,6 +150,11 @@ void Contact::judge(bool holds_anything, MonoTime now) {
             !quorum_ignored_ &&
             ((known_.s.config.has_quorum() && !has_majority(now)) || is_unsupported(now));
         if (lost != no_majority_) tell_of_majority(lost, holds_anything);
+        if (lost && !no_majority_)
+            begin_letting_go(std::max(leased_until(known_.s.config.nodes.size() / 2),
+                                      witness_.supported_until()),
+                             witness_.is_parting() ? Duration::zero() : known_.s.config.handover,
+                             now);
         no_majority_ = lost;
 
         const bool alone =
@@ -143,7 +165,13 @@ void Contact::judge(bool holds_anything, MonoTime now) {
                         "this node cannot reach any peer or ping node: stopping all resources");
         else if (!alone && isolated_)
             outbox_.say(Level::kInfo, "not-isolated", "this node is no longer isolated");
+        if (alone && !isolated_)
+            begin_letting_go(
+                std::max(leased_until(1), pings_.newest().value_or(kNever) +
+                                              ping_patience(known_.short_deadtime(now))),
+                known_.s.config.handover, now);
         isolated_ = alone;
+        if (!is_lost()) addresses_due_ = kForever;
     }
     tell_of_mute_pings(now);
 }
@@ -152,6 +180,7 @@ MonoTime Contact::next_deadline(MonoTime from) const {
     Soonest next(from);
     next.at(pings_.judged_from());
     next.at(witness_.next_deadline());
+    next.at(addresses_due_);
     if (!known_.s.config.has_quorum() && !known_.s.has_ping_nodes() && !witness_.counts())
         return next.get();
     for (const auto& [id, p] : known_.peers)

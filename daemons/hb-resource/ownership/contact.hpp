@@ -47,6 +47,11 @@ class Contact {
     [[nodiscard]] bool has_no_majority() const { return no_majority_; }
     [[nodiscard]] bool is_isolated() const { return isolated_; }
     [[nodiscard]] bool is_lost() const { return no_majority_ || isolated_; }
+    // L11: when this node removes the addresses that it still has. kForever unless it is lost.
+    [[nodiscard]] MonoTime addresses_due() const { return addresses_due_; }
+    // Until when this node has, or had, leases from so many peers. kNever: it knows of none.
+    [[nodiscard]] MonoTime leased_until(std::size_t peers) const;
+    [[nodiscard]] bool has_paused_since(MonoTime then) const { return paused_at_ >= then; }
     [[nodiscard]] bool quorum_ignored() const { return quorum_ignored_; }
     [[nodiscard]] bool pings_count() const {
         return known_.s.has_ping_nodes() && (pings_.counts() || known_.s.dropped.l3_mute);
@@ -72,6 +77,7 @@ class Contact {
   private:
     [[nodiscard]] bool has_majority(MonoTime now) const;
     [[nodiscard]] bool is_unsupported(MonoTime now) const;
+    void begin_letting_go(MonoTime since, Duration handover, MonoTime now);
     void tell_of_majority(bool lost, bool holds_anything);
     [[nodiscard]] bool has_a_peer(MonoTime now) const;
     [[nodiscard]] Duration announced(Duration deadtime) const {
@@ -93,6 +99,7 @@ class Contact {
     std::optional<MonoTime> listens_since_;
     std::optional<MonoTime> paused_at_;
     std::optional<MonoTime> comm_paused_at_;
+    MonoTime addresses_due_ = kForever;
     bool quorum_ignored_ = false;
     bool no_majority_ = false;
     bool isolated_ = false;

@@ -96,6 +96,7 @@ void Group::enter(GroupState to, StateCause why, const std::string& detail) {
     note_cause(to, why, detail);
     const GroupState was = std::exchange(state_, to);
     status_.last_line.clear();
+    if (to != GroupState::kStopping && to != GroupState::kFailed) addresses_removed_ = false;
     switch (to) {
         case GroupState::kUnknown:
             // After a failed stop something may be here: it stays claimed until that is known.

@@ -77,6 +77,9 @@ class Group : public GroupData {
     [[nodiscard]] bool is_hurried() const {
         return state_ == GroupState::kStopping && start_ended_;
     }
+    // L11. Returns true once in each stop.
+    [[nodiscard]] bool remove_addresses() { return !std::exchange(addresses_removed_, true); }
+    [[nodiscard]] bool are_addresses_removed() const { return addresses_removed_; }
     // ---- L9
     void mark_incomplete(bool on) { status_.incomplete = on; }
     void delay_stop() { status_.stop_waits = true; }
@@ -109,6 +112,7 @@ class Group : public GroupData {
     GroupStatus status_;
     bool gives_away_ = false;  // the newest stop was for kGiveAway
     bool start_ended_ = false;
+    bool addresses_removed_ = false;
 };
 
 }  // namespace hb::resource

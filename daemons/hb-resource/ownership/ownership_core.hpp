@@ -75,10 +75,11 @@ struct OwnershipSettings {
     // ---- left by an earlier life on this host
     // Taken out of haresources by a reload, and perhaps still here: to be stopped.
     std::vector<GroupSettings> retired;
-    bool pings_known = false;        // a ping node has answered
-    Memory memory;                   // since the host booted
-    bool is_changing = false;        // N2
-    std::uint64_t route_serial = 0;  // R3
+    bool pings_known = false;                  // a ping node has answered
+    Memory memory;                             // since the host booted
+    bool is_changing = false;                  // N2
+    std::uint64_t route_serial = 0;            // R3
+    std::map<GroupName, Duration> stop_times;  // L12
 
     Duration start_retry{2s};  // T10: first back-off after a failed start, doubles to 60 s
     TestOnlyRulesDropped dropped;
@@ -170,6 +171,9 @@ struct StopGroup {  // a call that is starting a resource goes to its end first
 struct EndStart {  // after StopGroup: there is no time to wait for such a call (L10)
     GroupName group;
 };
+struct RemoveAddresses {  // now, whatever else of the group is still running (L11)
+    GroupName group;
+};
 struct AskGroup {  // what is here? (after a respawn; after cleanup)
     GroupName group;
 };
@@ -209,7 +213,8 @@ using OwnershipAction =
                  ipc::FenceRequest, StartGroup, StopGroup, EndStart, AskGroup, GroupReleased,
                  CompleteGroup, ForgetRestarts, LeaveAlone, Remember, AnnounceGroup, KeepAnnouncing,
                  LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer, PrimaryLost,
-                 UseRouteMetric, ipc::RememberRouteSerial, Event>;
+                 UseRouteMetric, ipc::RememberRouteSerial, RemoveAddresses, ipc::RememberStopTime,
+                 Event>;
 
 class OwnershipCore {
   public:

@@ -27,6 +27,7 @@
 #include "daemons/hb-resource/ownership/situation.hpp"
 #include "daemons/hb-resource/ownership/soonest.hpp"
 #include "daemons/hb-resource/ownership/starting.hpp"
+#include "daemons/hb-resource/ownership/stop_times.hpp"
 #include "daemons/hb-resource/ownership/stopping.hpp"
 #include "daemons/hb-resource/ownership/watchdog_rules.hpp"
 
@@ -116,13 +117,14 @@ struct OwnershipCore::Impl {
     WatchdogRules watchdog{known, contact, maintenance};
     FailedStarts failed_starts{known, outbox};
     Stopping stopping{known, groups, outbox, contact, maintenance, table};
+    StopTimes stop_times{known, outbox, contact};
     RouteSerials serials{known, outbox};
     Starting starting{known, groups, outbox, contact, fencing, claims, watchdog, serials};
     Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
                           table, stopping, failed_starts, claims};
     Leaving leaving{known, known.departure, outbox, contact, maintenance, replicas};
-    Publication publication{known,   contact,  connectivity, maintenance,
-                            fencing, replicas, table,        serials};
+    Publication publication{known,    contact, connectivity, maintenance, fencing,
+                            replicas, table,   serials,      stop_times};
     bool greeted = false;  // the first actions of this process were emitted
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;

@@ -193,6 +193,7 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
             g.enter(GroupState::kRunning, StateCause::kAnswer);
             break;
         case GroupAnswer::kStopped:
+            stop_times.note(g, m.stop_took, now);
             if (was != GroupState::kUnknown && was != GroupState::kStopped) table.release(g);
             if (m.after_start && (was == GroupState::kStarting || was == GroupState::kRunning))
                 g.enter(GroupState::kStopped, StateCause::kStartFailed,
@@ -314,6 +315,7 @@ void Impl::clean_up(const ipc::AdminRequest& r) {
     std::size_t cleared = 0;
     for (const auto& [name, g] : known.groups) {
         if (!known.in_scope(g, r)) continue;
+        const std::size_t before = cleared;
         if (!g.status().trouble.empty()) {
             if (!outlasts_cleanup(g.status().trouble_kind)) groups.edit(g).clear_trouble();
             outbox.after_publish(ForgetRestarts{name});
@@ -328,6 +330,7 @@ void Impl::clean_up(const ipc::AdminRequest& r) {
             outbox.after_publish(AskGroup{name});
             cleared++;
         }
+        if (stop_times.forget(g) && cleared == before) cleared++;
     }
     for (const auto& [name, old] : known.retired) {
         const Group* const whole = known.whole_of(name);

@@ -134,6 +134,7 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.unchecked = connectivity_.is_unchecked(g);
     r.port_silent = connectivity_.port_is_silent(g, now);
     r.transition = g.transition;
+    r.longest_stop = stop_times_.longest(g);
     return r;
 }
 

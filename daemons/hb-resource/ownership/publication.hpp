@@ -14,6 +14,7 @@
 #include "daemons/hb-resource/ownership/replicas.hpp"
 #include "daemons/hb-resource/ownership/route_serials.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
+#include "daemons/hb-resource/ownership/stop_times.hpp"
 
 namespace hb::resource {
 
@@ -21,7 +22,8 @@ class Publication {
   public:
     Publication(const Situation& known, const Contact& contact, const Connectivity& connectivity,
                 const MaintenanceRules& maintenance, const Fencing& fencing,
-                const Replicas& replicas, OwnerTable& table, const RouteSerials& serials)
+                const Replicas& replicas, OwnerTable& table, const RouteSerials& serials,
+                const StopTimes& stop_times)
         : known_(known),
           contact_(contact),
           connectivity_(connectivity),
@@ -29,7 +31,8 @@ class Publication {
           fencing_(fencing),
           replicas_(replicas),
           table_(table),
-          serials_(serials) {}
+          serials_(serials),
+          stop_times_(stop_times) {}
 
     // An hb-membership is there that may know nothing of this process.
     [[nodiscard]] ipc::ResourceHello hello() const;
@@ -62,6 +65,7 @@ class Publication {
     const Replicas& replicas_;
     OwnerTable& table_;
     const RouteSerials& serials_;
+    const StopTimes& stop_times_;
     Report last_;
     bool published_ = false;
     bool adopted_ = false;

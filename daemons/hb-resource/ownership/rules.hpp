@@ -51,6 +51,8 @@ struct TestOnlyRulesDropped {
     bool l8_announced = false;  // leases by the deadtime that the acknowledged frame announced
     bool l5_before_frame = false;
     bool l10_end_start = false;   // a node that must let go does not wait for a start
+    bool l11_addresses = false;   // ... and removes its addresses by the deadline
+    bool l11_claims = false;      // ... but answers probes until all has stopped
     bool l9_report = false;       // a group that was taken out is in no report while it is stopped
     bool l9_part = false;         // no group is stopped before what was taken out of it
     bool c2_maintenance = false;  // no copy is stopped in maintenance

@@ -15,14 +15,18 @@ void Stopping::after_pause(Duration gap, bool all_held) {
         any = true;
         if (g.held_back) groups_.edit(g).let_go_when_known(true);
         end_start(g);
+        remove_addresses(g);
         if (g.state() == GroupState::kStopping || g.state() == GroupState::kFailed) continue;
         stop(g, StateCause::kMustStop,
              fmt::format("this host was unresponsive for {} ms, so another node may have taken "
                          "over the group",
                          to_ms(gap)));
         end_start(g);
+        remove_addresses(g);
         groups_.edit(g).hide_stopping(known_.s.dropped.l5_before_frame);
     }
+    for (const auto& [name, g] : known_.retired)
+        remove_addresses(g);
     if (any)
         outbox_.say(
             Level::kWarn, "thawed",
@@ -54,6 +58,13 @@ void Stopping::end_start(const Group& g) {
     outbox_.after_publish(EndStart{g.settings.name});
 }
 
+// L11. The group keeps its state, and with it its claim, so a peer that can ask still waits.
+void Stopping::remove_addresses(const Group& g) {
+    if (g.state() != GroupState::kStopping && g.state() != GroupState::kFailed) return;
+    if (known_.s.dropped.l11_addresses || !groups_.edit(g).remove_addresses()) return;
+    outbox_.after_publish(RemoveAddresses{g.settings.name});
+}
+
 bool Stopping::may_go_on(const Group& g) const {
     return !contact_.is_lost() && !known_.departure.is_asked() &&
            (!g.row() || g.row()->owner == known_.s.self);
@@ -66,8 +77,11 @@ void Stopping::stop_what_must(MonoTime now) {
             stop_if_it_must(g, counts, now);
     if (!contact_.is_lost()) return;
     for (const auto* all : {&known_.groups, &known_.retired})
-        for (const auto& [name, g] : *all)
-            if (!maintenance_.may_keep(g)) end_start(g);
+        for (const auto& [name, g] : *all) {
+            if (maintenance_.may_keep(g)) continue;
+            end_start(g);
+            if (now >= contact_.addresses_due()) remove_addresses(g);
+        }
 }
 
 void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>& counts,
@@ -75,10 +89,12 @@ void Stopping::stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>&
     const bool is_leaving = known_.departure.is_asked();
     const bool relies_on_contact = !known_.s.dropped.l2_l3;
     if (g.status().let_go_when_known && g.state() == GroupState::kRunning) {
-        if (!maintenance_.may_keep(g))
-            return stop(g, StateCause::kMustStop,
-                        "this host was unresponsive for a while, so another node may have taken "
-                        "over the group");
+        if (!maintenance_.may_keep(g)) {
+            stop(g, StateCause::kMustStop,
+                 "this host was unresponsive for a while, so another node may have taken "
+                 "over the group");
+            return remove_addresses(g);
+        }
         groups_.edit(g).let_go_when_known(false);
     }
     if (is_leaving && !maintenance_.stays_on_leaving(g, now)) {

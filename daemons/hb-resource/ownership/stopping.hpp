@@ -1,4 +1,4 @@
-// Stopping: when this node lets go of a group (T8, T11, T12, L2, L3, L5, L10).
+// Stopping: when this node lets go of a group (T8, T11, T12, L2, L3, L5, L10, L11).
 #pragma once
 
 #include <string>
@@ -37,6 +37,7 @@ class Stopping {
   private:
     void stop_if_it_must(const Group& g, std::optional<OwnerTable::Loads>& counts, MonoTime now);
     void end_start(const Group& g);
+    void remove_addresses(const Group& g);
     void give_away(const Group& g, const OwnerTable::Loads& counts, MonoTime now);
 
     const Situation& known_;

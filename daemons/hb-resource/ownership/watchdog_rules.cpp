@@ -1,8 +1,6 @@
 #include "daemons/hb-resource/ownership/watchdog_rules.hpp"
 
 #include <algorithm>
-#include <functional>
-#include <vector>
 
 #include "daemons/hb-resource/ownership/soonest.hpp"
 
@@ -31,14 +29,9 @@ void WatchdogRules::note_losses(MonoTime now) {
 // When the peers whose leases were good, and this node, were a majority for the last time. A new
 // process learns it from hb-comm: the time of the one before is not given to it again.
 MonoTime WatchdogRules::majority_lost(MonoTime now) const {
-    const LeaseBook& leases = contact_.straight();
-    std::vector<MonoTime> ends;
-    for (const auto& [id, p] : known_.peers)
-        ends.push_back(leases.newest(id) == kNever ? kNever : leases.until(id));
-    std::ranges::sort(ends, std::greater<>{});
     const std::size_t others = known_.s.config.nodes.size() / 2;  // with this node: more than half
-    if (others == 0 || ends.size() < others || ends[others - 1] == kNever) return now;
-    return std::min(now, ends[others - 1]);
+    const MonoTime end = contact_.leased_until(others);
+    return end == kNever ? now : std::min(now, end);
 }
 
 void WatchdogRules::note_letting_go(MonoTime now) {

@@ -40,6 +40,11 @@ class WitnessSupport {
     }
     // Q7, while the other node does not acknowledge this one.
     [[nodiscard]] bool lets_go_on(MonoTime now) const;
+    [[nodiscard]] MonoTime supported_until() const;  // kNever: it gives no support
+    // The other node may have set the witness aside, and then takes over without a vote.
+    [[nodiscard]] bool is_parting() const {
+        return standing_ && counts() && standing_->word.step() != WitnessWord::Step::kWith;
+    }
     [[nodiscard]] MonoTime next_deadline() const {
         return counts() ? lease_.until(kWitness) : kNever;
     }

@@ -281,6 +281,7 @@ class Random {
         for (GroupSummary& g : s.groups) {
             g.preferred = known(g.preferred);
             std::ranges::transform(g.no_session, g.no_session.begin(), known);
+            if (g.slow_stop) g.slow_stop->node = known(g.slow_stop->node);
             if (g.owner) g.owner = known(*g.owner);
             std::erase_if(g.by_node,
                           [&](const auto& e) { return rank(e.first) >= s.nodes.size(); });

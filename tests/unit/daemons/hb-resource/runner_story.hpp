@@ -57,6 +57,8 @@ class Story {
             runner_.stop(now_, out);
         else if (who == "end-start")
             runner_.end_start(out);
+        else if (who == "remove-addresses")
+            runner_.remove_addresses(out);
         else if (who == "ask")
             runner_.ask(now_, out);
         else if (who == "leave-alone")

@@ -1,0 +1,30 @@
+// StopTimes: the longest stop of each group on this node (L12). A service is often slow to stop
+// only under load, so a quicker stop proves nothing, and only an admin's cleanup clears the time.
+#pragma once
+
+#include <map>
+
+#include "daemons/hb-resource/ownership/contact.hpp"
+#include "daemons/hb-resource/ownership/outbox.hpp"
+#include "daemons/hb-resource/ownership/situation.hpp"
+
+namespace hb::resource {
+
+class StopTimes {
+  public:
+    StopTimes(const Situation& known, Outbox& outbox, const Contact& contact)
+        : known_(known), outbox_(outbox), contact_(contact), longest_(known.s.stop_times) {}
+
+    void note(const Group& g, Duration took, MonoTime now);
+    // Returns whether there was a time to forget.
+    bool forget(const Group& g);
+    [[nodiscard]] Duration longest(const Group& g) const;  // 0: none is known
+
+  private:
+    const Situation& known_;
+    Outbox& outbox_;
+    const Contact& contact_;
+    std::map<GroupName, Duration> longest_;
+};
+
+}  // namespace hb::resource

@@ -26,6 +26,10 @@ Weights all_weights() {
     set(FaultKind::kStatusFails, 2);
     set(FaultKind::kStatusHangs, 2);
     set(FaultKind::kLoseDisk, 1);
+    set(FaultKind::kOldFiles, 1);
+    set(FaultKind::kOldState, 1);
+    set(FaultKind::kOldNode, 1);
+    set(FaultKind::kOldWitness, 0);
     set(FaultKind::kNoGateway, 1);
     set(FaultKind::kKillAllForGood, 1);
     for (const FaultKind kind :
@@ -75,6 +79,7 @@ void Faults::inject_any(const Weights& weights) {
 }
 
 void Faults::inject(FaultKind kind) {
+    back_up();
     switch (kind) {
         case FaultKind::kCutOneWay:
         case FaultKind::kCutPair:
@@ -114,6 +119,11 @@ void Faults::inject(FaultKind kind) {
         case FaultKind::kFreezeMachineAndClock:
         case FaultKind::kFreezeOne:
             return machine(kind);
+        case FaultKind::kOldFiles:
+        case FaultKind::kOldState:
+        case FaultKind::kOldNode:
+        case FaultKind::kOldWitness:
+            return go_back(kind);
         case FaultKind::kStartFails:
         case FaultKind::kStopFails:
         case FaultKind::kHangs:

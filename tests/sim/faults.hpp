@@ -3,6 +3,7 @@
 #pragma once
 
 #include <array>
+#include <vector>
 
 #include "tests/sim/cluster.hpp"
 
@@ -69,6 +70,10 @@ enum class FaultKind : std::uint8_t {
     kWitnessDisk,  // full for a long while
     kWitnessLine,  // a reload of one node removes it, or brings it back
     kIll,          // the services of one node, or of all, fail for a while, and perhaps again
+    kOldFiles,     // a node boots with an earlier ha.cf and haresources,
+    kOldState,     // ... with an earlier state directory,
+    kOldNode,      // ... or with both
+    kOldWitness,   // the witness boots with an earlier ballot
     kApply,        // an admin gives the files of one node to all
     kDataCrash,    // the database on one node
     kDataCut,      // replication, with the heartbeats whole
@@ -90,10 +95,19 @@ class Faults {
     explicit Faults(Cluster& cluster) : cluster_(cluster) {}
     void inject(FaultKind kind);
     void inject_any(const Weights& weights);
+    // Cuts heartbeats for 0.1 to 3 deadtimes, and lets the world run until just after the repair.
+    // The service cable is pulled too only if `weights` has such a fault.
+    void cut_briefly(const Weights& weights);
     // Repairs what never repairs itself; afterwards nothing bad happens any more.
     void end(bool keep_start_failures = false);
 
   private:
+    struct Backup {  // of all machines, before each fault
+        std::vector<StateDirectory> states;
+        std::vector<Timings> files;
+        hb::witness::Ballot ballot;
+    };
+
     [[nodiscard]] NodeId any_node();
     [[nodiscard]] NodeId other_than(NodeId n);
     [[nodiscard]] Duration a_while();
@@ -107,6 +121,8 @@ class Faults {
     void data(FaultKind kind);
     void decide_for_data();
     void illness();
+    void back_up();
+    void go_back(FaultKind kind);
     void bad_links();
     void kill(FaultKind kind);
     void machine(FaultKind kind);
@@ -121,6 +137,7 @@ class Faults {
 
     Cluster& cluster_;
     bool ended_ = false;
+    std::vector<Backup> backups_;
 };
 
 }  // namespace hb::sim

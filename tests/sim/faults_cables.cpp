@@ -62,6 +62,39 @@ void Faults::cut(FaultKind kind) {
     });
 }
 
+void Faults::cut_briefly(const Weights& weights) {
+    World& world = cluster_.world();
+    Prng& prng = world.prng();
+    const Duration d = cluster_.config().deadtime;
+    const NodeId a = any_node();
+    const std::uint64_t how = prng.below(6);
+    const bool sends = how == 0;
+    const bool receives = how == 1;
+    SimWitness* const witness = how == 2 ? nullptr : cluster_.witness();
+    const bool pulls_cables =
+        how == 3 && weights[static_cast<std::size_t>(FaultKind::kAllCables)] > 0;
+    const auto set_cut = [&](bool is_cut) {
+        cluster_.disturbed();
+        if (witness != nullptr) witness->cut(a, sends || !is_cut, receives || !is_cut);
+        if (pulls_cables) return cluster_.set_all_cables(a, !is_cut);
+        SimNetwork& network = cluster_.network();
+        for (std::size_t r = 0; r < cluster_.size(); r++) {
+            const NodeId b = node_id(r);
+            if (b != a && !sends) is_cut ? network.cut(a, b) : network.heal(a, b);
+            if (b != a && !receives) is_cut ? network.cut(b, a) : network.heal(b, a);
+        }
+    };
+    const Duration length = prng.between(d / 10, d * 3);
+    world.say("network", "{} is CUT for {} ms (sends {}, receives {})", cluster_.node(a).name(),
+              to_ms(length), sends, receives);
+    set_cut(true);
+    world.run_until(world.now() + length);
+    set_cut(false);
+    // The nodes draw their conclusions from a reunion within a few frames.
+    const Duration longest = prng.chance(500) ? d / 20 : d;
+    world.run_until(world.now() + prng.between(0ms, longest));
+}
+
 void Faults::bad_links() {
     World& world = cluster_.world();
     Prng& prng = world.prng();

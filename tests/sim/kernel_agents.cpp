@@ -4,6 +4,7 @@
 #include <tuple>
 #include <utility>
 
+#include "common/config/address_spec.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/process.hpp"
 
@@ -85,8 +86,9 @@ resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
              .monitor = {.interval = agents.monitor,
                          .trusted = r.type == kAddressType || !agents.are_scripts},
              .identity = r.word,
-             .copies = agents.copies_are_watched ? resource::Copies::kAsked
-                                                 : resource::Copies::kIgnored});
+             .copies =
+                 agents.copies_are_watched ? resource::Copies::kAsked : resource::Copies::kIgnored,
+             .is_address = config::is_address_type(r.type)});
     }
     return s;
 }

@@ -45,6 +45,7 @@ struct Arguments {
 constexpr std::pair<const char*, Profile (*)()> kProfiles[] = {
     {"reloads", profiles::reloads},
     {"witness", profiles::witness},
+    {"witness-handover", profiles::witness_and_slow_stops},
     {"health", profiles::health},
     {"applies", profiles::applies},
     {"many-groups", profiles::many_groups},

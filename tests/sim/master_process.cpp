@@ -109,6 +109,11 @@ void MasterProcess::hear(Kind from, const ipc::DaemonToMaster& message) {
                                disk.route_serial = std::max(disk.route_serial, m.serial);
                        });
                    },
+                   [&](const ipc::RememberStopTime& m) {
+                       after_disk({}, [&disk, m] {
+                           if (!disk.full) disk.stop_times[m.group] = m.took;
+                       });
+                   },
                    [&](const ipc::RememberWitness& m) { remember_witness(m.word); },
                    [&](const ipc::RememberData& m) { remember_data(m.file); },
                    [&](const ipc::FilesOrder& m) { orders_.carry_out(m); },
@@ -224,6 +229,7 @@ ipc::Setup MasterProcess::setup_for(Kind k, const config::Loaded& loaded) const 
                      .files = files_.memory(),
                      .route_serial = disk.route_serial};
     if (k == Kind::kMembership) setup.data = {disk.data, unfinished_data_};
+    if (k == Kind::kResource) setup.stop_times = disk.stop_times;
     if (k == Kind::kMembership) setup.digests = config::digests(loaded.settings);
     return setup;
 }

@@ -5,7 +5,7 @@ sim_lib = static_library(
   'sim_store.cpp', 'checkers/route_checker.cpp', 'profiles_routed.cpp',
   'checkers/failure_checker.cpp', 'checkers/files_checker.cpp', 'checkers/leave_checker.cpp', 'checkers/maintenance_checker.cpp', 'checkers/order_checker.cpp', 'checkers/owner_checker.cpp', 'checkers/promise.cpp', 'checkers/reach_checker.cpp', 'checkers/rest_checker.cpp',
   'checkers/start_checker.cpp', 'checkers/transition_checker.cpp', 'checkers/truth_checker.cpp', 'checkers/view_checker.cpp', 'checkers/verdict_trial.cpp',
-  'cluster.cpp', 'cluster_config.cpp', 'comm_process.cpp', 'faults.cpp', 'faults_cables.cpp', 'fence_agents.cpp', 'fence_device.cpp', 'health_checks.cpp', 'kernel_agents.cpp', 'master_files.cpp', 'master_process.cpp', 'matrix.cpp', 'membership_process.cpp',
+  'cluster.cpp', 'cluster_config.cpp', 'comm_process.cpp', 'faults.cpp', 'faults_backups.cpp', 'faults_cables.cpp', 'fence_agents.cpp', 'fence_device.cpp', 'health_checks.cpp', 'kernel_agents.cpp', 'master_files.cpp', 'master_process.cpp', 'matrix.cpp', 'membership_process.cpp',
   'node.cpp', 'node_suite.cpp', 'old_heartbeat.cpp', 'process.cpp', 'profiles.cpp', 'resource_process.cpp', 'rules.cpp', 'scenario.cpp', 'scripts.cpp', 'scripts_witness.cpp',
   'service_net.cpp', 'sim_kernel.cpp', 'sim_network.cpp', 'sim_witness.cpp', 'world.cpp',
   include_directories: root_inc,
@@ -50,6 +50,8 @@ test('sim_matrix', ha_sim, args: ['--jobs', '1', '--matrix', '--seeds', many['ce
 test('sim_five_nodes', ha_sim, args: ['--jobs', '1', '--seeds', '1..60', '--nodes', '5'], suite: 'sim', timeout: 120)
 # Another deadtime on single nodes, among other faults.
 test('sim_reloads', ha_sim, args: ['--jobs', '1', '--profile', 'reloads', '--seeds', many['seeds']], suite: 'sim', timeout: 120)
+# A pair with a witness, whose stops take as long as `handover` allows.
+test('sim_handover', ha_sim, args: ['--jobs', '1', '--profile', 'witness-handover', '--seeds', '1..60'], suite: 'sim', timeout: 120)
 # Replicated data, with a witness, with fencing, with three nodes, and with none of these.
 test('sim_data', ha_sim, args: ['--jobs', '1', '--profile', 'data', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
 test('sim_drbd', ha_sim, args: ['--jobs', '1', '--profile', 'drbd', '--seeds', many['seeds']], suite: 'sim', timeout: 240)

@@ -83,6 +83,7 @@ void Node::boot(bool lose_disk) {
         disk_.pings = false;
         disk_.witness = {};
         disk_.route_serial = 0;
+        disk_.stop_times.clear();
         disk_.files = {};
         disk_.data = {};
         disk_.was_lost = true;
@@ -99,6 +100,23 @@ void Node::boot_without_suite() {
     if (cluster_.config().drop_membership.q2_disk) disk_.witness = {};
     machine_.powered_since = world_.now();
     cluster_.tell([&](Checker& c) { c.powered(id_, true); });
+}
+
+void Node::restore_files(const Timings& files) {
+    world_.say(name_, "its configuration is RESTORED");
+    files_.written = files;
+}
+
+void Node::restore_state(StateDirectory state) {
+    world_.say(name_, "its state directory is RESTORED, with the word {}",
+               to_string(state.witness));
+    // These describe the device and the history of the run, which no backup changes.
+    state.full = disk_.full;
+    state.takes = disk_.takes;
+    state.was_lost = disk_.was_lost;
+    state.has_vote = disk_.has_vote && state.witness == disk_.witness;
+    state.files_since = world_.now();
+    disk_ = std::move(state);
 }
 
 void Node::freeze(Freeze how) {

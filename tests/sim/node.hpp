@@ -53,6 +53,7 @@ struct StateDirectory {
     bool pings = false;
     WitnessWord witness;
     std::uint64_t route_serial = 0;
+    std::map<GroupName, Duration> stop_times;
     bool has_vote = false;
     DataEntries data;
     bool was_lost = false;  // at some time in this run
@@ -126,6 +127,9 @@ class Node {
     void power_off();
     void boot(bool lose_disk = false);
     void boot_without_suite();
+    // From a backup, while the machine is off.
+    void restore_files(const Timings& files);
+    void restore_state(StateDirectory state);
     void freeze(Freeze how);
     void thaw();
     void set_carrier(bool carrier);  // of the service interface, seen by hb-comm

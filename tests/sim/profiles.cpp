@@ -112,6 +112,7 @@ Profile health() {
 Profile applies() {
     Profile p = base(2, 5,
                      {{F::kApply, 16},
+                      {F::kOldState, 2},
                       {F::kPowerOff, 6},
                       {F::kStopStart, 4},
                       {F::kKillMembership, 2},
@@ -125,25 +126,14 @@ Profile applies() {
 
 // Half of the groups have no address: only the vote keeps them from running twice.
 Profile witness() {
-    Profile p = base(2, 2,
-                     {{F::kWitnessOff, 6},
-                      {F::kWitnessCut, 6},
-                      {F::kWitnessFrozen, 3},
-                      {F::kWitnessDisk, 3},
-                      {F::kWitnessLine, 2},
-                      {F::kMaintenance, 2},
-                      {F::kUpgrade, 1},
-                      {F::kStandby, 2},
-                      {F::kCutPair, 8},
-                      {F::kCutOneWay, 4},
-                      {F::kCutNode, 4},
-                      {F::kPowerOff, 4},
-                      {F::kLoseDisk, 1},
-                      {F::kStopStart, 2},
-                      {F::kKillComm, 1},
-                      {F::kKillMembership, 1},
-                      {F::kKillResource, 1},
-                      {F::kFreezeMachine, 2}});
+    Profile p = base(2, 2, {{F::kWitnessOff, 6},   {F::kWitnessCut, 6},     {F::kWitnessFrozen, 3},
+                            {F::kWitnessDisk, 3},  {F::kWitnessLine, 2},    {F::kMaintenance, 2},
+                            {F::kUpgrade, 1},      {F::kStandby, 2},        {F::kCutPair, 8},
+                            {F::kCutOneWay, 4},    {F::kCutNode, 4},        {F::kPowerOff, 4},
+                            {F::kLoseDisk, 1},     {F::kOldFiles, 1},       {F::kOldState, 1},
+                            {F::kOldNode, 1},      {F::kOldWitness, 2},     {F::kStopStart, 2},
+                            {F::kKillComm, 1},     {F::kKillMembership, 1}, {F::kKillResource, 1},
+                            {F::kFreezeMachine, 2}});
     p.adjust = [](ClusterConfig& c) {
         c.witness = true;
         c.keepalive = c.deadtime / 6;
@@ -203,11 +193,100 @@ Profile group_is_back_before_the_word() {
     return p;
 }
 
+namespace {
+Profile always_safe_with_witness(void (*script)(Cluster&, Faults&), int keepalives) {
+    Profile p = scripted_with_witness(script);
+    p.adjust = [with_witness = p.adjust, keepalives](ClusterConfig& c) {
+        with_witness(c);
+        c.keepalive = c.deadtime / keepalives;
+        c.always_one_owner = true;
+    };
+    return p;
+}
+
+void outlast_the_deadline(ClusterConfig& c) {
+    c.agents.stop = {c.deadtime * 2, c.deadtime * 3, 0ns, 0};
+    c.agents.timeout = c.deadtime * 6;
+    c.groups.front().resources = 2;
+}
+}  // namespace
+
 Profile cables_fail_again_and_again() {
-    Profile p = scripted_with_witness(scripts::cables_fail_again_and_again);
+    return always_safe_with_witness(scripts::cables_fail_again_and_again, 6);
+}
+
+Profile cut_is_followed_by_a_fault() {
+    return always_safe_with_witness(scripts::cut_is_followed_by_a_fault, 10);
+}
+
+Profile vote_is_not_used() {
+    return always_safe_with_witness(scripts::vote_is_not_used, 10);
+}
+
+Profile restored_node_boots_behind_a_cut() {
+    return always_safe_with_witness(scripts::restored_node_boots_behind_a_cut, 10);
+}
+
+Profile witness_restarts_behind_a_cut() {
+    return scripted_with_witness(scripts::witness_restarts_behind_a_cut);
+}
+
+Profile new_witness_hears_the_loser() {
+    return scripted_with_witness(scripts::new_witness_hears_the_loser);
+}
+
+Profile owner_is_cut_off() {
+    return scripted_with_witness(scripts::owner_is_cut_off);
+}
+
+Profile owner_needs_the_handover() {
+    Profile p = owner_is_cut_off();
+    p.adjust = witness_and_slow_stops().adjust;
+    return p;
+}
+
+Profile service_outlasts_the_deadline() {
+    Profile p = owner_is_cut_off();
     p.adjust = [with_witness = p.adjust](ClusterConfig& c) {
         with_witness(c);
-        c.always_one_owner = true;
+        outlast_the_deadline(c);
+        c.groups.front().has_address = true;
+        if (c.links == 1) c.handover = c.deadtime;
+    };
+    return p;
+}
+
+Profile slow_stop_was_seen() {
+    Profile p = scripted_with_witness(scripts::slow_stop_was_seen);
+    p.adjust = [with_witness = p.adjust](ClusterConfig& c) {
+        with_witness(c);
+        outlast_the_deadline(c);
+    };
+    return p;
+}
+
+// With quorum, with ping nodes, or with a witness.
+Profile slow_services() {
+    Profile p = base(2, 3,
+                     {{F::kAllCables, 8},
+                      {F::kSplitAndCable, 4},
+                      {F::kCutNode, 3},
+                      {F::kWitnessCut, 3},
+                      {F::kMove, 3},
+                      {F::kDies, 2},
+                      {F::kStopFails, 1},
+                      {F::kReloadGroups, 2},
+                      {F::kMaintenance, 1},
+                      {F::kKillResource, 2},
+                      {F::kFreezeMachine, 1}});
+    p.quorum = true;
+    p.ping_nodes.reset();
+    p.adjust = [](ClusterConfig& c) {
+        c.witness = c.nodes == 2 && !c.ping_nodes;
+        c.keepalive = c.deadtime / 6;
+        c.watchdog.reset();
+        outlast_the_deadline(c);
+        if (c.links == 1) c.handover = c.deadtime;
     };
     return p;
 }

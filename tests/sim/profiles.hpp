@@ -19,6 +19,16 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile owner_is_slow_to_part();
 [[nodiscard]] Profile voted_node_is_cut_off();
 [[nodiscard]] Profile cables_fail_again_and_again();
+[[nodiscard]] Profile cut_is_followed_by_a_fault();
+[[nodiscard]] Profile vote_is_not_used();
+[[nodiscard]] Profile restored_node_boots_behind_a_cut();
+[[nodiscard]] Profile witness_restarts_behind_a_cut();
+[[nodiscard]] Profile new_witness_hears_the_loser();
+[[nodiscard]] Profile owner_is_cut_off();
+[[nodiscard]] Profile owner_needs_the_handover();
+[[nodiscard]] Profile service_outlasts_the_deadline();
+[[nodiscard]] Profile slow_stop_was_seen();
+[[nodiscard]] Profile slow_services();
 [[nodiscard]] Profile preferred_node_returns();
 [[nodiscard]] Profile witness_is_far_away();
 [[nodiscard]] Profile witness_is_heard_by_one();

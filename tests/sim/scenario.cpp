@@ -124,6 +124,12 @@ ReachChecker& add_checkers(Cluster& cluster) {
 
 namespace {
 
+// In these runs of every profile, half of the faults come right behind a cut. The choice is not
+// drawn, so the other seeds play what their profile alone would play.
+bool has_brief_cuts(const RunOptions& options) {
+    return options.seed % 9 == 0 && options.profile.faults_high > 0;
+}
+
 class Run {
   public:
     explicit Run(const RunOptions& options)
@@ -160,6 +166,7 @@ class Run {
         // (A watchdog's timeout and a line's rate are chosen for one deadtime.)
         if (options.seed % 2 == 0 && !config.watchdog && !config.slow_baud)
             config.shortest_deadtime = config.deadtime / 2;
+        if (has_brief_cuts(options)) config.heartbeats_fine = false;
         if (options.drop) options.drop(config);
         config.drop_membership.data = config.drop_resource.data;
         return config;
@@ -210,6 +217,7 @@ class Run {
         const auto count =
             static_cast<unsigned>(p.faults_low + prng.below(p.faults_high - p.faults_low + 1));
         for (unsigned n = 0; n < count && !world_.stopped(); n++) {
+            if (has_brief_cuts(options_) && prng.chance(500)) faults_.cut_briefly(p.faults);
             faults_.inject_any(p.faults);
             // Often one upon the other, within one round of messages; sometimes a long peace.
             const std::uint64_t how = p.peaceful ? 9 : prng.below(10);

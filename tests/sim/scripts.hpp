@@ -68,6 +68,21 @@ void group_is_back_before_the_word(Cluster& cluster, Faults& faults);
 void cables_fail_again_and_again(Cluster& cluster, Faults& faults);
 // Q11: B has the vote; A comes back with a slow disk, and the group is to fail back.
 void preferred_node_returns(Cluster& cluster, Faults& faults);
+// Q3, Q11: cuts of any length, after which the way to the witness is the last to work again. Then
+// the owner is cut off, at the worst moment.
+void cut_is_followed_by_a_fault(Cluster& cluster, Faults& faults);
+// Q11: the same, but the nodes meet just as the witness votes.
+void vote_is_not_used(Cluster& cluster, Faults& faults);
+// Q13: B is restored to a time at which the witness was set aside, and boots behind a cut.
+void restored_node_boots_behind_a_cut(Cluster& cluster, Faults& faults);
+// Q4: a cut; the witness restarts, and hears B first.
+void witness_restarts_behind_a_cut(Cluster& cluster, Faults& faults);
+// Q4: B has the vote and is cut off; a witness with a new disk hears A.
+void new_witness_hears_the_loser(Cluster& cluster, Faults& faults);
+// Q7, L4, L11: A loses B and the witness, and perhaps the network of the clients.
+void owner_is_cut_off(Cluster& cluster, Faults& faults);
+// L12: the group has been moved there and back; if all is well then, A is cut off.
+void slow_stop_was_seen(Cluster& cluster, Faults& faults);
 // Q12: the answers of the witness take most of a deadtime; B dies.
 void witness_is_far_away(Cluster& cluster, Faults& faults);
 // Q12: B does not get the answers of the witness; A dies.

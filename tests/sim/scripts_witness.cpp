@@ -1,4 +1,8 @@
 // Histories of two nodes with a witness. A owns the group, which has no address.
+#include <algorithm>
+
+#include "common/status/verdict.hpp"
+#include "tests/sim/membership_process.hpp"
 #include "tests/sim/scripts.hpp"
 
 namespace hb::sim::scripts {
@@ -34,6 +38,29 @@ void take_over_by_vote(Cluster& cluster) {
     settle_with_witness(cluster);
     cut_nodes(cluster, true);
     cluster.witness()->cut(kOwner, false, false);
+    wait_deadtimes(cluster, 300);
+}
+
+void cut_off(Cluster& cluster, NodeId node) {
+    cut_nodes(cluster, true);
+    cluster.witness()->cut(node, false, false);
+}
+
+// Returns true as soon as both nodes do without the witness.
+bool is_set_aside_within(Cluster& cluster, Duration time) {
+    World& world = cluster.world();
+    const auto is_aside = [&] {
+        return cluster.node(kOwner).witness_word().step() == WitnessWord::Step::kWithout &&
+               cluster.node(kOther).witness_word().step() == WitnessWord::Step::kWithout;
+    };
+    const WorldTime end = world.now() + time;
+    while (!is_aside() && !world.stopped() && world.step(end)) {
+    }
+    return is_aside();
+}
+
+void cut_holder_off(Cluster& cluster) {
+    cut_off(cluster, cluster.node(kOwner).kernel().holds(0) ? kOwner : kOther);
     wait_deadtimes(cluster, 300);
 }
 
@@ -115,6 +142,101 @@ void cables_fail_again_and_again(Cluster& cluster, Faults&) {
         const Duration longest = cluster.config().deadtime * (world.prng().chance(500) ? 1 : 6) / 2;
         world.run_until(world.now() + world.prng().between(0ms, longest));
     }
+}
+
+void cut_is_followed_by_a_fault(Cluster& cluster, Faults&) {
+    settle_with_witness(cluster);
+    World& world = cluster.world();
+    Prng& prng = world.prng();
+    const Duration d = cluster.config().deadtime;
+    for (int time = 0; time < 6; ++time) {
+        const NodeId node = prng.chance(500) ? kOwner : kOther;
+        cut_off(cluster, node);
+        const Duration longest = prng.chance(700) ? d : d * 3;
+        world.run_until(world.now() + prng.between(d / 10, longest));
+        cut_nodes(cluster, false);
+        // A switch port or the router's ARP entry takes its time.
+        world.run_until(world.now() + prng.between(d / 4, d * 6 / 10));
+        cluster.witness()->cut(node, true, true);
+        if (is_set_aside_within(cluster, prng.between(d / 2, d * 2))) break;
+    }
+    cut_holder_off(cluster);
+}
+
+void vote_is_not_used(Cluster& cluster, Faults&) {
+    settle_with_witness(cluster);
+    World& world = cluster.world();
+    const Duration d = cluster.config().deadtime;
+    cut_off(cluster, kOwner);
+    const WorldTime end = world.now() + d * 3;
+    while (!cluster.witness()->ballot().vote && world.step(end)) {
+    }
+    cluster.witness()->cut(kOther, true, false);
+    cut_nodes(cluster, false);
+    cluster.witness()->cut(kOwner, true, true);
+    wait_deadtimes(cluster, 40);
+    cluster.witness()->cut(kOther, true, true);
+    is_set_aside_within(cluster, d * 3);
+    cut_holder_off(cluster);
+}
+
+void restored_node_boots_behind_a_cut(Cluster& cluster, Faults&) {
+    settle_with_witness(cluster);
+    cluster.witness()->power_off();
+    is_set_aside_within(cluster, cluster.config().deadtime * 5);
+    Node& restored = cluster.node(kOther);
+    const StateDirectory backup = restored.disk();
+    cluster.witness()->boot();
+    wait_deadtimes(cluster, 800);
+    restored.power_off();
+    restored.restore_state(backup);
+    cut_nodes(cluster, true);
+    restored.boot();
+    wait_deadtimes(cluster, 500);
+}
+
+void witness_restarts_behind_a_cut(Cluster& cluster, Faults&) {
+    settle_with_witness(cluster);
+    cut_nodes(cluster, true);
+    wait_deadtimes(cluster, 200);
+    cluster.witness()->power_off();
+    cluster.witness()->cut(kOwner, false, false);
+    cluster.witness()->boot();
+    wait_deadtimes(cluster, 300);
+}
+
+void new_witness_hears_the_loser(Cluster& cluster, Faults&) {
+    take_over_by_vote(cluster);
+    cluster.witness()->power_off();
+    cluster.witness()->cut(kOther, false, false);
+    cluster.witness()->cut(kOwner, true, true);
+    cluster.witness()->boot(/*lose_disk=*/true);
+    wait_deadtimes(cluster, 400);
+}
+
+void owner_is_cut_off(Cluster& cluster, Faults&) {
+    settle_with_witness(cluster);
+    cut_off(cluster, kOwner);
+    if (cluster.world().prng().chance(500)) cluster.set_service_cable(kOwner, false, false);
+    wait_deadtimes(cluster, 800);
+}
+
+void slow_stop_was_seen(Cluster& cluster, Faults&) {
+    settle_with_witness(cluster);
+    for (const NodeId to : {kOther, kOwner}) {
+        cluster.wish(to, ipc::RequestKind::kTakeover);
+        wait_deadtimes(cluster, 700);
+    }
+    const auto is_dropped = [&](const Problem& finding) {
+        return cluster.config().drop_world.findings.contains(finding.id);
+    };
+    if (!std::ranges::all_of(all_findings(cluster.node(kOwner).membership()->status()), is_dropped))
+        return;
+    cut_off(cluster, kOwner);
+    wait_deadtimes(cluster, 150);
+    if (cluster.holders(0).size() > 1)
+        cluster.violated("A1 all well is true",
+                         "all was well; then a was cut off, and the group runs twice");
 }
 
 void preferred_node_returns(Cluster& cluster, Faults&) {

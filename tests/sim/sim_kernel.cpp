@@ -13,6 +13,7 @@ SimKernel::SimKernel(World& world, const ClusterConfig& config, std::string who,
       changed_(std::move(changed)),
       left_alone_(std::move(left_alone)),
       address_changed_(config.groups.size()),
+      address_call_ends_(config.groups.size(), WorldTime(-24h)),
       faults_(config.groups.size()),
       bad_call_(config.groups.size(), WorldTime(-24h)),
       bad_status_(config.groups.size(), WorldTime(-24h)) {
@@ -43,7 +44,7 @@ bool SimKernel::start_under_way(std::size_t group) const {
 }
 bool SimKernel::change_under_way(std::size_t group) const {
     return std::ranges::any_of(calls_, [&](const Call& c) {
-        return c.group == group && c.operation != Operation::kStatus;
+        return c.group == group && c.operation != Operation::kStatus && !c.is_early;
     });
 }
 bool SimKernel::any_fault() const {
@@ -76,7 +77,12 @@ void SimKernel::run(const resource::RunOperation& operation, Done done) {
               .operation = operation.operation,
               .effective = true,
               .result = {.id = operation.id, .outcome = OperationDone::Outcome::kOk},
-              .done = std::move(done)};
+              .done = std::move(done),
+              .is_early = operation.is_early};
+    if (operation.is_early) {  // one request to the kernel, whatever ails the agents
+        plan(call.number, 100us, 200us);
+        return calls_.push_back(std::move(call));
+    }
     const AgentFaults faults = take_faults(call);
     const Delay& length = operation.operation == Operation::kStart  ? times.start
                           : operation.operation == Operation::kStop ? times.stop
@@ -101,6 +107,8 @@ void SimKernel::run(const resource::RunOperation& operation, Done done) {
         end = operation.timeout;
         call.result.outcome = OperationDone::Outcome::kTimeout;
     }
+    if (operation.resource == 0 && operation.operation != Operation::kStatus)
+        address_call_ends_[group] = world_.now() + end;
     const Duration effect = prng.between(Duration::zero(), end);
     const std::uint64_t number = call.number;
     if (call.result.outcome != OperationDone::Outcome::kOk) {

@@ -58,13 +58,17 @@ class SimKernel {
     [[nodiscard]] bool answers_for(const IpAddress& address) const;
     // A start is at work: something may be up any moment.
     [[nodiscard]] bool start_under_way(std::size_t group) const;
-    [[nodiscard]] bool change_under_way(std::size_t group) const;  // a start or a stop
+    [[nodiscard]] bool change_under_way(std::size_t group) const;  // a start or a stop, in turn
     [[nodiscard]] bool holds(std::size_t group) const {
         return any_up(group) || start_under_way(group);
     }
     // When the address last came up or went down.
     [[nodiscard]] WorldTime address_changed(std::size_t group) const {
         return address_changed_.at(group);
+    }
+    // When the last start or stop of the address in its turn has ended, or will end.
+    [[nodiscard]] WorldTime address_call_ends(std::size_t group) const {
+        return address_call_ends_.at(group);
     }
 
     // Returns the metric of a routed group. It is valid while the first resource is up.
@@ -124,6 +128,7 @@ class SimKernel {
         bool effective;  // the effect is still to come
         resource::OperationDone result;
         Done done;
+        bool is_early = false;
     };
     void set(std::size_t group, std::size_t resource, bool up);
     [[nodiscard]] bool seems_to_run(std::size_t group, std::size_t resource) const;
@@ -143,6 +148,7 @@ class SimKernel {
     LeftAlone left_alone_;
     std::vector<std::vector<bool>> up_;
     std::vector<WorldTime> address_changed_;
+    std::vector<WorldTime> address_call_ends_;
     std::vector<AgentFaults> faults_;
     std::vector<WorldTime> bad_call_;
     std::vector<WorldTime> bad_status_;

@@ -43,6 +43,12 @@ void SimWitness::power_off() {
     frozen_ = false;
 }
 
+void SimWitness::restore(const witness::Ballot& ballot) {
+    power_off();
+    cluster_.world().say("witness", "is RESTORED to {}", to_string(ballot.round));
+    disk_ = ballot;
+}
+
 void SimWitness::freeze(bool frozen) {
     if (!core_ || frozen == frozen_) return;
     cluster_.world().say("witness", "{}", frozen ? "SIGSTOP" : "SIGCONT");

@@ -1,6 +1,7 @@
 // The witness of two simulated nodes: a third machine with a disk and a cable to each of them.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <optional>
 #include <utility>
@@ -22,6 +23,8 @@ class SimWitness {
     // ---- faults
     void boot(bool lose_disk = false);
     void power_off();
+    // Switches it off, and puts an earlier ballot on its disk.
+    void restore(const witness::Ballot& ballot);
     void freeze(bool frozen);
     // Frames of a node to it, and its answers.
     void cut(NodeId node, bool to_witness, bool to_node);
@@ -34,6 +37,13 @@ class SimWitness {
     void repair();
 
     [[nodiscard]] bool works() const { return core_.has_value() && !frozen_; }
+    [[nodiscard]] const witness::Ballot& ballot() const { return disk_; }
+    // A machine has forgotten its word or vote, which matters until both nodes have reached
+    // `round`.
+    void promise_nothing_before(WitnessWord round) {
+        promised_from_ = std::max(promised_from_, round);
+    }
+    [[nodiscard]] WitnessWord promised_from() const { return promised_from_; }
 
   private:
     struct Way {
@@ -49,6 +59,7 @@ class SimWitness {
     std::optional<witness::WitnessCore> core_;
     witness::WitnessCore::Out actions_;
     witness::Ballot disk_;
+    WitnessWord promised_from_;
     std::array<Way, 2> ways_;
     std::optional<std::pair<FrameHeader, WitnessFrame>> recording_;
     Duration extra_delay_{};

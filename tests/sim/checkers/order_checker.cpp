@@ -44,6 +44,12 @@ void OrderChecker::called(NodeId node, const resource::RunOperation& operation) 
             fmt::format("{} {}s resource {} of {}: {}", n.name(), to_string(operation.operation),
                         operation.resource, operation.group, why));
     };
+    if (operation.is_early) {
+        const GroupSpec& spec = config.groups[group];
+        if (start || operation.resource != 0 || !(spec.has_address || spec.is_routed))
+            violated("only an address is stopped ahead of its turn");
+        return;
+    }
     if (kernel.change_under_way(group)) return violated("another call is not done");
     for (std::size_t r = 0; r < config.groups[group].resources; r++) {
         if (start && r < operation.resource && !kernel.up(group, r) &&

@@ -17,7 +17,15 @@ void OwnerChecker::starts(NodeId node, const GroupName& name) {
         PromiseFacts facts = promise_facts(cluster_, node, holder.id(), group);
         facts.remembered = book_.somebody_remembers(node, holder.id(), name);
         facts.may_keep = facts.in_maintenance && book_.others_know(holder.id(), name);
-        if (!promised(facts)) continue;
+        if (!promised(facts)) {
+            const GroupSpec& spec = cluster_.config().groups[group];
+            if ((spec.has_address || spec.is_routed) && holder.kernel().up(group, 0) &&
+                address_promised(facts))
+                cluster_.violated("L11 one address",
+                                  fmt::format("{} starts {} while {} has its address",
+                                              starter.name(), name, holder.name()));
+            continue;
+        }
         const bool failed =
             holder.resource() != nullptr && holder.resource()->state(name) == GroupState::kFailed;
         const std::string property = facts.remembered  ? "S4 one owner, who kept it in maintenance"

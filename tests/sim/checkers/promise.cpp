@@ -21,6 +21,11 @@ bool promised(const PromiseFacts& f) {
     return lets_go && (f.quorum || (f.ping_nodes && f.has_address && !f.holder_in_touch));
 }
 
+bool address_promised(PromiseFacts f) {
+    f.stops_in_time = f.removes_address;
+    return promised(f);
+}
+
 namespace {
 
 // A machine that stood still may have lost what it holds; it has one loop, one keepalive and one
@@ -43,6 +48,7 @@ bool witness_counts(Cluster& cluster, const Node& starter, const Node& holder) {
     };
     if (knows_of_none(starter) || knows_of_none(holder)) return false;
     const WitnessWord word = starter.witness_word();
+    if (std::min(word, holder.witness_word()) < cluster.witness()->promised_from()) return false;
     return word.step() != WitnessWord::Step::kWithout || holder.witness_word() < word ||
            starter.has_vote();
 }
@@ -91,6 +97,9 @@ PromiseFacts promise_facts(Cluster& cluster, NodeId starter, NodeId holder, std:
                       !faults.stop_fails && !faults.hangs &&
                       !stop_failed(j, config.groups.at(group).name) &&
                       since(j.kernel().last_bad_call(group), config.agents.stop_retry + d);
+    f.removes_address =
+        since(j.kernel().address_call_ends(group), config.agents.stop_retry + d / 8) &&
+        since(j.kernel().last_bad_status(group), d / 4);
     if (i.membership() != nullptr && j.membership() != nullptr) {
         const auto& mine = i.membership()->accepted();
         f.same_view = mine && mine == j.membership()->accepted() && i.resource() != nullptr &&
@@ -108,6 +117,8 @@ PromiseFacts promise_facts(Cluster& cluster, NodeId starter, NodeId holder, std:
     for (std::size_t r = 0; r < cluster.size(); r++)
         if (node_id(r) != starter && node_id(r) != holder && cluster.node(r).alive(Kind::kComm))
             f.holder_in_touch = true;
+    // A ping node behind another interface answers although the service cable is out.
+    if (config.far_host) f.holder_in_touch = true;
     f.heartbeat_heard = hears_heartbeat(cluster, i, holder);
     const ServiceNet& service = cluster.service();
     f.service_whole = service.connected(starter) && service.connected(holder) &&

@@ -17,6 +17,8 @@
 //   node acknowledges is not isolated and keeps, while one cut off from both takes.
 // - in maintenance: what rests on its watchdog; and, once enough others were told (M3), on a holder
 //   that lets go by itself.
+// - what rests on the witness, after a backup has brought back another word or an unspent vote,
+//   until both nodes are in a round that no machine had left before.
 // Instead:
 //   nobody starts in whose view somebody remembers that the holder kept it (M4);
 //   nobody starts beside a Heartbeat that it heard within d (G11).
@@ -36,7 +38,8 @@ struct PromiseFacts {
     bool quorum = false;
     bool ping_nodes = false;  // and both nodes remember that one answered (L3)
     bool has_address = true;
-    bool stops_in_time = true;  // the longest stop of its agents <= d/4, and none fails
+    bool stops_in_time = true;     // the longest stop of its agents <= d/4, and none fails
+    bool removes_address = false;  // the address itself is not what is slow, and its state is known
     // the two
     bool same_view = false;
     bool holder_off = false;            // no power: it holds nothing
@@ -53,6 +56,8 @@ struct PromiseFacts {
 };
 
 [[nodiscard]] bool promised(const PromiseFacts& f);
+// L11: the same for the address alone, however long the services take to stop.
+[[nodiscard]] bool address_promised(PromiseFacts f);
 [[nodiscard]] PromiseFacts promise_facts(Cluster& cluster, NodeId starter, NodeId holder,
                                          std::size_t group);
 

@@ -1,7 +1,7 @@
 common_sources += files('hb-comm/probes/ping_packet.cpp')  # it is fuzzed
 common_sources += files('hb-master/file_rules.cpp')  # so is this
 common_sources += files('hb-health/process_name.cpp')  # and this
-common_sources += files('hb-master/data_file.cpp', 'hb-resource/data/driver.cpp')  # and these
+common_sources += files('hb-master/data_file.cpp', 'hb-master/marks_file.cpp', 'hb-resource/data/driver.cpp')  # and these
 common_sources += files('hb-bgp/bird.cpp', 'hb-bgp/dialect.cpp', 'hb-bgp/frr.cpp')  # and these
 
 # What decides, and the shells around it: no socket, no clock, no libevent. The simulator links it.
@@ -32,7 +32,7 @@ core_sources += files(
   'hb-resource/addresses/findif.cpp',
   'hb-resource/data/admin_steps.cpp', 'hb-resource/data/data_log.cpp', 'hb-resource/data/data_operations.cpp',
   'hb-resource/data/database_set.cpp', 'hb-resource/data/mirror_rules.cpp', 'hb-resource/data/mirror_set.cpp',
-  'hb-resource/data/local_copy.cpp', 'hb-resource/data/peer_ends.cpp', 'hb-resource/data/primary_side.cpp',
+  'hb-resource/data/copy_check.cpp', 'hb-resource/data/local_copy.cpp', 'hb-resource/data/peer_ends.cpp', 'hb-resource/data/primary_side.cpp',
   'hb-resource/data/record_wishes.cpp', 'hb-resource/data/replica_side.cpp',
   'hb-resource/ownership/replicas.cpp', 'hb-resource/ownership/route_serials.cpp',
   'hb-resource/groups/call_pacer.cpp', 'hb-resource/groups/copy_watch.cpp',
@@ -125,7 +125,7 @@ daemon_sources += files(
   'hb-web/incident_writer.cpp', 'hb-web/metrics.cpp', 'hb-web/page.cpp', 'hb-web/web_server.cpp',
   'hb-master/call_record.cpp', 'hb-master/clients.cpp', 'hb-master/needed_capabilities.cpp',
   'hb-master/daemon_process.cpp', 'hb-master/host_files.cpp', 'hb-master/new_addresses.cpp',
-  'hb-master/host_disk.cpp', 'hb-master/history_store.cpp', 'hb-master/data_store.cpp',
+  'hb-master/host_disk.cpp', 'hb-master/history_store.cpp', 'hb-master/data_store.cpp', 'hb-master/mark_store.cpp',
   'hb-master/generation_store.cpp', 'hb-master/log_control.cpp', 'hb-master/log_files.cpp',
   'hb-master/main.cpp', 'hb-master/master_daemon.cpp',
   'hb-master/host_settings.cpp', 'hb-master/run_lock.cpp', 'hb-master/serial_device.cpp',

@@ -570,6 +570,9 @@ bool DataSummary::is_in_sync(const CopySummary& copy) const {
         if (report.state != CopyState::kGood) return false;
         if (report.mirror->is_in_sync() || report.role == DataRole::kPrimary) return true;
     }
+    if (copy.report &&
+        (copy.report->state == CopyState::kOutdated || copy.report->state == CopyState::kSplit))
+        return false;
     const DataMember* const named = record.find(copy.node);
     return named != nullptr && (!copy.report || copy.report->entry.copy == named->copy ||
                                 copy.report->state == CopyState::kUnknown);

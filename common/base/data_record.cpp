@@ -62,6 +62,7 @@ bool may_write_next(const DataEntry& own, NodeId self, const DataEntry* of_other
     if (!record.yielded.contains(self) || dropped.d3_own) return true;
     // A yield that a third party gave for the other node does not show that it has written nothing.
     const bool has_said_so = of_other != nullptr && of_other->record.id == record.id &&
+                             of_other->record.set == record.set &&
                              of_other->record.yielded.contains(other->node) &&
                              !of_other->is_relearned;
     return self < other->node && has_said_so && !dropped.d3_tie;

@@ -1,4 +1,4 @@
-// The record of the in-sync set of replicated data (docs/protocol.md, D1 to D19), and each node's
+// The record of the in-sync set of replicated data (docs/protocol.md, D1 to D24), and each node's
 // report about its own copy.
 #pragma once
 
@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include "common/base/data_history.hpp"
 #include "common/base/fields.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
@@ -29,6 +30,7 @@ struct RecordId {
     std::uint64_t era = 0;
     std::uint64_t number = 0;  // 0: there is no record
     auto operator<=>(const RecordId&) const = default;
+    [[nodiscard]] NodeId author() const { return node_id(era % limits::kNodes); }  // of the era
     HB_FIELDS(RecordId, HB_F(era), HB_F(number))
 };
 
@@ -50,6 +52,10 @@ struct DataRecord {
     [[nodiscard]] bool names(NodeId node) const { return find(node) != nullptr; }
     // Returns null unless the set has this node and one more.
     [[nodiscard]] const DataMember* beside(NodeId node) const;
+    // D24: this happens only after a node or the witness has gone back to an earlier state.
+    [[nodiscard]] bool contradicts(const DataRecord& other) const {
+        return id == other.id && set != other.set;
+    }
     HB_FIELDS(DataRecord, HB_F(id, OrNone{}), HB_F(set, Most{2}), HB_F(yielded),
               HB_F(lineage, NameOrNone{limits::kDataWordBytes}), HB_F(forced_over, OrNone{}))
 };
@@ -62,15 +68,30 @@ struct DataEntry {
     std::uint64_t copy = 0;     // this node's present copy number; 0: it has no record
     bool is_relearned = false;  // D10: the node had no record before it took this one
     bool is_preserved = false;  // D10, D12: only an admin may have the copy rebuilt
+    bool is_split = false;      // D24: another record contradicted the one that named this copy
 
     [[nodiscard]] bool is_member(NodeId self) const;
     HB_FIELDS(DataEntry, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(record), HB_F(copy),
-              HB_F(is_relearned), HB_F(is_preserved))
+              HB_F(is_relearned), HB_F(is_preserved), HB_F(is_split))
 };
 [[nodiscard]] std::string_view fault(const DataEntry& entry);
 
 using DataEntries = std::vector<DataEntry>;  // by name
 [[nodiscard]] const DataEntry* find_entry(const DataEntries& entries, const DataName& name);
+
+// What a node has seen of its copy. It is saved apart from the data, so that it shows when the data
+// has gone back to an earlier state (D20, D21).
+struct DataMark {
+    static constexpr std::size_t kVolumeBytes = 255;
+
+    DataName name;
+    std::uint64_t era = 0;
+    bool is_stamped = false;  // from now on, data without the node's copy number is another copy
+    std::optional<DataPosition> acknowledged = {};
+    std::string volume = {};  // the mount point under which the copy was last in use
+    HB_FIELDS(DataMark, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(era), HB_F(is_stamped),
+              HB_F(acknowledged), HB_F(volume, NameOrNone{kVolumeBytes}))
+};
 
 // A lineage, a token or the name of a replica: printable ASCII without blanks.
 [[nodiscard]] bool is_data_word(std::string_view text);
@@ -109,6 +130,15 @@ struct DataRulesDropped {
     bool d17_answered = false;   // a standby ignores that its silent owner answers for the address
     bool d18_abandon = false;    // a frozen primary that has to let go waits for its writes
     bool d19_unheard = false;    // a mirror without a record goes on without its absent peer
+    bool d20_stamp = false;      // any data of the lineage passes for the node's copy
+    bool d20_volume = false;     // a new copy is made although the volume is missing
+    bool d21_behind = false;     // a copy behind the saved position counts as in sync
+    bool d21_peer = false;       // positions are learned only from a running primary
+    bool d22_saved = false;      // the simulated driver rewinds past the saved position
+    bool d22_foreign = false;    // ... or across a timeline that the suite did not begin
+    bool d23_ahead = false;      // a member starts although the other one has more
+    bool d23_fork = false;       // ... or although an unexplained fork lies between them
+    bool d24_split = false;      // records with one id are taken for equal
 };
 
 // D3: may this node write the record after its present one? `of_other` is the entry that the other
@@ -129,9 +159,9 @@ enum class CopyState : std::uint8_t {
     kDiverged,    // it cannot follow the present primary
     kAhead,       // it has writes from the present primary that this one has lost
     kRebuilding,  // it is being rewound or rebuilt, or an admin has asked for that
-    kOutdated,    // a mirror that lacks writes of its peer, or may
+    kOutdated,    // it lacks acknowledged writes, or may
     kDown,        // a mirror that is not up
-    kSplit,       // a mirror that has been written, as its peer has, since the two parted
+    kSplit,       // it may have been written, as its peer may, since the two parted
 };
 HB_VALUES(CopyState, kUnknown, kSplit)
 
@@ -165,9 +195,13 @@ struct DataReport {
     std::optional<MirrorState> mirror;
     bool wants_alone = false;  // the owner asks the other member to outdate its copy (D15)
     std::string weakness;      // a setting with which acknowledged writes can be lost
-    // Only a database has these.
+    // Only a database has these, and not in release 0.2.0.
     DataEnds ends = {};
     bool has_weak_key = false;  // its password comes from a key that might be guessed
+    std::optional<DataPosition> acknowledged;  // D21
+    std::optional<DataHistory> history;        // D23: while it neither serves nor receives
+    std::optional<bool> is_empty;              // of good data: it holds nothing of a user
+    std::string caution;                       // what a start would destroy; an admin has to agree
     HB_FIELDS(DataReport, HB_F(entry), HB_F(role, OrUnknown{}), HB_F(state, OrUnknown{}),
               HB_F(lineage, NameOrNone{limits::kDataWordBytes}),
               HB_F(token, NameOrNone{limits::kDataWordBytes}),
@@ -175,7 +209,9 @@ struct DataReport {
               HB_F(wants_yield), HB_F(asks_yield), HB_F(is_blocked), HB_F(needs_admin),
               HB_F(lags, Most{limits::kNodes}, Given{}), HB_F(progress),
               HB_F(problem, Sentence{limits::kDataProblemBytes}), HB_F(mirror), HB_F(wants_alone),
-              HB_F(weakness, Sentence{limits::kDataProblemBytes}), HB_F(ends, OrNone{}),
+              HB_F(weakness, Sentence{limits::kDataProblemBytes}), HB_F(acknowledged),
+              HB_F(history), HB_F(is_empty, YesOrNo{}),
+              HB_F(caution, Sentence{limits::kDataProblemBytes}), HB_F(ends, OrNone{}),
               HB_F(has_weak_key))
 };
 [[nodiscard]] const DataReport* find_report(const std::vector<DataReport>& reports,

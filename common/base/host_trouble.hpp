@@ -27,6 +27,7 @@ struct HostTrouble {
         kDaemonCrashes,
         kChangeUnreadable,
         kErrandFails,  // hb-finish
+        kStateNotSaved,
     };
 
     Kind kind = Kind::kUnknown;
@@ -34,6 +35,6 @@ struct HostTrouble {
     std::string detail;  // for people; may be empty
     HB_FIELDS(HostTrouble, HB_F(kind, OrUnknown{}), HB_F(about), HB_F(detail))
 };
-HB_VALUES(HostTrouble::Kind, kUnknown, kErrandFails)
+HB_VALUES(HostTrouble::Kind, kUnknown, kStateNotSaved)
 
 }  // namespace hb

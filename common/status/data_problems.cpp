@@ -73,6 +73,10 @@ class DataSearch {
     void has_one_copy() {
         const NodeId member =
             data_.record.set.size() == 1 ? data_.record.set.front().node : data_.primary()->node;
+        const auto only = std::ranges::find(data_.copies, member, &CopySummary::node);
+        if (only != data_.copies.end() && only->report && !only->report->mirror &&
+            !data_.is_in_sync(*only) && only->report->entry.is_member(member))
+            return;  // it has not even one, which look_at() reports
         std::string text = fmt::format(
             "the data of {} has only one up-to-date copy, which is on {}", shown_, name(member));
         for (const CopySummary& copy : data_.copies)
@@ -105,9 +109,13 @@ class DataSearch {
                  ? fmt::format("run 'hactl data force {0}' on the node whose data you want to "
                                "keep, then run 'hactl data rebuild {0}' on the other node",
                                shown_)
-                 : fmt::format("to discard the changes made on {0}, run 'hactl data rebuild {1}' "
-                               "on {0}. To keep those changes, see drbd.md",
-                               node, shown_));
+                 : fmt::format(
+                       "to discard the changes made on {0}, run 'hactl data rebuild {1}' "
+                       "on {0}. To keep those changes, {2}",
+                       node, shown_,
+                       copy.report && copy.report->mirror
+                           ? "see drbd.md"
+                           : "save them first, or choose that copy with 'hactl data force'"));
     }
 
     void look_at_mirror(const std::string& node, CopyState state, const MirrorState& mirror) {
@@ -131,20 +139,56 @@ class DataSearch {
         allow(fmt::format("DRBD on {} is changing its state", node));
     }
 
+    void went_back(const std::string& node, const DataReport& report) {
+        warn(
+            "data-outdated",
+            fmt::format("{} cannot be the primary of {}, because {}", node, shown_, report.problem),
+            data_.primary() != nullptr
+                ? "wait until that copy has caught up with the primary"
+                : fmt::format("bring back the newer data, or the node that has it. If it is gone, "
+                              "run 'hactl data force {}' on the node whose data you want",
+                              shown_));
+    }
+
+    void awaits_consent(const std::string& node, const DataReport& report) {
+        warn("data-needs-admin",
+             fmt::format("ha-suite has not taken over the database of {} on {}, because {}", shown_,
+                         node, report.caution),
+             data_.primary() != nullptr
+                 ? fmt::format("save any data that you need from that copy, then run 'hactl data "
+                               "rebuild {}' on {}",
+                               shown_, node)
+                 : fmt::format("save what you need, then run 'hactl data force {}' on {} to agree",
+                               shown_, node));
+    }
+
+    void awaits_rebuild(const std::string& node, const DataReport& report) {
+        const CopySummary* const primary = data_.primary();
+        const bool is_fuller = report.is_empty == false && primary != nullptr && primary->report &&
+                               primary->report->is_empty == true;
+        warn("data-needs-admin",
+             fmt::format(
+                 "the copy of {} on {} {}; ha-suite will not rebuild this copy automatically",
+                 shown_, node, describe(report.state)),
+             is_fuller ? fmt::format("the primary's database is empty, and this one is not. To "
+                                     "serve this one, run 'hactl data force {}' on {}",
+                                     shown_, node)
+             : primary == nullptr
+                 ? fmt::format("run 'hactl data force {}' on the node whose data you want", shown_)
+                 : fmt::format("save any data that you need from that copy, then run 'hactl data "
+                               "rebuild {}' on {}",
+                               shown_, node));
+    }
+
     void look_at(const CopySummary& copy, const DataReport& report) {
         const std::string& node = name(copy.node);
-        if (report.state == CopyState::kSplit) return split_brain(copy);
+        if (report.state == CopyState::kSplit || report.entry.record.contradicts(data_.record))
+            return split_brain(copy);
+        if (report.state == CopyState::kOutdated && !report.mirror) return went_back(node, report);
         if (report.mirror && report.problem.empty())
             look_at_mirror(node, report.state, *report.mirror);
-        if (report.needs_admin)
-            return warn(
-                "data-needs-admin",
-                fmt::format(
-                    "the copy of {} on {} {}; ha-suite will not rebuild this copy automatically",
-                    shown_, node, describe(report.state)),
-                fmt::format("save any data that you need from that copy, then run 'hactl data "
-                            "rebuild {1}' on {0}",
-                            node, shown_));
+        if (report.needs_admin) return awaits_rebuild(node, report);
+        if (!report.caution.empty()) return awaits_consent(node, report);
         if (report.entry.is_relearned && data_.record.names(copy.node) && report.mirror &&
             report.mirror->is_connected())
             return warn("data-trouble",

@@ -24,9 +24,12 @@ std::vector<DataSummary> summarize_data(const StatusView& view, const config::Se
             if (said == nullptr) continue;
             if (id == view.self || node.status != NodeStatus::kDead) copy.report = *said;
             const DataRecord& record = said->entry.record;
-            const bool is_newer =
-                record.id > data.record.id ||
-                (record.id == data.record.id && record.yielded.size() > data.record.yielded.size());
+            // D24: the record of a primary prevails.
+            const bool is_newer = record.contradicts(data.record)
+                                      ? said->role == DataRole::kPrimary
+                                      : record.id > data.record.id ||
+                                            (record.id == data.record.id &&
+                                             record.yielded.size() > data.record.yielded.size());
             if (is_newer && std::ranges::all_of(record.set, is_node)) data.record = record;
         }
         all.push_back(std::move(data));

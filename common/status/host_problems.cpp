@@ -69,6 +69,9 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
             return problem("finish-fails", fmt::format("{} cannot finish {}", node, about),
                            "find the cause with 'journalctl -u ha-suite', and check whether a disk "
                            "is full or read-only");
+        case kStateNotSaved:
+            return problem("state-not-saved", fmt::format("{} cannot write {}", node, about),
+                           "check whether that disk is full or read-only");
         case kUnknown:
             return problem(
                 "host-trouble",

@@ -14,7 +14,8 @@ constexpr std::string_view kDataHeading = "ha-suite data 1";
 constexpr std::string_view kDataEnd = "end";  // a file that lost its last lines is no older state
 
 // data NAME LINEAGE ERA NUMBER FORCED-ERA FORCED-NUMBER COPY RELEARNED PRESERVED, and then
-// NODE COPY YIELDED for each member.
+// NODE COPY YIELDED for each member. PRESERVED is 2 after a split brain, which release 0.2.0 reads
+// as 1.
 constexpr std::size_t kEntryWords = 10;
 constexpr std::size_t kMemberWords = 3;
 
@@ -38,7 +39,8 @@ Result<DataEntry> parse_data_entry(const std::vector<std::string_view>& words,
                                .forced_over = {number(5), number(6)}},
                     .copy = number(7),
                     .is_relearned = number(8) != 0,
-                    .is_preserved = number(9) != 0};
+                    .is_preserved = number(9) != 0,
+                    .is_split = number(9) == 2};
     for (std::size_t at = kEntryWords; at < words.size(); at += kMemberWords) {
         const auto known = std::ranges::find(nodes, words[at]);
         if (known == nodes.end()) return DataEntry{};
@@ -64,7 +66,8 @@ Result<std::string> data_text(const ipc::DataFile& file, const std::vector<std::
         if (!r.exists()) return failure(fmt::format("{} has no record", entry.name));
         text += fmt::format("data {} {} {} {} {} {} {} {:d} {:d}", entry.name, r.lineage, r.id.era,
                             r.id.number, r.forced_over.era, r.forced_over.number, entry.copy,
-                            entry.is_relearned, entry.is_preserved);
+                            entry.is_relearned,
+                            entry.is_split ? 2 : static_cast<int>(entry.is_preserved));
         for (const DataMember& member : r.set) {
             if (rank(member.node) >= nodes.size())
                 return failure(fmt::format("the entry for {} names an unknown node", entry.name));

@@ -35,6 +35,7 @@ std::string absolute_directory(const std::string& given) {
 struct Kept {
     bool generations = false;
     bool data = false;
+    bool data_marks = false;
     bool history = false;
     bool witness_address = false;
     bool stop_times = false;
@@ -73,6 +74,7 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
             // Only for hb-master itself.
             {"keep-generations", "", &keep.generations},
             {"keep-data", "", &keep.data},
+            {"keep-data-marks", "", &keep.data_marks},
             {"keep-history", "", &keep.history},
             {"keep-witness-address", "", &keep.witness_address},
             {"keep-stop-times", "", &keep.stop_times},
@@ -186,6 +188,11 @@ int keep_data(const Options& options) {
         write_data_file(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
 }
 
+int keep_data_marks(const Options& options) {
+    return ended(
+        write_marks_file(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
+}
+
 int keep_history(const Options& options) {
     return ended(write_history(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
 }
@@ -203,6 +210,7 @@ int hb::master_main(int argc, char** argv) {
         if (keep.witness_address) return master::keep_witness_address(options);
         if (keep.stop_times) return master::keep_stop_times(options);
         if (keep.data) return master::keep_data(options);
+        if (keep.data_marks) return master::keep_data_marks(options);
         if (keep.history) return master::keep_history(options);
         if (keep.files || keep.trial_of_files)
             return master::keep_files(options, keep.trial_of_files);

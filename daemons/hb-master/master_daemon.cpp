@@ -375,6 +375,7 @@ void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
                    [&](const ipc::RememberRouteSerial& m) { remember(m); },
                    [&](const ipc::RememberWitness& m) { remember(m); },
                    [&](const ipc::RememberData& m) { remember(m); },
+                   [&](const ipc::RememberDataMark& m) { suite_.marks.remember(m.mark); },
                    [&](const ipc::RememberWitnessAddress& m) {
                        if (const auto& witness = settings_for(from).settings.witness)
                            suite_.witness_address.remember(witness->host, m.address);
@@ -514,6 +515,7 @@ void MasterDaemon::reap_orphans() noexcept {
         troubles_.check();
         suite_.history.check();
         suite_.data.check();
+        suite_.marks.check();
         suite_.witness_address.check();
         suite_.stop_times.check();
         ::waitid(P_PID, static_cast<id_t>(info.si_pid), &info, WEXITED | WNOHANG);

@@ -53,6 +53,8 @@ Suite::Suite(Prepared with, log::Logger& to)
             .state_dir = prepared.options.state_dir,
             .nodes = prepared.loaded.settings.nodes,
             .word = witness_word(prepared.store.generations())}),
+      marks(loop, log, find_program(prepared.options.libexec_dir, "hb-master"),
+            prepared.options.state_dir),
       witness_kept(data.first_word()) {
     if (witness_kept.number != 0) static_cast<void>(prepared.store.remember_witness(witness_kept));
     history.note(prepared.loaded.texts);
@@ -91,6 +93,7 @@ ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
     if (program == Program::kResource)
         setup.is_changing = config::holds_groups_still(prepared.change, loaded.own_node);
     if (program == Program::kResource) setup.route_serial = prepared.store.route_serial();
+    if (program == Program::kResource) setup.data_marks = marks.marks();
     if (program == Program::kResource) setup.stop_times = stop_times.of(loaded.settings);
     if (program != Program::kComm) return setup;
     if (loaded.settings.witness)

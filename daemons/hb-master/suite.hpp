@@ -13,6 +13,7 @@
 #include "daemons/hb-master/daemon_process.hpp"
 #include "daemons/hb-master/data_store.hpp"
 #include "daemons/hb-master/history_store.hpp"
+#include "daemons/hb-master/mark_store.hpp"
 #include "daemons/hb-master/start.hpp"
 #include "daemons/hb-master/stop_time_store.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"
@@ -46,6 +47,7 @@ struct Suite {
     WitnessAddress witness_address;
     StopTimeStore stop_times;
     DataStore data;
+    MarkStore marks;
     wire::SealReader reader;   // of the files that other nodes send
     WitnessWord witness_kept;  // Q2: on disk
     bool is_ready = false;     // all daemons were, once

@@ -128,6 +128,7 @@ std::vector<HostTrouble> TroubleWatch::troubles() const {
     for (const auto& [program, end] : suite_.core.crashing_daemons(now))
         all.push_back({kDaemonCrashes, name_of(program), end});
     if (files_.trouble()) all.push_back(*files_.trouble());
+    if (const auto& trouble = suite_.marks.trouble()) all.push_back(*trouble);
     if (rotation_rests_ > kRotationRestsAtMost) all.push_back({.kind = kRotationInterrupted});
     for (const auto& [place, client] : clients_)
         if (client.trouble && suite_.core.wants(place))

@@ -140,6 +140,7 @@ void DataLedger::grant(const ipc::DataWish& wish, bool is_set_aside, DataEntries
         with.fencing_counts = peers_.size() == 2 && is_set_aside && !peer.heard() &&
                               peer.generation <= wish.number && (has_met_ || with.dropped.d5_met);
     }
+    if (wish.node) with.of_named = entry_of(*wish.node, wish.name);
     take_step(*own, wish, with);
 }
 

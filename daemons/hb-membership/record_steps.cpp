@@ -32,7 +32,7 @@ void begin_era(DataEntry& own, const std::string& lineage, const StepContext& co
                   .yielded = {},
                   .lineage = lineage,
                   .forced_over = was_alone ? before.forced_over : before.id};
-    own.is_relearned = own.is_preserved = false;
+    own.is_relearned = own.is_preserved = own.is_split = false;
 }
 
 void yield_as_third_node(DataEntry& own, NodeId member, const StepContext& context) {
@@ -45,25 +45,40 @@ void yield_as_third_node(DataEntry& own, NodeId member, const StepContext& conte
 void take_new_copy_number(DataEntry& own, const StepContext& context) {
     if (own.is_member(context.self)) return;
     if (own.is_relearned && own.record.names(context.self)) return;
-    own.copy++;
+    // A state directory that was restored has forgotten the numbers that were used since.
+    own.copy = std::max(own.copy + 1, first_copy_number(own.record, context));
+    own.is_split = false;
+}
+
+// The nodes need equal records again, or the witness could never begin another round (D5).
+void note_split(DataEntry& own, const StepContext& context) {
+    if (own.is_member(context.self)) own.is_split = own.is_preserved = true;
+    const DataEntry* const theirs = context.of_named;
+    if (theirs != nullptr && theirs->record.contradicts(own.record) &&
+        !theirs->record.names(context.self))
+        own.record = theirs->record;
 }
 
 }  // namespace
 
 void merge_entry(DataEntry& own, const DataEntry& heard, const StepContext& context) {
     const DataRecord& theirs = heard.record;
+    if (theirs.contradicts(own.record) && !context.dropped.d24_split) return;
     if (theirs.id == own.record.id) {
         for (const NodeId node : theirs.yielded)
             if (own.record.names(node)) own.record.yielded.insert(node);
         return;
     }
     if (theirs.id < own.record.id) return;
-    const bool may_have_more = theirs.id.era != own.record.id.era && own.is_member(context.self) &&
-                               (own.record.id > theirs.forced_over || own.record.set.size() == 1);
+    // Within an era, a sole member hears of a higher record only if its own state was restored.
+    const bool is_overruled =
+        theirs.id.era != own.record.id.era && own.record.id > theirs.forced_over;
+    const bool may_have_more =
+        own.is_member(context.self) && (is_overruled || own.record.set.size() == 1);
     if (may_have_more && !context.dropped.d12_preserve) own.is_preserved = true;
     own.record = theirs;
     own.is_relearned = false;
-    if (own.is_member(context.self)) own.is_preserved = false;
+    if (own.is_member(context.self)) own.is_preserved = own.is_split = false;
 }
 
 DataEntry relearn_entry(const std::vector<const DataEntry*>& of_all_others,
@@ -123,6 +138,8 @@ void take_step(DataEntry& own, const ipc::DataWish& wish, const StepContext& con
                 wish.number != 0)
                 write_next_record(own, {{self, own.copy}, {*wish.node, wish.number}});
             return;
+        case ipc::DataStep::kSplit:
+            return note_split(own, context);
         case ipc::DataStep::kNewCopy:
             if (own.record.exists() && wish.number == own.copy) take_new_copy_number(own, context);
             return;

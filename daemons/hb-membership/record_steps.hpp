@@ -1,5 +1,5 @@
-// The steps by which a node's entry about replicated data changes: rules D1, D3 to D7, D9, D10 and
-// D12 of docs/protocol.md, as pure functions. A step that the rules forbid changes nothing.
+// The steps by which a node's entry about replicated data changes: rules D1, D3 to D7, D9, D10, D12
+// and D24 of docs/protocol.md, as pure functions. A step that the rules forbid changes nothing.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +15,7 @@ struct StepContext {
     std::uint64_t generation = 0;  // of this node
     std::uint64_t unix_time = 0;
     const DataEntry* of_other = nullptr;  // as published by the other node of the set
+    const DataEntry* of_named = nullptr;  // as published by the node of the wish
     bool fencing_counts = false;          // D5, for the node and generation of the wish
     DataRulesDropped dropped;
 };

@@ -38,6 +38,7 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
         result.watchdog = watchdog_surely_fired(settings.deadtime);
     result.pings_known = setup.pings_known;
     result.route_serial = setup.route_serial;
+    result.data_marks = setup.data_marks;
     result.stop_times = setup.stop_times;
     result.is_changing = setup.is_changing;
     result.has_weak_key = setup.has_weak_key;
@@ -290,6 +291,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](UseRouteMetric& m) { agents_->use_route_metric(m.metric); },
             [&](ipc::RememberRouteSerial& m) { host_.tell_master(m); },
             [&](ipc::RememberStopTime& m) { host_.tell_master(m); },
+            [&](ipc::RememberDataMark& m) { host_.tell_master(m); },
             [&](LeaveDone& m) {
                 forget_groups(m);
                 host_.tell_master(ipc::LeaveDone{m.all_stopped});

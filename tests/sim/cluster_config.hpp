@@ -109,6 +109,7 @@ struct ClusterConfig {
     bool health = false;       // every node checks the services of all groups
     bool owner_check = false;  // with `health`: the owner asks the first service of the first group
     bool has_mirrors = false;  // all replicated data is DRBD
+    bool driver_tells_history = true;      // false: it keeps the contract of release 0.2.0
     bool data_has_own_link = false;        // replication goes on while the heartbeats are cut
     bool data_first_link_is_dead = false;  // although the primary has a carrier there
     bool data_offers_one_link = false;     // drops a part of D8

@@ -36,7 +36,8 @@ Weights all_weights() {
          {FaultKind::kWitnessOff, FaultKind::kWitnessCut, FaultKind::kWitnessFrozen,
           FaultKind::kWitnessDisk, FaultKind::kWitnessLine, FaultKind::kIll, FaultKind::kApply,
           FaultKind::kDataCrash, FaultKind::kDataCut, FaultKind::kDataSlow, FaultKind::kDataFails,
-          FaultKind::kDataLost, FaultKind::kDataRebuild, FaultKind::kStateDisk})
+          FaultKind::kDataLost, FaultKind::kDataRebuild, FaultKind::kStateDisk, FaultKind::kOldData,
+          FaultKind::kByHand, FaultKind::kNoVolume})
         set(kind, 0);
     return w;
 }
@@ -123,7 +124,11 @@ void Faults::inject(FaultKind kind) {
         case FaultKind::kOldState:
         case FaultKind::kOldNode:
         case FaultKind::kOldWitness:
+        case FaultKind::kOldData:
+        case FaultKind::kByHand:
             return go_back(kind);
+        case FaultKind::kNoVolume:
+            return lose_volume();
         case FaultKind::kStartFails:
         case FaultKind::kStopFails:
         case FaultKind::kHangs:

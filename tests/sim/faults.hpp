@@ -81,6 +81,9 @@ enum class FaultKind : std::uint8_t {
     kDataFails,    // the calls of the driver on one node
     kDataLost,     // the copy on one node, once in a run
     kDataRebuild,  // an admin asks for it
+    kOldData,      // a node boots with an earlier copy of the data,
+    kByHand,       // ... with a copy that an admin has promoted,
+    kNoVolume,     // ... or, once, without its volume
     kStateDisk,    // the disk of one node's records is slow or full
 };
 inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kStateDisk) + 1;
@@ -88,6 +91,11 @@ inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::k
 using Weights = std::array<unsigned, kFaultKinds>;
 [[nodiscard]] Weights weights(std::initializer_list<std::pair<FaultKind, unsigned>> chosen);
 [[nodiscard]] Weights all_weights();
+
+// Switches the witness off, and gives it an earlier ballot.
+void restore_witness(Cluster& cluster, const witness::Ballot& ballot);
+// The same for the state directory of a node that is off.
+void restore_state(Node& node, const StateDirectory& state);
 
 // Puts faults into a cluster. Owns nothing but the plan to undo them.
 class Faults {
@@ -105,6 +113,7 @@ class Faults {
     struct Backup {  // of all machines, before each fault
         std::vector<StateDirectory> states;
         std::vector<Timings> files;
+        std::vector<std::vector<SimCopy>> copies;  // by node, and by set of data
         hb::witness::Ballot ballot;
     };
 
@@ -123,6 +132,7 @@ class Faults {
     void illness();
     void back_up();
     void go_back(FaultKind kind);
+    void lose_volume();
     void bad_links();
     void kill(FaultKind kind);
     void machine(FaultKind kind);

@@ -13,9 +13,9 @@ const DataReport* report_on(Node& node, const SimData& data) {
     return find_report(resource->published()->data, data.name());
 }
 
-// The table in docs/replication.md: only these two losses need an admin.
+// The table in docs/replication.md: only these two losses and a rollback need an admin.
 bool has_lost_something(Cluster& cluster, const SimData& data) {
-    bool has_lost = data.has_lost_a_copy();
+    bool has_lost = data.has_lost_a_copy() || data.has_gone_back();
     for (std::size_t r = 0; r < cluster.size(); r++)
         has_lost = has_lost || cluster.node(r).disk().was_lost;
     return has_lost;
@@ -80,6 +80,23 @@ void Faults::data(FaultKind kind) {
             node.set_disk({});
         });
     }
+}
+
+void Faults::lose_volume() {
+    World& world = cluster_.world();
+    SimData& data = cluster_.data().at(world.prng().index(cluster_.data().size()));
+    Node& node = cluster_.node(any_node());
+    if (data.is_unmounted(node.id())) return;
+    node.power_off();
+    world.say(node.name(), "the volume of {} is MISSING", data.name());
+    data.unmount(node.id(), world.prng().chance(300));
+    undo(a_while(), [&node] { node.boot(); });
+    world.after(cluster_.config().deadtime * 3 + a_while() * 3, [&world, &data, &node] {
+        node.power_off();
+        world.say(node.name(), "the volume of {} is BACK", data.name());
+        data.mount(node.id());
+        node.boot();
+    });
 }
 
 // The admin first gives the rules time to do what they can.

@@ -16,6 +16,7 @@
 #include "tests/sim/matrix.hpp"
 #include "tests/sim/profiles.hpp"
 #include "tests/sim/profiles_data.hpp"
+#include "tests/sim/profiles_rollback.hpp"
 #include "tests/sim/profiles_routed.hpp"
 #include "tests/sim/rules.hpp"
 #include "tests/sim/scenario.hpp"
@@ -54,6 +55,8 @@ constexpr std::pair<const char*, Profile (*)()> kProfiles[] = {
     {"data-pair", profiles::data_of_a_pair},
     {"data-witness", profiles::data_with_witness},
     {"data-fencing", profiles::data_with_fencing},
+    {"data-rollbacks", profiles::data_rollbacks},
+    {"data-volumes", profiles::data_volumes},
     {"data-three", profiles::data_of_three},
     {"drbd", profiles::drbd},
     {"drbd-primary-dies", profiles::drbd_primary_dies},

@@ -7,6 +7,7 @@
 #include "common/base/watchdog_times.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/reload_plan.hpp"
+#include "daemons/hb-master/marks_file.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/resource_process.hpp"
 
@@ -116,6 +117,7 @@ void MasterProcess::hear(Kind from, const ipc::DaemonToMaster& message) {
                    },
                    [&](const ipc::RememberWitness& m) { remember_witness(m.word); },
                    [&](const ipc::RememberData& m) { remember_data(m.file); },
+                   [&](const ipc::RememberDataMark& m) { remember_mark(m.mark); },
                    [&](const ipc::FilesOrder& m) { orders_.carry_out(m); },
                    [](const auto&) {},
                },
@@ -229,6 +231,7 @@ ipc::Setup MasterProcess::setup_for(Kind k, const config::Loaded& loaded) const 
                      .files = files_.memory(),
                      .route_serial = disk.route_serial};
     if (k == Kind::kMembership) setup.data = {disk.data, unfinished_data_};
+    if (k == Kind::kResource) setup.data_marks = unwritten_marks_.value_or(disk.data_marks);
     if (k == Kind::kResource) setup.stop_times = disk.stop_times;
     if (k == Kind::kMembership) setup.digests = config::digests(loaded.settings);
     return setup;
@@ -275,6 +278,21 @@ void MasterProcess::remember_witness(WitnessWord word) {
         if (node_.disk().full) return;
         write_word(word);
         send(Kind::kMembership, ipc::WitnessKept{node_.disk().witness});
+    });
+}
+
+void MasterProcess::remember_mark(const DataMark& mark) {
+    const bool is_writing = unwritten_marks_.has_value();
+    if (!unwritten_marks_) unwritten_marks_ = node_.disk().data_marks;
+    master::put_mark(*unwritten_marks_, mark);
+    if (!is_writing) write_marks();
+}
+
+void MasterProcess::write_marks() {
+    after_disk(node_.disk().full ? 3s : node_.disk().takes, [this] {
+        if (node_.disk().full) return write_marks();
+        if (unwritten_marks_) node_.disk().data_marks = std::move(*unwritten_marks_);
+        unwritten_marks_.reset();
     });
 }
 

@@ -71,6 +71,8 @@ class MasterProcess final : private master::MasterHost, private master::Settings
     void deliver(Kind to, Node::Work work);
     void write_word(WitnessWord word);
     void remember_witness(WitnessWord word);
+    void remember_mark(const DataMark& mark);
+    void write_marks();
     void remember_data(const ipc::DataFile& file);
     void look_for_silence();
     void arm();
@@ -89,6 +91,7 @@ class MasterProcess final : private master::MasterHost, private master::Settings
     Timings fresh_files_;
     master::SupervisorCore core_;
     master::Supervisor supervisor_;
+    std::optional<std::vector<DataMark>> unwritten_marks_;
     std::optional<ipc::DataFile> unfinished_data_;
     MasterFiles files_;
     master::FileOrders orders_;

@@ -2,7 +2,7 @@
 sim_lib = static_library(
   'hb_sim',
   'checkers/data_checker.cpp', 'faults_data.cpp', 'profiles_data.cpp', 'sim_data.cpp', 'sim_mirror.cpp',
-  'sim_store.cpp', 'checkers/route_checker.cpp', 'profiles_routed.cpp',
+  'sim_store.cpp', 'checkers/route_checker.cpp', 'profiles_routed.cpp', 'data_scripts.cpp', 'profiles_rollback.cpp',
   'checkers/failure_checker.cpp', 'checkers/files_checker.cpp', 'checkers/leave_checker.cpp', 'checkers/maintenance_checker.cpp', 'checkers/order_checker.cpp', 'checkers/owner_checker.cpp', 'checkers/promise.cpp', 'checkers/reach_checker.cpp', 'checkers/rest_checker.cpp',
   'checkers/start_checker.cpp', 'checkers/transition_checker.cpp', 'checkers/truth_checker.cpp', 'checkers/view_checker.cpp', 'checkers/verdict_trial.cpp',
   'cluster.cpp', 'cluster_config.cpp', 'comm_process.cpp', 'faults.cpp', 'faults_backups.cpp', 'faults_cables.cpp', 'fence_agents.cpp', 'fence_device.cpp', 'health_checks.cpp', 'kernel_agents.cpp', 'master_files.cpp', 'master_process.cpp', 'matrix.cpp', 'membership_process.cpp',
@@ -54,6 +54,7 @@ test('sim_reloads', ha_sim, args: ['--jobs', '1', '--profile', 'reloads', '--see
 test('sim_handover', ha_sim, args: ['--jobs', '1', '--profile', 'witness-handover', '--seeds', '1..60'], suite: 'sim', timeout: 120)
 # Replicated data, with a witness, with fencing, with three nodes, and with none of these.
 test('sim_data', ha_sim, args: ['--jobs', '1', '--profile', 'data', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
+test('sim_rollbacks', ha_sim, args: ['--jobs', '1', '--profile', 'data-rollbacks', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
 test('sim_drbd', ha_sim, args: ['--jobs', '1', '--profile', 'drbd', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
 test('sim_routed', ha_sim, args: ['--jobs', '1', '--profile', 'routed', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
 # These seeds take longer than others; they reach the code for large clusters.

@@ -86,6 +86,7 @@ void Node::boot(bool lose_disk) {
         disk_.stop_times.clear();
         disk_.files = {};
         disk_.data = {};
+        disk_.data_marks = {};
         disk_.was_lost = true;
     }
     boot_without_suite();

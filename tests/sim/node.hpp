@@ -56,6 +56,7 @@ struct StateDirectory {
     std::map<GroupName, Duration> stop_times;
     bool has_vote = false;
     DataEntries data;
+    std::vector<DataMark> data_marks;
     bool was_lost = false;  // at some time in this run
     config::FileSet files;
     WorldTime files_since{};

@@ -5,6 +5,7 @@
 #include "tests/sim/checkers/route_checker.hpp"
 #include "tests/sim/profiles.hpp"
 #include "tests/sim/profiles_data.hpp"
+#include "tests/sim/profiles_rollback.hpp"
 #include "tests/sim/profiles_routed.hpp"
 
 namespace hb::sim {
@@ -391,6 +392,8 @@ const std::vector<Rule>& data_rules() {
         return Rule{name,    without, shows, [drop](C& c) { c.drop_resource.data.*drop = true; },
                     profile, from};
     };
+    constexpr const char* kOlder = "D no older data is served";
+    constexpr const char* kErased = "D22 no saved write is erased";
     constexpr const char* kLost = "D no acknowledged write is lost";
     constexpr const char* kLacks = "D members have every acknowledged write";
     constexpr const char* kStuck = "D writes go on";
@@ -459,6 +462,24 @@ const std::vector<Rule>& data_rules() {
              p::drbd_primary_loses_all_cables),
         rule("d19", "a node without records writes alone, and its peer starts by an old record",
              kLost, &D::d19_unheard, p::drbd_standby_loses_records),
+        rule("d20-stamp", "a volume returns, and its old data passes for the new copy", kOlder,
+             &D::d20_stamp, p::data_volume_returns),
+        rule("d20-volume", "the database is copied onto the root file system",
+             "D20 no copy into a bare mount point", &D::d20_volume, p::data_volume_is_missing),
+        rule("d21", "a replica that was restored from a backup takes over", kOlder, &D::d21_behind,
+             p::data_restored_replica_boots_alone),
+        rule("d21-peer", "a restored node starts because the intact one cannot", kOlder,
+             &D::d21_peer, p::data_restored_node_meets_a_failing_peer),
+        rule("d22-saved", "the intact node is rewound to a backup", kErased, &D::d22_saved,
+             p::data_restored_node_boots_alone),
+        rule("d22-foreign", "a copy that an admin has promoted is rewound", kErased,
+             &D::d22_foreign, p::data_replica_is_promoted_by_hand),
+        rule("d23-ahead", "the preferred node starts although it lacks the last writes", kOlder,
+             &D::d23_ahead, p::data_recent_snapshot_is_restored),
+        rule("d23-fork", "the replica undoes a recovery that an admin has made", kOlder,
+             &D::d23_fork, p::data_is_recovered_by_hand),
+        rule("d24", "the cluster alternates between two databases", kOlder, &D::d24_split,
+             p::data_witness_votes_twice),
     };
     return all;
 }

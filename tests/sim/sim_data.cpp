@@ -48,6 +48,33 @@ SimData::SimData(Cluster& cluster, std::size_t group)
 
 // ---- writes
 
+void SimData::begin_timeline(SimCopy& own, const std::string& token) {
+    const std::size_t parent = own.log.empty() ? 0 : timeline_of_[own.log.back()];
+    own.timeline = timelines_.size();
+    timelines_.push_back({{timelines_[parent].named.number + 1, own.log.size(), token}, parent});
+}
+
+std::uint32_t SimData::write_on(SimCopy& own) {
+    own.log.push_back(static_cast<std::uint32_t>(timeline_of_.size()));
+    timeline_of_.push_back(own.timeline);
+    return own.log.back();
+}
+
+DataHistory SimData::history_of(const SimCopy& own) const {
+    DataHistory history{.end = own.log.size()};
+    for (std::size_t at = own.log.empty() ? 0 : timeline_of_[own.log.back()]; at != 0;
+         at = timelines_[at].parent)
+        history.timelines.push_back(timelines_[at].named);
+    history.timelines.push_back(timelines_.front().named);
+    std::ranges::reverse(history.timelines);
+    return history;
+}
+
+void SimData::insist_on(std::uint32_t newest_write) {
+    for (SimCopy& own : copies_)
+        if (own.has_all({newest_write})) own.safe_up_to = std::max(own.safe_up_to, newest_write);
+}
+
 bool SimData::reaches(NodeId replica, NodeId primary) const {
     return has_cable(replica, primary) && is_awake(replica) && is_awake(primary) &&
            copy(primary).role == DataRole::kPrimary;
@@ -101,8 +128,7 @@ void SimData::stream() {
 void SimData::tick() {
     stream();
     for (std::size_t r = 0; r < copies_.size(); r++)
-        if (copies_[r].role == DataRole::kPrimary && is_awake(node_id(r)))
-            copies_[r].log.push_back(++writes_);
+        if (copies_[r].role == DataRole::kPrimary && is_awake(node_id(r))) write_on(copies_[r]);
     changed();
     const Duration pause = std::min<Duration>(cluster_.config().deadtime, 1s);
     cluster_.world().after(cluster_.world().prng().between(pause / 20, pause / 2),
@@ -128,6 +154,7 @@ void SimData::crash(NodeId node) {
 }
 
 std::optional<std::string> SimData::not_at_rest() const {
+    if (!unmounted_.empty()) return "a volume has yet to return";
     return data_not_at_rest(cluster_, *this);
 }
 
@@ -140,6 +167,38 @@ void SimData::lose(NodeId node) {
 
 void SimData::create(NodeId node) {
     copies_.at(rank(node)) = {.data = CopyState::kGood, .lineage = fmt::format("l{}", ++lineages_)};
+}
+
+void SimData::restore(NodeId node, const SimCopy& backup) {
+    cluster_.world().say(cluster_.node(node).name(), "its copy of {} is RESTORED", name_);
+    note_rollback();
+    copies_.at(rank(node)) = backup;
+    copies_.at(rank(node)).stop();
+}
+
+void SimData::promote_by_hand(NodeId node) {
+    SimCopy& own = copies_.at(rank(node));
+    if (own.data != CopyState::kGood) return;
+    note_rollback();
+    cluster_.world().say(cluster_.node(node).name(), "its copy of {} is PROMOTED BY HAND", name_);
+    begin_timeline(own, "");
+    own.safe_up_to = write_on(own);
+    acknowledged_.push_back(own.safe_up_to);
+}
+
+void SimData::unmount(NodeId node, bool is_mount) {
+    unmounted_[node] = std::exchange(copies_.at(rank(node)), {});
+    if (is_mount) bare_.insert(node);
+}
+
+// Writes that only the new copy has are out of reach now, so an admin may be needed.
+void SimData::mount(NodeId node) {
+    SimCopy& own = copies_.at(rank(node));
+    const bool hides_copy = own.data != CopyState::kMissing;
+    has_lost_ = has_lost_ || hides_copy;
+    own = std::move(unmounted_.extract(node).mapped());
+    own.is_earlier = own.is_earlier || hides_copy;
+    bare_.erase(node);
 }
 
 // ---- the driver
@@ -162,6 +221,7 @@ std::optional<DriverDone::End> SimData::act(Call& call) {
             own.stop();
             own.role = DataRole::kPrimary;
             own.token = action.token;
+            begin_timeline(own, action.token);
             own.admission = action.admission.value();
             own.waits = action.name;
             return kOk;
@@ -170,6 +230,8 @@ std::optional<DriverDone::End> SimData::act(Call& call) {
             own.admission = action.admission.value();
             own.waits = action.name;
             return kOk;
+        case Verb::kStamp:
+            return stamp(call);
         case Verb::kProbe:
             return probe(call);
         case Verb::kDemote:
@@ -191,11 +253,38 @@ std::optional<DriverDone::End> SimData::act(Call& call) {
     return kFailed;
 }
 
+DriverDone::End SimData::stamp(const Call& call) {
+    const std::vector<std::string>& words = call.asked.action.stamp;
+    SimCopy& own = copies_.at(rank(call.node));
+    const std::string present = std::to_string(own.stamp);
+    if (own.data != CopyState::kGood || (present != words.at(0) && present != words.at(1)))
+        return DriverDone::End::kFailed;
+    own.stamp = std::stoull(words[1]);
+    if (const auto position = parse_data_position(words.back()); position && !own.log.empty()) {
+        own.acknowledged = position;
+        own.safe_up_to =
+            std::max(own.safe_up_to,
+                     own.log.at(std::min<std::size_t>(position->offset, own.log.size()) - 1));
+    }
+    return DriverDone::End::kOk;
+}
+
+DriverDone::End SimData::verdict_on_rewind(NodeId node, NodeId primary) const {
+    const DataRulesDropped& dropped = cluster_.config().drop_resource.data;
+    const SimCopy& own = copy(node);
+    if (own.lineage != copy(primary).lineage) return DriverDone::End::kDiverged;
+    const RewindLoss loss =
+        loss_by_rewind(history_of(own), own.acknowledged, history_of(copy(primary)));
+    if (loss == RewindLoss::kAcknowledged && !dropped.d22_saved) return DriverDone::End::kAhead;
+    return loss == RewindLoss::kUnexplained && !dropped.d22_foreign ? DriverDone::End::kNeedsAdmin
+                                                                    : DriverDone::End::kDiverged;
+}
+
 std::optional<DriverDone::End> SimData::probe(Call& call) {
     SimCopy& own = copies_.at(rank(call.node));
     if (own.role != DataRole::kPrimary) return DriverDone::End::kFailed;
     std::uint32_t& write = probes_.at(rank(call.node));
-    if (!std::exchange(call.has_begun, true)) own.log.push_back(write = ++writes_);
+    if (!std::exchange(call.has_begun, true)) write = write_on(own);
     stream();
     return std::ranges::binary_search(acknowledged_, write) ? std::optional(DriverDone::End::kOk)
                                                             : std::nullopt;
@@ -216,7 +305,8 @@ std::optional<DriverDone::End> SimData::follow(const Call& call) {
     if (!reaches(call.node, primary) || copy(primary).lineage != own.lineage) return kFailed;
     if (!copy(primary).admission.sources.contains(source_of(call.node))) return kFailed;
     if (!is_prefix(own.log, copy(primary).log) && !cluster_.config().drop_resource.data.d8_diverged)
-        return kDiverged;
+        return verdict_on_rewind(call.node, primary);
+    own.is_earlier = false;
     own.source = primary;
     own.name = action.name;
     return kOk;
@@ -228,6 +318,9 @@ std::optional<DriverDone::End> SimData::rejoin(Call& call) {
     const NodeId primary = node_at(call.asked.action.host);
     if (!reaches(call.node, primary)) return DriverDone::End::kFailed;
     if (!std::exchange(call.has_begun, true)) {
+        if (!call.asked.action.is_drastic &&
+            verdict_on_rewind(call.node, primary) != DriverDone::End::kDiverged)
+            return DriverDone::End::kFailed;
         cluster_.tell(
             [&](Checker& c) { c.discards(*this, call.node, call.asked.action.is_drastic); });
         own = {.data = CopyState::kBroken};
@@ -240,12 +333,28 @@ std::optional<DriverDone::End> SimData::rejoin(Call& call) {
     return DriverDone::End::kOk;
 }
 
+std::string SimData::copy_lines(NodeId node) const {
+    const SimCopy& own = copy(node);
+    std::string text = fmt::format("contract=2\nvolume={}\n", bare_.contains(node) ? "/" : "/srv");
+    if (own.data != CopyState::kGood) return text;
+    text += fmt::format("stamp={}\n{}", own.stamp, history_lines(history_of(own)));
+    if (!can_acknowledge(node) || hides_positions_) return text;
+    const SimCopy* const replica = awaited_replica(node);
+    const DataTimeline& timeline = timelines_[own.timeline].named;
+    const std::size_t confirmed =
+        std::min(own.log.size(), (replica == nullptr ? own : *replica).log.size());
+    if (confirmed <= timeline.begin) return text;
+    return text + fmt::format("acknowledged={}\n",
+                              to_string(DataPosition{timeline.number, timeline.token, confirmed}));
+}
+
 std::string SimData::status(NodeId node) const {
     const SimCopy& own = copy(node);
     std::string text =
         fmt::format("role={}\ndata={}\nlineage={}\ntoken={}\nwaits={}\n", to_string(own.role),
                     own.data == CopyState::kMissing ? "none" : to_string(own.data), own.lineage,
                     own.token, own.waits);
+    if (cluster_.config().driver_tells_history) text += copy_lines(node);
     if (own.source && reaches(node, *own.source) && is_prefix(own.log, copy(*own.source).log))
         text += "receiving=yes\n";
     for (const SimCopy& replica : copies_)

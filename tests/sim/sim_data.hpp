@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -18,12 +19,18 @@ struct SimCopy {
     CopyState data = CopyState::kMissing;
     std::string lineage;
     std::vector<std::uint32_t> log;
+    std::uint64_t stamp = 0;
+    std::optional<DataPosition> acknowledged;
+    // ---- known only to the checker
+    std::uint32_t safe_up_to = 0;  // no write up to this one may be erased unasked
+    bool is_earlier = false;       // its volume has returned, and hides a newer copy
     // ---- lost in a crash
     DataRole role = DataRole::kStopped;
     std::string token;
     std::string waits;
     std::optional<NodeId> source;
-    std::string name;  // under which it confirms
+    std::string name;          // under which it confirms
+    std::size_t timeline = 0;  // on which a primary writes
 
     resource::Admission admission = {};  // of a primary
 
@@ -55,8 +62,33 @@ class SimData final : public SimStore {
     void lose(NodeId node);
     void create(NodeId node);  // an admin makes a new database
     [[nodiscard]] bool has_lost_a_copy() const { return has_lost_; }
+    // The next four are for a node that is off.
+    void restore(NodeId node, const SimCopy& backup);
+    void promote_by_hand(NodeId node);
+    // `is_mount`: the driver can see that the volume is missing.
+    void unmount(NodeId node, bool is_mount);
+    void mount(NodeId node);
+    [[nodiscard]] bool is_unmounted(NodeId node) const { return unmounted_.contains(node); }
+    // All later writes fall into the window, because the driver reports no more positions.
+    void hide_positions() { hides_positions_ = true; }
+    // Data, records or votes have gone back to an earlier state.
+    void note_rollback() { has_gone_back_ = true; }
+    [[nodiscard]] bool has_gone_back() const { return has_gone_back_; }
+    // These writes are older than the window, whatever positions the suite has saved.
+    void insist_on(std::uint32_t newest_write);
 
   private:
+    struct Timeline {
+        DataTimeline named;
+        std::size_t parent = 0;
+    };
+
+    void begin_timeline(SimCopy& own, const std::string& token);
+    std::uint32_t write_on(SimCopy& own);
+    [[nodiscard]] DataHistory history_of(const SimCopy& own) const;
+    [[nodiscard]] resource::DriverDone::End verdict_on_rewind(NodeId node, NodeId primary) const;
+    [[nodiscard]] resource::DriverDone::End stamp(const Call& call);
+    [[nodiscard]] std::string copy_lines(NodeId node) const;
     [[nodiscard]] bool reaches(NodeId replica, NodeId primary) const;
     [[nodiscard]] const SimCopy* awaited_replica(NodeId primary) const;
     void note_death(NodeId node);
@@ -73,7 +105,12 @@ class SimData final : public SimStore {
     std::vector<std::uint32_t> probes_;  // by rank: the write of the newest probe
     std::vector<std::optional<WorldTime>> deaths_;
     std::vector<std::uint32_t> acknowledged_;  // sorted, like a log
-    std::uint32_t writes_ = 0;
+    std::vector<Timeline> timelines_{{.named = {.number = 1}}};
+    std::vector<std::size_t> timeline_of_{0};  // by write; the first has the number 1
+    std::map<NodeId, SimCopy> unmounted_;
+    NodeSet bare_;
+    bool hides_positions_ = false;
+    bool has_gone_back_ = false;
     unsigned lineages_ = 0;
     bool has_lost_ = false;
 };

@@ -79,7 +79,9 @@ void SimStore::finish(std::list<Call>::iterator call, DriverDone::End end) {
     const DriverDone done{
         .id = call->asked.id,
         .end = end,
-        .text = is_status ? status(call->node) : "it went wrong",
+        .text = is_status                     ? status(call->node)
+                : end == DriverDone::End::kOk ? ""
+                                              : "it went wrong",
         .ends = {.hosts = hosts_of(call->node), .sources = {source_of(call->node)}}};
     const Done tell = std::move(call->done);
     calls_.erase(call);

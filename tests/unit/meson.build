@@ -87,6 +87,7 @@ pure_tests = files(
   'daemons/hb-postgresql/config_text_test.cpp', 'daemons/hb-postgresql/history_test.cpp',
   'daemons/hb-postgresql/server_files_test.cpp', 'common/config/data_spec_test.cpp',
   'common/status/data_problems_test.cpp', 'daemons/hb-master/data_file_test.cpp',
+  'common/base/data_history_test.cpp', 'daemons/hb-master/marks_file_test.cpp',
   'daemons/hb-membership/record_steps_test.cpp', 'daemons/hb-resource/driver_test.cpp',
   'daemons/hb-witness/witness_core_test.cpp', 'common/wire/sealed_text_test.cpp',
   'common/wire/witness_key_test.cpp', 'daemons/hb-resource/copy_watch_test.cpp',

@@ -25,6 +25,7 @@
 #include "daemons/control/client.hpp"
 #include "tools/hactl/private_directory.hpp"
 #include "tools/hactl/show.hpp"
+#include "tools/hactl/wanted_data.hpp"
 
 namespace hb::hactl {
 
@@ -51,6 +52,13 @@ bool all_run(const ClusterStatus& status) {
            });
 }
 
+bool awaits_consent(const DataSummary& data) {
+    const auto has_caution = [](const CopySummary& copy) {
+        return copy.report && !copy.report->caution.empty();
+    };
+    return !data.record.exists() && std::ranges::any_of(data.copies, has_caution);
+}
+
 // A service of a group is the suite's to start, on one host.
 void disable_units(const config::Settings& settings) {
     std::set<std::string> seen;
@@ -70,6 +78,9 @@ void disable_units(const config::Settings& settings) {
 void stop_database_units(const config::Settings& settings) {
     for (const config::DataSpec& spec : config::data_specs(settings)) {
         if (spec.driver != config::kPostgresqlDriver || spec.instance.starts_with('/')) continue;
+        // The database serves its clients until the admin has answered.
+        if (const auto status = status_of_copy(spec, ""); status && !status->caution.empty())
+            continue;
         std::string unit = fmt::format("postgresql@{}.service", spec.instance);
         std::ranges::replace(unit, '/', '-');
         if (runtime::run_program({"systemctl", "is-active", "--quiet", unit}) == 0 &&
@@ -204,6 +215,7 @@ ExitCode start_suite(const config::Settings& settings, const std::string& run_di
             if (auto status = client->status()) {
                 last = std::move(*status);
                 if (all_run(*last) && in_progress(*last).empty()) break;
+                if (std::ranges::any_of(last->data, awaits_consent)) break;
             }
         std::this_thread::sleep_for(kAskStatusAgain);
     }

@@ -12,7 +12,6 @@
 #include "tools/hactl/ask_driver.hpp"
 
 namespace hb::hactl {
-namespace {
 
 Result<resource::DriverStatus> status_of_copy(const config::DataSpec& spec,
                                               const std::string& config_dir) {
@@ -21,8 +20,6 @@ Result<resource::DriverStatus> status_of_copy(const config::DataSpec& spec,
     if (!lines) return std::unexpected(lines.error());
     return resource::parse_driver_status(*lines);
 }
-
-}  // namespace
 
 Result<std::string> with_instance(const std::string& replicated, const std::string& clusters) {
     namespace fs = std::filesystem;

@@ -7,8 +7,13 @@
 
 #include "common/base/result.hpp"
 #include "common/config/settings.hpp"
+#include "daemons/hb-resource/data/driver.hpp"
 
 namespace hb::hactl {
+
+// A built-in driver needs no `config_dir`.
+[[nodiscard]] Result<resource::DriverStatus> status_of_copy(const config::DataSpec& spec,
+                                                            const std::string& config_dir);
 
 inline constexpr const char* kPostgresqlClusters = "/etc/postgresql";
 

@@ -23,8 +23,9 @@ enum class DataStep : std::uint8_t {
     kRenew,             // D3
     kNewCopy,           // D9: in place of the copy `number`
     kForce,             // D12
+    kSplit,             // D24: note the contradiction, and take the record of `node` if given
 };
-HB_VALUES(DataStep, kBegin, kForce)
+HB_VALUES(DataStep, kBegin, kSplit)
 
 // A wish holds for one record only, so it can be repeated.
 struct DataWish {
@@ -73,6 +74,12 @@ struct RememberData {
 struct DataKept {
     DataFile file;
     HB_MESSAGE(DataKept, data_kept, HB_F(file))
+};
+
+// From hb-resource to hb-master, which does not answer.
+struct RememberDataMark {
+    DataMark mark;
+    HB_MESSAGE(RememberDataMark, remember_data_mark, HB_F(mark))
 };
 
 // A new hb-membership finishes the write that its predecessor has asked for.

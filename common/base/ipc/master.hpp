@@ -72,6 +72,7 @@ struct Setup {
     bool is_changing = false;        // hb-resource only: every group begins in maintenance (N2)
     std::uint64_t route_serial = 0;  // hb-resource only: the highest that this host has known (R3)
     std::map<GroupName, Duration> stop_times = {};  // hb-resource only (L12)
+    std::vector<DataMark> data_marks = {};          // hb-resource only
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
@@ -81,7 +82,7 @@ struct Setup {
               HB_F(suite_age), HB_F(digests, Spread{}), HB_F(witness_address),
               HB_F(checks, Most{limits::kHealthChecks}), HB_F(data, OrNone{}),
               HB_F(data_password, NameOrNone{kPathBytes}), HB_F(has_weak_key), HB_F(is_changing),
-              HB_F(route_serial),
+              HB_F(route_serial), HB_F(data_marks, Most{limits::kDataSets}),
               HB_F(stop_times, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 inline std::string_view fault(const Setup& setup) {
@@ -305,7 +306,7 @@ using DaemonToMaster =
     std::variant<Ready, RememberGeneration, Fault, CallStarted, CallFinished, LeaveDone, Alive,
                  EnlargeBuffer, OpenLine, SettingsPrepared, SettingsAdopted, ReloadRequest,
                  SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress,
-                 RememberChecks, CheckerSilent, StillHere, RememberData, RememberRouteSerial,
-                 RememberStopTime>;
+                 RememberChecks, CheckerSilent, StillHere, RememberData, RememberDataMark,
+                 RememberRouteSerial, RememberStopTime>;
 
 }  // namespace hb::ipc

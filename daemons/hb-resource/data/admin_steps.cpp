@@ -5,7 +5,17 @@
 namespace hb::resource {
 namespace {
 
-std::string stake_at(const DataFacts& facts, const DataPeer& peer) {
+std::string stake_at(const DataFacts& facts, const DataReport& own, const DataPeer& peer) {
+    if (const DataReport* const said = peer.report;
+        said != nullptr && said->lineage != own.lineage) {
+        if (own.is_empty == true && said->is_empty == false)
+            return fmt::format(" This database is empty, and the one on {} is not.", peer.name);
+        const bool has_nothing = said->is_empty == true || said->state == CopyState::kMissing;
+        if (has_nothing && !facts.record().exists()) return {};
+    }
+    if (facts.is_contradicted_by(peer))
+        return fmt::format(" Data that was written only on {} will no longer be served.",
+                           peer.name);
     const bool is_alone = facts.record().set.size() == 1 && facts.record().names(peer.node);
     if (is_alone)
         return fmt::format(
@@ -50,8 +60,11 @@ Result<std::string> stake_of_rebuild(const DataFacts& facts, const DataReport& o
                         "'hactl data force' on it first",
                         name));
     const char* const fate =
-        own.state == CopyState::kForeign ? " The existing local database will be moved aside."
-        : own.state == CopyState::kSplit
+        own.state == CopyState::kForeign && own.needs_admin && primary->report->is_empty == true
+            ? " The primary's database is empty, and the local one is not. The local database will "
+              "be moved aside. To serve it instead, run 'hactl data force'."
+        : own.state == CopyState::kForeign ? " The existing local database will be moved aside."
+        : own.state == CopyState::kSplit && own.mirror
             ? " All data written on this node since the split brain will be lost immediately."
         : own.mirror && !own.mirror->is_connected()
             ? " DRBD is not connected. Any data that exists only on this node will be lost "
@@ -74,26 +87,33 @@ Result<std::string> stake_of_force(const DataFacts& facts, const DataReport& own
         own.state == CopyState::kBroken || own.state == CopyState::kRebuilding ||
         own.state == CopyState::kDown)
         return failure(fmt::format("the copy of {} on this node {}", name, describe(own.state)));
-    if (facts.is_member() && facts.record().set.size() == 1 && own.state == CopyState::kGood)
+    const bool is_in_sync =
+        facts.is_member() && own.state == CopyState::kGood && own.caution.empty();
+    if (is_in_sync && facts.record().set.size() == 1)
         return failure(fmt::format("this node already has the only up-to-date copy of {}", name));
     std::string text = fmt::format(
         "The copy of {} on this node will be declared the only up-to-date copy.{}", name,
         own.state == CopyState::kForeign ? " This copy holds a different database from the one "
                                            "that the cluster has been serving."
                                          : "");
+    if (own.state == CopyState::kOutdated && !own.mirror)
+        text += " This copy is older than the data that the cluster has been serving.";
+    if (!own.caution.empty()) text += fmt::format(" When it starts, {}.", own.caution);
+    // No move can reach a database that waits for an admin, so this is the only way to choose it.
+    const bool is_rival = own.needs_admin && !own.mirror;
     for (const DataPeer& peer : facts.peers) {
         const DataReport* const said = peer.report;
         if (said != nullptr && said->role == DataRole::kPrimary && !said->token.empty() &&
-            !said->is_blocked)
+            !said->is_blocked && !is_rival)
             return failure(
                 fmt::format("{} is the primary of {} and is still accepting writes. Use 'hactl "
                             "move' instead, which switches the primary without losing data",
                             peer.name, name));
-        if (said != nullptr && own.role == DataRole::kPrimary && !own.is_blocked &&
-            facts.is_member() && facts.record().names(peer.node))
+        if (said != nullptr && own.role == DataRole::kPrimary && !own.is_blocked && is_in_sync &&
+            facts.record().names(peer.node))
             return failure(fmt::format(
                 "both copies of {} are in sync, so 'hactl data force' is not needed", name));
-        text += stake_at(facts, peer);
+        text += stake_at(facts, own, peer);
     }
     if (facts.spec.needs_two)
         text +=

@@ -37,7 +37,7 @@ struct DataFacts {
     bool has_view = false;
     std::vector<DataPeer> peers = {};
     std::optional<NodeId> owner = {};  // by the group's row
-    bool is_preferred = false;
+    std::optional<NodeId> preferred = {};
     bool gate_is_open = false;  // nothing but the data keeps the group from starting here
     bool has_arbiter = false;   // a witness that counts, fencing or a third node
     bool is_leaving = false;    // or the resource was taken out of haresources
@@ -62,9 +62,21 @@ struct DataFacts {
         const DataMember* const other = record().beside(self);
         return other == nullptr ? nullptr : peer(other->node);
     }
+    // D24
+    [[nodiscard]] bool is_contradicted_by(const DataPeer& other) const {
+        return other.report != nullptr && other.report->entry.record.contradicts(record()) &&
+               !dropped.d24_split;
+    }
+    // D24: the record names this copy, and another record with its id says otherwise.
+    [[nodiscard]] bool is_contested() const {
+        const auto contradicts = [this](const DataPeer& p) { return is_contradicted_by(p); };
+        return is_member() && (entry.is_split || std::ranges::any_of(peers, contradicts));
+    }
     // Returns the peer's report if it is about the same record.
     [[nodiscard]] const DataReport* agreeing(const DataPeer& other) const {
-        const bool agrees = other.report != nullptr && other.report->entry.record.id == record().id;
+        const bool agrees = other.report != nullptr &&
+                            other.report->entry.record.id == record().id &&
+                            !is_contradicted_by(other);
         return agrees ? other.report : nullptr;
     }
     // D8: the primary that this node may follow.

@@ -4,6 +4,8 @@
 
 #include <utility>
 
+#include "common/base/text.hpp"
+
 namespace hb::resource {
 
 void say_of_data(const DataFacts& facts, Level level, std::string id, std::string text,
@@ -20,7 +22,7 @@ void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput&
     if (!ended.ok()) {
         if (ended.was_cancelled || ended.is_repeated_failure) return;
         const bool is_verdict =
-            ended.end == DriverDone::End::kDiverged || ended.end == DriverDone::End::kAhead;
+            ended.end != DriverDone::End::kFailed && ended.end != DriverDone::End::kTimedOut;
         return say_of_data(facts, is_verdict ? Level::kWarn : Level::kError, "data-call-failed",
                            fmt::format("the copy of {} on this node could not {}. Reason: {}", name,
                                        purpose_of(action.verb), ended.text),
@@ -31,6 +33,8 @@ void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput&
     if (action.verb == Verb::kDemote) text = "is no longer the primary";
     if (action.verb == Verb::kStop) text = "is stopped";
     if (action.verb == Verb::kRejoin) text = "was resynchronized from " + action.host;
+    if (std::string_view said = ended.text; action.verb == Verb::kRejoin && !said.empty())
+        text += ": " + plain_text(take_until(said, '\n'), limits::kDataProblemBytes);
     if (action.verb == Verb::kFollow && !action.host.empty())
         text = "now replicates from " + action.host;
     if (action.verb == Verb::kWait && action.name == kNoReplica)

@@ -42,6 +42,10 @@ class DataSet {
     [[nodiscard]] virtual std::string unfit(const DataFacts& facts) const = 0;
     // D2: why it may not be promoted yet, although it is fit; empty if it may.
     [[nodiscard]] virtual std::string start_waits(const DataFacts& facts) const = 0;
+    // D23: has the copy less or more than the other member's? DRBD compares mirrors by itself.
+    [[nodiscard]] virtual std::optional<Kinship> beside_partner(const DataFacts& /*facts*/) const {
+        return std::nullopt;
+    }
     // D19: a mirror can do without a record for a while.
     [[nodiscard]] virtual bool goes_by_record(const DataFacts& /*facts*/) const { return true; }
     [[nodiscard]] virtual bool knows_copy() const = 0;

@@ -13,6 +13,7 @@ namespace {
 
 constexpr Duration kLongestStatusPause = 1s;
 constexpr int kStatusesInPatience = 5;
+constexpr const char* kWaitsForAdmin = "its copy waits for an admin";
 
 }  // namespace
 
@@ -34,6 +35,11 @@ void DatabaseSet::take(const DataOperationCancelled& cancelled, DataOutput& out)
     operations_.cancel(cancelled, out);
 }
 
+void DatabaseSet::force(const DataFacts& facts) {
+    forced_on_ = facts.record().id;
+    check_.agree();
+}
+
 void DatabaseSet::password_changed() {
     if (primary_) primary_->repeat_wait(copy_.runs(Verb::kPromote) || copy_.runs(Verb::kWait));
     replica_.repeat_follow(copy_.runs(Verb::kFollow));
@@ -41,6 +47,7 @@ void DatabaseSet::password_changed() {
 
 void DatabaseSet::take(const DriverDone& done, const DataFacts& facts, DataOutput& out) {
     using enum OperationDone::Outcome;
+    if (check_.take(done, facts, out)) copy_.look_again();
     const std::optional<LocalCopy::Ended> ended = copy_.take(done, facts.now);
     if (!ended) return;
     log_call(*ended, facts, out);
@@ -50,6 +57,7 @@ void DatabaseSet::take(const DriverDone& done, const DataFacts& facts, DataOutpu
     replica_.ended(*ended, facts.now);
     if (ended->was_cancelled) return;
     if (verb == Verb::kDiscard) has_discarded_ = true;
+    if (verb == Verb::kRejoin && ended->ok()) check_.forget_volume();
     const auto outcome = ended->ok()                                ? kOk
                          : ended->end == DriverDone::End::kTimedOut ? kTimeout
                                                                     : kFailed;
@@ -74,6 +82,7 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
         is_owner_ = true;
         primary_.emplace(status.token);
     }
+    check_.see_status(facts);
     replica_.see(status, facts.spec.patience, facts.now);
     if (serves()) {
         if (primary_->was_overridden(status))
@@ -105,9 +114,10 @@ bool DatabaseSet::serves() const {
            copy_.status().token == primary_->token();
 }
 
-// A database that no record is about is not touched.
+// A database that no record is about is not touched, and neither is one that would lose by it.
 bool DatabaseSet::is_ours(const DataFacts& facts) const {
-    return facts.record().exists() && copy_.status().lineage == facts.record().lineage;
+    return facts.record().exists() && copy_.status().lineage == facts.record().lineage &&
+           !check_.awaits_consent();
 }
 
 std::string DatabaseSet::unfit(const DataFacts& facts) const {
@@ -115,11 +125,13 @@ std::string DatabaseSet::unfit(const DataFacts& facts) const {
     if (!facts.record().exists()) {
         if (is_owner_) return {};  // it was found running, and hb-membership has not answered yet
         const std::string why = first_record_waits(facts, standing(facts));
+        if (why.empty() && check_.is_held(facts)) return kWaitsForAdmin;
         return why.empty() ? "the nodes are still initializing the replication state" : why;
     }
     const bool is_usable = state == CopyState::kGood || state == CopyState::kAhead ||
                            (state == CopyState::kMissing && facts.dropped.d2_good);
     if (!is_usable) return fmt::format("its copy {}", describe(state));
+    if (check_.is_held(facts) && !serves()) return kWaitsForAdmin;
     if (facts.dropped.d2_member) return {};
     if (facts.is_member()) {
         // A primary is not stopped for a copy that may turn out to have diverged.
@@ -133,15 +145,44 @@ std::string DatabaseSet::unfit(const DataFacts& facts) const {
                : "its copy of the data may be out of date";
 }
 
+std::string DatabaseSet::start_waits(const DataFacts& facts) const {
+    if (std::string why = promotion_waits(facts); !why.empty()) return why;
+    if (check_.is_undecided(facts)) return "checking that the copy has every acknowledged write";
+    // D23: a member that is present says what it has, unless its driver fails.
+    const DataPeer* const other = facts.partner();
+    if (other == nullptr || other->report == nullptr || !replica_.last_token().empty()) return {};
+    if (!other->report->caution.empty())
+        return fmt::format("the copy on {} may be newer, and waits for an admin", other->name);
+    return other->report->state != CopyState::kUnknown || !other->report->problem.empty()
+               ? std::string()
+               : fmt::format("waiting for {} to examine its copy", other->name);
+}
+
+// A replica lacks only unacknowledged writes of the primary that it was following. So a planned
+// move and a takeover need no comparison.
+std::optional<Kinship> DatabaseSet::beside_partner(const DataFacts& facts) const {
+    const std::optional<Kinship> found = check_.beside_partner(facts);
+    if (!found || facts.dropped.d23_ahead) return std::nullopt;
+    const auto& theirs = facts.partner()->report->history;
+    const bool has_followed = theirs && !theirs->timelines.empty() &&
+                              !replica_.last_token().empty() &&
+                              theirs->timelines.back().token == replica_.last_token();
+    return has_followed && found == Kinship::kBehind ? std::nullopt : found;
+}
+
 OwnStanding DatabaseSet::standing(const DataFacts& facts) const {
-    return {.state = replica_.state(facts, copy_),
+    const CopyState state = replica_.state(facts, copy_);
+    return {.state = state,
             .lineage = copy_.status().lineage,
             .is_owner = is_owner_,
             .is_primary = is_owner_ ? serves() : copy_.may_be_primary() && is_ours(facts),
             .wants_drop = serves() && primary_->wants_drop(facts),
             .wants_new_copy = !is_owner_ && !facts.is_leaving && !facts.in_maintenance &&
                               replica_.wants_new_copy(facts, copy_),
-            .candidate = serves() ? primary_->confirmed_candidate() : std::nullopt};
+            .candidate = serves() ? primary_->confirmed_candidate() : std::nullopt,
+            .is_contested = state == CopyState::kSplit && facts.is_member(),
+            .is_empty = copy_.status().is_empty,
+            .is_held = check_.is_held(facts)};
 }
 
 std::optional<ipc::DataWish> DatabaseSet::wish(const DataFacts& facts) {
@@ -192,7 +233,8 @@ std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) con
         const DataPeer* const other = facts.partner();
         const bool has_time = operations_.has(Operation::kStop) && !facts.must_hurry &&
                               facts.is_member() && (other == nullptr || !other->is_absent);
-        return DriverAction{.verb = Verb::kDemote, .is_drastic = !has_time};
+        return DriverAction{.verb = Verb::kDemote,
+                            .is_drastic = !has_time && !check_.awaits_consent()};
     }
     if (!copy_.is_certain()) return std::nullopt;
     if (serves()) {
@@ -208,7 +250,7 @@ std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) con
     }
     if (is_owner_) {
         if (!primary_ || !operations_.has(Operation::kStart) || !facts.record().exists() ||
-            !promotion_waits(facts).empty())
+            !start_waits(facts).empty())
             return std::nullopt;
         const auto name = facts.dropped.d2_wait ? kNoReplica : primary_->awaited(facts);
         if (!name) return std::nullopt;
@@ -243,6 +285,7 @@ bool DatabaseSet::must_cancel(const DriverAction& running, const DataFacts& fact
     switch (running.verb) {
         case Verb::kStatus:
         case Verb::kStop:
+        case Verb::kStamp:
         case Verb::kWatch:
         case Verb::kBringUp:
         case Verb::kOutdate:
@@ -308,7 +351,7 @@ void DatabaseSet::answer_the_rest(const DataFacts& facts, DataOutput& out) {
         [&](Operation operation) {
             if (std::string why = copy_.problem(); !why.empty() || operation != Operation::kStart)
                 return why;
-            return serves() ? "no replica has confirmed a write" : promotion_waits(facts);
+            return serves() ? "no replica has confirmed a write" : start_waits(facts);
         },
         out);
 }
@@ -320,6 +363,12 @@ void DatabaseSet::act(const DataFacts& facts, DataOutput& out) {
         leaves_until_.reset();
     else if (!leaves_until_ && !is_owner_ && !operations_.has(Operation::kStop))
         leaves_until_ = facts.now + kYieldPatience;
+    check_.act(facts,
+               {.serves = serves(),
+                .is_usable = replica_.state(facts, copy_) == CopyState::kGood,
+                .token = serves() ? copy_.status().token : replica_.last_token(),
+                .has_fresh_number = replica_.has_fresh_number(facts)},
+               out);
     answer_start(facts, out);
     answer_the_rest(facts, out);
     if (const DriverAction* const running = copy_.running()) {
@@ -337,7 +386,8 @@ void DatabaseSet::act(const DataFacts& facts, DataOutput& out) {
     if (copy_.is_known() && operations_.is_empty() && !is_owner_ && has_left(facts)) return;
     Duration interval = std::min(kLongestStatusPause, facts.spec.patience / kStatusesInPatience);
     if (serves() && primary_->expects_candidate(facts)) interval /= 4;
-    copy_.poll(facts.spec, interval, facts.now, out, peer_ends_.hosts());
+    if (copy_.poll(facts.spec, interval, facts.now, out, peer_ends_.hosts()))
+        check_.status_begins(facts);
 }
 
 DataReport DatabaseSet::report(const DataFacts& facts) const {
@@ -351,9 +401,13 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
                       .wants_yield = wants_yield(facts, own),
                       .asks_yield = asks_yield(facts, own),
                       .needs_admin = replica_.needs_admin(facts, copy_),
-                      .problem = copy_.problem().substr(0, limits::kDataProblemBytes),
+                      .problem = check_.problem(facts).substr(0, limits::kDataProblemBytes),
                       .ends = copy_.ends(),
-                      .has_weak_key = facts.has_weak_key};
+                      .has_weak_key = facts.has_weak_key,
+                      .acknowledged = check_.acknowledged(facts),
+                      .history = facts.is_member() ? check_.resting_history() : std::nullopt};
+    if (status.data == CopyState::kGood) report.is_empty = status.is_empty;
+    if (check_.awaits_consent()) report.caution = status.caution;
     if (!facts.spec.link.empty() && copy_.is_known() && !IpAddress::parse(copy_.host()))
         report.problem = fmt::format(
             "the replication interface (link={}) cannot be used. Check that it exists, is up and "
@@ -372,9 +426,10 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
     }
     const bool is_usable = own.state == CopyState::kGood || own.state == CopyState::kUnknown;
     const bool is_resting = facts.in_maintenance && status.role == DataRole::kStopped;
-    report.is_down = facts.is_leaving ||
-                     (!is_owner_ && (!is_usable || is_resting || replica_.has_failed(facts) ||
-                                     (facts.record().names(self_) && !facts.is_member())));
+    report.is_down =
+        facts.is_leaving ||
+        (!is_owner_ && (!is_usable || is_resting || own.is_held || replica_.has_failed(facts) ||
+                        (facts.record().names(self_) && !facts.is_member())));
     return report;
 }
 

@@ -1,10 +1,11 @@
 // DatabaseSet: a set of data whose driver is told whom to follow and for whom to wait
-// (docs/drivers.md; docs/protocol.md, D1 to D12).
+// (docs/drivers.md; docs/protocol.md, D1 to D12 and D20 to D24).
 #pragma once
 
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "daemons/hb-resource/data/data_set.hpp"
 #include "daemons/hb-resource/data/local_copy.hpp"
@@ -17,7 +18,8 @@ namespace hb::resource {
 
 class DatabaseSet final : public DataSet {
   public:
-    DatabaseSet(NodeId self, Incarnation incarnation) : self_(self), incarnation_(incarnation) {}
+    DatabaseSet(NodeId self, Incarnation incarnation, DataMark saved)
+        : self_(self), incarnation_(incarnation), check_(copy_, std::move(saved)) {}
 
     void take(const DataOperation& operation, MonoTime now) override;
     void take(const DataOperationCancelled& cancelled, DataOutput& out) override;
@@ -25,21 +27,20 @@ class DatabaseSet final : public DataSet {
     void password_changed() override;
     void disown() override { is_owner_ = is_owner_ && !operations_.is_empty(); }
     void rebuild() override { replica_.rebuild(); }
-    void force(const DataFacts& facts) override { forced_on_ = facts.record().id; }
+    void force(const DataFacts& facts) override;
 
     [[nodiscard]] std::optional<ipc::DataWish> wish(const DataFacts& facts) override;
     void act(const DataFacts& facts, DataOutput& out) override;
 
     [[nodiscard]] DataReport report(const DataFacts& facts) const override;
     [[nodiscard]] std::string unfit(const DataFacts& facts) const override;
-    [[nodiscard]] std::string start_waits(const DataFacts& facts) const override {
-        return promotion_waits(facts);
-    }
+    [[nodiscard]] std::string start_waits(const DataFacts& facts) const override;
+    [[nodiscard]] std::optional<Kinship> beside_partner(const DataFacts& facts) const override;
     [[nodiscard]] bool knows_copy() const override { return copy_.is_known(); }
     [[nodiscard]] bool is_owner() const override { return is_owner_; }
     [[nodiscard]] bool has_left(const DataFacts& facts) const override;
     [[nodiscard]] bool is_idle() const override {
-        return operations_.is_empty() && copy_.is_idle();
+        return operations_.is_empty() && copy_.is_idle() && !check_.is_stamping();
     }
     [[nodiscard]] MonoTime next_deadline(const config::DataSpec& spec,
                                          MonoTime from) const override;
@@ -61,8 +62,9 @@ class DatabaseSet final : public DataSet {
     Incarnation incarnation_;
     std::uint64_t promotions_ = 0;
     LocalCopy copy_;
+    CopyCheck check_;
     std::optional<PrimarySide> primary_;  // from before a promotion until the demotion
-    ReplicaSide replica_;
+    ReplicaSide replica_{check_};
     PeerEnds peer_ends_;
     DataOperations operations_;
     bool is_owner_ = false;

@@ -12,6 +12,7 @@ namespace {
 
 constexpr int kExitDiverged = 20;
 constexpr int kExitAhead = 21;
+constexpr int kExitNeedsAdmin = 22;
 constexpr std::size_t kMostReplicaLines = 64;
 
 template <typename Enum>
@@ -53,6 +54,32 @@ void read_status_line(std::string_view key, std::string_view value, DriverStatus
         status.progress = std::min(*percent, 100U);
 }
 
+void read_timeline_line(std::string_view value, std::vector<DataTimeline>& timelines) {
+    const auto number = whole_number<std::uint64_t>(take_until(value, ' '));
+    const auto begin = whole_number<std::uint64_t>(take_until(value, ' '));
+    if (!number || !begin || !is_data_word(value)) return;
+    if (timelines.size() == DataHistory::kMostReported) timelines.erase(timelines.begin());
+    timelines.push_back({*number, *begin, std::string(value == "-" ? "" : value)});
+}
+
+// The line `end=` closes the history.
+void read_copy_line(std::string_view key, std::string_view value,
+                    std::vector<DataTimeline>& timelines, DriverStatus& status) {
+    const auto number = whole_number<std::uint64_t>(value);
+    if (key == "stamp") status.stamp = number;
+    if (key == "timeline") read_timeline_line(value, timelines);
+    if (key == "end" && number && !timelines.empty()) status.history = {timelines, *number};
+    if (key == "acknowledged") status.acknowledged = parse_data_position(value);
+    if (key == "volume") status.volume = plain_text(value, DataMark::kVolumeBytes);
+    if (key == "hold") status.is_held = value == "yes";
+    if (key == "caution") status.caution = plain_text(value, limits::kDataProblemBytes);
+}
+
+// A driver of release 0.2.0 may print these keys with another meaning.
+bool knows_copy_lines(std::string_view text) {
+    return std::ranges::count(split(text, '\n'), "contract=2") != 0;
+}
+
 void read_mirror_line(std::string_view key, std::string_view value, DriverStatus& status) {
     MirrorState& mirror = status.mirror;
     if (key == "disk") mirror.disk = mirror_value<DiskState>(value).value_or(DiskState::kUnknown);
@@ -80,6 +107,7 @@ const char* to_string(Verb verb) {
                           {kStop, "stop"},
                           {kRejoin, "rejoin"},
                           {kDiscard, "discard"},
+                          {kStamp, "stamp"},
                           {kWatch, "watch"},
                           {kBringUp, "up"},
                           {kOutdate, "outdate"},
@@ -97,6 +125,7 @@ const char* purpose_of(Verb verb) {
                           {kStop, "be stopped"},
                           {kRejoin, "be resynchronized"},
                           {kDiscard, "delete the backup of its old data"},
+                          {kStamp, "store its number and its acknowledged position"},
                           {kWatch, "be monitored for changes"},
                           {kBringUp, "be brought up"},
                           {kOutdate, "be marked as outdated"},
@@ -104,7 +133,7 @@ const char* purpose_of(Verb verb) {
 }
 
 std::vector<std::string> arguments_of(const DriverAction& action) {
-    std::vector<std::string> words;
+    std::vector<std::string> words = action.stamp;
     if (action.verb == Verb::kDemote) words.emplace_back(action.is_drastic ? "now" : "clean");
     const bool takes_token = action.verb == Verb::kPromote || action.verb == Verb::kWatch;
     if (takes_token && !action.token.empty()) words.push_back(action.token);
@@ -141,16 +170,20 @@ DriverDone::End end_of(Verb verb, int exit_code) {
     using enum DriverDone::End;
     if (exit_code == 0) return kOk;
     if (verb == Verb::kFollow && exit_code == kExitDiverged) return kDiverged;
+    if (verb == Verb::kFollow && exit_code == kExitNeedsAdmin) return kNeedsAdmin;
     return verb == Verb::kFollow && exit_code == kExitAhead ? kAhead : kFailed;
 }
 
 Result<DriverStatus> parse_driver_status(std::string_view text) {
     DriverStatus status;
+    const bool has_copy_lines = knows_copy_lines(text);
+    std::vector<DataTimeline> timelines;
     while (!text.empty()) {
         std::string_view line = take_until(text, '\n');
         const std::string_view key = take_until(line, '=');
         read_status_line(key, line, status);
         read_mirror_line(key, line, status);
+        if (has_copy_lines) read_copy_line(key, line, timelines, status);
     }
     if (status.role == DataRole::kUnknown)
         return failure(

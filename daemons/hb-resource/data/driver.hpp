@@ -29,6 +29,7 @@ enum class Verb : std::uint8_t {
     kStop,
     kRejoin,
     kDiscard,
+    kStamp,
     // The rest is for mirrors only.
     kWatch,
     kBringUp,
@@ -57,6 +58,7 @@ struct DriverAction {
     bool is_drastic = false;  // `demote now`, `rejoin full`, `promote force`, `outdate force`
     std::optional<Admission> admission = {};  // of kPromote and kWait
     bool needs_tls = false;                   // of kFollow and kRejoin
+    std::vector<std::string> stamp = {};      // the arguments of kStamp
     bool operator==(const DriverAction&) const = default;
 };
 // The words that follow the instance on the command line.
@@ -83,10 +85,10 @@ struct EndDriverCall {
 };
 
 struct DriverDone {
-    enum class End : std::uint8_t { kOk, kFailed, kTimedOut, kDiverged, kAhead };
+    enum class End : std::uint8_t { kOk, kFailed, kTimedOut, kDiverged, kAhead, kNeedsAdmin };
     std::uint64_t id = 0;
     End end{};
-    std::string text = {};  // all lines of a status that worked; otherwise the reason
+    std::string text = {};  // all lines of a status that worked; otherwise the last line
     DataEnds ends = {};     // with a status: the addresses of this node
 };
 [[nodiscard]] DriverDone::End end_of(Verb verb, int exit_code);
@@ -110,11 +112,20 @@ struct DriverStatus {
     std::string problem;
     std::optional<bool> has_tls;
     bool is_unfinished = false;  // `wait` has left something for another try
+    // A driver need not report these.
+    std::optional<std::uint64_t> stamp;  // 0: the data has none yet
+    std::optional<DataHistory> history;  // has a timeline
+    std::optional<DataPosition> acknowledged;
+    std::string volume;
+    bool is_held = false;
+    std::string caution;
     // Only a mirror has these.
     MirrorState mirror;
     std::uint64_t behind = 0;  // the bytes that a resync has to copy
     std::string state;         // a word that changes whenever `role` or `mirror` does
     std::string weakness;
+
+    [[nodiscard]] bool is_growing() const { return !token.empty() || is_receiving; }
 };
 [[nodiscard]] Result<DriverStatus> parse_driver_status(std::string_view text);
 

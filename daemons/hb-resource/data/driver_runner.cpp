@@ -39,9 +39,10 @@ void DriverRunner::run(const DriverCall& asked, const Surroundings& surroundings
     call.verb = asked.action.verb;
     call.group = asked.spec.group;
     call.done = {.id = asked.id, .end = DriverDone::End::kFailed, .ends = surroundings.ends};
-    // A status starts no server. It runs every second, and making a control group can wait for a
+    // These calls start no server. They run all the time, and making a control group can wait for a
     // lock of the whole kernel.
-    if (call.verb != Verb::kStatus && call.verb != Verb::kWatch) call.place = cgroups_.make();
+    if (call.verb != Verb::kStatus && call.verb != Verb::kWatch && call.verb != Verb::kStamp)
+        call.place = cgroups_.make();
     runtime::ChildSpec spec = driver_process(asked, surroundings);
     spec.cgroup = call.place.cgroup;
     const auto take_line = [&call](std::string_view line) noexcept {

@@ -54,14 +54,15 @@ bool LocalCopy::hides_status() const {
     return call_ && changes_copy(call_->action.verb) && call_->action.verb != Verb::kRejoin;
 }
 
-void LocalCopy::poll(const config::DataSpec& spec, Duration interval, MonoTime now, DataOutput& out,
+bool LocalCopy::poll(const config::DataSpec& spec, Duration interval, MonoTime now, DataOutput& out,
                      const std::vector<std::string>& peer_hosts) {
     interval_ = interval;
-    if (poll_id_ || hides_status() || (polled_at_ && now < *polled_at_ + interval)) return;
+    if (poll_id_ || hides_status() || (polled_at_ && now < *polled_at_ + interval)) return false;
     poll_id_ = ++out.last_id;
     is_poll_stale_ = false;
     out.actions.emplace_back(
         DriverCall{*poll_id_, spec, {Verb::kStatus}, spec.times.status, peer_hosts});
+    return true;
 }
 
 void LocalCopy::look_again() {
@@ -95,6 +96,12 @@ std::optional<LocalCopy::Ended> LocalCopy::take_status(const DriverDone& done, M
 }
 
 void LocalCopy::note_effect(const DriverAction& action) {
+    // A history that was growing, or grows from now on, says nothing about where it will end.
+    const bool changes_role = changes_copy(action.verb) && action.verb != Verb::kWait;
+    if (changes_role && (status_.is_growing() || !action.token.empty())) {
+        status_.history.reset();
+        status_.acknowledged.reset();
+    }
     if (action.verb == Verb::kPromote) {
         status_.role = DataRole::kPrimary;
         status_.token = action.token;
@@ -115,6 +122,9 @@ std::optional<LocalCopy::Ended> LocalCopy::take(const DriverDone& done, MonoTime
     const Call call = *std::exchange(call_, std::nullopt);
     const Verb verb = call.action.verb;
     Ended ended{.action = call.action, .end = done.end, .text = done.text};
+    // For a driver of release 0.2.0, that exit code is a failure like any other.
+    if (ended.end == DriverDone::End::kNeedsAdmin && !status_.stamp)
+        ended.end = DriverDone::End::kFailed;
     ended.was_cancelled = call.is_cancelled && !ended.ok();
     if (verb == Verb::kRejoin || (!ended.ok() && changes_copy(verb))) doubt();
     if (ended.ok()) {

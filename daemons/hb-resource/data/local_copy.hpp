@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "common/base/event.hpp"
+#include "common/base/ipc/data.hpp"
 #include "daemons/hb-resource/data/driver.hpp"
 #include "daemons/hb-resource/groups/group_runner.hpp"
 
@@ -24,7 +25,8 @@ struct PrimaryLost {
     GroupName group;
     DataName name;
 };
-using DataAction = std::variant<DriverCall, EndDriverCall, DataAnswer, PrimaryLost, Event>;
+using DataAction =
+    std::variant<DriverCall, EndDriverCall, DataAnswer, PrimaryLost, ipc::RememberDataMark, Event>;
 
 // The actions of all sets of data, and the ids of their calls.
 struct DataOutput {
@@ -47,7 +49,8 @@ class LocalCopy {
     void begin(const DriverAction& action, const config::DataSpec& spec, MonoTime now,
                DataOutput& out);
     void cancel(DataOutput& out);
-    void poll(const config::DataSpec& spec, Duration interval, MonoTime now, DataOutput& out,
+    // Returns true if a status begins.
+    bool poll(const config::DataSpec& spec, Duration interval, MonoTime now, DataOutput& out,
               const std::vector<std::string>& peer_hosts = {});
     // The next status that counts is one that begins after this call.
     void look_again();

@@ -105,6 +105,7 @@ CopyState MirrorRules::state() const {
 
 CopyState MirrorRules::state_of_whole_disk() const {
     if (memory_.is_forced) return CopyState::kGood;
+    if (facts_.is_contested() && !is_primary()) return CopyState::kSplit;
     const bool peer_has_own_writes = !mirror_.is_connected() && peer_.report != nullptr &&
                                      peer_.report->mirror && peer_.report->mirror->has_own_writes;
     if (peer_has_own_writes && !is_primary() && !is_sole_member())

@@ -136,7 +136,8 @@ OwnStanding MirrorSet::standing(const DataFacts& facts) const {
             .is_primary = copy_.may_be_primary(),
             .wants_drop = may_lead && now.wants_drop(),
             .may_take_risk = may_lead && now.may_take_risk(),
-            .candidate = is_fresh() ? now.candidate() : std::nullopt};
+            .candidate = is_fresh() ? now.candidate() : std::nullopt,
+            .is_contested = facts.is_contested()};
 }
 
 std::optional<ipc::DataWish> MirrorSet::wish(const DataFacts& facts) {

@@ -83,11 +83,40 @@ std::optional<ipc::DataWish> wish_of_pair(const DataFacts& facts, const OwnStand
     return wish_towards_yield(facts, own, other);
 }
 
+// D24: a primary that serves goes on, and every other node gives way to it.
+std::optional<ipc::DataWish> wish_after_split(const DataFacts& facts, const OwnStanding& own) {
+    if (own.is_owner && own.is_primary) return std::nullopt;
+    ipc::DataWish wish = wish_for(facts, DataStep::kSplit);
+    for (const DataPeer& peer : facts.peers)
+        if (facts.is_contradicted_by(peer) && peer.report->role == DataRole::kPrimary &&
+            !peer.report->token.empty() && !peer.report->is_blocked &&
+            !peer.report->entry.record.names(facts.self))
+            wish.node = peer.node;
+    const bool is_news = facts.is_contested() && !facts.entry.is_split;
+    return wish.node || is_news ? std::optional(wish) : std::nullopt;
+}
+
+// The preferred node begins, unless its database is empty and another one is not. A node of
+// release 0.2.0 does not say which, and begins if it is preferred.
+std::string why_not_first(const DataFacts& facts, const OwnStanding& own) {
+    const auto full = std::ranges::find_if(
+        facts.peers, [](const DataPeer& peer) { return peer.report->is_empty == false; });
+    if (own.is_empty && full != facts.peers.end())
+        return fmt::format("its database is empty, and the one on {} is not", full->name);
+    const DataPeer* const preferred = facts.preferred ? facts.peer(*facts.preferred) : nullptr;
+    if (facts.preferred == facts.self) return {};
+    if (own.is_empty || preferred == nullptr || preferred->report->is_empty != true)
+        return "the first start of the database must take place on the group's preferred node";
+    return full == facts.peers.end()
+               ? std::string()
+               : fmt::format("{} has a database with user data too", full->name);
+}
+
 }  // namespace
 
 bool wants_yield(const DataFacts& facts, const OwnStanding& own) {
     const DataPeer* const other = facts.partner();
-    if (other == nullptr || own.is_owner || own.is_primary) return false;
+    if (other == nullptr || own.is_owner || own.is_primary || own.is_contested) return false;
     if (own.state == CopyState::kUnknown || own.state == CopyState::kAhead) return false;
     if (own.state != CopyState::kGood || !facts.is_member()) return true;
     if (other->report == nullptr || other->report->is_down) return false;
@@ -141,18 +170,19 @@ std::string first_record_waits(const DataFacts& facts, const OwnStanding& own) {
     }
     if (facts.has_weak_key)
         return "the key in authkeys is too weak for a new database; run 'hactl key rotate'";
-    if (!facts.is_preferred)
-        return "the first start of the database must take place on the group's preferred node";
+    if (std::string why = why_not_first(facts, own); !why.empty()) return why;
     return own.state == CopyState::kGood ? "" : fmt::format("its copy {}", describe(own.state));
 }
 
 std::optional<ipc::DataWish> next_wish(const DataFacts& facts, const OwnStanding& own) {
     if (!facts.record().exists()) {
-        if (facts.is_leaving || !first_record_waits(facts, own).empty()) return std::nullopt;
+        if (facts.is_leaving || own.is_held || !first_record_waits(facts, own).empty())
+            return std::nullopt;
         ipc::DataWish wish = wish_for(facts, DataStep::kBegin);
         wish.lineage = own.lineage;
         return wish;
     }
+    if (auto wish = wish_after_split(facts, own)) return wish;
     if (own.candidate) {
         ipc::DataWish wish = wish_for(facts, DataStep::kAdd);
         wish.node = own.candidate->node;

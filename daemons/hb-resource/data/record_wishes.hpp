@@ -21,6 +21,9 @@ struct OwnStanding {
     bool wants_new_copy = false;
     bool may_take_risk = true;            // nothing shows that a silent primary is alive
     std::optional<DataMember> candidate;  // it has confirmed the probe of D7
+    bool is_contested = false;            // an admin has to choose between this copy and another
+    bool is_empty = false;
+    bool is_held = false;
 };
 
 // D4: has this node a reason of its own to yield?

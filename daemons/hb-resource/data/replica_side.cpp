@@ -6,6 +6,7 @@
 namespace hb::resource {
 
 void ReplicaSide::see(const DriverStatus& status, Duration patience, MonoTime now) {
+    if (status.role != DataRole::kReplica) last_token_.clear();
     if (!followed_) return;
     if (status.is_receiving) received_at_ = now;
     has_crashed_ = status.role == DataRole::kStopped;
@@ -44,6 +45,7 @@ void ReplicaSide::ended(const LocalCopy::Ended& ended, MonoTime now) {
     if (ended.ok() && action.verb != Verb::kFollow) {
         refusal_.reset();
         has_crashed_ = false;
+        last_token_.clear();
     }
     if (ended.ok() && action.verb == Verb::kRejoin) is_rebuild_asked_ = false;
     if (action.verb != Verb::kFollow || ended.was_cancelled) return;
@@ -52,6 +54,7 @@ void ReplicaSide::ended(const LocalCopy::Ended& ended, MonoTime now) {
         return;
     }
     if (!is_outdated) followed_ = action;
+    last_token_ = action.token;
     if (!action.host.empty()) has_old_password_ = is_outdated;
     received_at_ = now;
     has_crashed_ = false;
@@ -60,8 +63,19 @@ void ReplicaSide::ended(const LocalCopy::Ended& ended, MonoTime now) {
 
 // An earlier life of this process may have followed under the number that it finds.
 void ReplicaSide::judge(const DataFacts& facts, const LocalCopy& copy) {
-    if (facts.record().exists() && (!used_copy_ || copy.runs(Verb::kFollow) || facts.is_member()))
-        used_copy_ = facts.entry.copy;
+    const bool is_used =
+        copy.runs(Verb::kFollow) || facts.is_member() || copy.status().stamp == facts.entry.copy;
+    if (facts.record().exists() && (!used_copy_ || is_used)) used_copy_ = facts.entry.copy;
+}
+
+bool ReplicaSide::has_fresh_number(const DataFacts& facts) const {
+    return used_copy_ && used_copy_ != facts.entry.copy && facts.is_settled;
+}
+
+bool ReplicaSide::is_split(const DataFacts& facts, const LocalCopy& copy) const {
+    if (!copy.status().token.empty()) return false;
+    return facts.entry.is_split || facts.is_contested() ||
+           (check_.beside_partner(facts) == Kinship::kForeignFork && !facts.dropped.d23_fork);
 }
 
 // A refusal ends with the promotion that it was about: the copy may be the only one left then.
@@ -85,47 +99,62 @@ CopyState ReplicaSide::state(const DataFacts& facts, const LocalCopy& copy) cons
     if (status.data != CopyState::kGood) return status.data;
     if (facts.record().exists() && status.lineage != facts.record().lineage)
         return CopyState::kForeign;
-    if (refusal(facts) == DriverDone::End::kDiverged) return CopyState::kDiverged;
-    return refusal(facts) == DriverDone::End::kAhead ? CopyState::kAhead : CopyState::kGood;
+    if (is_split(facts, copy)) return CopyState::kSplit;
+    if (!check_.why_outdated(facts).empty()) return CopyState::kOutdated;
+    const std::optional<DriverDone::End> end = refusal(facts);
+    if (end == DriverDone::End::kDiverged || end == DriverDone::End::kNeedsAdmin)
+        return CopyState::kDiverged;
+    if (end != DriverDone::End::kAhead) return CopyState::kGood;
+    // D12: a primary that was forced has lost nothing; it never had those writes.
+    return facts.entry.is_preserved ? CopyState::kDiverged : CopyState::kAhead;
 }
 
 bool ReplicaSide::needs_admin(const DataFacts& facts, const LocalCopy& copy) const {
     const CopyState now = state(facts, copy);
     return (now == CopyState::kForeign && !copy.status().is_empty) ||
-           (now == CopyState::kDiverged && facts.entry.is_preserved) ||
-           (now == CopyState::kAhead && !facts.is_member());
+           (now == CopyState::kDiverged &&
+            (facts.entry.is_preserved || refusal(facts) == DriverDone::End::kNeedsAdmin)) ||
+           now == CopyState::kSplit || (now == CopyState::kAhead && !facts.is_member());
 }
 
 bool ReplicaSide::may_rejoin(const DataFacts& facts, const LocalCopy& copy) const {
     const CopyState now = state(facts, copy);
     const bool needs_it =
         now != CopyState::kGood && now != CopyState::kUnknown && now != CopyState::kAhead;
+    if (check_.is_held(facts) && !is_rebuild_asked_) return false;
     return needs_it && !needs_admin(facts, copy) && facts.primary() != nullptr &&
            (!facts.is_member() || facts.dropped.d9_member);
 }
 
 bool ReplicaSide::wants_new_copy(const DataFacts& facts, const LocalCopy& copy) const {
-    return may_rejoin(facts, copy) && used_copy_ == facts.entry.copy;
+    const bool wants_stamp = check_.is_other_copy(facts) && !check_.is_held(facts) &&
+                             state(facts, copy) == CopyState::kGood && facts.primary() != nullptr;
+    return (wants_stamp || may_rejoin(facts, copy)) && used_copy_ == facts.entry.copy;
 }
 
 std::optional<DriverAction> ReplicaSide::next_action(const DataFacts& facts,
                                                      const LocalCopy& copy) const {
     const DataPeer* const primary = facts.primary();
     if (may_rejoin(facts, copy)) {
-        const bool has_new_number = used_copy_ != facts.entry.copy && facts.is_settled;
-        if (!has_new_number && !facts.dropped.d9_member) return std::nullopt;
+        if ((!has_fresh_number(facts) && !facts.dropped.d9_member) || check_.is_stamping())
+            return std::nullopt;
         return DriverAction{.verb = Verb::kRejoin,
                             .host = host_of(*primary->report),
                             .token = primary->report->token,
                             .is_drastic = is_rebuild_asked_,
                             .needs_tls = primary->report->ends.has_tls};
     }
-    if (!facts.record().exists() || state(facts, copy) != CopyState::kGood) return std::nullopt;
-    if (primary == nullptr) {
-        // A replica that runs already is promoted sooner.
+    const CopyState now = state(facts, copy);
+    if (!facts.record().exists() || check_.is_held(facts) ||
+        (now != CopyState::kGood && now != CopyState::kSplit))
+        return std::nullopt;
+    if (primary == nullptr || now == CopyState::kSplit) {
+        // A replica that runs already is promoted sooner, and an admin can look at its data.
         const bool runs = copy.status().role == DataRole::kReplica;
         return runs ? std::nullopt : std::optional(DriverAction{Verb::kFollow});
     }
+    // D20: the data bears a number before it can join the in-sync set under that number.
+    if (!facts.is_member() && check_.lacks_stamp(facts)) return std::nullopt;
     const DriverAction follow{
         .verb = Verb::kFollow,
         .host = host_of(*primary->report),

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "daemons/hb-resource/data/copy_check.hpp"
 #include "daemons/hb-resource/data/data_facts.hpp"
 #include "daemons/hb-resource/data/local_copy.hpp"
 
@@ -14,6 +15,8 @@ namespace hb::resource {
 
 class ReplicaSide {
   public:
+    explicit ReplicaSide(const CopyCheck& check) : check_(check) {}
+
     void see(const DriverStatus& status, Duration patience, MonoTime now);
     void ended(const LocalCopy::Ended& ended, MonoTime now);
     // Notes the copy number under which a replica may have confirmed.
@@ -30,8 +33,9 @@ class ReplicaSide {
     [[nodiscard]] CopyState state(const DataFacts& facts, const LocalCopy& copy) const;
     [[nodiscard]] std::optional<DriverAction> next_action(const DataFacts& facts,
                                                           const LocalCopy& copy) const;
-    // D9: the copy number has to change before the rejoin.
+    // D9: the copy number has to change before a rejoin, and before other data is stamped (D20).
     [[nodiscard]] bool wants_new_copy(const DataFacts& facts, const LocalCopy& copy) const;
+    [[nodiscard]] bool has_fresh_number(const DataFacts& facts) const;
     // The copy cannot follow, and holds something that only an admin may give up.
     [[nodiscard]] bool needs_admin(const DataFacts& facts, const LocalCopy& copy) const;
     // It has crashed, or has failed to follow the present primary.
@@ -39,6 +43,8 @@ class ReplicaSide {
     [[nodiscard]] std::string followed_token() const {
         return followed_ ? followed_->token : std::string();
     }
+    // The promotion that the server has followed last, if it has been running ever since.
+    [[nodiscard]] const std::string& last_token() const { return last_token_; }
 
   private:
     struct Refusal {
@@ -48,9 +54,12 @@ class ReplicaSide {
 
     [[nodiscard]] std::string host_of(const DataReport& primary) const;
     void note_link(const LocalCopy::Ended& ended);
+    [[nodiscard]] bool is_split(const DataFacts& facts, const LocalCopy& copy) const;
     [[nodiscard]] bool may_rejoin(const DataFacts& facts, const LocalCopy& copy) const;
     [[nodiscard]] std::optional<DriverDone::End> refusal(const DataFacts& facts) const;
 
+    const CopyCheck& check_;
+    std::string last_token_;
     std::optional<DriverAction> followed_;
     std::optional<Refusal> refusal_;
     MonoTime received_at_{};

@@ -78,6 +78,7 @@ struct OwnershipSettings {
     bool pings_known = false;                  // a ping node has answered
     Memory memory;                             // since the host booted
     bool is_changing = false;                  // N2
+    std::vector<DataMark> data_marks = {};     // D20, D21
     std::uint64_t route_serial = 0;            // R3
     std::map<GroupName, Duration> stop_times;  // L12
 
@@ -213,8 +214,8 @@ using OwnershipAction =
                  ipc::FenceRequest, StartGroup, StopGroup, EndStart, AskGroup, GroupReleased,
                  CompleteGroup, ForgetRestarts, LeaveAlone, Remember, AnnounceGroup, KeepAnnouncing,
                  LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer, PrimaryLost,
-                 UseRouteMetric, ipc::RememberRouteSerial, RemoveAddresses, ipc::RememberStopTime,
-                 Event>;
+                 UseRouteMetric, ipc::RememberRouteSerial, ipc::RememberDataMark, RemoveAddresses,
+                 ipc::RememberStopTime, Event>;
 
 class OwnershipCore {
   public:

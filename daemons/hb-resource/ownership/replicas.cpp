@@ -25,10 +25,13 @@ Replicas::Set& Replicas::set_for(const config::DataSpec& spec) {
     if (const auto found = sets_.find(spec.name); found != sets_.end()) return found->second;
     must_repeat_wishes_ = true;
     Set& set = sets_[spec.name] = {spec, nullptr, /*is_retired=*/true};
+    const auto& marks = known_.s.data_marks;
+    const auto mark = std::ranges::find(marks, spec.name, &DataMark::name);
     if (spec.is_mirror())
         set.data = std::make_unique<MirrorSet>();
     else
-        set.data = std::make_unique<DatabaseSet>(known_.s.self, known_.s.incarnation);
+        set.data = std::make_unique<DatabaseSet>(known_.s.self, known_.s.incarnation,
+                                                 mark == marks.end() ? DataMark{spec.name} : *mark);
     return set;
 }
 
@@ -160,7 +163,7 @@ DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
     const Group* const g = group_of(set);
     if (g == nullptr) return facts;
     if (g->row()) facts.owner = g->row()->owner;
-    facts.is_preferred = g->settings.preferred == s.self;
+    facts.preferred = g->settings.preferred;
     facts.gate_is_open =
         g->gate.waits_for_data && facts.owner == s.self && g->state() == GroupState::kStopped;
     facts.in_maintenance = g->maintenance.on;
@@ -183,8 +186,31 @@ void Replicas::exclude_outdated(const config::DataSpec& spec, GroupCopies& copie
             newest = &said->entry;
     }
     if (newest == nullptr || !newest->record.exists() || known_.s.dropped.data.d2_member) return;
+    // D24: such a node says for itself whether it may run the group.
+    const auto contradicts = [&](NodeId node) {
+        const DataReport* const said =
+            node == known_.s.self ? nullptr : last_report(node, spec.name);
+        return said != nullptr && said->entry.record.contradicts(newest->record);
+    };
     for (std::size_t r = 0; r < known_.s.config.nodes.size(); ++r)
-        if (!newest->record.names(node_id(r))) copies.outdated.insert(node_id(r));
+        if (!newest->record.names(node_id(r)) && !contradicts(node_id(r)))
+            copies.outdated.insert(node_id(r));
+}
+
+// D23. Both copies have passed D21, so this one may start if the other node cannot. If each node is
+// ahead in one set of the group's data, neither gives way.
+std::string Replicas::why_other_starts(const Group& g, MonoTime now) const {
+    if (g.state() != GroupState::kStopped) return {};
+    std::string why;
+    for (const auto& [name, set] : sets_) {
+        if (set.is_retired || set.spec.group != g.settings.name) continue;
+        const DataFacts facts = facts_of(set, now);
+        const std::optional<Kinship> found = set.data->beside_partner(facts);
+        if (found == Kinship::kAhead) return {};
+        if (found == Kinship::kBehind)
+            why = fmt::format("the copy on {} has later writes", facts.partner()->name);
+    }
+    return !why.empty() && known_.another_is_eligible(g.settings.name) ? why : std::string();
 }
 
 // Only a copy that follows the present primary is known not to have diverged from it. A failback
@@ -270,6 +296,7 @@ void Replicas::judge(MonoTime now) {
         // A driver that has not answered yet is no reason to take a group from its owner.
         const bool can_judge = data.knows_copy() || g->second.state() == GroupState::kStopped;
         if (copies.no_data.empty() && can_judge) copies.no_data = data.unfit(facts);
+        if (copies.no_data.empty()) copies.no_data = why_other_starts(g->second, now);
         if (copies.waits.empty()) copies.waits = data.start_waits(facts);
         if (spec.is_mirror() && !copies.waits.empty())
             copies.keeps_asking =

@@ -16,7 +16,7 @@ const DataEntry* entry_on(Node& node, const SimData& data) {
 void DataChecker::recorded(NodeId node, const DataEntries& entries) {
     for (SimData& data : cluster_.data()) {
         const DataEntry* const entry = find_entry(entries, data.name());
-        if (entry == nullptr) continue;
+        if (entry == nullptr || data.has_gone_back()) continue;
         Known& known = known_[data.name()];
         const DataRecord& record = entry->record;
         if (record.id == known.newest.id && record.set != known.newest.set)
@@ -47,7 +47,8 @@ void DataChecker::check_members(const SimData& data, const Known& known) {
         const DataEntry* const entry = entry_on(node, data);
         const SimCopy& copy = data.copy(member.node);
         if (entry != nullptr && entry->copy == member.copy && copy.data == CopyState::kGood &&
-            copy.lineage == known.newest.lineage && !copy.has_all(data.acknowledged()))
+            !copy.is_earlier && copy.lineage == known.newest.lineage &&
+            !copy.has_all(data.acknowledged()))
             cluster_.violated("D members have every acknowledged write",
                               fmt::format("record {} of {} names {}, which lacks some",
                                           known.newest.id.number, data.name(), node.name()));
@@ -55,6 +56,7 @@ void DataChecker::check_members(const SimData& data, const Known& known) {
 }
 
 void DataChecker::data_changed(const SimData& data) {
+    if (data.has_gone_back()) return;
     const Known& known = known_[data.name()];
     std::string able;
     for (std::size_t r = 0; r < cluster_.size(); r++) {
@@ -73,12 +75,41 @@ void DataChecker::data_changed(const SimData& data) {
     check_members(data, known);
 }
 
+void DataChecker::reported(NodeId node, const Report& report) {
+    for (const SimData& data : cluster_.data()) {
+        const DataReport* const said = find_report(report.data, data.name());
+        if (said != nullptr && !data.has_gone_back() && !data.has_lost_a_copy() &&
+            (said->state == CopyState::kOutdated || said->state == CopyState::kSplit))
+            cluster_.violated("D21 no copy is doubted without a rollback",
+                              fmt::format("{} on {} {}", data.name(), cluster_.node(node).name(),
+                                          describe(said->state)));
+    }
+}
+
+void DataChecker::check_saved_writes(const SimData& data, NodeId node) {
+    const SimCopy& copy = data.copy(node);
+    for (const std::uint32_t write : copy.log) {
+        if (write > copy.safe_up_to) return;
+        bool is_elsewhere = false;
+        for (std::size_t r = 0; r < cluster_.size(); r++)
+            is_elsewhere =
+                is_elsewhere || (node_id(r) != node &&
+                                 std::ranges::binary_search(data.copy(node_id(r)).log, write));
+        if (!is_elsewhere)
+            return cluster_.violated("D22 no saved write is erased",
+                                     fmt::format("write {} of {} on {}", write, data.name(),
+                                                 cluster_.node(node).name()));
+    }
+}
+
 void DataChecker::discards(const SimData& data, NodeId node, bool by_admin) {
     const Known& known = known_[data.name()];
     const DataEntry* const entry = entry_on(cluster_.node(node), data);
     const std::string who = fmt::format("{} on {}", data.name(), cluster_.node(node).name());
     if (entry != nullptr && entry->is_member(node))
         cluster_.violated("D9 no member is rebuilt", who);
+    if (!by_admin) check_saved_writes(data, node);
+    if (data.has_gone_back()) return;
     const bool has_records = entry != nullptr && !cluster_.node(node).disk().was_lost;
     if (!by_admin && has_records && known.overruled.contains(node) &&
         data.copy(node).data == CopyState::kGood)

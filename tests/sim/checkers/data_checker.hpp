@@ -4,6 +4,9 @@
 // Not promised: writes of a copy that was lost while it was the only member; and what an admin
 // gives up by `hactl data force`. After a force behind a cut, both primaries acknowledge until they
 // meet.
+//
+// Once data, records or votes have gone back to an earlier state, one promise is left: the suite
+// erases no acknowledged write that lies before the copy's saved position (D22).
 #pragma once
 
 #include <map>
@@ -22,6 +25,7 @@ class DataChecker final : public Checker {
     explicit DataChecker(Cluster& cluster) : cluster_(cluster) {}
     void data_changed(const SimData& data) override;
     void discards(const SimData& data, NodeId node, bool by_admin) override;
+    void reported(NodeId node, const Report& report) override;
     void recorded(NodeId node, const DataEntries& entries) override;
 
   private:
@@ -31,6 +35,7 @@ class DataChecker final : public Checker {
     };
 
     void check_members(const SimData& data, const Known& known);
+    void check_saved_writes(const SimData& data, NodeId node);
 
     Cluster& cluster_;
     std::map<DataName, Known> known_;

@@ -35,6 +35,25 @@ TEST(RecordSteps, ADropNeedsTheYieldOfTheOtherAndNoneOfItsOwn) {
     EXPECT_EQ(next.set, (std::vector<DataMember>{{kFirst, 10}}));
 }
 
+TEST(RecordSteps, AContradictingRecordIsTakenOnlyWithTheCopyPreserved) {
+    DataEntry own = entry_of_pair(kFirst);
+    own.record.set = {{kFirst, 10}};
+    const DataEntry before = own;
+    DataEntry theirs = entry_of_pair(kSecond, {kFirst});
+    merge_entry(own, theirs, {.self = kFirst});
+    EXPECT_EQ(own, before);
+
+    const ipc::DataWish split{"db", own.record.id, DataStep::kSplit, kSecond};
+    take_step(own, split, {.self = kFirst, .of_named = &theirs});
+    EXPECT_EQ(own.record, before.record) << "their record names this node";
+    theirs.record.set = {{kSecond, 11}};
+    theirs.record.yielded = {};
+    take_step(own, split, {.self = kFirst, .of_named = &theirs});
+    EXPECT_EQ(own.record, theirs.record);
+    EXPECT_TRUE(own.is_split && own.is_preserved);
+    EXPECT_FALSE(after_step(own, kFirst, DataStep::kForce).is_split);
+}
+
 TEST(RecordSteps, AWishAboutAnotherRecordDoesNothing) {
     DataEntry entry = entry_of_pair(kFirst);
     take_step(entry, {"db", {64, 4}, DataStep::kYield}, {.self = kFirst});

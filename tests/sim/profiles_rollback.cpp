@@ -1,0 +1,240 @@
+#include "tests/sim/profiles_rollback.hpp"
+
+#include "tests/sim/checkers/data_checker.hpp"
+#include "tests/sim/data_scripts.hpp"
+#include "tests/sim/profiles_data.hpp"
+
+namespace hb::sim::profiles {
+namespace {
+
+constexpr Duration kPromisedWindow = 10s;  // docs/promises.md
+
+// One node as it was at some moment.
+class Snapshot {
+  public:
+    Snapshot(Cluster& cluster, NodeId node)
+        : cluster_(cluster),
+          node_(cluster.node(node)),
+          state_(node_.disk()),
+          data_(cluster.data().front().copy(node)) {}
+
+    void restore_data() const { cluster_.data().front().restore(node_.id(), data_); }
+    void restore_node() const {
+        restore_data();
+        restore_state(node_, state_);
+    }
+
+  private:
+    Cluster& cluster_;
+    Node& node_;
+    StateDirectory state_;
+    SimCopy data_;
+};
+
+// Returns a write that was acknowledged after the call, and is older than the window now.
+std::uint32_t make_old_write(Cluster& cluster, NodeId primary) {
+    expect_writes(cluster, primary);
+    SimData& data = cluster.data().front();
+    wait_until(cluster, [&] { return data.copy(primary).has_all({data.acknowledged().back()}); });
+    const std::uint32_t write = data.acknowledged().back();
+    cluster.world().run_until(cluster.world().now() + kPromisedWindow);
+    data.insist_on(write);
+    return write;
+}
+
+void power_both_off(Cluster& cluster) {
+    cluster.node(kPrimaryNode).power_off();
+    cluster.node(kReplicaNode).power_off();
+}
+
+void boot_both(Cluster& cluster) {
+    cluster.node(kPrimaryNode).boot();
+    cluster.node(kReplicaNode).boot();
+}
+
+// For a while, no node becomes primary without this write.
+void expect_no_primary_without(Cluster& cluster, std::uint32_t write) {
+    const SimData& data = cluster.data().front();
+    const auto lacks_it = [&](NodeId node) {
+        return data.is_primary(node) && !data.copy(node).has_all({write});
+    };
+    const WorldTime until = cluster.world().now() + cluster.config().deadtime * 15 + 3s;
+    wait_until(cluster, [&] {
+        if (lacks_it(kPrimaryNode) || lacks_it(kReplicaNode))
+            cluster.violated("D no older data is served",
+                             fmt::format("write {} is missing", write));
+        return cluster.world().now() >= until;
+    });
+}
+
+void wait_for_two_copies(Cluster& cluster) {
+    if (!wait_until(cluster, [&] { return !data_not_at_rest(cluster, cluster.data().front()); }))
+        cluster.violated("rest", "the data never comes in sync");
+    pass(cluster, 4);
+}
+
+// The node that the group prefers is the replica from now on.
+void fail_over(Cluster& cluster) {
+    cluster.node(kPrimaryNode).power_off();
+    expect_writes(cluster, kReplicaNode);
+    cluster.node(kPrimaryNode).boot();
+    wait_for_two_copies(cluster);
+}
+
+Profile data_with(std::initializer_list<std::pair<FaultKind, unsigned>> more) {
+    Profile p = data();
+    for (const auto& [kind, weight] : more)
+        p.faults.at(static_cast<std::size_t>(kind)) = weight;
+    p.adjust = [before = p.adjust](ClusterConfig& c) {
+        before(c);
+        c.driver_tells_history = true;
+    };
+    return p;
+}
+
+}  // namespace
+
+Profile data_rollbacks() {
+    using F = FaultKind;
+    return data_with({{F::kOldData, 8},
+                      {F::kOldState, 6},
+                      {F::kOldNode, 8},
+                      {F::kOldFiles, 1},
+                      {F::kOldWitness, 4},
+                      {F::kByHand, 3},
+                      {F::kNoVolume, 4}});
+}
+
+Profile data_volumes() {
+    return data_with({{FaultKind::kNoVolume, 20}});
+}
+
+// The new copy has only just joined, so the saved position says nothing against the old one.
+Profile data_volume_returns() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        SimData& data = cluster.data().front();
+        Node& replica = cluster.node(kReplicaNode);
+        pass(cluster, 3);
+        replica.power_off();
+        data.hide_positions();
+        data.unmount(kReplicaNode, /*is_mount=*/false);
+        replica.boot();
+        wait_for_two_copies(cluster);
+        power_both_off(cluster);
+        data.mount(kReplicaNode);
+        replica.boot();
+        expect_no_primary_without(cluster, data.acknowledged().back());
+    });
+}
+
+Profile data_volume_is_missing() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        SimData& data = cluster.data().front();
+        cluster.node(kPrimaryNode).power_off();
+        data.unmount(kPrimaryNode, /*is_mount=*/true);
+        cluster.node(kPrimaryNode).boot();
+        expect_writes(cluster, kReplicaNode);
+        pass(cluster, 10);
+        if (data.copy(kPrimaryNode).data != CopyState::kMissing)
+            cluster.violated("D20 no copy into a bare mount point", data.name());
+        data.mount(kPrimaryNode);
+    });
+}
+
+Profile data_restored_replica_boots_alone() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        const Snapshot snapshot(cluster, kReplicaNode);
+        const std::uint32_t write = make_old_write(cluster, kPrimaryNode);
+        power_both_off(cluster);
+        snapshot.restore_data();
+        cluster.node(kReplicaNode).boot();
+        expect_no_primary_without(cluster, write);
+        cluster.node(kPrimaryNode).boot();
+        wait_for_two_copies(cluster);
+    });
+}
+
+Profile data_restored_node_meets_a_failing_peer() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        const Snapshot snapshot(cluster, kReplicaNode);
+        const std::uint32_t write = make_old_write(cluster, kPrimaryNode);
+        power_both_off(cluster);
+        snapshot.restore_node();
+        cluster.data().front().let_calls_fail(kPrimaryNode);
+        boot_both(cluster);
+        expect_no_primary_without(cluster, write);
+        cluster.data().front().let_calls_fail(std::nullopt);
+    });
+}
+
+// Nothing can tell that node that it is old. The intact one must survive its return.
+Profile data_restored_node_boots_alone() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        const Snapshot snapshot(cluster, kReplicaNode);
+        make_old_write(cluster, kPrimaryNode);
+        power_both_off(cluster);
+        snapshot.restore_node();
+        cluster.node(kReplicaNode).boot();
+        expect_writes(cluster, kReplicaNode);
+        cluster.node(kPrimaryNode).boot();
+        pass(cluster, 10);
+    });
+}
+
+Profile data_recent_snapshot_is_restored() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        fail_over(cluster);
+        cluster.data().front().hide_positions();
+        const Snapshot snapshot(cluster, kPrimaryNode);
+        expect_writes(cluster, kReplicaNode);
+        power_both_off(cluster);
+        snapshot.restore_data();
+        boot_both(cluster);
+        expect_no_primary_without(cluster, cluster.data().front().acknowledged().back());
+        wait_for_two_copies(cluster);
+    });
+}
+
+Profile data_replica_is_promoted_by_hand() {
+    return scripted_data(Arbiter::kNone, [](Cluster& cluster) {
+        cluster.node(kReplicaNode).power_off();
+        cluster.data().front().promote_by_hand(kReplicaNode);
+        cluster.node(kReplicaNode).boot();
+        expect_writes(cluster, kPrimaryNode);
+        pass(cluster, 10);
+    });
+}
+
+// An admin has recovered the primary to an earlier time, and may want exactly that data.
+Profile data_is_recovered_by_hand() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        const Snapshot snapshot(cluster, kPrimaryNode);
+        make_old_write(cluster, kPrimaryNode);
+        power_both_off(cluster);
+        snapshot.restore_data();
+        cluster.data().front().promote_by_hand(kPrimaryNode);
+        boot_both(cluster);
+        expect_no_primary_without(cluster, cluster.data().front().acknowledged().back());
+    });
+}
+
+Profile data_witness_votes_twice() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        const witness::Ballot ballot = cluster.witness()->ballot();
+        cluster.node(kPrimaryNode).power_off();
+        make_old_write(cluster, kReplicaNode);
+        cluster.node(kReplicaNode).power_off();
+        restore_witness(cluster, ballot);
+        cluster.witness()->boot();
+        cluster.node(kPrimaryNode).boot();
+        const std::uint32_t write = make_old_write(cluster, kPrimaryNode);
+        cluster.node(kReplicaNode).boot();
+        expect_no_primary_without(cluster, write);
+        expect_writes(cluster, kPrimaryNode);
+        power_both_off(cluster);
+        cluster.node(kReplicaNode).boot();
+        expect_no_primary_without(cluster, write);
+    });
+}
+
+}  // namespace hb::sim::profiles

@@ -1,0 +1,22 @@
+// The profiles in which replicated data, its records or the witness go back to an earlier state
+// (docs/protocol.md, D20 to D24).
+#pragma once
+
+#include "tests/sim/scenario.hpp"
+
+namespace hb::sim::profiles {
+
+[[nodiscard]] Profile data_rollbacks();  // among the random faults of `data`
+[[nodiscard]] Profile data_volumes();    // the same, but volumes only go missing and return
+
+[[nodiscard]] Profile data_volume_returns();
+[[nodiscard]] Profile data_volume_is_missing();
+[[nodiscard]] Profile data_restored_replica_boots_alone();
+[[nodiscard]] Profile data_restored_node_meets_a_failing_peer();
+[[nodiscard]] Profile data_restored_node_boots_alone();
+[[nodiscard]] Profile data_recent_snapshot_is_restored();
+[[nodiscard]] Profile data_replica_is_promoted_by_hand();
+[[nodiscard]] Profile data_is_recovered_by_hand();
+[[nodiscard]] Profile data_witness_votes_twice();
+
+}  // namespace hb::sim::profiles

@@ -1,6 +1,7 @@
 #include "daemons/hb-postgresql/configuration.hpp"
 
 #include "daemons/hb-postgresql/failure.hpp"
+#include "daemons/hb-postgresql/server.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -58,8 +59,7 @@ std::string port_of(const Instance& instance) {
 void make_standby(const Instance& instance) {
     const auto signal = instance.data / "standby.signal";
     if (is_present(signal)) return;
-    const auto settings = read_text(instance.config / "postgresql.conf").value_or("");
-    if (!settings.contains(".ha-suite/settings.conf")) write_text(instance.outside_marker(), "");
+    if (Server(instance).ran_outside()) write_text(instance.outside_marker(), "");
     write_text(signal, "");
 }
 

@@ -12,7 +12,7 @@
 namespace hb::postgresql {
 
 // The exit codes of docs/drivers.md.
-enum class Exit { kFailed = 1, kNeedsRejoin = 20, kPrimaryLostWrites = 21 };
+enum class Exit { kFailed = 1, kNeedsRejoin = 20, kPrimaryLostWrites = 21, kNeedsAdmin = 22 };
 
 class Failure : public std::runtime_error {
   public:

@@ -11,16 +11,16 @@
 
 namespace hb::postgresql {
 
-std::optional<std::string> read_text(const Path& file, std::uint64_t from) {
-    constexpr std::size_t kMost = std::size_t{32} << 20U;
+std::optional<std::string> read_text(const Path& file, std::uint64_t from, std::size_t most) {
     const runtime::UniqueFd fd(::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NONBLOCK));
     if (!fd && (errno == ENOENT || errno == ESRCH)) return std::nullopt;
     if (!fd) fail_with_errno("read", file);
     if (from > 0) ::lseek(fd.get(), static_cast<off_t>(from), SEEK_SET);
     std::string text;
     std::array<char, 16384> buffer{};
-    while (text.size() < kMost) {
-        const auto got = ::read(fd.get(), buffer.data(), buffer.size());
+    while (text.size() < most) {
+        const auto got =
+            ::read(fd.get(), buffer.data(), std::min(buffer.size(), most - text.size()));
         if (got < 0 && errno == ESRCH) return std::nullopt;  // the process in /proc has ended
         if (got < 0) fail_with_errno("read", file);
         if (got == 0) break;
@@ -54,6 +54,20 @@ bool write_text(const Path& file, std::string_view text, Lasting lasting) {
     }
     if (lasting == Lasting::kOnDisk) sync_directory(target.parent_path());
     return true;
+}
+
+void copy_into(const Path& directory, const Path& file) {
+    const auto copy = directory / file.filename();
+    std::error_code error;
+    std::filesystem::copy_file(file, copy, std::filesystem::copy_options::overwrite_existing,
+                               error);
+    if (error) {
+        ::unlink(copy.c_str());
+        fail("cannot copy {} to {}: {}", file.string(), directory.string(), error.message());
+    }
+    const runtime::UniqueFd fd(::open(copy.c_str(), O_RDONLY | O_CLOEXEC));
+    if (!fd || ::fsync(fd.get()) != 0) fail_with_errno("sync", copy);
+    sync_directory(directory);
 }
 
 void remove_file(const Path& file) {

@@ -13,13 +13,16 @@ namespace hb::postgresql {
 
 using Path = std::filesystem::path;
 
-// Returns nothing if the file is missing. Reads at most 32 MB.
-[[nodiscard]] std::optional<std::string> read_text(const Path& file, std::uint64_t from = 0);
+// Returns nothing if the file is missing.
+[[nodiscard]] std::optional<std::string> read_text(const Path& file, std::uint64_t from = 0,
+                                                   std::size_t most = std::size_t{32} << 20U);
 
 enum class Lasting { kOnDisk, kUntilReboot };
 
 // Returns false, and needs no room, if the file has this text already. Keeps its mode.
 bool write_text(const Path& file, std::string_view text, Lasting lasting = Lasting::kOnDisk);
+// This is not atomic.
+void copy_into(const Path& directory, const Path& file);
 void remove_file(const Path& file);
 void make_directory(const Path& directory);
 void sync_directory(const Path& directory);

@@ -10,6 +10,7 @@ namespace hb::postgresql {
 namespace {
 
 constexpr std::string_view kMarkStart = "# ha-suite promotion ";
+constexpr std::string_view kOutsideStart = "# ha-suite outside ";
 constexpr std::size_t kLongestHistory = std::size_t{16} << 20U;
 
 std::string_view take_field(std::string_view& line) {
@@ -65,6 +66,8 @@ Result<History> parse_history(std::uint32_t timeline, std::string_view text) {
             history.back().node = plain_text(node, 255);
             continue;
         }
+        if (line.starts_with(kOutsideStart) && history.size() > 1)
+            history[history.size() - 2].outside_from = parse_lsn(line.substr(kOutsideStart.size()));
         const auto first = take_field(line);
         if (first.empty() || first.starts_with('#')) continue;
         const auto number = whole_number<std::uint32_t>(first);
@@ -83,6 +86,10 @@ Result<History> parse_history(std::uint32_t timeline, std::string_view text) {
 
 std::string promotion_mark(std::string_view node, std::string_view token) {
     return fmt::format("{}{} {}\n", kMarkStart, token, node);
+}
+
+std::string outside_mark(Lsn from) {
+    return fmt::format("{}{}\n", kOutsideStart, lsn_text(from));
 }
 
 std::uint32_t timeline_at(const History& history, Lsn position) {

@@ -28,7 +28,13 @@ struct Timeline {
     Lsn begin = 0;
     std::string node;  // both are empty unless the driver has begun this timeline
     std::string token;
-    bool operator==(const Timeline&) const = default;
+    // From here on, a server that the driver did not start wrote this timeline. Only the files of
+    // later timelines say so.
+    std::optional<Lsn> outside_from = {};
+    bool operator==(const Timeline& other) const {
+        return number == other.number && begin == other.begin && node == other.node &&
+               token == other.token;
+    }
 };
 
 // The ancestors of a timeline, oldest first, and then the timeline itself. It is never empty.
@@ -39,6 +45,8 @@ using History = std::vector<Timeline>;
 [[nodiscard]] Result<History> parse_history(std::uint32_t timeline, std::string_view text);
 // The line that marks the last entry of a history file.
 [[nodiscard]] std::string promotion_mark(std::string_view node, std::string_view token);
+// The line that gives `outside_from` of the entry before the last. Release 0.2.0 ignores it.
+[[nodiscard]] std::string outside_mark(Lsn from);
 
 [[nodiscard]] std::uint32_t timeline_at(const History& history, Lsn position);
 

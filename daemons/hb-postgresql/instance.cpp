@@ -9,6 +9,7 @@
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/deadline.hpp"
 #include "daemons/hb-postgresql/privileges.hpp"
+#include "daemons/hb-postgresql/volume.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -43,6 +44,14 @@ bool enter_user(Instance& instance, const std::vector<Path>& directories) {
     return false;
 }
 
+// A directory in a bare mount point would hide the fact that the volume is missing.
+std::vector<Path> to_make(std::vector<Path> directories, Access access) {
+    std::erase_if(directories, [&](const Path& directory) {
+        return access == Access::kLook || unmounted_volume_of(directory);
+    });
+    return directories;
+}
+
 void enter_cluster(Instance& instance, const std::string& name, Access access) {
     const auto parts = split(name, '/');
     instance.version = whole_number<int>(parts[0]).value_or(0);
@@ -60,8 +69,7 @@ void enter_cluster(Instance& instance, const std::string& name, Access access) {
                 name, parts[0], parts[1]);
         return;
     }
-    instance.is_entered = enter_user(
-        instance, access == Access::kChange ? std::vector{instance.own} : std::vector<Path>{});
+    instance.is_entered = enter_user(instance, to_make({instance.own}, access));
     if (!instance.is_entered) return;
     instance.data =
         without_last_slash(instance.config / value_of(admin_settings(instance), "data_directory",
@@ -81,15 +89,15 @@ void enter_directory(Instance& instance, const std::string& name, Access access)
         fail("the root directory (/) cannot be used as the data directory");
     instance.own = instance.data.string() + ".ha-suite";
     instance.log = instance.own / "postgresql.log";
-    if (!enter_user(instance, access == Access::kChange ? std::vector{instance.own, instance.data}
-                                                        : std::vector<Path>{}))
-        return;
+    if (!enter_user(instance, to_make({instance.own, instance.data}, access))) return;
     struct stat found{};
     if (::stat(instance.data.c_str(), &found) == 0 ? found.st_uid != ::geteuid()
                                                    : errno == EACCES) {
         instance.missing =
             fmt::format("the user {0} cannot use the data directory {1}. Run 'chown {0}: {1}'",
                         instance.user, instance.data.string());
+        // A bare mount point belongs to root.
+        if (auto why = instance.missing_volume(); !why.empty()) instance.missing = std::move(why);
         return;
     }
     instance.is_entered = true;
@@ -132,6 +140,27 @@ Data Instance::data_state() const {
     return data_entries().empty() ? Data::kNone : Data::kBroken;
 }
 
+std::string Instance::missing_volume() const {
+    const auto wal = data / "pg_wal";
+    if (const auto volume = unmounted_volume_of(wal))
+        return fmt::format("the volume {} is not mounted. Mount it, or remove it from /etc/fstab",
+                           volume->string());
+    if (std::error_code error; is_present(wal) && !std::filesystem::exists(wal, error))
+        return fmt::format("the link {} leads nowhere. Mount its volume, or remove the link",
+                           wal.string());
+    return "";
+}
+
+std::string Instance::pending_recovery() const {
+    const auto signal = data / "recovery.signal";
+    if (!is_present(signal)) return "";
+    return fmt::format(
+        "{} asks for a recovery, which ha-suite would cut short. To finish it, put its settings "
+        "into postgresql.auto.conf, remove standby.signal, and start PostgreSQL by hand. To give "
+        "it up, run 'hactl data rebuild'",
+        signal.string());
+}
+
 History Instance::history() const {
     std::uint32_t newest = 1;
     for (const std::string_view name : names_in(data / "pg_wal"))
@@ -155,7 +184,8 @@ Instance enter_instance(const std::string& name, const Options& options, Access 
                                        instance.version, kOldestVersion);
         instance.is_entered = false;
     }
-    if (access == Access::kChange && instance.is_entered) make_directory(instance.own);
+    if (instance.is_entered && !to_make({instance.own}, access).empty())
+        make_directory(instance.own);
     return instance;
 }
 

@@ -55,6 +55,9 @@ struct Instance {
 
     [[nodiscard]] std::optional<ControlData> control() const;
     [[nodiscard]] Data data_state() const;
+    // Each says why the driver must leave the data directory alone, or is empty.
+    [[nodiscard]] std::string missing_volume() const;
+    [[nodiscard]] std::string pending_recovery() const;
     // The entries of the data directory that belong to the database.
     [[nodiscard]] std::vector<std::string> data_entries() const;
     // The history of the newest timeline, which is the one that a standby aims for.

@@ -13,6 +13,7 @@
 #include "daemons/hb-postgresql/rejoin.hpp"
 #include "daemons/hb-postgresql/replica.hpp"
 #include "daemons/hb-postgresql/server_proof.hpp"
+#include "daemons/hb-postgresql/stamp.hpp"
 #include "daemons/hb-postgresql/status.hpp"
 
 namespace hb::postgresql {
@@ -21,8 +22,9 @@ namespace {
 constexpr const char* kUsage =
     "usage: hb-postgresql ACTION INSTANCE [ARGUMENT]... The actions are status, check, promote "
     "TOKEN "
-    "NAME, wait NAME, probe, demote clean|now, follow [HOST NAME], stop, rejoin HOST [full] and "
-    "discard. INSTANCE is a cluster name (such as 15/main) or a data directory. HOST is the "
+    "NAME, wait NAME, probe, demote clean|now, follow [HOST NAME], stop, rejoin HOST [full], "
+    "discard and stamp OLD NEW [POSITION]. INSTANCE is a cluster name (such as 15/main) or a data "
+    "directory. HOST is the "
     "primary's address. NAME identifies the replica, and TOKEN identifies the promotion. Both have "
     "up to 63 lower-case letters, digits and underscores";
 
@@ -42,6 +44,9 @@ bool is_host(std::string_view text) {
 bool is_well_formed(const Call& call) {
     const auto& action = call.action;
     const auto& words = call.arguments;
+    if (action == "stamp")
+        return (words.size() == 2 || (words.size() == 3 && parse_data_position(words[2]))) &&
+               whole_number<std::uint64_t>(words[0]) && whole_number<std::uint64_t>(words[1]);
     if (words.empty())
         return action == "status" || action == "probe" || action == "follow" || action == "stop" ||
                action == "discard" || action == "check";
@@ -114,6 +119,15 @@ std::string read_password() {
     return password;
 }
 
+// An admin who asks for a rebuild gives a recovery up, but cannot have meant a bare mount point.
+void require_not_held(const Call& call, const Instance& instance) {
+    if (call.action == "stop" || call.action == "demote") return;
+    const bool rejoins = call.action == "rejoin";
+    auto why = rejoins ? instance.missing_volume() : std::string();
+    if (why.empty() && (!rejoins || call.arguments.size() == 1)) why = Server(instance).why_held();
+    if (!why.empty()) fail("{}", why);
+}
+
 void change(const Call& call, const Instance& instance) {
     const auto& action = call.action;
     const auto& words = call.arguments;
@@ -130,6 +144,12 @@ void change(const Call& call, const Instance& instance) {
         demote(instance, words[0] == "clean" ? Stop::kClean : Stop::kNow);
     } else if (action == "stop") {
         stop_instance(instance, Stop::kClean);
+    } else if (action == "stamp") {
+        // If an admin has removed standby.signal, a crash would look like a start by hand.
+        if (Server(instance).is_own_primary()) make_standby(instance);
+        restamp(instance, whole_number<std::uint64_t>(words[0]).value(),
+                {whole_number<std::uint64_t>(words[1]).value(),
+                 words.size() == 3 ? parse_data_position(words[2]) : std::nullopt});
     } else if (action == "discard") {
         discard_kept_data(instance);
     } else if (words.empty()) {
@@ -145,6 +165,7 @@ void change(const Call& call, const Instance& instance) {
 
 // A lost connection says nothing, so the log of a replica that has ended is asked for the reason.
 void change_or_explain(const Call& call, const Instance& instance) {
+    require_not_held(call, instance);
     try {
         change(call, instance);
     } catch (const ConnectionLost&) {

@@ -10,6 +10,7 @@ hb_postgresql = executable('hb-postgresql',
   'configuration.cpp', 'connection.cpp', 'files.cpp', 'instance.cpp', 'kept_data.cpp', 'main.cpp',
   'primary.cpp', 'privileges.cpp', 'programs.cpp', 'rejoin.cpp', 'replica.cpp', 'server.cpp',
   'roles.cpp', 'server_proof.cpp', 'strays.cpp',
-  'status.cpp', 'upstream.cpp', '../../common/base/text.cpp',
+  'status.cpp', 'upstream.cpp', 'own_writes.cpp', 'stamp.cpp', 'volume.cpp', 'wal_files.cpp',
+  '../../common/base/data_history.cpp', '../../common/base/text.cpp',
   dependencies: [postgresql_dep, dependency('libpq')], link_args: only_used,
   install: true, install_dir: libexec_dir)

@@ -5,6 +5,7 @@
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/credentials.hpp"
+#include "daemons/hb-postgresql/own_writes.hpp"
 #include "daemons/hb-postgresql/roles.hpp"
 
 namespace hb::postgresql {
@@ -82,12 +83,15 @@ Part primary_part(const std::string& token, const std::string& name) {
 // Marks the timeline that was begun since the marker was written, if there is one.
 void mark_new_timeline(const Instance& instance) {
     const auto marker = read_record(instance.promotion_marker());
-    const auto newest = instance.history().back();
+    const auto history = instance.history();
+    const auto& newest = history.back();
     const auto before = whole_number<std::uint32_t>(value_of(marker, "timeline"));
     if (!before || newest.number <= *before || !newest.token.empty()) return;
     const auto file = instance.data / "pg_wal" / history_file_name(newest.number);
-    write_text(file, read_text(file).value_or("") +
+    const auto outside = outside_from(instance, history.at(history.size() - 2));
+    write_text(file, read_text(file).value_or("") + (outside ? outside_mark(*outside) : "") +
                          promotion_mark(instance.options.node, value_of(marker, "token")));
+    remove_file(instance.outside_marker());
 }
 
 // This needs no connection, which a standby may be unable to give. The request is repeated because
@@ -169,7 +173,6 @@ void promote(const Instance& instance, const std::string& token, const std::stri
     server.signal(SIGHUP);
     await_standby_name(session, instance, part.waits_for);
     remove_file(instance.promotion_marker());
-    remove_file(instance.outside_marker());
     auto note = server.note().value();
     note.token = token;
     note.commits_wait = !part.waits_for.empty();
@@ -220,13 +223,16 @@ void demote(const Instance& instance, Stop how) {
 }
 
 void stop_instance(const Instance& instance, Stop how) {
+    const bool was_own_primary = Server(instance).is_own_primary();
     // The server ends first, so that a full or failing disk cannot keep it running.
     Server(instance).stop(how);
-    if (instance.data_state() != Data::kGood) return;
+    if (instance.data_state() != Data::kGood || !Server(instance).why_held().empty()) return;
+    if (was_own_primary) write_text(instance.data / "standby.signal", "");
     make_standby(instance);
     try {
         settle_killed_promotion(instance);
         configure(instance, {});
+        if (was_own_primary) note_end_of_primary(instance);
     } catch (const Failure& trouble) {
         // standby.signal keeps the promise, and a failed stop would get the node fenced.
         fmt::print("the server is stopped, but its settings could not be updated: {}\n",

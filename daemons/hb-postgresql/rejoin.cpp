@@ -5,9 +5,12 @@
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/kept_data.hpp"
+#include "daemons/hb-postgresql/own_writes.hpp"
 #include "daemons/hb-postgresql/primary.hpp"
 #include "daemons/hb-postgresql/replica.hpp"
+#include "daemons/hb-postgresql/stamp.hpp"
 #include "daemons/hb-postgresql/upstream.hpp"
+#include "daemons/hb-postgresql/wal_files.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -61,6 +64,8 @@ void forget_node_files(const Instance& instance) {
 void prove_and_finish(const Instance& instance, const Upstream& primary) {
     const Server server(instance);
     restore_node_files(instance);
+    clear_copy_number(instance);
+    remove_file(instance.data / "recovery.signal");  // of the primary
     server.restart(Purpose::kTrial, {.upstream = primary.for_streaming("ha-suite rejoin")});
     if (!server.await_open())
         fail("PostgreSQL failed to start on the new copy of the database: {}", server.complaint());
@@ -110,6 +115,7 @@ bool repair_in_place(const Instance& instance, Upstream& primary, Connection& sq
         if (const auto running = server.find(); !running || running->phase != Phase::kOpen)
             server.restart(Purpose::kTrial);
         end = end_of_local_wal(instance);
+        if (end) history = history_up_to(instance, *end);
     } catch (const Failure& trouble) {
         fmt::print(
             "skipping pg_rewind, because the old database could not be examined. Reason: {}\n",
@@ -217,24 +223,23 @@ void rejoin(Instance instance, const std::string& host, bool full) {
              host);
     settle_killed_promotion(instance);
     clear_killed_swap(instance);
+    // A server that an admin has started might write on.
+    if (!full && server.is_primary()) stop_instance(instance, Stop::kClean);
+    const auto fork = full ? std::nullopt : require_expendable_writes(instance, primary);
+    const auto account = fork ? keep_wal_after(instance, *fork) : std::string();
+    bool is_repaired = false;
     if (instance.data_state() == Data::kGood) {
         const bool is_related = instance.control().value().lineage == primary.lineage();
-        // Its writes were acknowledged, and the records of the suite know nothing of them.
-        if (is_related && !full && is_present(instance.outside_marker()))
-            fail(
-                "the local database was used outside ha-suite, so it may contain changes that {} "
-                "does not have. Save those changes, then run 'hactl data rebuild' on this node",
-                host);
         forget_node_files(instance);
         if (is_related) save_node_files(instance);
-        const bool is_repaired = is_related && !full && repair_in_place(instance, primary, sql);
+        is_repaired = is_related && !full && repair_in_place(instance, primary, sql);
         stop_instance(instance, Stop::kClean);
-        if (is_repaired) {
-            forget_node_files(instance);
-            return;
-        }
     }
-    copy_again(instance, primary, sql);
+    if (is_repaired)
+        forget_node_files(instance);
+    else
+        copy_again(instance, primary, sql);
+    if (fork) fmt::print("{}\n", account);  // the suite logs the last line
 }
 
 }  // namespace hb::postgresql

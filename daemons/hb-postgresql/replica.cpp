@@ -4,9 +4,11 @@
 
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/own_writes.hpp"
 #include "daemons/hb-postgresql/primary.hpp"
 #include "daemons/hb-postgresql/server_proof.hpp"
 #include "daemons/hb-postgresql/upstream.hpp"
+#include "daemons/hb-postgresql/wal_files.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -108,6 +110,13 @@ void attach(const Instance& instance, const Upstream& primary, const std::string
 
 }  // namespace
 
+History history_up_to(const Instance& instance, Lsn end) {
+    auto known = instance.history();
+    const auto reached = read_local_wal(instance).history.size();
+    if (reached < known.size() && known[reached].begin < end) known.resize(reached);
+    return known;
+}
+
 std::optional<Lsn> end_of_local_wal(const Instance& instance) {
     for (;;) {
         auto session = detach(instance);
@@ -143,10 +152,11 @@ void follow(const Instance& instance, const std::string& host, const std::string
                                   "are {} (local) and {} (primary)",
                                   host, lineage, primary.lineage()),
                       Exit::kNeedsRejoin);
+    require_expendable_writes(instance, primary);
     if (!end)
         throw Failure("the local database lacks the WAL that it needs to start",
                       Exit::kNeedsRejoin);
-    primary.require_can_serve(instance.history(), *end);
+    primary.require_can_serve(history_up_to(instance, *end), *end);
     remove_file(instance.outside_marker());
     attach(instance, primary, name);
 }

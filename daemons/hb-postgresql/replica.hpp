@@ -19,6 +19,10 @@ inline constexpr const char* kIsReceiving =
 void follow_nobody(const Instance& instance);
 void follow(const Instance& instance, const std::string& host, const std::string& name);
 
+// A standby may have fetched the history of a timeline that began before its own WAL ends. It
+// cannot follow that timeline, which is therefore left out.
+[[nodiscard]] History history_up_to(const Instance& instance, Lsn end);
+
 // Makes the copy a replica of no node, lets it replay all its WAL, and returns where that ends.
 // Returns nothing if the server cannot open without more WAL.
 [[nodiscard]] std::optional<Lsn> end_of_local_wal(const Instance& instance);

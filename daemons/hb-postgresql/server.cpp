@@ -103,6 +103,32 @@ bool Server::is_own_replica() const {
            !is_present(instance_.promotion_marker());
 }
 
+bool Server::ran_outside() const {
+    if (is_present(instance_.outside_marker())) return true;
+    // The driver's own steps take standby.signal away for a moment, and a base backup has not run.
+    for (const auto& sign : {instance_.promotion_marker(), instance_.rejoin_marker(),
+                             instance_.data / "standby.signal", instance_.data / "backup_label"})
+        if (is_present(sign)) return false;
+    const auto control = instance_.control();
+    return control && control->state != ClusterState::kShutDownInRecovery &&
+           control->state != ClusterState::kInArchiveRecovery && !is_own_primary();
+}
+
+bool Server::is_own_primary() const {
+    const auto known = note();
+    return known && !known->token.empty();
+}
+
+// An old line in /etc/fstab is no reason to stop a database that is in the suite's care.
+std::string Server::why_held() const {
+    if (note()) return "";
+    if (auto why = instance_.pending_recovery(); !why.empty()) return why;
+    const bool is_in_care =
+        is_present(instance_.data / "standby.signal") || is_present(instance_.promotion_marker());
+    return is_in_care && !names_in(instance_.data / "pg_wal").empty() ? ""
+                                                                      : instance_.missing_volume();
+}
+
 std::optional<ServerNote> Server::note() const {
     const auto running = find();
     const auto record = read_record(instance_.own / "server");
@@ -178,6 +204,7 @@ void Server::remove_stale_locks() const {
 }
 
 void Server::restart(Purpose purpose, const Part& part) const {
+    if (const auto why = instance_.pending_recovery(); !why.empty()) fail("{}", why);
     stop(Stop::kClean);
     configure(instance_, part);
     // When the server of Debian's unit has ended, systemd still runs the unit's stop command, which

@@ -40,10 +40,16 @@ class Server {
     // Returns nothing for a stale postmaster.pid, even if another process has its number now.
     [[nodiscard]] std::optional<PidFile> find() const;
     [[nodiscard]] bool is_primary() const;
+    [[nodiscard]] bool is_own_primary() const;  // the driver has promoted it
     // The driver has started it as a replica, and has not begun to promote it.
     [[nodiscard]] bool is_own_replica() const;
     // A standby pauses when its primary raises a shared limit, until it is started with that limit.
     [[nodiscard]] bool needs_higher_limits() const;
+
+    // The data has run as a primary that the driver did not start.
+    [[nodiscard]] bool ran_outside() const;
+    // Says why the data must be neither started nor replaced unasked; empty if it may.
+    [[nodiscard]] std::string why_held() const;
 
     [[nodiscard]] std::optional<ServerNote> note() const;
     void keep(const ServerNote& note) const;

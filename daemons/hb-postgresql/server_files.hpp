@@ -1,5 +1,6 @@
-// Parsers for the two files in which a server describes itself: global/pg_control and
-// postmaster.pid. They are pure, and return nothing for a file that is torn or incomplete.
+// Parsers for the files in which a server describes itself: global/pg_control, postmaster.pid
+// and the headers in the WAL. They are pure, and return nothing for a file that is torn or
+// incomplete.
 #pragma once
 
 #include <array>
@@ -72,6 +73,17 @@ struct PidFile {
 [[nodiscard]] std::optional<PidFile> parse_pid_file(std::string_view text);
 
 inline constexpr Lsn kWalPageBytes = 8192;
+inline constexpr std::size_t kLongWalHeaderBytes = 40;  // of the first page of a segment
+
+struct WalSizes {
+    Lsn segment = Lsn{16} << 20U;
+    Lsn page = kWalPageBytes;
+};
+[[nodiscard]] std::optional<WalSizes> parse_wal_sizes(std::string_view first_page);
+// A recycled segment has pages with the addresses of its earlier use.
+[[nodiscard]] bool is_wal_page(std::string_view page, Lsn address);
+// Returns the end of the last record that ends in this page, or `address` if none does.
+[[nodiscard]] Lsn end_in_wal_page(std::string_view page, Lsn address);
 
 // The file of the WAL segment that holds the position.
 [[nodiscard]] std::string wal_file_name(std::uint32_t timeline, Lsn position, Lsn segment_bytes);

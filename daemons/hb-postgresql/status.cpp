@@ -6,10 +6,13 @@
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/credentials.hpp"
+#include "daemons/hb-postgresql/own_writes.hpp"
 #include "daemons/hb-postgresql/replica.hpp"
 #include "daemons/hb-postgresql/roles.hpp"
 #include "daemons/hb-postgresql/server_proof.hpp"
+#include "daemons/hb-postgresql/stamp.hpp"
 #include "daemons/hb-postgresql/strays.hpp"
+#include "daemons/hb-postgresql/volume.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -25,6 +28,7 @@ struct ServerView {
     std::string idle_slot;     // on a replica
     bool has_tls = false;
     Rows replicas;
+    std::optional<Lsn> confirmed;  // on a primary: no commit before this waits any longer
 };
 
 // Returns 0 for a file that belongs to no database or relation.
@@ -50,6 +54,29 @@ bool has_user_files(const Instance& instance) {
                return std::ranges::count(kFirstDatabases, oid_of(database)) == 0 ||
                       std::ranges::any_of(names_in(base / database), is_new);
            });
+}
+
+std::optional<Lsn> confirmed_position(Connection& session, const ServerView& view) {
+    if (view.standby_names.empty())
+        return parse_lsn(session.value("SELECT pg_current_wal_flush_lsn()"));
+    for (const auto& replica : view.replicas)
+        if (standby_names(replica[0]) == view.standby_names) return parse_lsn(replica[1]);
+    return std::nullopt;
+}
+
+// An unlogged table has an empty file with this ending, to which every recovery resets it.
+bool has_unlogged_rows(const Instance& instance) {
+    constexpr std::string_view kEnding = "_init";
+    std::error_code gone;
+    for (const auto& database : names_in(instance.data / "base")) {
+        const auto directory = instance.data / "base" / database;
+        for (const auto& file : oid_of(database) == 0 ? Words() : names_in(directory))
+            if (file.ends_with(kEnding) && std::filesystem::is_empty(directory / file, gone) &&
+                !std::filesystem::is_empty(directory / file.substr(0, file.size() - kEnding.size()),
+                                           gone))
+                return true;
+    }
+    return false;
 }
 
 Result<ServerView> ask_server(const Server& server, const std::string& token, bool may_be_empty) {
@@ -78,6 +105,7 @@ Result<ServerView> ask_server(const Server& server, const std::string& token, bo
                 "max(flush_lsn), 0) FROM pg_stat_replication WHERE usename = '{}' AND "
                 "flush_lsn IS NOT NULL GROUP BY 1 ORDER BY 1",
                 stream_role_of(token)));
+        if (!token.empty()) view.confirmed = confirmed_position(session, view);
         return view;
     } catch (const Failure& trouble) {
         return failure(trouble.what());  // the server is hung, full or just stopping
@@ -163,17 +191,54 @@ std::string role_lines(const Instance& instance, const Server& server,
     return text;
 }
 
+// WAL is flushed and sent in whole records or whole pages. So the end of a page may lie within a
+// record, which a takeover would drop; the last record on the disk then has to do.
+std::string acknowledged_line(const DataHistory& history, Lsn confirmed) {
+    const Lsn position = confirmed % kWalPageBytes == 0 ? history.end : confirmed;
+    const auto& timeline = history.timelines.back();
+    if (position % kWalPageBytes == 0 || position > std::min(confirmed, history.end) ||
+        position <= timeline.begin || timeline.token.empty())
+        return "";
+    return fmt::format("acknowledged={}\n",
+                       to_string(DataPosition{timeline.number, timeline.token, position}));
+}
+
+std::string volume_lines(const Instance& instance) {
+    if (instance.data.empty()) return "";
+    return fmt::format("contract=2\nvolume={}\n",
+                       plain_text(mount_point_of(instance.data).string(), 1000));
+}
+
+// The lines by which the suite tells this copy from an earlier one.
+Result<std::string> copy_lines(const Instance& instance, const std::optional<ServerView>& view,
+                               bool is_own_server) {
+    try {
+        const auto history = history_of_copy(instance);
+        auto text = fmt::format("stamp={}\n{}", read_stamp(instance).copy, history_lines(history));
+        if (view && view->confirmed) text += acknowledged_line(history, *view->confirmed);
+        if (!is_own_server && Server(instance).ran_outside() && has_unlogged_rows(instance))
+            text +=
+                "caution=all unlogged tables will be emptied, as they are in every later move\n";
+        return text;
+    } catch (const Failure& trouble) {
+        return failure(trouble.what());
+    }
+}
+
 }  // namespace
 
 std::string status_text(const Instance& instance, const std::string& problem) {
     if (!instance.is_entered)
-        return fmt::format("role=stopped\ndata=none\nproblem={}\n", plain_text(problem, 1000));
+        return fmt::format("role=stopped\ndata=none\n{}problem={}\n", volume_lines(instance),
+                           plain_text(problem, 1000));
     const Server server(instance);
     const auto running = server.find();
     const auto note = server.note();
     const auto control = instance.control();
     // Without its programs the data is of no use to the suite.
-    const auto data = instance.missing.empty() || running ? instance.data_state() : Data::kNone;
+    auto data = instance.missing.empty() || running ? instance.data_state() : Data::kNone;
+    const auto held = server.why_held();
+    if (!held.empty() && data == Data::kGood) data = Data::kBroken;
     const bool is_good = data == Data::kGood && control;
     const bool may_be_empty = is_good && !has_user_files(instance);
     // A server that is not open would log each attempt to connect.
@@ -193,13 +258,27 @@ std::string status_text(const Instance& instance, const std::string& problem) {
         text += data == Data::kNone ? "data=none\n" : "data=broken\n";
     if (may_be_empty && (view ? !view->has_user_objects : !running && never_made_objects(*control)))
         text += "empty=yes\n";
-    text += progress_line(instance);
+    const auto progress = progress_line(instance);
+    text += progress;
     if (view || (is_good && !running))
         text += (view ? view->has_tls : is_tls_configured(instance)) ? "tls=yes\n" : "tls=no\n";
     auto problems = problems_of(instance, view);
+    if (progress.empty() && is_present(instance.rejoin_marker()))
+        problems.push_back(fmt::format(
+            "a rewind or rebuild was interrupted. If you have restored the data since, remove {}",
+            instance.rejoin_marker().string()));
     if (auto trouble = role_trouble(instance); !trouble.empty() && note && !note->token.empty()) {
         text += "unfinished=yes\n";
         problems.push_back(std::move(trouble));
+    }
+    text += volume_lines(instance);
+    if (!held.empty()) {
+        text += "hold=yes\n";
+        problems = {held};
+    } else if (is_good) {
+        const auto lines = copy_lines(instance, view, note.has_value());
+        text += lines.value_or("");
+        if (!lines) problems.push_back(lines.error().text);
     }
     if (!silence.empty()) problems.insert(problems.begin(), silence);
     if (!problem.empty()) problems.insert(problems.begin(), problem);

@@ -20,6 +20,8 @@ int fuzz_postgresql(const std::uint8_t* data, std::size_t size) {
         HB_ASSERT(!pg::rewind_finds_fork(*marked, *history));
     }
     static_cast<void>(pg::parse_control_data(text));
+    static_cast<void>(pg::parse_wal_sizes(text));
+    HB_ASSERT(pg::end_in_wal_page(text, 0) < size + 8);
     static_cast<void>(pg::parse_pid_file(text));
     const auto lines = pg::parse_settings(text);
     const auto own = pg::own_settings({lines.begin(), lines.end()}, {}, "", "/own");

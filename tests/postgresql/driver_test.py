@@ -92,7 +92,7 @@ def kill_when(process, condition):
 
 @case
 def first_use_and_planned_moves():
-    same(b.status(), {'role': 'stopped', 'data': 'none'})
+    b.shows(role='stopped', data='none', problem=None, stamp=None, hold=None)
     same(list(b.path('/srv').iterdir()), [])
     give_database(a, "wal_level = minimal\nmax_wal_senders = 0\nlog_statement = 'all'\n")
     same(a.status()['empty'], 'yes')
@@ -144,6 +144,147 @@ def diverged_copy_confirms_nothing_and_is_rewound():
     b.power_off()
     a.do('promote', 't3', 'none')
     same((a.sql(ROWS), a.sql('show cluster_name')), ('1 2', 'only a'))
+    kept = a.sh('cd /srv/db.ha-suite/rewound-*; set -- $(ls | grep -v history); '
+                'for file; do pg_waldump $file 2>/dev/null; done | grep -c "desc: INSERT"')
+    assert int(kept) > 4900, f'only {kept} of the discarded rows are kept'
+
+
+def offset_of(host, function):
+    return int(host.sql(f"select {function}() - '0/0'"))
+
+
+def save_position(primary, *hosts):
+    flushed = offset_of(primary, 'pg_current_wal_flush_lsn')
+    primary.do('probe')
+
+    def saved():
+        position = primary.status().get('acknowledged', '0')
+        return position if int(position.split('/')[-1]) >= flushed else primary.do('probe') and None
+
+    position = until(saved)
+    for host in hosts:
+        host.do('stamp', '0', '7', position)
+
+
+@case
+def the_files_tell_where_the_wal_ends():
+    """Records of all sizes meet pages, segments, recycled files and new timelines."""
+    pair('wal_keep_size = 8MB\n')
+    primary, replica = a, b
+    for n, size in enumerate([1, 8100, 20000, 3000000, 40, 2500000, 2500000, 1100000, 700, 9000]):
+        primary.sql(f"select pg_logical_emit_message(true, '', repeat('x', {size}))")
+        committed = int(primary.sql("select pg_logical_emit_message(true, '', '') - '0/0'"))
+        if n % 3 == 0:
+            primary.sql('select pg_switch_wal()')
+        acknowledged = int(until(lambda: primary.status().get('acknowledged')).split('/')[2])
+        for host in primary, replica:
+            end = int(host.status()['end'])
+            assert committed < acknowledged <= end <= offset_of(primary, 'pg_current_wal_insert_lsn'), (n, end)
+            host.sql('checkpoint')
+        if n % 4 == 1:
+            move(primary, replica, f'n{n}')
+            primary, replica = replica, primary
+    primary.do('demote', 'clean')
+    replica.power_off()
+    same(*([host.status()[key] for key in ('timeline', 'end')] for host in (a, b)))
+
+
+@case
+def acknowledged_commits_are_not_rewound():
+    pair()
+    b.do('stop')
+    a.do('wait', 'none')
+    a.sql('insert into t values (2)')
+    save_position(a, a)
+    a.refuses('stamp', '6', '8')
+    a.do('stamp', '7', '8')
+    a.power_off()
+    b.do('promote', 't2', 'none')
+    b.do('stamp', '0', '5')
+    a.refuses('follow', b.address, 'a_t2', code=21)
+    a.refuses('rejoin', b.address, code=21)
+    same((a.sql(ROWS), a.status()['stamp']), ('1 2', '8'))
+    a.do('stop')
+    a.sh('rm /srv/db/global/pg_control')
+    a.refuses('rejoin', b.address, code=22)
+    add(b, a, 'a_t2', ['full'])
+    same((a.sql(ROWS), a.status()['stamp']), ('1', '0'))
+
+
+@case
+def a_replica_that_took_writes_by_hand_is_kept():
+    """Without standby.signal it writes on the timeline of its primary, which is further along."""
+    pair()
+    for is_promoted in True, False:
+        a.do('wait', 'none')
+        b.do('stop')
+        if not is_promoted:
+            b.sh('rm /srv/db/standby.signal')
+        start_by_hand(b)
+        if is_promoted:
+            b.sql('select pg_promote(true, 180)')
+        b.sql('set synchronous_commit = local', 'insert into t values (2)')
+        a.sql('insert into t select generate_series(100, 5000)')
+        assert b.status()['timeline'].endswith(' -')
+        b.do('demote', 'now')
+        b.refuses('follow', a.address, 'b_t1', code=22)
+        b.refuses('rejoin', a.address, code=22)
+        same(b.sql(ROWS), '1 2')
+        add(a, b, 'b_t1', ['full'])
+
+
+@case
+def a_backup_that_was_started_by_hand_does_not_pass_for_the_primary():
+    """Its WAL runs past that of the replica, on the same timeline. The true data may do that."""
+    def run_outside():
+        a.sh('rm /srv/db/standby.signal')
+        start_by_hand(a)
+        a.sql('set synchronous_commit = local', *['insert into t values (100)', 'select pg_switch_wal()'] * 2)
+
+    pair()
+    a.sh('rm /srv/db/standby.signal')
+    a.do('demote', 'clean')
+    assert a.status()['timeline'].endswith(' t1')
+    run_outside()
+    a.do('promote', 't2', 'b_t2')
+    b.do('follow', a.address, 'b_t2')
+    a.sh('pg_basebackup -D /var/lib/postgresql/backup -c fast -N', as_postgres=True)
+    a.sql('insert into t values (2)')
+    a.do('demote', 'clean')
+    a.sh('rm -r /srv/db; mv /var/lib/postgresql/backup /srv/db')
+    run_outside()
+    assert a.status()['timeline'].endswith(' -')
+    a.do('promote', 't3', 'none')
+    b.refuses('follow', a.address, 'b_t3', code=22)
+    same(b.sql(ROWS), '1 2')
+
+
+@case
+def a_recovery_and_a_bare_mount_point_are_left_alone():
+    pair()
+    b.do('stop')
+    b.sh('cd /srv/db; mv standby.signal recovery.signal; echo "restore_command = false" >>postgresql.auto.conf')
+
+    def is_left_alone():
+        files = 'find /srv | sort; find /srv -type f | sort | xargs -r cat | cksum'
+        before = b.sh(files)
+        b.shows(hold='yes')
+        for action in ('follow',), ('follow', a.address, 'b_t1'), ('promote', 't2', 'none'), ('rejoin', a.address):
+            b.refuses(*action)
+        b.do('stop')
+        same(b.sh(files), before)
+
+    is_left_alone()
+    add(a, b, 'b_t1', ['full'])
+    b.do('stop')
+    b.sh('mkdir /srv/volume; echo "disk /srv/volume/ tmpfs nofail 0 0" >/srv/fstab; mount --bind /srv/fstab /etc/fstab')
+    b.instance = b.data = '/srv/volume/db'
+    is_left_alone()
+    b.refuses('rejoin', a.address, 'full')
+    b.sh('mount /srv/volume')
+    b.do('rejoin', a.address)
+    b.shows(data='good', volume='/srv/volume', hold=None)
+    b.sh('umount /srv/volume /etc/fstab')
 
 
 @case
@@ -285,8 +426,8 @@ def a_copy_that_was_used_without_the_suite_is_kept():
     a.sql('insert into t values (2)')
     a.do('stop')
     b.do('promote', 't2', 'none')
-    a.refuses('follow', b.address, 'a_t2', code=20)
-    has(a.refuses('rejoin', b.address), 'was used outside ha-suite')
+    a.refuses('follow', b.address, 'a_t2', code=22)
+    has(a.refuses('rejoin', b.address, code=22), 'was used outside ha-suite')
     same(a.sql(ROWS), '1 2')
     add(b, a, 'a_t2', ['full'])
     same(a.sql(ROWS), '1')

@@ -37,7 +37,7 @@ core_sources += files(
   'hb-resource/ownership/replicas.cpp', 'hb-resource/ownership/route_serials.cpp',
   'hb-resource/groups/call_pacer.cpp', 'hb-resource/groups/copy_watch.cpp',
   'hb-resource/groups/group_agents.cpp',
-  'hb-resource/groups/group_monitor.cpp', 'hb-resource/groups/group_runner.cpp',
+  'hb-resource/groups/group_monitor.cpp', 'hb-resource/groups/group_runner.cpp', 'hb-resource/groups/group_runner_reload.cpp',
   'hb-resource/groups/known_groups.cpp', 'hb-resource/groups/mount_changes.cpp',
   'hb-resource/groups/ocf_rules.cpp', 'hb-resource/groups/script_rules.cpp',
   'hb-resource/groups/unit_rules.cpp',

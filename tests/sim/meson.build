@@ -6,7 +6,7 @@ sim_lib = static_library(
   'checkers/failure_checker.cpp', 'checkers/files_checker.cpp', 'checkers/leave_checker.cpp', 'checkers/maintenance_checker.cpp', 'checkers/order_checker.cpp', 'checkers/owner_checker.cpp', 'checkers/promise.cpp', 'checkers/reach_checker.cpp', 'checkers/rest_checker.cpp',
   'checkers/start_checker.cpp', 'checkers/transition_checker.cpp', 'checkers/truth_checker.cpp', 'checkers/view_checker.cpp', 'checkers/verdict_trial.cpp',
   'cluster.cpp', 'cluster_config.cpp', 'comm_process.cpp', 'faults.cpp', 'faults_backups.cpp', 'faults_cables.cpp', 'fence_agents.cpp', 'fence_device.cpp', 'health_checks.cpp', 'kernel_agents.cpp', 'master_files.cpp', 'master_process.cpp', 'matrix.cpp', 'membership_process.cpp',
-  'node.cpp', 'node_suite.cpp', 'old_heartbeat.cpp', 'process.cpp', 'profiles.cpp', 'resource_process.cpp', 'rules.cpp', 'scenario.cpp', 'scripts.cpp', 'scripts_witness.cpp',
+  'node.cpp', 'node_suite.cpp', 'old_heartbeat.cpp', 'process.cpp', 'profiles.cpp', 'profiles_witness.cpp', 'resource_process.cpp', 'rules.cpp', 'scenario.cpp', 'scripts.cpp', 'scripts_witness.cpp',
   'service_net.cpp', 'sim_kernel.cpp', 'sim_network.cpp', 'sim_witness.cpp', 'world.cpp',
   include_directories: root_inc,
   dependencies: [health_dep, drbd_dep],

@@ -6,6 +6,11 @@
 
 namespace hb::sim::profiles {
 
+// What the others begin with: one group and no protection, under these faults or under a script.
+[[nodiscard]] Profile base(std::size_t nodes_low, std::size_t nodes_high,
+                           std::initializer_list<std::pair<FaultKind, unsigned>> faults);
+[[nodiscard]] Profile scripted(void (*script)(Cluster&, Faults&));
+
 [[nodiscard]] Profile wishes_and_kills();
 [[nodiscard]] Profile wishes_without_comm();
 [[nodiscard]] Profile health();

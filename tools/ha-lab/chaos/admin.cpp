@@ -62,7 +62,7 @@ void Admin::watch() {
     }
 }
 
-// `hactl node remove` asks the admin to stop a node that has an in-sync copy, until it has none.
+// `hactl node remove` may refuse a node that has an in-sync copy. It is stopped until it has none.
 void Admin::free_guest(const Scene& scene) {
     const std::optional<DataLook>& data = scene.looks.front().data;
     if (!data) return;

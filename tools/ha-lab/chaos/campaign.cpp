@@ -172,6 +172,9 @@ struct Job {
 
 [[noreturn]] void work(const Job& job, const CampaignOptions& options) {
     ::prctl(PR_SET_PDEATHSIG, SIGKILL);
+    // Linux may share the processors among sessions, and each process of PostgreSQL has its own. In
+    // one session, all players and their stall watches together would get a single share.
+    ::setsid();
     ::dup2(job.report.get(), STDOUT_FILENO);
     const History history = play(job.plan, options.programs);
     fmt::print("{}", report_on(job.plan, history, options));

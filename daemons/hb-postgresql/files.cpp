@@ -109,6 +109,12 @@ std::uint64_t free_bytes(const Path& path) {
     return std::filesystem::space(path, unknown).available;
 }
 
+std::string identity_of(const Path& path) {
+    struct statx found{};
+    if (::statx(AT_FDCWD, path.c_str(), 0, STATX_INO | STATX_BTIME, &found) != 0) return "";
+    return fmt::format("{}/{}.{}", found.stx_ino, found.stx_btime.tv_sec, found.stx_btime.tv_nsec);
+}
+
 bool on_one_mount(const Path& one, const Path& other) {
     struct statx first{};
     struct statx second{};

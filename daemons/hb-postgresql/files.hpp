@@ -31,6 +31,8 @@ void sync_directory(const Path& directory);
 // The names are sorted. A missing directory has none.
 [[nodiscard]] std::vector<std::string> names_in(const Path& directory);
 [[nodiscard]] std::uint64_t free_bytes(const Path& path);
+// A word that a rename keeps and a restore changes. It is empty if the path is missing.
+[[nodiscard]] std::string identity_of(const Path& path);
 // rename() works between the two.
 [[nodiscard]] bool on_one_mount(const Path& one, const Path& other);
 

@@ -133,11 +133,27 @@ std::vector<std::string> Instance::data_entries() const {
 }
 
 Data Instance::data_state() const {
-    if (is_present(rejoin_marker())) return Data::kBroken;
+    if (is_present(rejoin_marker()) || lacks_backup_wal()) return Data::kBroken;
     if (control() && is_present(data / "PG_VERSION") && is_present(data / "base") &&
         is_present(data / "pg_wal"))
         return Data::kGood;
     return data_entries().empty() ? Data::kNone : Data::kBroken;
+}
+
+Settings Instance::current(const Path& marker) const {
+    auto lines = read_record(marker);
+    const auto base = identity_of(data / "base");
+    // If this directory was restored too, the marker has come along with its data.
+    if (!base.empty() && value_of(lines, "base", base) != base &&
+        value_of(lines, "own") == identity_of(own))
+        lines.clear();
+    return lines;
+}
+
+bool Instance::lacks_backup_wal() const {
+    return is_present(data / "backup_label") &&
+           std::ranges::none_of(names_in(data / "pg_wal"),
+                                [](const std::string& name) { return name.size() == 24; });
 }
 
 std::string Instance::missing_volume() const {
@@ -155,9 +171,9 @@ std::string Instance::pending_recovery() const {
     const auto signal = data / "recovery.signal";
     if (!is_present(signal)) return "";
     return fmt::format(
-        "{} asks for a recovery, which ha-suite would cut short. To finish it, put its settings "
-        "into postgresql.auto.conf, remove standby.signal, and start PostgreSQL by hand. To give "
-        "it up, run 'hactl data rebuild'",
+        "{} asks for a recovery, which ha-suite would cut short. To finish it, run 'hactl "
+        "maintenance on', put its settings into postgresql.auto.conf, remove standby.signal, and "
+        "start PostgreSQL by hand. To give it up, run 'hactl data rebuild'",
         signal.string());
 }
 

@@ -55,6 +55,11 @@ struct Instance {
 
     [[nodiscard]] std::optional<ControlData> control() const;
     [[nodiscard]] Data data_state() const;
+    // A marker lies beside the data, so it outlasts a restore. This returns its lines only if the
+    // data has not been exchanged since it was written.
+    [[nodiscard]] Settings current(const Path& marker) const;
+    // A base backup that needs WAL from an archive.
+    [[nodiscard]] bool lacks_backup_wal() const;
     // Each says why the driver must leave the data directory alone, or is empty.
     [[nodiscard]] std::string missing_volume() const;
     [[nodiscard]] std::string pending_recovery() const;

@@ -51,6 +51,8 @@ void move_aside(const Instance& instance, const Path& kept) {
 
 void record_stage(const Instance& instance, const std::string& stage, Settings details = {}) {
     details["stage"] = stage;
+    details.emplace("base", identity_of(instance.data / "base"));
+    details["own"] = identity_of(instance.own);
     write_text(instance.rejoin_marker(), settings_text(details));
 }
 
@@ -100,7 +102,7 @@ void mark_broken(const Instance& instance) {
 }
 
 void clear_killed_swap(const Instance& instance) {
-    const auto marker = read_record(instance.rejoin_marker());
+    const auto marker = instance.current(instance.rejoin_marker());
     const auto stage = value_of(marker, "stage");
     if (stage == "moving out") {
         move_aside(instance, value_of(marker, "kept"));
@@ -125,7 +127,8 @@ void swap_in(const Instance& instance, const Path& copy, std::uint64_t lineage) 
         record_stage(instance, "moving out", {{"kept", kept}});
         move_aside(instance, kept);
     }
-    record_stage(instance, "moving in", {{"lineage", std::to_string(lineage)}});
+    record_stage(instance, "moving in",
+                 {{"lineage", std::to_string(lineage)}, {"base", identity_of(copy / "base")}});
     std::filesystem::permissions(instance.data, std::filesystem::status(copy).permissions());
     std::filesystem::remove_all(copy / "lost+found");
     move_entries(copy, names_in(copy), instance.data);

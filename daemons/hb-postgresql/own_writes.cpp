@@ -27,7 +27,9 @@ DataHistory for_comparison(const History& history, Lsn end) {
 
 std::optional<DataHistory> readable_history(const Instance& instance) {
     try {
-        if (instance.data_state() == Data::kGood) return history_of_copy(instance);
+        if (instance.control() && !names_in(instance.data / "pg_wal").empty() &&
+            !instance.lacks_backup_wal())
+            return history_of_copy(instance);
     } catch (const Failure& damage) {
         fmt::print("{}\n", damage.what());
     }
@@ -61,7 +63,7 @@ DataHistory history_of_copy(const Instance& instance) {
     auto wal = read_local_wal(instance);
     auto& last = wal.history.back();
     // A promotion that was killed has not marked its timeline yet.
-    const auto promotion = read_record(instance.promotion_marker());
+    const auto promotion = instance.current(instance.promotion_marker());
     const auto before = whole_number<std::uint32_t>(value_of(promotion, "timeline"));
     const bool is_unmarked =
         before && last.number > *before && last.token.empty() && wal.history.size() > 1;
@@ -74,7 +76,8 @@ DataHistory history_of_copy(const Instance& instance) {
 std::optional<Lsn> require_expendable_writes(const Instance& instance, const Upstream& primary) {
     // A rejoin that was interrupted has passed this test, and another database is kept anyway.
     const auto control = instance.control();
-    if (is_present(instance.rejoin_marker()) || (control && control->lineage != primary.lineage()))
+    if (!instance.current(instance.rejoin_marker()).empty() ||
+        (control && control->lineage != primary.lineage()))
         return std::nullopt;
     const auto theirs = for_comparison(primary.history(), ~Lsn{0});
     const auto acknowledged = read_stamp(instance).acknowledged;

@@ -82,7 +82,7 @@ Part primary_part(const std::string& token, const std::string& name) {
 
 // Marks the timeline that was begun since the marker was written, if there is one.
 void mark_new_timeline(const Instance& instance) {
-    const auto marker = read_record(instance.promotion_marker());
+    const auto marker = instance.current(instance.promotion_marker());
     const auto history = instance.history();
     const auto& newest = history.back();
     const auto before = whole_number<std::uint32_t>(value_of(marker, "timeline"));
@@ -130,6 +130,8 @@ void begin_timeline(const Server& server, const Instance& instance, const std::s
     if (instance.control().value().minimal_wal) server.recover_alone();
     write_text(instance.promotion_marker(),
                settings_text({{"token", token},
+                              {"base", identity_of(instance.data / "base")},
+                              {"own", identity_of(instance.own)},
                               {"timeline", std::to_string(instance.history().back().number)}}));
     if (!is_ready || !end_recovery(server, instance)) {
         server.restart(Purpose::kPromotion);
@@ -148,7 +150,7 @@ void settle_killed_promotion(const Instance& instance) {
     if (!is_present(instance.promotion_marker())) return;
     Server(instance).stop(Stop::kNow);
     if (instance.data_state() == Data::kGood) {
-        write_text(instance.data / "standby.signal", "");
+        make_standby(instance);
         mark_new_timeline(instance);
     }
     remove_file(instance.promotion_marker());

@@ -106,9 +106,11 @@ bool Server::is_own_replica() const {
 bool Server::ran_outside() const {
     if (is_present(instance_.outside_marker())) return true;
     // The driver's own steps take standby.signal away for a moment, and a base backup has not run.
-    for (const auto& sign : {instance_.promotion_marker(), instance_.rejoin_marker(),
-                             instance_.data / "standby.signal", instance_.data / "backup_label"})
-        if (is_present(sign)) return false;
+    if (is_present(instance_.data / "standby.signal") ||
+        is_present(instance_.data / "backup_label") ||
+        !instance_.current(instance_.promotion_marker()).empty() ||
+        !instance_.current(instance_.rejoin_marker()).empty())
+        return false;
     const auto control = instance_.control();
     return control && control->state != ClusterState::kShutDownInRecovery &&
            control->state != ClusterState::kInArchiveRecovery && !is_own_primary();

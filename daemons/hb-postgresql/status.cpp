@@ -263,6 +263,10 @@ std::string status_text(const Instance& instance, const std::string& problem) {
     if (view || (is_good && !running))
         text += (view ? view->has_tls : is_tls_configured(instance)) ? "tls=yes\n" : "tls=no\n";
     auto problems = problems_of(instance, view);
+    if (progress.empty() && instance.lacks_backup_wal())
+        problems.emplace_back(
+            "the data is a base backup without its WAL. To use it, create recovery.signal, and "
+            "recover it by hand from your archive");
     if (progress.empty() && is_present(instance.rejoin_marker()))
         problems.push_back(fmt::format(
             "a rewind or rebuild was interrupted. If you have restored the data since, remove {}",

@@ -251,12 +251,44 @@ def a_backup_that_was_started_by_hand_does_not_pass_for_the_primary():
     a.sh('pg_basebackup -D /var/lib/postgresql/backup -c fast -N', as_postgres=True)
     a.sql('insert into t values (2)')
     a.do('demote', 'clean')
+    b.do('follow')
     a.sh('rm -r /srv/db; mv /var/lib/postgresql/backup /srv/db')
     run_outside()
     assert a.status()['timeline'].endswith(' -')
     a.do('promote', 't3', 'none')
     b.refuses('follow', a.address, 'b_t3', code=22)
     same(b.sql(ROWS), '1 2')
+
+
+@case
+def the_marker_of_a_killed_rejoin_does_not_cover_restored_data():
+    pair()
+    a.do('wait', 'none')
+    b.do('stop')
+    b.sh('cp -a /srv/db /srv/backup')
+    marker = b.path('/srv/db.ha-suite/rejoining')
+    append(b.file('postgresql.conf'), 'no_such_setting = 1\n')
+    b.refuses('rejoin', a.address, 'full')
+    has(marker.read_text(), 'moving in')
+    b.sh('rm -r /srv/db /srv/db.ha-suite/saved-* /srv/backup/standby.signal; mv /srv/backup /srv/db')
+    has(b.shows(data='broken')['problem'], '/srv/db.ha-suite/rejoining')
+    start_by_hand(b)
+    b.sql('set synchronous_commit = local', 'insert into t values (2)')
+    b.refuses('rejoin', a.address, code=22)
+    marker.unlink()
+    b.do('follow')
+    same(b.sql(ROWS), '1 2')
+
+
+@case
+def a_backup_without_wal_is_incomplete():
+    pair()
+    b.do('stop')
+    a.sh(f'pg_basebackup -D {directory}/bare -X none -c fast -N', as_postgres=True)
+    b.sh(f'rm -r /srv/db; mv {directory}/bare /srv/db')
+    b.shows(data='broken')
+    b.refuses('promote', 't2', 'none')
+    add(a, b, 'b_t1')
 
 
 @case

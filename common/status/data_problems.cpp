@@ -99,9 +99,11 @@ class DataSearch {
 
     void split_brain(const CopySummary& copy) {
         const std::string text = fmt::format(
-            "{} has a split brain: both nodes changed the data while they were disconnected from "
-            "each other",
-            shown_);
+            "{} has a split brain: {}", shown_,
+            copy.report && copy.report->mirror
+                ? "both nodes changed the data while they were disconnected from each other"
+                : "after a restore or a start by hand, each copy may have writes that the other "
+                  "lacks");
         if (std::ranges::find(out_, text, &Problem::text) != out_.end()) return;
         const std::string& node = name(copy.node);
         warn("data-split-brain", text,

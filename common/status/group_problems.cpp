@@ -124,6 +124,19 @@ class GroupSearch {
                 "run 'hactl why {}' for details. If you are sure that the unreachable node is "
                 "powered off, run 'hactl quorum ignore'",
                 shown_);
+        const auto has_troubled_copy = [this](const DataSummary& data) {
+            return data.group == group_.name &&
+                   std::ranges::any_of(data.copies, [](const CopySummary& copy) {
+                       return copy.report &&
+                              (!copy.report->problem.empty() || !copy.report->caution.empty());
+                   });
+        };
+        if (group_.no_data.size() == status_.nodes.size() &&
+            std::ranges::any_of(status_.data, has_troubled_copy))
+            return fmt::format(
+                "repair the problem that is reported for the data of {0}. If the newest copy is "
+                "gone for good, run 'hactl data force {0}' on the node with the next best",
+                shown_);
         if (group_.blocked_by == kDataRule ||
             (!group_.no_data.empty() && group_.no_data.size() == group_.by_node.size()))
             return fmt::format(

@@ -130,6 +130,17 @@ TEST_F(Rollback, a_restored_node_that_was_forced_does_not_erase_the_intact_one) 
     EXPECT_TRUE(has_row(1));
 }
 
+// PostgreSQL would overwrite its WAL with that of a backup which is started in the primary's place.
+TEST_F(Rollback, a_replica_stops_calling_a_primary_that_has_ended) {
+    run(Arbiter::kNone);
+    db().shell(1, "/media/bin/hactl maintenance on");
+    cluster().node(1).kill("postgres");
+    db().wait("the replica has no source",
+              [&] { return db().sql(2, "SHOW primary_conninfo").at(0).empty(); });
+    db().shell(1, "/media/bin/hactl maintenance off");
+    db().judge_whole();
+}
+
 TEST_F(Rollback, a_volume_that_is_not_mounted_is_awaited) {
     prepare(Arbiter::kWitness);
     const std::string mount = fmt::format("mount --bind /var/volume {}", kDisk);

@@ -59,6 +59,10 @@ Result<std::string> stake_of_rebuild(const DataFacts& facts, const DataReport& o
                         "are up to date was lost. Find out which node has the newest data, and run "
                         "'hactl data force' on it first",
                         name));
+    if (own.state == CopyState::kMissing && !own.mirror && !own.problem.empty())
+        return fmt::format(
+            "A fresh copy of {} will be made from {}, unless this problem prevents it: {}.", name,
+            primary->name, own.problem);
     const char* const fate =
         own.state == CopyState::kForeign && own.needs_admin && primary->report->is_empty == true
             ? " The primary's database is empty, and the local one is not. The local database will "

@@ -270,13 +270,21 @@ std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) con
     return may_discard ? std::optional(DriverAction{Verb::kDiscard}) : std::nullopt;
 }
 
-// The primary ends the sessions of the old password, so a running replica needs the new one.
+// The primary ends the sessions of the old password, so a running replica needs the new one. It
+// also stops calling a primary that is known to have ended (D8).
 std::optional<DriverAction> DatabaseSet::action_in_maintenance(const DataFacts& facts) const {
-    if (!replica_.has_old_password() || facts.is_leaving ||
-        copy_.status().role != DataRole::kReplica)
-        return std::nullopt;
+    if (facts.is_leaving || copy_.status().role != DataRole::kReplica) return std::nullopt;
     const std::optional<DriverAction> action = replica_.next_action(facts, copy_);
-    return action && action->verb == Verb::kFollow ? action : std::nullopt;
+    if (!action || action->verb != Verb::kFollow) return std::nullopt;
+    const auto may_serve = [&](const DataPeer& peer) {
+        const DataReport* const said = peer.report;
+        return facts.record().names(peer.node) &&
+               (said == nullptr || said->role == DataRole::kUnknown ||
+                (said->role == DataRole::kPrimary && !said->token.empty()));
+    };
+    const bool is_due = action->host.empty() ? std::ranges::none_of(facts.peers, may_serve)
+                                             : replica_.has_old_password();
+    return is_due ? action : std::nullopt;
 }
 
 bool DatabaseSet::must_cancel(const DriverAction& running, const DataFacts& facts) const {

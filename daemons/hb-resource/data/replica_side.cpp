@@ -7,6 +7,8 @@ namespace hb::resource {
 
 void ReplicaSide::see(const DriverStatus& status, Duration patience, MonoTime now) {
     if (status.role != DataRole::kReplica) last_token_.clear();
+    // The admin has not given up the data on a volume that is mounted later.
+    if (status.is_held && status.data == CopyState::kMissing) is_rebuild_asked_ = false;
     if (!followed_) return;
     if (status.is_receiving) received_at_ = now;
     has_crashed_ = status.role == DataRole::kStopped;
@@ -54,7 +56,7 @@ void ReplicaSide::ended(const LocalCopy::Ended& ended, MonoTime now) {
         return;
     }
     if (!is_outdated) followed_ = action;
-    last_token_ = action.token;
+    if (!action.token.empty()) last_token_ = action.token;
     if (!action.host.empty()) has_old_password_ = is_outdated;
     received_at_ = now;
     has_crashed_ = false;
@@ -151,7 +153,10 @@ std::optional<DriverAction> ReplicaSide::next_action(const DataFacts& facts,
     if (primary == nullptr || now == CopyState::kSplit) {
         // A replica that runs already is promoted sooner, and an admin can look at its data.
         const bool runs = copy.status().role == DataRole::kReplica;
-        return runs ? std::nullopt : std::optional(DriverAction{Verb::kFollow});
+        // D8: it would stream from a backup of its primary that an admin starts at that address.
+        const bool calls_in_vain =
+            !followed_ && !last_token_.empty() && !copy.status().is_receiving;
+        return runs && !calls_in_vain ? std::nullopt : std::optional(DriverAction{Verb::kFollow});
     }
     // D20: the data bears a number before it can join the in-sync set under that number.
     if (!facts.is_member() && check_.lacks_stamp(facts)) return std::nullopt;

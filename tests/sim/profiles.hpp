@@ -15,6 +15,7 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile wishes_without_comm();
 [[nodiscard]] Profile health();
 [[nodiscard]] Profile verdicts();
+[[nodiscard]] Profile verdicts_with_witness();
 [[nodiscard]] Profile verdicts_on_resources();
 [[nodiscard]] Profile owner_checks();
 [[nodiscard]] Profile applies();

@@ -218,8 +218,9 @@ Profile data_is_recovered_by_hand() {
     });
 }
 
+// The driver reports no history, so only the records can show the split brain.
 Profile data_witness_votes_twice() {
-    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+    Profile p = scripted_data(Arbiter::kVote, [](Cluster& cluster) {
         const witness::Ballot ballot = cluster.witness()->ballot();
         cluster.node(kPrimaryNode).power_off();
         make_old_write(cluster, kReplicaNode);
@@ -235,6 +236,11 @@ Profile data_witness_votes_twice() {
         cluster.node(kReplicaNode).boot();
         expect_no_primary_without(cluster, write);
     });
+    p.adjust = [before = p.adjust](ClusterConfig& c) {
+        before(c);
+        c.driver_tells_history = false;
+    };
+    return p;
 }
 
 }  // namespace hb::sim::profiles

@@ -53,6 +53,18 @@ Profile witness_and_slow_stops() {
     return p;
 }
 
+// Only the witness keeps the group from running twice.
+Profile verdicts_with_witness() {
+    Profile p = verdicts();
+    p.ping_nodes = false;
+    p.adjust = [](ClusterConfig& c) {
+        c.witness = true;
+        c.keepalive = c.deadtime / 8;
+        c.groups.front().has_address = false;
+    };
+    return p;
+}
+
 Profile reboots_while_witness_is_aside() {
     return scripted_with_witness(scripts::reboots_while_witness_is_aside);
 }

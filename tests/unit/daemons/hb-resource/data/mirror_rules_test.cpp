@@ -57,6 +57,16 @@ TEST_F(Mirror, OnlyAWholeAndCurrentDiskIsFit) {
     EXPECT_EQ(in("no-resource").unfit(), "its copy is not up");
 }
 
+TEST_F(Mirror, AContradictedRecordVouchesForNoDisk) {
+    leave_only(kSelf);
+    said_.entry.record.set = {{kPeer, 1}};
+    EXPECT_EQ(in("secondary-link-lost").state(), CopyState::kSplit);
+    peer_falls_silent();
+    EXPECT_EQ(in("secondary-link-lost").state(), CopyState::kGood);
+    facts_.entry.is_split = true;
+    EXPECT_EQ(in("secondary-link-lost").state(), CopyState::kSplit);
+}
+
 TEST_F(Mirror, AStandbyWithoutLinkIsFitOnlyWhenTheOwnerIsSilent) {
     said_.role = DataRole::kPrimary;
     EXPECT_THAT(in("secondary-link-lost").unfit(), HasSubstr("not connected"));

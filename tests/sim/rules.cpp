@@ -286,7 +286,7 @@ const std::vector<Rule>& witness_rules() {
         {"g12", "cut A-B: B sees A answer for one group, and starts the other one", "S1 one owner",
          [](C& c) { c.drop_resource.g12_alive = true; }, p::one_group_of_two_has_an_address},
         {"q10", "A dies while recordings flood the witness: B gets no vote", "Q10 vote in a flood",
-         [](C& c) { c.drop_witness.q10 = true; }, p::owner_dies_in_a_flood, 140},
+         [](C& c) { c.drop_witness.q10 = true; }, p::owner_dies_in_a_flood, 265},
     };
     return all;
 }
@@ -339,7 +339,7 @@ const std::vector<Rule>& route_rules() {
          [](C& c) { c.drop_resource.r1_new = true; }, p::routed},
         {"r2", "an owner dies before a peer has heard its serial, and the next one takes the same",
          kBestRoute, [](C& c) { c.drop_resource.r2_confirmed = true; }, p::routed_and_one_way_cuts,
-         447},
+         1475},
         {"r3", "after a blackout the counter begins again", kBestRoute,
          [](C& c) { c.drop_resource.r3_disk = true; }, p::routed_and_power_failures},
         {"r4", "a group fails back to a node that cannot announce it",

@@ -110,6 +110,7 @@ TEST_F(NodeChange, two_become_three_and_two_again) {
     EXPECT_THAT(hactl(3, {"node", "remove", "node2", "--yes"}),
                 HasSubstr("are now: node1, node3."));
     EXPECT_THAT(hactl(2, {"status"}), HasSubstr("node2 is being removed"));
+    hactl(2, {"node", "add", "node1"}, 3);  // its list of nodes is not final
     wait_well(1);
     cluster().wait("node2 stops", [&] { return cluster().master(2).has_ended(); }, kChangeEnds);
     EXPECT_FALSE(node(2).has_file(kChangedHaCf));

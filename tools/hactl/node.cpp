@@ -138,7 +138,12 @@ class NodeCommand {
     }
 
   private:
-    [[nodiscard]] static Outcome<void> nothing_to_do(const std::string& why) {
+    // Until a change is decided, the list of nodes may still go back to what it was.
+    [[nodiscard]] Outcome<void> nothing_to_do(const std::string& why) const {
+        const ChangePhase phase = status_.nodes.at(rank(status_.self)).record.change_phase;
+        if (is_open(phase) && phase != ChangePhase::kFinishing)
+            return node_refusal(
+                "an earlier configuration change is still in progress on this node");
         fmt::print("Nothing has changed: {}.\n", why);
         return {};
     }

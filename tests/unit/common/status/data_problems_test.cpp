@@ -48,12 +48,29 @@ TEST_F(DataProblems, ABlockedPrimaryNamesItsReplica) {
 }
 
 TEST_F(DataProblems, OneCopyComesWithTheProgressOfTheOther) {
+    data_.record.id.number++;
     data_.record.set.pop_back();
     report(1).state = CopyState::kRebuilding;
     report(1).progress = 40;
     EXPECT_THAT(found(), ElementsAre("data-one-copy: the data of db has only one up-to-date copy, "
                                      "which is on node1. State of node2: being "
                                      "rebuilt, 40 %"));
+}
+
+TEST_F(DataProblems, TwoRecordsWithOneNumberAreASplitBrain) {
+    report(1).entry.record.set = {{node_id(1), 1}};
+    EXPECT_THAT(found(), ElementsAre(testing::StartsWith("data-split-brain")));
+}
+
+TEST_F(DataProblems, AFullDatabaseIsNotToBeRebuiltFromAnEmptyOne) {
+    report(0).is_empty = true;
+    report(1).is_empty = false;
+    report(1).state = CopyState::kForeign;
+    report(1).needs_admin = true;
+    Problems problems;
+    add_data_problems(status_, data_, problems);
+    EXPECT_TRUE(problems.at(0).remedy.contains("hactl data force"));
+    EXPECT_FALSE(problems.at(0).remedy.contains("hactl data rebuild"));
 }
 
 TEST_F(DataProblems, AReplicaThatHasYieldedIsNoReserve) {

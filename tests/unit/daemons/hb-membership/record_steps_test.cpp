@@ -79,7 +79,10 @@ TEST(RecordSteps, TheThirdNodeSpeaksOnce) {
 
 TEST(RecordSteps, AMemberKeepsItsCopyNumber) {
     EXPECT_EQ(after_step(entry_of_pair(kFirst), kFirst, DataStep::kNewCopy).copy, 10U);
-    EXPECT_EQ(after_step(entry_of_pair(kThird), kThird, DataStep::kNewCopy).copy, 13U);
+    // The generation keeps a node whose state was restored from using a number twice.
+    const DataEntry renewed = after_step(entry_of_pair(kThird), kThird, DataStep::kNewCopy);
+    EXPECT_EQ(renewed.copy, 7000U);
+    EXPECT_EQ(after_step(renewed, kThird, DataStep::kNewCopy).copy, 7001U);
 }
 
 TEST(RecordSteps, ANodeWithoutRecordsAssumesThatItHasGoneOnAlone) {

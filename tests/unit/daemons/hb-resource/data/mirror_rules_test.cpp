@@ -38,7 +38,9 @@ class Mirror : public testing::Test {
     void peer_falls_silent() {
         facts_.peers = {{.node = kPeer, .name = "node2", .is_absent = true, .is_silent = true}};
     }
-    void leave_only(NodeId member) { facts_.entry.record.set = {{member, 1}}; }
+    void leave_only(NodeId member) {
+        said_.entry.record.set = facts_.entry.record.set = {{member, 1}};
+    }
 
     config::DataSpec spec_{.name = "drbd::r0", .driver = "drbd"};
     DataRulesDropped dropped_;

@@ -230,6 +230,7 @@ Profile data_is_forced_behind_a_cut() {
     p.adjust = [before = p.adjust](ClusterConfig& c) {
         before(c);
         c.forces_behind_cuts = true;
+        c.driver_tells_history = c.links == 1;  // with a history, D22 keeps the copy too
     };
     return p;
 }

@@ -107,8 +107,11 @@ void SimKernel::run(const resource::RunOperation& operation, Done done) {
         end = operation.timeout;
         call.result.outcome = OperationDone::Outcome::kTimeout;
     }
+    const bool is_refused_stop = operation.operation == Operation::kStop &&
+                                 call.result.outcome != OperationDone::Outcome::kOk;
+    // A removal that the kernel refuses is unfinished until a later one succeeds.
     if (operation.resource == 0 && operation.operation != Operation::kStatus)
-        address_call_ends_[group] = world_.now() + end;
+        address_call_ends_[group] = world_.now() + (is_refused_stop ? 24h : end);
     const Duration effect = prng.between(Duration::zero(), end);
     const std::uint64_t number = call.number;
     if (call.result.outcome != OperationDone::Outcome::kOk) {

@@ -41,10 +41,12 @@ std::set<std::string> untruths(const Record& record, const Look& look) {
     const auto hits_cluster = [&](const Step& step) {
         return !so_far.may_be_outside(step.node) || look.configured == kGuest;
     };
+    // The time keeps looks that fall into several short cuts from counting as one long untruth.
     for (const Act* act : so_far.acts())
         if (act->step.kind->has(kIsProblem) && hits_cluster(act->step) &&
             act->span.until > look.span.until)
-            found.insert("that all is well, although " + act->step.beginning());
+            found.insert(fmt::format("that all is well, although {} (at {} ms)",
+                                     act->step.beginning(), act->span.from.count()));
     return found;
 }
 

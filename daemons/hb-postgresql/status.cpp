@@ -228,9 +228,12 @@ Result<std::string> copy_lines(const Instance& instance, const std::optional<Ser
 }  // namespace
 
 std::string status_text(const Instance& instance, const std::string& problem) {
-    if (!instance.is_entered)
-        return fmt::format("role=stopped\ndata=none\n{}problem={}\n", volume_lines(instance),
-                           plain_text(problem, 1000));
+    if (!instance.is_entered) {
+        // The user cannot enter a data directory that is itself a bare mount point.
+        const bool is_bare = !instance.data.empty() && !instance.missing_volume().empty();
+        return fmt::format("role=stopped\ndata=none\n{}{}problem={}\n", volume_lines(instance),
+                           is_bare ? "hold=yes\n" : "", plain_text(problem, 1000));
+    }
     const Server server(instance);
     const auto running = server.find();
     const auto note = server.note();

@@ -310,6 +310,8 @@ def a_recovery_and_a_bare_mount_point_are_left_alone():
     add(a, b, 'b_t1', ['full'])
     b.do('stop')
     b.sh('mkdir /srv/volume; echo "disk /srv/volume/ tmpfs nofail 0 0" >/srv/fstab; mount --bind /srv/fstab /etc/fstab')
+    b.instance = '/srv/volume'
+    b.shows(data='none', hold='yes')
     b.instance = b.data = '/srv/volume/db'
     is_left_alone()
     b.refuses('rejoin', a.address, 'full')

@@ -26,9 +26,19 @@ std::uint64_t end_of_timeline(const DataHistory& history, std::size_t index) {
     return index + 1 < history.timelines.size() ? history.timelines[index + 1].begin : history.end;
 }
 
+// Two copies that were promoted by hand at one position have timelines that look alike, and hold
+// different writes. Only a later token proves that they are one. Timelines from before the suite's
+// first promotion are taken on trust, so that an existing replica can be adopted.
+bool is_identifiable(const DataHistory& history, std::size_t index) {
+    const auto is_foreign = [](const DataTimeline& timeline) { return timeline.token.empty(); };
+    return !is_foreign(history.timelines[index]) ||
+           std::ranges::all_of(std::span(history.timelines).first(index), is_foreign);
+}
+
 OwnBranch branch_of(const DataHistory& own, const DataHistory& other) {
     for (std::size_t count = own.timelines.size(); count > 0; --count)
-        if (std::ranges::count(other.timelines, own.timelines[count - 1]) != 0)
+        if (is_identifiable(own, count - 1) &&
+            std::ranges::count(other.timelines, own.timelines[count - 1]) != 0)
             return {true, end_of_timeline(own, count - 1), std::span(own.timelines).subspan(count)};
     return {.later = own.timelines};
 }

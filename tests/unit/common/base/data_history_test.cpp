@@ -42,6 +42,16 @@ TEST(DataHistory, AForkThatTheSuiteDidNotMakeIsToldApart) {
     EXPECT_EQ(loss_by_rewind(after_a(150), {}, by_hand), RewindLoss::kNothing);
 }
 
+TEST(DataHistory, TwoPromotionsByHandAtOnePositionAreAFork) {
+    const DataHistory by_hand = after_a(180, {{3, 150, ""}});
+    const DataHistory adopted = after_a(300, {{3, 150, ""}, {4, 200, "b"}});
+    EXPECT_EQ(kinship(by_hand, after_a(200, {{3, 150, ""}})), Kinship::kForeignFork);
+    EXPECT_EQ(loss_by_rewind(by_hand, {}, adopted), RewindLoss::kUnexplained);
+    EXPECT_EQ(kinship({adopted.timelines, 250}, adopted), Kinship::kBehind);
+    const std::vector<DataTimeline> before_the_suite = {{1, 0, ""}, {2, 100, ""}};
+    EXPECT_EQ(kinship({before_the_suite, 120}, {before_the_suite, 130}), Kinship::kBehind);
+}
+
 TEST(DataHistory, AReportMayLackTheOldTimelines) {
     const DataHistory newest{{{20, 700, "x"}, {21, 800, "y"}}, 900};
     EXPECT_TRUE(has_reached(newest, {2, "a", 200}));

@@ -9,6 +9,7 @@
 #include <iostream>
 
 #include "tests/sim/profiles.hpp"
+#include "tests/sim/profiles_rollback.hpp"
 
 namespace hb::sim {
 namespace {
@@ -68,6 +69,18 @@ TEST(FortyGroups, SeedsReachTheDelayedReportOfStarts) {
     for (; options.seed <= 5 && !is_reached; options.seed++)
         EXPECT_FALSE(run_seed(options).violation) << "seed " << options.seed;
     EXPECT_TRUE(is_reached);
+}
+
+// Long runs found these: two promotions by hand at one position, and a volume that returns after
+// its replacement was lost.
+TEST(RareSeeds, AreQuiet) {
+    for (const auto& [profile, seed] : {std::pair(profiles::data_rollbacks(), 28066U),
+                                        std::pair(profiles::data_volumes(), 20715U)}) {
+        RunOptions options;
+        options.profile = profile;
+        options.seed = seed;
+        EXPECT_FALSE(run_seed(options).violation) << "seed " << seed;
+    }
 }
 
 std::string case_name(const testing::TestParamInfo<Rule>& rule) {

@@ -161,6 +161,9 @@ std::optional<std::string> SimData::not_at_rest() const {
 void SimData::lose(NodeId node) {
     has_lost_ = true;
     note_death(node);
+    // The copy on a missing volume stays an earlier one when its replacement is lost.
+    if (is_unmounted(node) && copy(node).data != CopyState::kMissing)
+        unmounted_[node].is_earlier = true;
     copies_.at(rank(node)) = {};
     changed();
 }

@@ -11,7 +11,7 @@
 namespace hb::chaos {
 namespace {
 
-// A node saves the acknowledged position every 5 s. The rest is for a busy machine.
+// A node saves the acknowledged position about every 3 s. The rest is for a busy machine.
 constexpr Time kUnsavedWindow = 10s;
 
 // The files show a row before its commit. A row that was sent after the answer proves the commit.

@@ -75,7 +75,7 @@ Result<std::string> status_of(const std::string& instance) {
     for (const std::string& resource : *resources) {
         const MirrorState one = state_of(*events, {resource}).mirror;
         if (!one.is_connected() && one.disk > DiskState::kInconsistent &&
-            has_own_writes(run_tool({"drbdadm", "get-gi", resource}).value_or("")))
+            has_own_writes(ask_kernel({"get-gi"}, resource).value_or("")))
             state.mirror.has_own_writes = true;
     }
     return status_lines(state) + (verdict ? fmt::format("waits={}\n", to_string(*verdict)) : "") +
@@ -115,10 +115,10 @@ Result<void> bring_up(const std::string& resource) {
     if (!state) return std::unexpected(state.error());
     const bool is_abandoned = read_verdict(resource) == PeerVerdict::kAbandoned;
     if (state->mirror.disk != DiskState::kDown && !is_abandoned)
-        return state->mirror.link == MirrorLink::kStandAlone ? drbdadm({"connect"}, resource)
+        return state->mirror.link == MirrorLink::kStandAlone ? tell_kernel({"connect"}, resource)
                                                              : Result<void>();
     // `up` fails on a resource of which a part is there.
-    if (const Result<void> down = drbdadm({"down"}, resource);
+    if (const Result<void> down = tell_kernel({"down"}, resource);
         !down && state->mirror.disk != DiskState::kDown)
         return down;
     if (const Result<void> up = drbdadm({"up"}, resource); !up) return up;
@@ -160,11 +160,11 @@ Result<void> outdate(const std::string& resource, bool may_disconnect) {
     if (before->mirror.disk < DiskState::kConsistent ||
         (before->mirror.is_connected() && !may_disconnect))
         return {};
-    if (!before->mirror.is_connected()) return drbdadm({"outdate"}, resource);
+    if (!before->mirror.is_connected()) return tell_kernel({"outdate"}, resource);
     // While DRBD believes in the link, `outdate` succeeds and does nothing.
-    if (Result<void> done = drbdadm({"disconnect", "--force"}, resource); !done) return done;
-    if (Result<void> done = drbdadm({"outdate"}, resource); !done) return done;
-    return drbdadm({"connect"}, resource);
+    if (Result<void> done = tell_kernel({"disconnect", "--force"}, resource); !done) return done;
+    if (Result<void> done = tell_kernel({"outdate"}, resource); !done) return done;
+    return tell_kernel({"connect"}, resource);
 }
 
 // A write that was resumed while the disk is still there would make a split brain.
@@ -173,7 +173,7 @@ Result<void> abandon(const std::string& resource) {
         return {};
     if (const Result<void> written = write_verdict(resource, PeerVerdict::kAbandoned); !written)
         return written;
-    if (is_drbd_9()) return drbdadm({"secondary", "--force"}, resource);
+    if (is_drbd_9()) return tell_kernel({"secondary", "--force"}, resource);
     const Result<void> detached = tell_kernel({"detach", "--force"}, resource);
     if (!comes_to_hold(resource, kLooksForDetach,
                        [](const State& state) { return state.is_detached; }))
@@ -190,8 +190,8 @@ Result<void> rejoin(const std::string& resource) {
     if (mirror.is_connected())
         return mirror.is_in_sync() ? drbdadm({"invalidate"}, resource) : Result<void>();
     if (mirror.link != MirrorLink::kStandAlone)
-        if (Result<void> done = drbdadm({"disconnect"}, resource); !done) return done;
-    return drbdadm({"connect", "--discard-my-data"}, resource);
+        if (Result<void> done = tell_kernel({"disconnect"}, resource); !done) return done;
+    return tell_kernel({"connect", "--discard-my-data"}, resource);
 }
 
 }  // namespace hb::drbd

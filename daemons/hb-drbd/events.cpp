@@ -92,13 +92,16 @@ class StateReader {
             with_connection_.insert(line["name"]);
             keep_worst(link_, link_named(line["connection"]));
             if (line["role"] == "Primary") state_.mirror.peer_is_primary = true;
+            if (const auto id = whole_number<unsigned>(line["peer-node-id"]))
+                state_.peers.push_back({*id, line["connection"] == "StandAlone"});
         } else if (line.object == "device") {
             with_device_.insert(line["name"]);
             keep_worst(disk_, disk_named(line["disk"]));
             if (line["disk"] != "Diskless") state_.is_detached = false;
             size_ += line.kibibytes("size");
             if (const auto minor = whole_number<unsigned>(line["minor"]))
-                state_.minors.push_back(*minor);
+                state_.devices.push_back(
+                    {whole_number<unsigned>(line["volume"]).value_or(0), *minor});
         } else if (line.object == "peer-device") {
             read_peer_device(line);
         }
@@ -145,6 +148,19 @@ State state_of(std::string_view events, const Words& resources) {
             line.action == "exists" && is_about(line, resources))
             lines.push_back(std::move(line));
     return StateReader(lines).state(resources);
+}
+
+Words resources_in(std::string_view events, std::string_view instance) {
+    Words by_name;
+    Words by_device;
+    while (!events.empty()) {
+        const EventLine line(take_until(events, '\n'));
+        if (line.object == "resource" && (instance == kAllOfDrbd || instance == line["name"]))
+            by_name.emplace_back(line["name"]);
+        if (line.object == "device" && instance == fmt::format("drbd{}", line["minor"]))
+            by_device.emplace_back(line["name"]);
+    }
+    return by_name.empty() ? by_device : by_name;
 }
 
 std::string state_word(const State& state) {

@@ -13,6 +13,16 @@ namespace hb::drbd {
 
 using Words = std::vector<std::string>;
 
+struct Device {
+    unsigned volume = 0;
+    unsigned minor = 0;
+};
+
+struct Peer {
+    unsigned id = 0;
+    bool stands_alone = false;
+};
+
 // The state of some resources, taken as one.
 struct State {
     MirrorState mirror;  // without has_own_writes, which no event tells
@@ -21,11 +31,14 @@ struct State {
     bool is_detached = false;               // every disk is gone, and not only on its way out
     std::uint64_t behind = 0;               // bytes
     std::optional<std::uint32_t> progress;  // of a resync to this node, in per cent
-    std::vector<unsigned> minors = {};      // of the devices
+    std::vector<Device> devices = {};
+    std::vector<Peer> peers = {};  // without those that have no disk on purpose
 };
 
 // `events` is the output of `events2 --now`. A resource that it does not have is down.
 [[nodiscard]] State state_of(std::string_view events, const Words& resources);
+// Returns the resources in `events` that an instance of haresources stands for.
+[[nodiscard]] Words resources_in(std::string_view events, std::string_view instance);
 // Returns a word that differs for any two states which the suite has to tell apart.
 [[nodiscard]] std::string state_word(const State& state);
 // The lines of the driver's status for this state (docs/drivers.md).

@@ -60,7 +60,9 @@ Result<std::string> run_action(const Words& words) {
     if (action == "status") return status_of(words[1]);
     const Step step = step_named(action, argument);
     if (!step && action != "check" && action != "watch") return usage();
-    const Result<Words> resources = resources_of(words[1]);
+    const bool gives_up = action == "demote" || action == "outdate" || action == "abandon";
+    const Result<Words> resources =
+        gives_up ? resources_to_give_up(words[1]) : resources_of(words[1]);
     if (!resources) return std::unexpected(resources.error());
     if (action == "check") return check_options(*resources);
     Result<void> done = action == "watch" ? watch(*resources, argument) : Result<void>();

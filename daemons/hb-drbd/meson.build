@@ -1,7 +1,7 @@
 # The driver for DRBD and its fence-peer handler (docs/drbd.md). It is a small program file of its own,
 # because it is started for each change of DRBD's state. The library has its pure parts, which the
 # unit tests and the fuzzer link too.
-drbd_lib = static_library('hb_drbd_core', 'events.cpp', 'options.cpp',
+drbd_lib = static_library('hb_drbd_core', 'events.cpp', 'options.cpp', 'orders.cpp',
   include_directories: root_inc, dependencies: fmt_dep)
 drbd_dep = declare_dependency(link_with: drbd_lib, include_directories: root_inc, dependencies: fmt_dep)
 hb_drbd = executable('hb-drbd', 'actions.cpp', 'handler.cpp', 'main.cpp', 'tools.cpp', 'verdict_file.cpp',

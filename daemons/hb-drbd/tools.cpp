@@ -15,6 +15,7 @@
 
 #include "common/base/text.hpp"
 #include "common/runtime/unique_fd.hpp"
+#include "daemons/hb-drbd/orders.hpp"
 
 namespace hb::drbd {
 namespace {
@@ -49,13 +50,14 @@ bool read_lines(int input, const std::function<bool(std::string_view)>& take_lin
     return line.empty() || take_line(line);
 }
 
-// drbdadm indents its advice on the rights that dopd needed, and ends by repeating the command.
+// drbdadm gives advice on the rights that dopd needed, and ends by repeating the command.
 std::string complaint_in(int errors) {
     Words lines;
     ::lseek(errors, 0, SEEK_SET);
     read_lines(errors, [&](std::string_view line) {
         const bool is_noise = line.empty() || line.starts_with(' ') || line.starts_with("WARN") ||
-                              line.starts_with("Command '");
+                              line.starts_with("Command '") ||
+                              line.starts_with("dpkg-statoverride");
         if (!is_noise) lines.emplace_back(line.substr(line.starts_with('\t') ? 1 : 0));
         return true;
     });
@@ -68,6 +70,12 @@ Words words_in(std::string_view text) {
     for (const std::string_view line : split(text, '\n'))
         for (const std::string_view word : split(line, ' '))
             if (!word.empty()) words.emplace_back(word);
+    return words;
+}
+
+Words drbdadm_command(Words words, const std::string& resource) {
+    words.emplace(words.begin(), "drbdadm");
+    words.push_back(resource);
     return words;
 }
 
@@ -104,19 +112,27 @@ Result<std::string> run_tool(const Words& command) {
 }
 
 Result<void> drbdadm(Words words, const std::string& resource) {
-    words.emplace(words.begin(), "drbdadm");
-    words.push_back(resource);
-    return follow_tool(words, [](std::string_view) { return true; });
+    return follow_tool(drbdadm_command(std::move(words), resource),
+                       [](std::string_view) { return true; });
+}
+
+Result<std::string> ask_kernel(const Words& words, const std::string& resource) {
+    KernelResource known{resource, present_state({resource}).value_or(State{}), is_drbd_9()};
+    if (!known.is_drbd_9 && words.front() == "disconnect")
+        known.shown = run_tool({"drbdsetup", "show", resource}).value_or("");
+    const std::vector<Words> commands = kernel_commands(words, known);
+    if (commands.empty()) return run_tool(drbdadm_command(words, resource));
+    std::string output;
+    for (const Words& command : commands) {
+        Result<std::string> said = run_tool(command);
+        if (!said) return said;
+        output += *said;
+    }
+    return output;
 }
 
 Result<void> tell_kernel(const Words& words, const std::string& resource) {
-    const Result<State> state = present_state({resource});
-    if (is_drbd_9() || !state || state->minors.empty()) return drbdadm(words, resource);
-    for (const unsigned minor : state->minors) {
-        Words command = {"drbdsetup", words.front(), std::to_string(minor)};
-        command.insert(command.end(), words.begin() + 1, words.end());
-        if (const auto done = run_tool(command); !done) return std::unexpected(done.error());
-    }
+    if (const auto said = ask_kernel(words, resource); !said) return std::unexpected(said.error());
     return {};
 }
 
@@ -153,6 +169,14 @@ Result<Words> resources_of(const std::string& instance) {
             return Words{name};
     return failure(
         fmt::format("drbd.conf has neither a resource {0} nor a device /dev/{0}", instance));
+}
+
+Result<Words> resources_to_give_up(const std::string& instance) {
+    Result<Words> configured = resources_of(instance);
+    if (configured) return configured;
+    const Result<std::string> events = present_events();
+    if (!events) return configured;
+    return resources_in(*events, instance);
 }
 
 }  // namespace hb::drbd

@@ -17,8 +17,9 @@ namespace hb::drbd {
 [[nodiscard]] Result<std::string> run_tool(const Words& command);
 // Runs `drbdadm WORDS RESOURCE`.
 [[nodiscard]] Result<void> drbdadm(Words words, const std::string& resource);
-// The same for an order that needs no drbd.conf, so that it also works while that has an error.
+// The same without drbd.conf wherever the kernel knows enough (orders.hpp).
 [[nodiscard]] Result<void> tell_kernel(const Words& words, const std::string& resource);
+[[nodiscard]] Result<std::string> ask_kernel(const Words& words, const std::string& resource);
 
 [[nodiscard]] bool is_drbd_9();
 // Returns the output of `events2 --now`, which is empty while the module is not loaded.
@@ -26,5 +27,7 @@ namespace hb::drbd {
 [[nodiscard]] Result<State> present_state(const Words& resources);
 // Returns the resources of drbd.conf that an instance of haresources stands for.
 [[nodiscard]] Result<Words> resources_of(const std::string& instance);
+// The same, but while drbd.conf has an error, it returns those that are up.
+[[nodiscard]] Result<Words> resources_to_give_up(const std::string& instance);
 
 }  // namespace hb::drbd

@@ -2,6 +2,7 @@
 #include "common/base/assert.hpp"
 #include "daemons/hb-drbd/events.hpp"
 #include "daemons/hb-drbd/options.hpp"
+#include "daemons/hb-drbd/orders.hpp"
 #include "daemons/hb-resource/data/driver.hpp"
 
 int fuzz_drbd(const std::uint8_t* data, std::size_t size) {
@@ -12,6 +13,9 @@ int fuzz_drbd(const std::uint8_t* data, std::size_t size) {
     HB_ASSERT(status && status->mirror == state.mirror && status->progress == state.progress);
     static_cast<void>(drbd::concerns(text, {"r0"}));
     static_cast<void>(drbd::has_own_writes(text));
+    static_cast<void>(drbd::resources_in(text, "drbd0"));
+    static_cast<void>(
+        drbd::kernel_commands({"disconnect"}, {"r0", state, size % 2 == 0, std::string(text)}));
     const drbd::Options options = drbd::parse_options(text);
     static_cast<void>(drbd::weaknesses(options, size % 2 == 0));
     static_cast<void>(drbd::weaknesses_of_file(options));

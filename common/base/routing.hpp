@@ -14,9 +14,14 @@
 
 namespace hb {
 
-// The kernel table that BIRD reads, and the protocol number that marks the suite's routes.
+// The kernel table that BIRD and FRR 10 read, and the protocol number that marks the suite's
+// routes.
 inline constexpr std::uint8_t kRouteTable = 94;
 inline constexpr std::uint8_t kRouteProtocol = 94;
+
+// From this version on, FRR prefers its own "local" route for each address to the suite's route in
+// the main table, and can read kRouteTable instead.
+inline constexpr unsigned kFrrWithLocalRoutes = 10;
 
 // FRR takes the upper 8 bits of a kernel metric for the administrative distance.
 inline constexpr std::uint32_t kWorstMetric = (1U << 24) - 1;
@@ -39,7 +44,7 @@ inline constexpr const char* kEstablished = "Established";  // a state of RFC 42
 struct BgpSession {
     std::string neighbor;  // its address, or an interface for FRR's unnumbered sessions
     std::string state;     // in the daemon's words
-    bool ipv4 = false;     // the session is established, and carries this family
+    bool ipv4 = false;     // the session is established, and can carry our routes of this family
     bool ipv6 = false;
     [[nodiscard]] bool carries(const IpAddress& address) const {
         return address.is_v4() ? ipv4 : ipv6;
@@ -56,7 +61,7 @@ struct BgpRoute {
 
 struct BgpState {
     std::string daemon = {};   // "BIRD" or "FRR"; empty if none answers
-    std::string trouble = {};  // why none answers
+    std::string trouble = {};  // why none answers, or why it cannot export the routes
     std::vector<BgpSession> sessions = {};
     std::vector<BgpRoute> routes = {};
 

@@ -1,5 +1,5 @@
-// BIRD 2. A line of an answer begins with four digits and a hyphen, or with a blank if it has the
-// code of the line before. The last line has a blank behind its code.
+// BIRD 2 and 3. A line of an answer begins with four digits and a hyphen, or with a blank if it has
+// the code of the line before. The last line has a blank behind its code.
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -90,6 +90,7 @@ const Dialect kBird = {.daemon = "BIRD",
                        .end_of_command = '\n',
                        .is_whole = is_whole_for_bird,
                        .sessions = sessions_of_bird,
-                       .announced = announced_by_bird};
+                       .announced = announced_by_bird,
+                       .export_mistake = nullptr};
 
 }  // namespace hb::bgp

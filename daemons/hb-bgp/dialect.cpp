@@ -6,6 +6,23 @@
 
 namespace hb::bgp {
 
+BgpState state_of_sessions(const Dialect& dialect, const Ask& ask, const Sessions& sessions,
+                           const std::vector<IpAddress>& addresses) {
+    BgpState state{.daemon = dialect.daemon};
+    for (const Session& session : sessions)
+        state.sessions.push_back(session.shown);
+    if (dialect.export_mistake == nullptr) return state;
+    for (const bool is_v4 : {true, false}) {
+        if (std::ranges::count(addresses, is_v4, &IpAddress::is_v4) == 0) continue;
+        std::string mistake = dialect.export_mistake(ask, is_v4);
+        if (mistake.empty()) continue;
+        state.trouble = std::move(mistake);
+        for (BgpSession& session : state.sessions)
+            (is_v4 ? session.ipv4 : session.ipv6) = false;
+    }
+    return state;
+}
+
 Sessions sessions_that_count(Sessions all, const std::vector<std::string_view>& neighbors) {
     // BIRD writes a link-local neighbour as fe80::1%eth0, and either part may name it.
     std::erase_if(all, [&](const Session& session) {

@@ -35,10 +35,23 @@ struct Dialect {
     // Returns the MED if the address is announced in one of the sessions.
     std::optional<std::uint32_t> (*announced)(const Ask& ask, const Sessions& sessions,
                                               const IpAddress& address);
+    // Returns why the daemon is certain not to export the suite's routes of this family, or the
+    // empty text. May be null.
+    std::string (*export_mistake)(const Ask& ask, bool is_v4);
 };
 
 extern const Dialect kBird;
 extern const Dialect kFrr;
+
+// Returns the first number of the version that follows `title` in some output of FRR.
+[[nodiscard]] std::optional<unsigned> frr_version_after(std::string_view title,
+                                                        std::string_view text);
+
+// Returns the sessions, without the families of `addresses` that the daemon would not export. A
+// standby with such a mistake would otherwise look fit until it has the group.
+[[nodiscard]] BgpState state_of_sessions(const Dialect& dialect, const Ask& ask,
+                                         const Sessions& sessions,
+                                         const std::vector<IpAddress>& addresses);
 
 // Keeps the sessions with these neighbours, or all if none is named. If they are too many for a
 // report, the established ones stay.

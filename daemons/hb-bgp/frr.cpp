@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "common/base/text.hpp"
 #include "daemons/hb-bgp/dialect.hpp"
 
 namespace hb::bgp {
@@ -67,7 +68,38 @@ std::optional<std::uint32_t> announced_by_frr(const Ask& ask, const Sessions& se
     return std::nullopt;
 }
 
+// Finds the lines for FRR 8 on a host that has been upgraded since.
+std::string export_mistake_of_frr(const Ask& ask, bool is_v4) {
+    ask("enable");
+    const std::string lines =
+        ask("show running-config | include ^frr version|address-family|redistribute");
+    ask("disable");
+    const unsigned version = frr_version_after("frr version ", lines).value_or(0);
+    if (version < kFrrWithLocalRoutes) return {};
+    const std::string right = fmt::format("redistribute table-direct {}", kRouteTable);
+    bool is_in_family = false;
+    bool has_old_line = false;
+    for (const std::string_view line : split(lines, '\n')) {
+        if (line.contains("address-family"))
+            is_in_family = line.ends_with(is_v4 ? "ipv4 unicast" : "ipv6 unicast");
+        if (!is_in_family) continue;
+        if (line.ends_with(right) || line.contains(right + " ")) return {};
+        has_old_line = has_old_line || line.contains("redistribute kernel");
+    }
+    if (!has_old_line) return {};
+    return fmt::format(
+        "FRR {} needs '{}' instead of 'redistribute kernel'; change frr.conf and restart FRR",
+        version, right);
+}
+
 }  // namespace
+
+std::optional<unsigned> frr_version_after(std::string_view title, std::string_view text) {
+    const std::size_t at = text.find(title);
+    if (at == text.npos) return std::nullopt;
+    text.remove_prefix(at + title.size());
+    return whole_number<unsigned>(take_until(text, '.'));
+}
 
 const Dialect kFrr = {.daemon = "FRR",
                       .socket = "/run/frr/bgpd.vty",
@@ -77,6 +109,7 @@ const Dialect kFrr = {.daemon = "FRR",
                       .end_of_command = '\0',
                       .is_whole = is_whole_for_frr,
                       .sessions = sessions_of_frr,
-                      .announced = announced_by_frr};
+                      .announced = announced_by_frr,
+                      .export_mistake = export_mistake_of_frr};
 
 }  // namespace hb::bgp

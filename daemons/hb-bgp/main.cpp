@@ -19,6 +19,8 @@ namespace {
 
 // Only people look at the routes, and each of them costs a question.
 constexpr unsigned kRoundsBetweenRoutes = 5;
+// The daemon has to write out its whole configuration for this question.
+constexpr unsigned kRoundsBetweenConfigurations = 5 * kRoundsBetweenRoutes;
 
 // Each attempt costs hb-resource a new process.
 constexpr Duration kAfterFailedConnect = 800ms;
@@ -38,11 +40,12 @@ void watch(Connection& daemon, const std::vector<std::string_view>& neighbors,
     Sessions before;
     for (unsigned round = 0;; ++round) {
         const Sessions sessions = sessions_that_count(dialect.sessions(ask), neighbors);
-        if (std::exchange(before, sessions) != sessions || round % kRoundsBetweenRoutes == 0) {
+        const bool has_changed = std::exchange(before, sessions) != sessions;
+        if (has_changed || round % kRoundsBetweenConfigurations == 0)
+            state = state_of_sessions(dialect, ask, sessions, addresses);
+        if (has_changed || round % kRoundsBetweenRoutes == 0) {
             daemon.ask_companion();
-            state = {.daemon = dialect.daemon};
-            for (const Session& session : sessions)
-                state.sessions.push_back(session.shown);
+            state.routes.clear();
             for (const IpAddress& address : addresses)
                 if (const auto med = dialect.announced(ask, sessions, address))
                     state.routes.push_back({address, *med});

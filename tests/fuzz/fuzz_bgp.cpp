@@ -10,9 +10,8 @@ int fuzz_bgp(const std::uint8_t* data, std::size_t size) {
     for (const bgp::Dialect* dialect : {&bgp::kBird, &bgp::kFrr}) {
         static_cast<void>(dialect->is_whole(text));
         static_cast<void>(dialect->announced(ask, {{"10.77.0.254", {.ipv4 = true}}}, {}));
-        hb::BgpState state;
-        for (const bgp::Session& session : bgp::sessions_that_count(dialect->sessions(ask), {}))
-            state.sessions.push_back(session.shown);
+        const hb::BgpState state = bgp::state_of_sessions(
+            *dialect, ask, bgp::sessions_that_count(dialect->sessions(ask), {}), {hb::IpAddress{}});
         HB_ASSERT(hb::proto::decode<hb::BgpState>(hb::proto::encode(state)));
     }
     return 0;

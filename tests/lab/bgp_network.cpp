@@ -99,7 +99,8 @@ std::string BgpNetwork::start_script(const std::string& config) const {
     if (!is_frr())
         return "install -d -o bird -g bird /run/bird; /usr/sbin/bird -u bird -g bird -c " + config;
     return fmt::format(
-        "install -d -o frr -g frr /run/frr; for daemon in zebra {} bgpd; do "
+        "install -d -o frr -g frr /run/frr; for daemon in $(ls /usr/lib/frr | grep -x mgmtd) "
+        "zebra {} bgpd; do "
         "/usr/lib/frr/$daemon -d -P 0 -f /dev/null; done; vtysh -f {}",
         options_.bfd ? "bfdd" : "", config);
 }
@@ -132,8 +133,8 @@ void BgpNetwork::configure(unsigned n, std::string lines) {
         if (printed.exit_code != 0) throw LabError(printed.err);
         lines = printed.out;
     }
-    node.write_file(config_path(),
-                    (is_frr() ? "" : node.read_file("/usr/share/bird2/bird.conf")) + lines);
+    if (!is_frr()) lines.insert(0, node.run({"sh", "-c", "cat /usr/share/bird?/bird.conf"}).out);
+    node.write_file(config_path(), lines);
 }
 
 void BgpNetwork::reconnect(unsigned n) {
@@ -147,7 +148,7 @@ void BgpNetwork::start_daemon(unsigned n) {
 }
 
 void BgpNetwork::kill_daemon(unsigned n) {
-    for (const char* name : {"bird", "bgpd", "bfdd", "zebra"})
+    for (const char* name : {"bird", "bgpd", "bfdd", "mgmtd", "zebra"})
         lab_.node(n).kill(name);
 }
 

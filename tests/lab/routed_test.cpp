@@ -89,6 +89,12 @@ TEST_P(Routed, each_owner_has_a_better_route_also_after_a_blackout) {
     };
     EXPECT_THAT(hactl(2, {"net", "--seconds", "1"}),
                 HasSubstr(fmt::format("announces 2001:db8::10/128 with MED {}", last)));
+    // The status shows a former owner that still announces. FRR 10 needs a second stay for that.
+    for (const unsigned n : {2U, 1U, 2U, 1U}) {
+        hactl(1, {"move", "web", node(n).name()});
+        expect_better_on(n);
+        wait_well();
+    }
     for (const unsigned n : {2U, 1U}) {
         shell(3 - n, "ip address add 192.0.2.10/32 dev lo");  // beside ours, which has a peer
         hactl(1, {"move", "web", node(n).name()});
@@ -172,13 +178,20 @@ TEST_P(Routed, crashes_and_other_programs_move_nothing) {
 }
 
 TEST_P(Routed, a_wrong_export_is_a_problem) {
-    shell(1, is_frr() ? "vtysh -c configure -c 'router bgp' -c 'redistribute kernel metric 0 "
-                        "route-map ha-suite4'"
+    const std::string change =
+        "line=$(grep -om1 'redistribute.*route-map' /etc/frr/frr.conf); "
+        "vtysh -c configure -c 'router bgp' -c ";
+    shell(1, is_frr() ? change + "\"$line ha-suite4 metric 0\""
                       : "sed -i /bgp_med/d /etc/bird/bird.conf; birdc configure");
     wait_problem(2, "route-metric");
-    shell(1, is_frr() ? "vtysh -c configure -c 'router bgp' -c 'no redistribute kernel'"
-                      : "birdc disable ha_suite_kernel4");
+    shell(1, is_frr() ? change + "\"no $line ha-suite4\"" : "birdc disable ha_suite_kernel4");
     wait_problem(2, "route-not-announced");
+    if (!is_frr() || !node(1).read_file("/etc/frr/frr.conf").contains("table-direct")) return;
+    // This is a host that was set up with FRR 8, and has FRR 10 now.
+    shell(1, change + "'redistribute kernel route-map ha-suite4'");
+    expect_served_by(2);
+    wait_problem(2, "no-bgp-session");
+    hactl(2, {"move", "web", "node1"}, 3);
 }
 
 TEST_P(Routed, a_rehearsal_finds_a_wrong_export_on_the_standby) {

@@ -6,6 +6,8 @@
 
 #include "common/config/address_spec.hpp"
 #include "common/config/load.hpp"
+#include "common/runtime/program.hpp"
+#include "daemons/hb-bgp/dialect.hpp"
 #include "tools/control/local_interfaces.hpp"
 #include "tools/hactl/bgp_lines.hpp"
 
@@ -24,6 +26,21 @@ std::optional<IpAddress> first_own_address(const config::Settings& settings) {
     return std::nullopt;
 }
 
+// The running daemon counts before the installed one, which Debian and RHEL keep in different
+// places. A host without FRR is likely to get a new one.
+unsigned version_of_frr() {
+    using Command = std::vector<std::string>;
+    for (const Command& command :
+         {Command{"vtysh", "-c", "show version"}, Command{"/usr/lib/frr/zebra", "--version"},
+          Command{"/usr/libexec/frr/zebra", "--version"}}) {
+        std::string said;
+        if (runtime::run_program(command, &said) != 0) continue;
+        for (const char* title : {"FRRouting ", "zebra version "})
+            if (const auto version = bgp::frr_version_after(title, said)) return *version;
+    }
+    return kFrrWithLocalRoutes;
+}
+
 }  // namespace
 
 control::ExitCode run_bgp(const BgpOptions& options) {
@@ -32,7 +49,8 @@ control::ExitCode run_bgp(const BgpOptions& options) {
                      .own_as = options.own_as,
                      .neighbor_as = options.neighbor_as,
                      .router_id = first_own_address(loaded.settings),
-                     .bfd = options.bfd};
+                     .bfd = options.bfd,
+                     .frr_version = options.daemon == "frr" ? version_of_frr() : 0};
     if (!loaded.ok() || wishes.addresses.empty()) {
         fmt::print(stderr, "hactl bgp: {}\n",
                    loaded.ok()

@@ -24,6 +24,9 @@ std::set<int> ip_versions(const BgpWishes& wishes) {
 
 std::string frr_router(const BgpWishes& wishes) {
     const std::string own_as = wishes.own_as == 0 ? "YOUR-AS" : std::to_string(wishes.own_as);
+    const std::string source = wishes.frr_version >= kFrrWithLocalRoutes
+                                   ? fmt::format("table-direct {}", kRouteTable)
+                                   : "kernel";
     std::string text = fmt::format("router bgp {}\n", own_as);
     // FRR would choose an address on lo, and a routed one moves.
     if (wishes.router_id) text += fmt::format(" bgp router-id {}\n", wishes.router_id->to_string());
@@ -36,8 +39,8 @@ std::string frr_router(const BgpWishes& wishes) {
     for (const int version : ip_versions(wishes)) {
         text += fmt::format(
             " address-family ipv{0} unicast\n"
-            "  redistribute kernel route-map ha-suite{0}\n",
-            version);
+            "  redistribute {1} route-map ha-suite{0}\n",
+            version, source);
         for (const IpAddress& neighbor : wishes.neighbors)
             if (ip_version(neighbor) == version)
                 text += fmt::format(
@@ -107,8 +110,10 @@ std::string bird_lines(const BgpWishes& wishes) {
 }
 
 std::string frr_lines(const BgpWishes& wishes) {
-    std::string text =
-        "! Announce ha-suite's routed addresses, using the route metric as the BGP MED.\n";
+    std::string text = fmt::format(
+        "! Announce ha-suite's routed addresses, using the route metric as the BGP MED.\n"
+        "! These lines are for FRR {}.\n",
+        wishes.frr_version);
     for (const int version : ip_versions(wishes)) {
         const char* const ip = version == 4 ? "ip" : "ipv6";
         for (const IpAddress& address : wishes.addresses)

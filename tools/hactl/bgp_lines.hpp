@@ -18,6 +18,7 @@ struct BgpWishes {
     std::uint32_t neighbor_as = 0;
     std::optional<IpAddress> router_id = {};
     bool bfd = false;
+    unsigned frr_version = 0;  // its first number
 };
 
 [[nodiscard]] std::string bird_lines(const BgpWishes& wishes);

@@ -14,6 +14,7 @@ namespace hb::resource {
 namespace {
 
 constexpr std::uint8_t kMainTable = RT_TABLE_MAIN;
+constexpr std::uint32_t kUnusableMetric = UINT32_MAX;  // for FRR, the distance 255
 
 int size_of(const IpAddress& address) {
     return address.is_v4() ? 4 : 16;
@@ -39,6 +40,15 @@ int change_route(nl_sock* socket, int type, rtmsg head, const IpAddress& address
     return error == 0 ? nl_send_sync(socket, message.release()) : error;
 }
 
+// FRR 10 takes an IPv6 route to an address on lo for a connected one, and then overlooks its
+// removal. It does replace that route by any later one, so it is shown one that it never uses. All
+// other daemons see a worse route come and go.
+void make_frr_withdraw(nl_sock* socket, const IpAddress& address) {
+    for (const std::uint8_t table : {kRouteTable, kMainTable})
+        for (const int type : {RTM_NEWROUTE, RTM_DELROUTE})
+            change_route(socket, type, own_routes_in(table, address), address, kUnusableMetric);
+}
+
 struct RouteSearch {
     IpAddress address;
     std::optional<std::uint32_t> metric;
@@ -54,7 +64,8 @@ int note_route(nl_msg* message, void* argument) {
     const rtmsg& head = *static_cast<const rtmsg*>(nlmsg_data(header));
     const auto size = static_cast<std::size_t>(size_of(search.address));
     if (head.rtm_table == kRouteTable && head.rtm_protocol == kRouteProtocol &&
-        nla_memcmp(to, search.address.bytes.data(), size) == 0)
+        nla_memcmp(to, search.address.bytes.data(), size) == 0 &&
+        nla_get_u32(metric) != kUnusableMetric)
         search.metric = nla_get_u32(metric);
     return NL_OK;
 }
@@ -108,6 +119,8 @@ Result<bool> KernelRoutes::set(const IpAddress& address, std::uint32_t metric) {
 }
 
 Result<void> KernelRoutes::remove(const IpAddress& address, std::uint32_t metric) {
+    if (metric == 0 && !address.is_v4() && find(address).value_or(std::nullopt))
+        make_frr_withdraw(socket_.get(), address);
     if (Result<void> connected = connect(); !connected) return connected;
     // If this process dies in between, its successor still finds the route.
     for (const std::uint8_t table : {kMainTable, kRouteTable}) {

@@ -1,8 +1,8 @@
 // KernelRoutes: the routes by which the routing daemon learns of this node's routed addresses.
 //
-// Each address has a blackhole route in kRouteTable, which BIRD reads, and another in the main
-// table, because FRR 8 reads no other. Neither carries packets: the local table comes first. Only
-// kRouteTable is ever listed, since the main table of a BGP speaker can have a million routes.
+// Each address has a blackhole route in kRouteTable, which BIRD and FRR 10 read, and another in the
+// main table, because FRR 8 reads no other. Neither carries packets: the local table comes first.
+// Only kRouteTable is ever listed, since the main table of a BGP speaker can have a million routes.
 //
 // The kernel answers each request inside the system call that sends it, so nothing here waits.
 #pragma once

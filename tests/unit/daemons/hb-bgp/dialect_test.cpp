@@ -49,6 +49,28 @@ TEST(BgpDialect, reads_frr) {
     EXPECT_TRUE(kFrr.sessions(odd_name).at(0).shown.ipv4);
 }
 
+TEST(BgpDialect, frr_10_cannot_announce_with_the_lines_for_frr_8) {
+    const IpAddress v4 = IpAddress::v4(0xc000020a);
+    const IpAddress v6{.family = IpAddress::Family::kV6};
+    const auto state_of = [](const std::string& version, const std::vector<IpAddress>& addresses) {
+        const Ask ask = [&](const std::string&) {
+            return "frr version " + version +
+                   "\n address-family ipv4 unicast\n  redistribute kernel\n"
+                   "  redistribute table-direct 94 route-map ha-suite4\n exit-address-family\n"
+                   " address-family ipv6 unicast\n  redistribute kernel route-map ha-suite6\n"
+                   "  redistribute table-direct 940\n exit-address-family\n";
+        };
+        return state_of_sessions(kFrr, ask, {{"eth0", {"eth0", kEstablished, true, true}}},
+                                 addresses);
+    };
+    const BgpState upgraded = state_of("10.3", {v4, v6});
+    EXPECT_TRUE(upgraded.can_announce(v4));
+    EXPECT_FALSE(upgraded.can_announce(v6));
+    EXPECT_THAT(upgraded.trouble, testing::HasSubstr("table-direct 94"));
+    EXPECT_EQ(state_of("10.3", {v4}).trouble, "");
+    EXPECT_TRUE(state_of("8.4.4", {v4, v6}).can_announce(v6));
+}
+
 TEST(BgpDialect, many_sessions_hide_no_family) {
     Sessions all(100, {"v4", {"10.0.0.1", kEstablished, true, false}});
     all.push_back({"v6", {"fe80::1%eth0", kEstablished, false, true}});

@@ -16,6 +16,7 @@
 #include "common/config/role_words.hpp"
 #include "common/config/suggest.hpp"
 #include "common/config/values.hpp"
+#include "common/runtime/package_manager.hpp"
 
 namespace hb::config {
 
@@ -95,8 +96,8 @@ void check_message_line(const NotifyLine& line, Diagnostics& diagnostics) {
              words[1].starts_with('@'))
         reasons.emplace_back("the mail address must have the form USER or USER@DOMAIN");
     else if (::access(kSendmail, X_OK) != 0)
-        reasons.push_back(fmt::format(
-            "{} is missing; install a mail server or the package msmtp-mta", kSendmail));
+        reasons.push_back(fmt::format("{} is missing; install a mail server or the package {}",
+                                      kSendmail, runtime::uses_dnf() ? "esmtp" : "msmtp-mta"));
     for (const std::string& reason : reasons)
         diagnostics.warning(line.position,
                             "notify: hb-message cannot send messages, because " + reason);

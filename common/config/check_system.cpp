@@ -28,6 +28,7 @@
 #include "common/config/own_ucast.hpp"
 #include "common/config/rc_scripts.hpp"
 #include "common/config/script_facts.hpp"
+#include "common/runtime/package_manager.hpp"
 
 namespace hb::config {
 namespace {
@@ -259,9 +260,10 @@ void check_fence_agents(const Settings& settings, Diagnostics& diagnostics) {
         if (!device.is_human() && find_fence_agent(device.agent).empty())
             diagnostics.error(
                 device.position,
-                fmt::format(
-                    "fence agent [{}] is missing, or not executable{}", device.agent,
-                    device.agent.starts_with('/') ? "" : ": install the package fence-agents"));
+                fmt::format("fence agent [{}] is missing, or not executable{}", device.agent,
+                            device.agent.starts_with('/') ? ""
+                            : runtime::uses_dnf()         ? ": install the package fence-agents-all"
+                                                          : ": install the package fence-agents"));
 }
 
 // A USB adapter may be plugged in later; something else of that name never becomes a line.

@@ -8,13 +8,12 @@
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/deadline.hpp"
+#include "daemons/hb-postgresql/installation.hpp"
 #include "daemons/hb-postgresql/privileges.hpp"
 #include "daemons/hb-postgresql/volume.hpp"
 
 namespace hb::postgresql {
 namespace {
-
-constexpr const char* kVersionsDirectory = "/usr/lib/postgresql";
 
 Path without_last_slash(const Path& path) {
     const auto normal = path.lexically_normal();
@@ -23,13 +22,12 @@ Path without_last_slash(const Path& path) {
 
 std::string missing_programs(const Instance& instance) {
     if (instance.options.bindir.empty() && instance.version == 0)
-        return names_in(kVersionsDirectory).empty()
-                   ? "PostgreSQL is not installed. Run 'apt install postgresql'"
-                   : "";
+        return is_any_version_installed() ? ""
+                                          : "PostgreSQL is not installed. " + how_to_install(0);
     if (is_present(instance.program("postgres"))) return "";
     if (instance.options.bindir.empty())
-        return fmt::format("PostgreSQL {0} is not installed. Run 'apt install postgresql-{0}'",
-                           instance.version);
+        return fmt::format("PostgreSQL {} is not installed. {}", instance.version,
+                           how_to_install(instance.version));
     return fmt::format("{} is missing. Install PostgreSQL, or correct the bindir= option",
                        instance.program("postgres").string());
 }
@@ -38,9 +36,9 @@ bool enter_user(Instance& instance, const std::vector<Path>& directories) {
     instance.user = instance.options.user;
     if (instance.user.empty()) instance.user = owner_of({instance.config, instance.own});
     if (become(instance.user, directories)) return true;
-    instance.missing = fmt::format(
-        "the user {} does not exist. Run 'apt install postgresql', or correct the user= option",
-        instance.user);
+    instance.missing =
+        fmt::format("the user {} does not exist. Install PostgreSQL, or correct the user= option",
+                    instance.user);
     return false;
 }
 
@@ -106,11 +104,28 @@ void enter_directory(Instance& instance, const std::string& name, Access access)
     instance.missing = missing_programs(instance);
 }
 
+// Data that the driver cannot read must not pass for damaged, because that would be replaced.
+std::string why_unreadable(const Instance& instance, const std::string& name) {
+    if (instance.version == 0) return "";
+    if (auto why = why_unsupported(name, instance.version); !why.empty()) return why;
+    if (!instance.is_entered) return "";
+    const auto file = instance.data / "global/pg_control";
+    std::optional<std::uint32_t> format;
+    try {
+        format = unknown_control_format(read_text(file).value_or(""));
+    } catch (const Failure&) {
+        return "";  // a server on a failing disk must still be stopped
+    }
+    if (!format) return "";
+    return fmt::format("{} has the format {}, which ha-suite cannot read. Use PostgreSQL {} to {}",
+                       file.string(), *format, kOldestVersion, kNewestVersion);
+}
+
 }  // namespace
 
 Path Instance::program(std::string_view name) const {
     if (!options.bindir.empty()) return Path(options.bindir) / name;
-    return Path(kVersionsDirectory) / std::to_string(version) / "bin" / name;
+    return programs_of(version) / name;
 }
 
 std::optional<ControlData> Instance::control() const {
@@ -195,11 +210,9 @@ Instance enter_instance(const std::string& name, const Options& options, Access 
         enter_directory(instance, name, access);
     else
         enter_cluster(instance, name, access);
-    if (instance.version != 0 && instance.version < kOldestVersion) {
-        instance.missing = fmt::format("{} uses PostgreSQL {}. Upgrade it to {} or later", name,
-                                       instance.version, kOldestVersion);
-        instance.is_entered = false;
-    }
+    if (auto why = why_unreadable(instance, name); !why.empty()) instance.missing = std::move(why);
+    // Release 0.2.0 may have started a server that is too new, so the driver still stops that.
+    if (instance.version != 0 && instance.version < kOldestVersion) instance.is_entered = false;
     if (instance.is_entered && !to_make({instance.own}, access).empty())
         make_directory(instance.own);
     return instance;

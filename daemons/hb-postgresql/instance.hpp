@@ -11,8 +11,6 @@
 
 namespace hb::postgresql {
 
-inline constexpr int kOldestVersion = 15;  // the first with the role pg_checkpoint
-
 // The name of the directory for kept data, if that has to be within the data directory. A base
 // backup skips names that begin with pgsql_tmp.
 inline constexpr std::string_view kInnerSpare = "pgsql_tmp.ha-suite";
@@ -40,7 +38,8 @@ struct Instance {
     Path own;
     Path log;
     int version = 0;  // 0 while a plain directory has no data
-    // If something is not installed, this says what to do. A server may run all the same.
+    // If something is not installed or not supported, this says what to do. A server may run all
+    // the same.
     std::string missing;
     bool is_entered = false;  // false if the driver cannot even stop it
 

@@ -9,7 +9,7 @@ postgresql_dep = declare_dependency(link_with: postgresql_lib, include_directori
 hb_postgresql = executable('hb-postgresql',
   'configuration.cpp', 'connection.cpp', 'files.cpp', 'instance.cpp', 'kept_data.cpp', 'main.cpp',
   'primary.cpp', 'privileges.cpp', 'programs.cpp', 'rejoin.cpp', 'replica.cpp', 'server.cpp',
-  'roles.cpp', 'server_proof.cpp', 'strays.cpp',
+  'installation.cpp', 'roles.cpp', 'server_proof.cpp', 'strays.cpp',
   'status.cpp', 'upstream.cpp', 'own_writes.cpp', 'stamp.cpp', 'volume.cpp', 'wal_files.cpp',
   '../../common/base/data_history.cpp', '../../common/base/text.cpp',
   dependencies: [postgresql_dep, dependency('libpq')], link_args: only_used,

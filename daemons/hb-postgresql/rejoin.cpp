@@ -4,6 +4,7 @@
 
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/installation.hpp"
 #include "daemons/hb-postgresql/kept_data.hpp"
 #include "daemons/hb-postgresql/own_writes.hpp"
 #include "daemons/hb-postgresql/primary.hpp"
@@ -209,6 +210,7 @@ void rejoin(Instance instance, const std::string& host, bool full) {
     report_progress(instance, 0);
     Upstream primary(instance, host, kRejoinConnectLimit);
     instance.version = primary.version();
+    if (const auto why = why_unsupported(host, instance.version); !why.empty()) fail("{}", why);
     if (!is_present(instance.program("pg_basebackup")))
         fail(
             "{} runs PostgreSQL {}, but {} is missing on this node: install the same major version "

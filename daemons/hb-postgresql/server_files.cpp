@@ -12,6 +12,9 @@
 namespace hb::postgresql {
 namespace {
 
+// PostgreSQL 15 and 16 share the first.
+constexpr std::array kControlFormats = {1300U, 1700U, 1800U};
+
 // The beginning of ControlFileData in PostgreSQL 15 to 18. The file is in the host's byte order and
 // alignment, so the compiler finds the same offsets as PostgreSQL's did.
 struct RawControl {
@@ -107,8 +110,15 @@ bool has_control_checksum(std::string_view bytes) {
 
 }  // namespace
 
+std::optional<std::uint32_t> unknown_control_format(std::string_view bytes) {
+    const std::uint32_t format = raw_at<RawControl>(bytes).control_version;
+    if (std::ranges::count(kControlFormats, format) > 0 || !has_control_checksum(bytes))
+        return std::nullopt;
+    return format;
+}
+
 std::optional<ControlData> parse_control_data(std::string_view bytes) {
-    if (!has_control_checksum(bytes)) return std::nullopt;
+    if (!has_control_checksum(bytes) || unknown_control_format(bytes)) return std::nullopt;
     RawControl raw{};
     std::memcpy(&raw, bytes.data(), sizeof raw);
     if (raw.state > std::to_underlying(ClusterState::kInProduction)) return std::nullopt;

@@ -49,6 +49,8 @@ struct ControlData {
 
 // The status needs this every second, which is too often to run pg_controldata.
 [[nodiscard]] std::optional<ControlData> parse_control_data(std::string_view bytes);
+// Returns PG_CONTROL_VERSION if the file is intact, but has a layout that is not known here.
+[[nodiscard]] std::optional<std::uint32_t> unknown_control_format(std::string_view bytes);
 
 // The database has never made an object, and has no WAL that could say otherwise.
 [[nodiscard]] bool never_made_objects(const ControlData& control);

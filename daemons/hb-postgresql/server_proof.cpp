@@ -4,6 +4,7 @@
 
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/connection.hpp"
+#include "daemons/hb-postgresql/installation.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -14,10 +15,13 @@ bool driver_has_require_auth() {
     return PQlibVersion() / 10000 >= kFirstWithRequireAuth;
 }
 
-// Debian's programs of all versions share the driver's libpq.
+bool programs_share_libpq(const Options& options, int version) {
+    return options.bindir.empty() && shares_libpq(version);
+}
+
 bool programs_have_require_auth(const Options& options, int version) {
     return version >= kFirstWithRequireAuth ||
-           (options.bindir.empty() && driver_has_require_auth());
+           (programs_share_libpq(options, version) && driver_has_require_auth());
 }
 
 Settings proof_parameters(bool has_require_auth, bool has_tls) {
@@ -59,7 +63,8 @@ std::string proof_warning(const Instance& instance) {
         "set 'ssl = on' in {} on every node (a self-signed certificate is enough), or install "
         "libpq{} {} or later\n",
         (instance.config / "postgresql.conf").string(),
-        instance.options.bindir.empty() ? "" : " and PostgreSQL", kFirstWithRequireAuth);
+        programs_share_libpq(instance.options, instance.version) ? "" : " and PostgreSQL",
+        kFirstWithRequireAuth);
 }
 
 }  // namespace hb::postgresql

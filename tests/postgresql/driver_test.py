@@ -11,7 +11,7 @@ import time
 import traceback
 
 sys.dont_write_bytecode = True
-from hosts import PASSWORD, Host, enter_namespaces, kill_with_children, send, until  # noqa: E402
+from hosts import PASSWORD, VERSIONS, Host, enter_namespaces, kill_with_children, send, until  # noqa: E402
 
 directory = enter_namespaces()
 a, b = (Host(name, number, directory, os.path.abspath(sys.argv[1])) for number, name in enumerate('ab', 1))
@@ -231,6 +231,23 @@ def a_replica_that_took_writes_by_hand_is_kept():
         b.refuses('rejoin', a.address, code=22)
         same(b.sql(ROWS), '1 2')
         add(a, b, 'b_t1', ['full'])
+
+
+@case
+def two_promotions_by_hand_at_one_position_are_told_apart():
+    pair()
+    a.do('demote', 'clean')
+    b.do('follow')
+    b.do('stop')
+    for host, rows in (a, 'select generate_series(100, 5000)'), (b, 'values (2)'):
+        start_by_hand(host)
+        host.sql('select pg_promote(true, 180)', 'set synchronous_commit = local', f'insert into t {rows}')
+        host.do('demote', 'clean')
+    same(a.status()['timeline'], b.status()['timeline'])
+    a.do('promote', 't2', 'none')
+    b.refuses('follow', a.address, 'b_t2', code=22)
+    b.refuses('rejoin', a.address, code=22)
+    same(b.sql(ROWS), '1 2')
 
 
 @case
@@ -701,8 +718,56 @@ def clusters_of_debian():
     same(a.sql(ROWS), '1')
     a.do('stop')
     has(a.sh('pg_lsclusters'), 'down')
-    a.instance = '98/main'
-    has(a.status()['problem'], 'apt install postgresql-98')
+    absent = next(version for version in range(15, 19) if not (VERSIONS / str(version)).exists())
+    a.instance = f'{absent}/main'
+    has(a.status()['problem'], f'apt install postgresql-{absent}')
+
+
+def with_control_format(control, number):
+    """Returns an intact pg_control that names another layout."""
+    def checksum(data):
+        crc = 0xffffffff
+        for byte in data:
+            crc ^= byte
+            for _ in range(8):
+                crc = crc >> 1 ^ (0x82f63b78 if crc & 1 else 0)
+        return (crc ^ 0xffffffff).to_bytes(4, sys.byteorder)
+    end = next(at for at in range(200, 512, 4) if control[at:at + 4] == checksum(control[:at]))
+    fields = control[:8] + number.to_bytes(4, sys.byteorder) + control[12:end]
+    return fields + checksum(fields) + control[end + 4:]
+
+
+@case
+def data_of_an_unknown_version_is_refused_and_kept():
+    pair()
+    b.do('stop')
+    control = b.file('global/pg_control')
+    for file, content, named in ((control, with_control_format(control.read_bytes(), 1902), '1902'),
+                                 (b.file('PG_VERSION'), b'19\n', 'PostgreSQL 19')):
+        file.write_bytes(content)
+        has(b.shows(lineage=None)['problem'], named)
+        for words in ('promote', 't2', 'none'), ('follow', a.address, 'b_t1'), ('rejoin', a.address, 'full'):
+            has(b.refuses(*words), named)
+        same(file.read_bytes(), content)
+    a.file('PG_VERSION').write_text('19\n')
+    a.shows(role='primary')
+    a.do('demote', 'clean')
+    same(a.processes(), [])
+
+
+@case
+def the_programs_may_be_where_the_rpms_of_pgdg_have_them():
+    give_database(a)
+    a.do('promote', 't1', 'none')
+    b.sh(f'''mkdir -p /run/usr/pgsql-{b.version} /run/work
+        mount -t overlay -o lowerdir=/usr,upperdir=/run/usr,workdir=/run/work overlay /usr
+        cp -a {b.bin} /usr/pgsql-{b.version}; ln -s {b.bin.parent}/lib /usr/pgsql-{b.version}; rm -r {b.bin}''')
+    try:
+        add(a, b, 'b_t1')
+        has(b.file('postmaster.opts').read_text(), f'/usr/pgsql-{b.version}/bin/postgres')
+    finally:
+        b.power_off()
+        b.sh('umount --lazy /usr')
 
 
 @case

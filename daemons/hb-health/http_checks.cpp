@@ -125,8 +125,14 @@ class HttpChecks::Transfer final : public RunningCheck {
     // alone. So the directory comes first, where only the issuer's file is read.
     void set_trust(const config::HealthCheck& check) {
         set(CURLOPT_SSL_SESSIONID_CACHE, 0L);  // a resumed session would show no certificate
-        const char* const bundle = info<const char*>(CURLINFO_CAINFO);
-        const bool has_directory = info<const char*>(CURLINFO_CAPATH) != nullptr;
+        const char* bundle = nullptr;
+        bool has_directory = false;
+#if CURL_AT_LEAST_VERSION(7, 87, 0)
+        // The host may have an older libcurl, which refuses all this. That only costs time.
+        bundle = info<const char*>(CURLINFO_CAINFO);
+        has_directory = info<const char*>(CURLINFO_CAPATH) != nullptr;
+        curl_.easy_setopt(easy_, CURLOPT_CA_CACHE_TIMEOUT, kBundleSeconds);
+#endif
         if (check.unverified) {
             set(CURLOPT_SSL_VERIFYPEER, 0L);
             set(CURLOPT_SSL_VERIFYHOST, 0L);
@@ -134,7 +140,6 @@ class HttpChecks::Transfer final : public RunningCheck {
             untried_bundle_ = bundle;
         }
         if (check.unverified || has_directory) set(CURLOPT_CAINFO, kNoText);
-        set(CURLOPT_CA_CACHE_TIMEOUT, kBundleSeconds);
     }
 
     void try_bundle() {

@@ -6,5 +6,5 @@ process_sources += files(
 )
 daemon_sources += files(
   'background_writer.cpp', 'cgroup_tree.cpp', 'interface_names.cpp', 'program.cpp', 'resolver.cpp',
-  'file_access.cpp', 'sd_service.cpp', 'state_file.cpp',
+  'file_access.cpp', 'firewall.cpp', 'sd_service.cpp', 'state_file.cpp',
 )

@@ -22,8 +22,8 @@ std::string advice(int error) {
             return ". No watchdog driver is loaded. If the host has no watchdog hardware, run "
                    "'modprobe softdog'";
         case EBUSY:
-            return ". Another program is using the device (check for watchdogd, or for "
-                   "RuntimeWatchdogSec= in systemd)";
+            return ". Another program is using the device (check for watchdogd, for "
+                   "RuntimeWatchdogSec= in systemd, or for watchdog-mux of Proxmox)";
         case ENOTTY:
             return ". This file is not a watchdog device";
         default:

@@ -11,6 +11,7 @@
 #include "common/config/secrets.hpp"
 #include "common/log/logger.hpp"
 #include "common/runtime/command_line.hpp"
+#include "common/runtime/firewall.hpp"
 #include "daemons/hb-witness/witness_daemon.hpp"
 
 namespace hb::witness {
@@ -38,6 +39,10 @@ int add(const WitnessStore& store, const std::vector<std::string>& words) {
     if (!added) return refuse(added.error().text);
     fmt::print("{}\n", *added ? fmt::format("this host is now the witness of {}", words[2])
                               : fmt::format("this host is already the witness of {}", words[2]));
+    const std::size_t comma = words[1].find(',');  // HOST,PORT
+    const std::string opening =
+        comma == std::string::npos ? "ha-suite-witness" : words[1].substr(comma + 1) + "/udp";
+    fmt::print("{}", runtime::firewall_advice(runtime::active_firewall(), {opening}));
     return 0;
 }
 

@@ -99,6 +99,7 @@ class FirstHost {
         else
             fmt::print("Nothing has changed: {} already contains these files.\n",
                        options_.config_dir);
+        print_firewall_advice(settings_, kSetUpPort);
         return ExitCode::kDone;
     }
 
@@ -264,7 +265,7 @@ ExitCode run_init(InitOptions options) {
         return cannot_init(
             "--address is missing: give the floating IP address, such as 10.0.0.5/24",
             ExitCode::kUsage);
-    const Result<std::string> data = with_instance(options.wanted.replicated, kPostgresqlClusters);
+    const Result<std::string> data = with_instance(options.wanted.replicated);
     if (!data) return cannot_init(data.error().text, ExitCode::kBadConfig);
     options.wanted.replicated = *data;
     FirstHost first(options, std::move(*here), there.contains("ha.cf") ? there : Files{});

@@ -65,6 +65,7 @@ Result<void> Invitation::open(const config::Settings& settings) {
         port_);
     if (const std::string ports = heartbeat_ports(settings); !ports.empty())
         fmt::print("For heartbeats, both firewalls have to allow incoming {}.\n", ports);
+    print_firewall_advice(settings, port_);
     return {};
 }
 

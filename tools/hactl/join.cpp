@@ -112,12 +112,13 @@ ExitCode agree_to_start(control::PrivateLine& line, const std::string& trial,
     const auto said = line.receive(runtime::now() + kTalk);
     if (!said) return cannot_join(said.error().text, ExitCode::kLost);
     const auto start = parse_start(*said);
+    const bool all_work = verdict.working.size() == settings.media.size();
+    if (!all_work) print_firewall_advice(settings, kSetUpPort);
     if (!start)
         return cannot_join(start.error().text,
                            verdict.is_hopeless ? ExitCode::kRefused : ExitCode::kLost);
     change = *start;
     print_verdict(verdict, "join");
-    const bool all_work = verdict.working.size() == settings.media.size();
     if (const std::string ports = heartbeat_ports(settings); !all_work && !ports.empty())
         fmt::print("For heartbeats, both firewalls have to allow incoming {}.\n", ports);
     return ExitCode::kDone;

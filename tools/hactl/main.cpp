@@ -32,8 +32,9 @@ struct ScopeArguments {
     std::string group;
 
     void add_to(CLI::App& command) {
+        // From version 2.4 on, CLI11 refuses a positional argument with the name of an option.
         auto* scope =
-            command.add_option("group", word,
+            command.add_option("groups", word,
                                "which groups to move: a group name, 'all', 'local' (groups that "
                                "prefer this node) or 'foreign' (groups that prefer another node)");
         scope->type_name(
@@ -382,7 +383,7 @@ int run(int argc, char** argv) {
     standby
         ->add_flag("--stay", arguments.request.stay,
                    "keep this node on standby (running no groups) until you run 'hactl active'")
-        ->excludes(standby->get_option("group"))
+        ->excludes(standby->get_option("groups"))
         ->excludes(standby->get_option("--group"));
     add_force(*standby, arguments);
     add_wait(*standby, arguments);

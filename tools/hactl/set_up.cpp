@@ -19,6 +19,7 @@
 #include "common/config/load.hpp"
 #include "common/log/secret_values.hpp"
 #include "common/runtime/file_access.hpp"
+#include "common/runtime/firewall.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
@@ -59,30 +60,32 @@ bool awaits_consent(const DataSummary& data) {
     return !data.record.exists() && std::ranges::any_of(data.copies, has_caution);
 }
 
+void disable_unit(const std::string& unit) {
+    std::string unknown_unit;
+    if (runtime::run_program({"systemctl", "is-enabled", "--quiet", unit}, &unknown_unit) == 0 &&
+        runtime::run_program({"systemctl", "disable", "--quiet", unit}) == 0)
+        fmt::print("{} will no longer start at boot; ha-suite starts it from now on\n", unit);
+}
+
 // A service of a group is the suite's to start, on one host.
 void disable_units(const config::Settings& settings) {
     std::set<std::string> seen;
     for (const config::Group& group : settings.groups)
-        for (const config::Resource& resource : group.resources) {
-            if (!resource.word.ends_with(".service") || !seen.insert(resource.word).second)
-                continue;
-            if (runtime::run_program({"systemctl", "is-enabled", "--quiet", resource.word}) != 0)
-                continue;
-            if (runtime::run_program({"systemctl", "disable", "--quiet", resource.word}) == 0)
-                fmt::print("{} will no longer start at boot; ha-suite starts it from now on\n",
-                           resource.word);
-        }
+        for (const config::Resource& resource : group.resources)
+            if (resource.word.ends_with(".service") && seen.insert(resource.word).second)
+                disable_unit(resource.word);
 }
 
-// If the driver stopped the server, systemd would keep Debian's unit as failed until the next boot.
+// If the driver stopped the server, systemd would keep its unit as failed until the next boot.
 void stop_database_units(const config::Settings& settings) {
     for (const config::DataSpec& spec : config::data_specs(settings)) {
-        if (spec.driver != config::kPostgresqlDriver || spec.instance.starts_with('/')) continue;
+        const std::string unit = unit_of_database(spec);
+        if (unit.empty()) continue;
+        // Debian starts its clusters by start.conf, which the driver changes.
+        if (spec.instance.starts_with('/')) disable_unit(unit);
         // The database serves its clients until the admin has answered.
         if (const auto status = status_of_copy(spec, ""); status && !status->caution.empty())
             continue;
-        std::string unit = fmt::format("postgresql@{}.service", spec.instance);
-        std::ranges::replace(unit, '/', '-');
         if (runtime::run_program({"systemctl", "is-active", "--quiet", unit}) == 0 &&
             runtime::run_program({"systemctl", "stop", unit}) == 0)
             fmt::print("{} has been stopped; ha-suite manages this database from now on\n", unit);
@@ -173,6 +176,17 @@ Result<void> write_files(const Files& files, const std::string& config_dir) {
             fmt::print("the previous {0} has been saved as {0}.before-join\n", path);
     }
     return {};
+}
+
+void print_firewall_advice(const config::Settings& settings, unsigned set_up_port) {
+    std::set<std::string> openings;
+    const auto open = [&](unsigned port, const char* protocol) {
+        openings.insert(port == kSetUpPort ? "ha-suite" : fmt::format("{}/{}", port, protocol));
+    };
+    open(set_up_port, "tcp");
+    for (const config::Medium& medium : settings.media)
+        if (medium.kind != config::MediumKind::kSerial) open(medium.port, "udp");
+    fmt::print("{}", runtime::firewall_advice(runtime::active_firewall(), openings));
 }
 
 void print_verdict(const LinkVerdict& verdict, const char* command) {

@@ -65,6 +65,8 @@ struct Checked {
 
 // Of a trial that lets the set-up go on. `command`: "init" or "join".
 void print_verdict(const LinkVerdict& verdict, const char* command);
+// Prints nothing unless firewalld or ufw is active on this host.
+void print_firewall_advice(const config::Settings& settings, unsigned set_up_port);
 
 // A host that joins a running cluster must not be found with a service of a group.
 void stop_units(const config::Settings& settings);

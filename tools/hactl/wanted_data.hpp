@@ -15,11 +15,11 @@ namespace hb::hactl {
 [[nodiscard]] Result<resource::DriverStatus> status_of_copy(const config::DataSpec& spec,
                                                             const std::string& config_dir);
 
-inline constexpr const char* kPostgresqlClusters = "/etc/postgresql";
+// Completes a bare `postgresql` with the only database that the distribution's packages have made.
+[[nodiscard]] Result<std::string> with_instance(const std::string& replicated);
 
-// Completes a bare `postgresql` with the only cluster that Debian has made under `clusters`.
-[[nodiscard]] Result<std::string> with_instance(const std::string& replicated,
-                                                const std::string& clusters);
+// Returns the unit by which the distribution runs this database, or the empty text.
+[[nodiscard]] std::string unit_of_database(const config::DataSpec& spec);
 
 // Asks each driver for its status. The first host needs a database; a later one must not have
 // another one with data of users.

@@ -143,7 +143,9 @@ foreach file : hb_agent_files
   daemon_sources += files('hb-resource/agents/@0@.cpp'.format(file))
 endforeach
 
-common_deps = [fmt_dep, dependency('libsodium'), dependency('nettle'), dependency('zlib'), nlohmann_dep]
+common_deps = [
+  fmt_dep, dependency('libsodium', static: is_portable), dependency('nettle'), dependency('zlib'), nlohmann_dep,
+]
 # hb-health and hb-witness need little of these: what they do not use is left out, also while developing.
 in_sections = ['-ffunction-sections', '-fdata-sections']
 only_used = ['-Wl,--gc-sections']
@@ -154,7 +156,8 @@ common_lib = static_library('hb_common', common_sources, cpp_pch: pch, include_d
 common_dep = declare_dependency(link_with: [common_lib, proto_lib, pb_lib],
   include_directories: root_inc, dependencies: [common_deps, protobuf_dep])
 core_dep = declare_dependency(link_with: core_lib, dependencies: common_dep)
-cares_dep = dependency('libcares')
+# The functions that replace the deprecated ones are missing before c-ares 1.28.
+cares_dep = declare_dependency(dependencies: dependency('libcares'), compile_args: '-DCARES_NO_DEPRECATED')
 # Apart from the other cores, which would come along into the program file hb-health.
 health_lib = static_library('hb_health_core', 'hb-health/answers.cpp', 'hb-health/dns_verdict.cpp',
   'hb-health/health_core.cpp', 'hb-health/health_daemon.cpp', dependencies: [core_dep, cares_dep])

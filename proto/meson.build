@@ -1,6 +1,6 @@
 # Generated code stays in this directory: codec.cpp includes it as a system header, nobody else may.
 protoc = find_program('protoc')
-protobuf_dep = dependency('protobuf-lite')
+protobuf_dep = dependency('protobuf-lite', static: is_portable)
 
 pb_sources = []
 foreach name : [

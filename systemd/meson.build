@@ -2,7 +2,7 @@ systemd_dep = dependency('systemd', required: false)
 unit_dir = systemd_dep.found() ? systemd_dep.get_variable('systemdsystemunitdir') : '/usr/lib/systemd/system'
 
 configure_file(input: 'ha-suite.service.in', output: 'ha-suite.service',
-  configuration: {'config_dir': conf_dir, 'libexec_dir': libexec_dir,
+  configuration: {'config_dir': conf_dir, 'libexec_dir': programs_dir,
                   'bin_dir': get_option('prefix') / get_option('bindir')},
   install: true, install_dir: unit_dir)
 configure_file(input: 'hb-witness.service.in', output: 'hb-witness.service',

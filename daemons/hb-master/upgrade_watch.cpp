@@ -6,6 +6,7 @@
 
 #include <array>
 #include <climits>
+#include <filesystem>
 
 #include "common/runtime/system_clock.hpp"
 
@@ -15,12 +16,14 @@ namespace {
 
 constexpr Duration kUpgradeLook = 60s;
 
-// Empty if the kernel refuses.
-runtime::UniqueFd watch_new_files(const std::string& directory) {
+// Watches the directories of the program's link and of its file. Empty if the kernel refuses.
+runtime::UniqueFd watch_new_files(const std::filesystem::path& program) {
     runtime::UniqueFd changes(::inotify_init1(IN_NONBLOCK | IN_CLOEXEC));
-    if (changes &&
-        ::inotify_add_watch(changes.get(), directory.c_str(), IN_CREATE | IN_MOVED_TO) < 0)
-        return {};
+    std::error_code missing;
+    for (const auto& path : {program, std::filesystem::canonical(program, missing)})
+        if (!changes || ::inotify_add_watch(changes.get(), path.parent_path().c_str(),
+                                            IN_CREATE | IN_MOVED_TO) < 0)
+            return {};
     return changes;
 }
 
@@ -30,7 +33,7 @@ UpgradeWatch::UpgradeWatch(Suite& suite)
     : suite_(suite),
       path_(find_program(suite.prepared.options.libexec_dir, "hb-master")),
       running_(installed()),
-      changes_(watch_new_files(suite.prepared.options.libexec_dir)),
+      changes_(watch_new_files(path_)),
       changed_(suite.loop, [this](runtime::Readiness) noexcept { look(); }),
       again_(suite.loop, [this]() noexcept { look(); }) {
     if (changes_) changed_.watch(changes_.get(), runtime::Interest::kRead);

@@ -80,7 +80,8 @@ void Lab::install(const std::string& programs) {
     const std::string hactl = vault_.path("bin/hactl");
     fs::remove_all(libexec);
     fs::remove(hactl);
-    fs::copy(programs + "/usr/lib/ha-suite", libexec,
+    const std::string files = programs + "/usr/libexec/ha-suite";  // from version 0.3.0 on
+    fs::copy(fs::exists(files) ? files : programs + "/usr/lib/ha-suite", libexec,
              fs::copy_options::recursive | fs::copy_options::copy_symlinks);
     fs::copy_file(programs + "/usr/bin/hactl", hactl);
 }

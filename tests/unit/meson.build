@@ -82,7 +82,8 @@ pure_tests = files(
   'daemons/hb-resource/publication_test.cpp', 'daemons/hb-resource/watchdog_rules_test.cpp',
   'daemons/hb-membership/witness_test.cpp', 'daemons/hb-resource/witness_support_test.cpp',
   'daemons/hb-resource/letting_go_test.cpp', 'common/status/slow_stops_test.cpp',
-  'daemons/hb-drbd/events_test.cpp', 'daemons/hb-drbd/options_test.cpp', 'daemons/hb-resource/data/mirror_rules_test.cpp',
+  'daemons/hb-drbd/events_test.cpp', 'daemons/hb-drbd/options_test.cpp', 'daemons/hb-drbd/orders_test.cpp',
+  'daemons/hb-resource/data/mirror_rules_test.cpp',
   'common/config/data_guards_test.cpp', 'daemons/hb-resource/peer_ends_test.cpp',
   'daemons/hb-postgresql/config_text_test.cpp', 'daemons/hb-postgresql/history_test.cpp',
   'daemons/hb-postgresql/server_files_test.cpp', 'common/config/data_spec_test.cpp',
@@ -116,7 +117,8 @@ unit_test = executable('unit_test', joined_tests,
   catalog_source, cpp_pch: '../pch/gtest.h', include_directories: root_inc,
   override_options: 'unity=off',
   build_by_default: false,  # tools/check builds it for the sanitizers
-  cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root())],
+  # To optimize the tests themselves would double the time of a package's build.
+  cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()), is_optimized ? '-Og' : []],
   dependencies: [tool_dep, drbd_dep, health_dep, postgresql_dep, chaos_core_dep, codecs_dep, gtest_main_dep, gmock_dep],
 )
 foreach part : range(4)

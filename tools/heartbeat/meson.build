@@ -13,7 +13,7 @@ install_symlink('send_arp', pointing_to: hactl_there, install_dir: get_option('p
 # /etc/init.d/heartbeat.
 heartbeat_init = configure_file(input: 'init.sh.in', output: 'heartbeat-init',
   configuration: {
-    'config_dir': conf_dir, 'run_dir': '/run/ha-suite', 'libexec_dir': libexec_dir,
+    'config_dir': conf_dir, 'run_dir': '/run/ha-suite', 'libexec_dir': programs_dir,
     'bin_dir': get_option('prefix') / get_option('bindir'),
   },
   install: true, install_dir: libexec_dir, install_mode: 'rwxr-xr-x')

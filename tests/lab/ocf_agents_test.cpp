@@ -30,14 +30,15 @@ http { access_log off; server { listen 8082; location / { return 200 "<html></ht
 
 constexpr const char* kMakeDatabase =
     "mkdir -p /var/lib/pglab && chown postgres: /var/lib/pglab && cd / && "
-    "runuser -u postgres -- /usr/lib/postgresql/15/bin/initdb --no-sync -A trust -D "
+    "ln -s $(ls -dv /usr/lib/postgresql/*/bin | tail -n 1) /var/lib/pglab/bin && "
+    "runuser -u postgres -- /var/lib/pglab/bin/initdb --no-sync -A trust -D "
     "/var/lib/pglab/data && runuser -u postgres -- mkdir /var/lib/pglab/run && "
     "printf '%s\\n' port=5499 \"unix_socket_directories='/var/lib/pglab/run'\" >> "
     "/var/lib/pglab/data/postgresql.conf";
 
 constexpr const char* kDatabase = R"(# of OCF::pgsql::lab
-OCF_RESKEY_pgctl=/usr/lib/postgresql/15/bin/pg_ctl
-OCF_RESKEY_psql=/usr/lib/postgresql/15/bin/psql
+OCF_RESKEY_pgctl=/var/lib/pglab/bin/pg_ctl
+OCF_RESKEY_psql=/var/lib/pglab/bin/psql
 OCF_RESKEY_pgdata="/var/lib/pglab/data"
 OCF_RESKEY_socketdir=/var/lib/pglab/run
 OCF_RESKEY_logfile=/var/lib/pglab/log
@@ -76,7 +77,7 @@ const std::vector<AgentCase> kCases = {
      .is_there = "curl -sf http://127.0.0.1:8082/",
      .kill = "pkill -9 -g $(ps -o pgid= $(cat /run/nginx-lab.pid))"},
     {.word = "OCF::pgsql::lab",
-     .is_there = "/usr/lib/postgresql/15/bin/psql -h /var/lib/pglab/run -p 5499 -U postgres -Atc "
+     .is_there = "/var/lib/pglab/bin/psql -h /var/lib/pglab/run -p 5499 -U postgres -Atc "
                  "'select 1' template1",
      .kill = "kill -9 -- -$(head -1 /var/lib/pglab/data/postmaster.pid)"},
 };

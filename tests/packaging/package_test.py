@@ -43,7 +43,7 @@ def repacked(package, version, directory):
     lines = control.read_text(encoding='utf-8').splitlines(keepends=True)
     control.write_text(''.join(f'Version: {version}\n' if line.startswith('Version:') else line
                                for line in lines), encoding='utf-8')
-    target = directory / f'ha-suite_{version}.deb'
+    target = directory / f'{package.name.split("_")[0]}_{version}.deb'
     machine.run('dpkg-deb', '--root-owner-group', '-Znone', '-b', tree, target)
     shutil.rmtree(tree)
     return target
@@ -192,8 +192,10 @@ def apt_upgrades_every_release(root):
             root.image.write(name, text, 0o600)
         root.image.write('/var/lib/ha-suite/generation', 'precious\n')
         before = root.field('Version')
+        paths = [name for name in root.dpkg('-L', 'ha-suite').split() if not name.startswith('/usr/share/doc')]
         root.apt_install('ha-suite.deb')
         after = root.field('Version')
+        root.image.chroot('stat', '--dereference', *(name for name in paths if '/man/' not in name))
         # apt installs a file of the same version too, but would never offer it.
         machine.run('dpkg', '--compare-versions', after, 'gt', before)
         check(root.state('ha-suite') == 'ii', f'after {release} it is {root.state("ha-suite")}')
@@ -302,6 +304,25 @@ def keep_leaves_an_admins_maintenance_alone(cluster):
     check(cluster.wait_for_owner() == owner, 'the group moved')
     check(cluster.in_maintenance(), 'the maintenance of an admin was ended')
     node.run('hactl', 'maintenance', 'off')
+
+
+@online
+def installing_over_each_release_keeps_the_group_running(cluster):
+    for release in releases():
+        for node in cluster.nodes.values():
+            node.run('dpkg', '--no-triggers', '--purge', 'ha-suite')
+            node.run('dpkg', '--no-triggers', '-i', f'/srv/test/{release}.deb')
+        owner = cluster.settle()
+        began = time.monotonic()
+        for node in cluster.nodes.values():
+            upgrade(node, 'later', NEW)
+        check(cluster.wait_for_owner() == owner, f'over {release}, the group moved')
+        for node in cluster.nodes.values():
+            master = node.show(c.UNIT, 'MainPID')
+            upgrade(node, 'keep', NEW)
+            check(node.show(c.UNIT, 'MainPID') != master, f'{release} was not restarted')
+            check(cluster.wait_for_owner() == owner, f'after {release}, the group moved')
+        check(not cluster.scripts(began), f'over {release}, the service was told {cluster.scripts(began)}')
 
 
 @online

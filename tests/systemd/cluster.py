@@ -83,6 +83,15 @@ def meson_install(build):
     return install
 
 
+def give_network(image):
+    """Also makes the image behave as a host that the test can follow."""
+    image.write('/etc/systemd/system/test-network.service', NETWORK_UNIT)
+    image.write('/etc/hosts', '127.0.0.1 localhost\n10.77.0.1 node1\n10.77.0.2 node2\n')
+    image.remove('/var/log/journal')
+    image.remove('/usr/sbin/policy-rc.d')
+    image.chroot('systemctl', 'enable', '--quiet', 'test-network.service')
+
+
 def make_image(install, scratch):
     """This machine with ha-suite installed, configured and enabled."""
     image = Image(scratch)
@@ -92,12 +101,9 @@ def make_image(install, scratch):
     image.write('/etc/ha.d/haresources', HARESOURCES)
     image.write('/etc/ha.d/authkeys', AUTHKEYS, 0o600)
     image.write('/etc/ha.d/resource.d/recorder', RECORDER, 0o755)
-    image.write('/etc/systemd/system/test-network.service', NETWORK_UNIT)
     image.write(f'/etc/systemd/system/{DAEMON}', DAEMON_UNIT)
-    image.write('/etc/hosts', '127.0.0.1 localhost\n10.77.0.1 node1\n10.77.0.2 node2\n')
-    image.remove('/var/log/journal')
-    image.remove('/usr/sbin/policy-rc.d')
-    image.chroot('systemctl', 'enable', '--quiet', 'test-network.service', UNIT)
+    give_network(image)
+    image.chroot('systemctl', 'enable', '--quiet', UNIT)
     image.freeze()
     return image
 
@@ -109,12 +115,15 @@ class Cluster:
         self.shared.mkdir()
         lay_cables()
         self.scratch = scratch
-        self.image = make_image(install, scratch / 'image')
+        self.image = make_image(install, scratch / 'image') if install else None
         self.watch = Watch(self.shared / 'events')
         self.nodes = {f'node{number}': self.make_host(f'node{number}', number) for number in (1, 2)}
 
+    def image_for(self, _number):
+        return self.image
+
     def make_host(self, name, number):
-        host = Node(name, number, self.image, self.scratch / name, self.shared)
+        host = Node(name, number, self.image_for(number), self.scratch / name, self.shared)
         host.write('/etc/test-network', f'NUMBER={number}\n')
         return host
 

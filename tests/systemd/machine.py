@@ -111,12 +111,13 @@ def overlay(lower, scratch, target):
 
 
 class Image:
-    """This machine's root with changes: mounted at `root` until frozen, then a lower layer."""
+    """A root, by default this machine's, with changes: mounted at `root` until frozen, then a lower layer."""
 
-    def __init__(self, scratch):
+    def __init__(self, scratch, base='/'):
         self.scratch = scratch
+        self.base = base
         self.root = scratch / 'root'
-        overlay(['/'], scratch, self.root)
+        overlay([base], scratch, self.root)
 
     def path(self, name):
         return self.root / name.lstrip('/')
@@ -221,7 +222,7 @@ class Node:
         self.unshare = None
         self.pid = 0
         self._followers = []
-        overlay([image.scratch / 'upper', '/'], scratch, self.root)
+        overlay([image.scratch / 'upper', image.base], scratch, self.root)
 
     def boot(self):
         self.cgroup.mkdir(exist_ok=True)

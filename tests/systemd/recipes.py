@@ -23,12 +23,16 @@ class Recipe:
         return re.search(rf'`\s*({re.escape(begins)}[^`]*)`', self.text)[1]
 
 
-def create_pair(cluster, recipe):
-    first, second = cluster.nodes.values()
-    for node in first, second:
+def forget_pair(cluster):
+    for node in cluster.nodes.values():
         node.run('systemctl', 'disable', '--now', '--quiet', c.UNIT)
         node.run('sh', '-c', 'cd /etc/ha.d; rm -rf ha.cf haresources authkeys /var/lib/ha-suite/* /run/init')
         node.run('ip', 'neighbour', 'flush', 'all')  # a test host gets new MAC addresses at each boot
+
+
+def create_pair(cluster, recipe):
+    first, second = cluster.nodes.values()
+    forget_pair(cluster)
     first.run('systemd-run', '--quiet', '--property=StandardOutput=file:/run/init', *recipe.shows('hactl init').split())
     line = cluster.poll(lambda: re.search(r'^ +hactl join .*', first.call('cat', '/run/init')[1], re.M), c.PATIENCE,
                         'hactl init prints its line')

@@ -595,6 +595,33 @@ def the_postgresql_of_debian_is_replicated_as_the_manual_says(cluster):
 
 
 @case
+def a_postgresql_with_the_layout_of_pgdgs_rpms_is_taken_from_its_unit(cluster):
+    first, second = cluster.nodes.values()
+    recipes.forget_pair(cluster)
+    version = max(first.run('ls', '/usr/lib/postgresql').split(), key=int)
+    programs, data = f'/usr/lib/postgresql/{version}/bin', f'/var/lib/pgsql/{version}/data'
+    unit = f'postgresql-{version}.service'
+    for node in first, second:
+        node.write(f'/etc/systemd/system/{unit}', '[Service]\nType=notify\nUser=postgres\nKillSignal=SIGINT\n'
+                   f'KillMode=mixed\nExecStart={programs}/postgres -D {data}\n[Install]\nWantedBy=multi-user.target\n')
+        node.run('sh', '-ec', f'''rm -rf /etc/postgresql/* /run/first-host
+            install -d -m 700 -o postgres /var/lib/pgsql /var/lib/pgsql/{version}
+            runuser -u postgres -- {programs}/initdb --no-sync --wal-segsize=1 --auth-local=peer {data}
+            echo 'logging_collector = on' >>{data}/postgresql.conf
+            systemctl enable --now {unit}''')
+    sql(first, 'create table t as select 1 as n')
+    first.run('systemd-run', '--quiet', '--property=StandardOutput=file:/run/first-host', 'hactl', 'init',
+              '--replicated', 'postgresql', '--address', f'{c.ADDRESS}/24')
+    second.call(*invitation(first))
+    wait_for_two_copies(cluster, first)
+    first.run('hactl', 'move', 'db', second.name)
+    check(sql(second, 'select n from t') == ['1'], 'the row is lost')
+    for node in first, second:
+        state = node.show(unit, 'ActiveState'), node.show(unit, 'UnitFileState')
+        check(state == ('inactive', 'disabled'), f'{unit} on {node.name} is {state}')
+
+
+@case
 def the_first_five_minutes_work_as_the_readme_says(cluster):
     recipes.play_the_first_five_minutes(cluster)
 

@@ -131,6 +131,10 @@ def make_initramfs(build, kernel, root, archive, init=None, modules=MODULES):
     put_modules(kernel, root, modules)
     (root / 'etc/passwd').write_text('root:x:0:0::/root:/bin/sh\nhacluster:x:101:101::/:/bin/false\n')
     (root / 'etc/group').write_text('root:x:0:\nhaclient:x:101:\n')
+    pack(root, archive)
+
+
+def pack(root, archive):
     names = subprocess.run(['find', '.', '-print0'], cwd=root, capture_output=True, check=True)
     with open(archive, 'wb') as out:
         subprocess.run(['cpio', '--quiet', '-0', '-o', '-H', 'newc', '-R', '0:0'], cwd=root,

@@ -15,20 +15,20 @@ KEEPALIVED = '''vrrp_instance VI {
 }
 '''
 
-# Each line has the exit code that it must give. The pair has no data, fence device or routed address.
+# Each line has the exit code that it must give. The pair has no data, alerts, fence device or routed address.
 CALLS = [
     (0, 'status --check --wait'), (0, 'help move'), (0, 'why'), (0, 'explain deadtime'), (0, 'keygen'),
     (0, 'check'), (0, 'diff'), (0, 'net --seconds 1'), (0, 'timeline'), (0, 'loglevel'), (0, 'reload'),
-    (0, 'health'), (0, 'health test'), (0, 'notify test'), (0, 'cleanup'), (0, 'rehearse --dry-run'),
+    (0, 'health'), (0, 'health test'), (3, 'notify test'), (0, 'cleanup'), (0, 'rehearse --dry-run'),
     (0, 'import /root/keepalived.conf --peer node2 --print'), (6, 'bgp frr'),
     (0, 'init --peer node2 --address 10.77.0.9/24 --config-dir /root/other'), (3, 'join 127.0.0.1 secret'),
-    (0, 'data'), (3, 'data rebuild nginx --yes'), (3, 'data force nginx --yes'), (3, 'quorum ignore'),
-    (3, 'fence node2'), (3, 'fence test node2'), (3, 'fence confirm node2'), (0, 'fence history'),
+    (0, 'data'), (3, 'data rebuild nginx --yes'), (3, 'data force nginx --yes'), (0, 'quorum ignore'),
+    (3, 'fence node2'), (3, 'fence test node2'), (3, 'fence confirm node2'), (3, 'fence history'),
     (0, 'standby nginx'), (0, 'takeover --group nginx'), (0, 'standby --stay'), (0, 'active'),
     (0, 'move nginx node2'), (0, 'move nginx --back'), (0, 'failback'), (2, 'standby all --group nginx'),
     (0, 'maintenance on'), (0, 'maintenance off'), (0, 'key rotate'), (0, 'witness add 10.77.0.3'),
     (0, 'witness remove'), (0, 'apply'), (0, 'status --check --wait'),
-    (0, 'node add node3 --dry-run'), (3, 'node remove node2 --dry-run'), (124, 'events'),
+    (0, 'node add node3 --dry-run'), (0, 'node remove node2 --dry-run'), (124, 'events'),
 ]
 
 

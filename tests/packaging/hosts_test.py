@@ -113,7 +113,7 @@ def rpm_installs_upgrades_and_removes(cluster):
     node, peer = cluster.nodes.values()
     node.run('apt', 'install', 'rpm')
     node.run('dpkg', '--purge', 'ha-suite')
-    node.run('userdel', 'hareader')
+    node.run('sed', '-i', '/^hareader:/d', '/etc/passwd')
     node.run('rpm', '--import', f'{PACKAGES}/ha-suite.asc')
 
     def rpm(words):

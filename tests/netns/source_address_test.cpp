@@ -172,6 +172,18 @@ TEST_F(SourceAddress, WithoutADefaultRouteThereItIsRefused) {
     EXPECT_EQ(source("stop").code, 0);
 }
 
+TEST_F(SourceAddress, TablesHaveTheirNamesWithoutEtcRtTables) {
+    must("ip route add default via 10.0.0.254 dev eth0 table 77");
+    for (const std::string table : {"main", "uplink"})
+        must(
+            "unshare --mount sh -ec 'mount -t tmpfs none /etc; mkdir -p /etc/iproute2/rt_tables.d;"
+            "echo 77 uplink >/etc/iproute2/rt_tables.d/own.conf; OCF_RESOURCE_INSTANCE=$0 "
+            "OCF_RESKEY_table=$0 OCF_RESKEY_ipaddress=10.0.0.5 " HB_AGENT " IPsrcaddr start' " +
+            table);
+    EXPECT_EQ(routes("route"), kSet);
+    EXPECT_THAT(routes("route show table 77"), HasSubstr("src 10.0.0.5"));
+}
+
 TEST_F(SourceAddress, ADestinationATableAndSeveralHopsAreUnderstood) {
     must(
         "ip route add 192.0.2.0/24 metric 3 table 77 nexthop via 10.0.0.254 dev eth0 "

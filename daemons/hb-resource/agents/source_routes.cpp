@@ -13,8 +13,12 @@
 #include <algorithm>
 #include <array>
 #include <cstring>
+#include <filesystem>
+#include <fstream>
+#include <sstream>
 #include <system_error>
 
+#include "common/base/text.hpp"
 #include "common/net/netlink.hpp"
 
 namespace hb::agent {
@@ -152,8 +156,34 @@ int on_refusal(sockaddr_nl*, nlmsgerr* error, void* refused) noexcept {
     return NL_STOP;
 }
 
+// From version 6.5 on, iproute2 keeps its own names below /usr, and /etc has only the admin's.
+// libnl cannot read these files, because it forgets all names at each file, even at a missing one.
+std::optional<std::uint32_t> number_in_iproute2(const std::string& name, const std::string& list) {
+    namespace fs = std::filesystem;
+    std::vector<fs::path> files;
+    std::error_code missing;
+    for (const char* directory : {"/etc/iproute2/", "/usr/share/iproute2/", "/usr/lib/iproute2/"}) {
+        for (const fs::path& file : fs::directory_iterator(directory + list + ".d", missing))
+            if (file.extension() == ".conf") files.push_back(file);
+        files.emplace_back(directory + list);
+    }
+    for (const fs::path& file : files) {
+        std::ifstream lines(file);
+        for (std::string line; std::getline(lines, line);) {
+            std::string number;
+            std::string word;
+            std::istringstream(line) >> number >> word;
+            if (word != name || number.starts_with('#')) continue;
+            return number.starts_with("0x") ? whole_number<std::uint32_t>(number.substr(2), 16)
+                                            : whole_number<std::uint32_t>(number);
+        }
+    }
+    return std::nullopt;
+}
+
 template <typename F>
-std::optional<std::uint32_t> number_of(const std::string& name, F&& look_up, std::uint32_t most) {
+std::optional<std::uint32_t> number_of(const std::string& name, const char* list, F&& look_up,
+                                       std::uint32_t most) {
     if (!name.empty() && name.find_first_not_of("0123456789") == std::string::npos) {
         std::uint64_t number = 0;
         for (const char digit : name)
@@ -162,6 +192,8 @@ std::optional<std::uint32_t> number_of(const std::string& name, F&& look_up, std
         if (number > most) return std::nullopt;
         return static_cast<std::uint32_t>(number);
     }
+    if (const auto listed = number_in_iproute2(name, list); listed && *listed <= most)
+        return listed;
     const int number = look_up(name.c_str());
     if (number < 0) return std::nullopt;
     return static_cast<std::uint32_t>(number);
@@ -171,15 +203,11 @@ std::optional<std::uint32_t> number_of(const std::string& name, F&& look_up, std
 
 std::optional<std::uint32_t> table_number(const std::string& name) {
     if (name.empty()) return RT_TABLE_MAIN;
-    for (const char* directory : {"/usr/share/iproute2", "/etc/iproute2"})
-        (void)rtnl_route_read_table_names(fmt::format("{}/rt_tables", directory).c_str());
-    return number_of(name, rtnl_route_str2table, 0xffffffffU);
+    return number_of(name, "rt_tables", rtnl_route_str2table, 0xffffffffU);
 }
 
 std::optional<std::uint8_t> protocol_number(const std::string& name) {
-    for (const char* directory : {"/usr/share/iproute2", "/etc/iproute2"})
-        (void)rtnl_route_read_protocol_names(fmt::format("{}/rt_protos", directory).c_str());
-    const auto number = number_of(name, rtnl_route_str2proto, 0xff);
+    const auto number = number_of(name, "rt_protos", rtnl_route_str2proto, 0xff);
     if (!number) return std::nullopt;
     return static_cast<std::uint8_t>(*number);
 }

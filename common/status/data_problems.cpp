@@ -199,14 +199,18 @@ class DataSearch {
                                     node, shown_),
                         "wait for the resync; 'hactl data' shows its progress");
         if (report.entry.is_relearned && data_.record.names(copy.node) &&
-            !data_.record.yielded.contains(copy.node))
-            return warn(
-                "data-needs-admin",
-                fmt::format("{} has lost track of which copies of {} are up to date, so the "
-                            "cluster cannot choose the newer copy",
-                            node, shown_),
-                fmt::format("run 'hactl data force {}' on the node that has the newer copy",
-                            shown_));
+            !data_.record.yielded.contains(copy.node)) {
+            warn("data-needs-admin",
+                 fmt::format("{} has lost track of which copies of {} are up to date, so the "
+                             "cluster cannot choose the newer copy",
+                             node, shown_),
+                 fmt::format("run 'hactl data force {}' on the node that has the newer copy",
+                             shown_));
+            // A new replica is in this state until it has saved the primary's record.
+            if (data_.primary() != nullptr)
+                allow(fmt::format("{} is recording which copies of {} are in sync", node, shown_));
+            return;
+        }
         if (report.problem.empty()) return;
         warn("data-trouble",
              fmt::format("the replication of {} has a problem on {}: {}", shown_, node,

@@ -612,8 +612,8 @@ def a_postgresql_with_the_layout_of_pgdgs_rpms_is_taken_from_its_unit(cluster):
     sql(first, 'create table t as select 1 as n')
     first.run('systemd-run', '--quiet', '--property=StandardOutput=file:/run/first-host', 'hactl', 'init',
               '--replicated', 'postgresql', '--address', f'{c.ADDRESS}/24')
-    second.call(*invitation(first))
-    wait_for_two_copies(cluster, first)
+    _, said = second.call(*invitation(first))
+    check('hactl data force' not in said, said)
     first.run('hactl', 'move', 'db', second.name)
     check(sql(second, 'select n from t') == ['1'], 'the row is lost')
     for node in first, second:

@@ -21,6 +21,7 @@ namespace {
 // A shorter body is read to its end, so that the server logs no broken connection.
 constexpr std::size_t kEnoughBody = std::size_t{64} * 1024;
 constexpr long kBundleSeconds = 60;  // until the bundle of authorities is read again
+constexpr long kHttpVersion = CURL_HTTP_VERSION_1_1;  // older headers make it an enumerator
 constexpr const char* kNoText = nullptr;
 
 // OpenSSL's X509_V_ERR_* for an issuer that is not in the store.
@@ -104,7 +105,7 @@ class HttpChecks::Transfer final : public RunningCheck {
         }
         set(CURLOPT_HTTPHEADER, headers_);
         set(CURLOPT_USERAGENT, "ha-suite");
-        set(CURLOPT_HTTP_VERSION, long{CURL_HTTP_VERSION_1_1});
+        set(CURLOPT_HTTP_VERSION, kHttpVersion);
         set(CURLOPT_PATH_AS_IS, 1L);
     }
 

@@ -22,7 +22,7 @@ endforeach
 readers = []
 foreach folder, names : {
   'common': ['log/format', 'status/downtime', 'status/incident', 'status/incident_html', 'runtime/interface_names'],
-  'daemons/hb-drbd': ['events', 'options'],
+  'daemons/hb-drbd': ['events', 'options', 'orders'],
   'daemons/hb-health': ['answers', 'dns_verdict'],
   'daemons/hb-postgresql': ['config_text', 'history', 'server_files'],
   'daemons/hb-web': ['content_policy', 'http_reply', 'incidents', 'page', 'page_cards', 'page_history'],

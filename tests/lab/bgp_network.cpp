@@ -99,9 +99,8 @@ std::string BgpNetwork::start_script(const std::string& config) const {
     if (!is_frr())
         return "install -d -o bird -g bird /run/bird; /usr/sbin/bird -u bird -g bird -c " + config;
     return fmt::format(
-        "install -d -o frr -g frr /run/frr; for daemon in $(ls /usr/lib/frr | grep -x mgmtd) "
-        "zebra {} bgpd; do "
-        "/usr/lib/frr/$daemon -d -P 0 -f /dev/null; done; vtysh -f {}",
+        "install -d -o frr -g frr /run/frr; cd /usr/lib/frr; [ ! -e mgmtd ] || ./mgmtd -d -P 0; "
+        "for daemon in zebra {} bgpd; do ./$daemon -d -P 0 -f /dev/null; done; vtysh -f {}",
         options_.bfd ? "bfdd" : "", config);
 }
 

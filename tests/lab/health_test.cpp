@@ -132,7 +132,7 @@ certificate() {  # FILE AUTHORITY NAME DAYS
     cat $1.crt $1.key > $1.pem
 }
 certificate good known www.example.org 30
-certificate old known www.example.org -1
+certificate old known www.example.org 0
 certificate other known mail.example.org 30
 certificate foreign strange www.example.org 30
 )";

@@ -2,6 +2,7 @@
 // recipes that need systemd are played by tests/systemd/recipes.py.
 #include "tests/lab/database_test.hpp"
 #include "tests/lab/recipe.hpp"
+#include "tests/lab/replicated_postgresql.hpp"
 
 namespace hb::lab {
 namespace {
@@ -46,7 +47,13 @@ TEST_F(DatabaseRecipe, a_database_on_a_shared_disk) {
             command.replace(at, kDisk.size(), "/var/lib/lab/shared");
         creation += command + "\n";
     }
-    run_database(line.substr(line.rfind(' ') + 1), creation);
+    const auto with_own_version = [](std::string text) {
+        constexpr std::string_view kOfRecipe = "/usr/lib/postgresql/15/bin";
+        for (auto at = text.find(kOfRecipe); at != text.npos; at = text.find(kOfRecipe, at + 1))
+            text.replace(at, kOfRecipe.size(), ReplicatedPostgresql::programs());
+        return text;
+    };
+    run_database(with_own_version(line.substr(line.rfind(' ') + 1)), with_own_version(creation));
     node(1).power_off();
     wait_served_by(2);
 }

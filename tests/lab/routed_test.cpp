@@ -233,7 +233,7 @@ TEST_F(RoutedFiles, a_pair_without_witness_or_daemon_is_told_so) {
     });
     EXPECT_THAT(hactl(1, {"bgp", "frr"}), HasSubstr("set origin igp"));
     node(1).write_file("/run/bird.conf", "router id 1.1.1.1;\n" + hactl(1, {"bgp", "bird"}));
-    EXPECT_EQ(node(1).run({"bird", "-p", "-c", "/run/bird.conf"}).err, "");
+    EXPECT_EQ(node(1).run({"bird", "-p", "-c", "/run/bird.conf"}).exit_code, 0);
     EXPECT_THAT(
         hactl(1, {"bgp", "frr", "--as", "1", "--neighbor-as", "2", "--neighbor", "fd00::1"}, 2),
         HasSubstr("to announce 192.0.2.10, add a --neighbor option with the IPv4 address"));

@@ -7,6 +7,7 @@
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -140,7 +141,8 @@ TEST(SyscallFilter, DebugNamesTheCall) {
         PrivilegePlan plan = somebody(SyscallProfile::kChannels);
         plan.explain_denied = true;
         if (!drop_privileges(plan)) return 1;
-        ::fork();
+        // From glibc 2.41 on, fork() blocks all signals, and so the one that explains.
+        ::syscall(SYS_clone, SIGCHLD, 0, 0, 0, 0);
         return 2;
     });
     ::close(ends[1]);

@@ -3,11 +3,15 @@
 #include <sys/socket.h>
 
 #include <array>
+#include <cerrno>
+#include <cstring>
 
 #include "common/base/text.hpp"
 
 namespace hb::postgresql {
 namespace {
+
+constexpr const char* kFirewallHint = "; if that host is up, open the port in its firewall";
 
 void note_warning(void* warning, const PGresult* notice) noexcept {
     const char* severity = PQresultErrorField(notice, PG_DIAG_SEVERITY_NONLOCALIZED);
@@ -47,7 +51,8 @@ Connection::Connection(const Settings& parameters, std::string peer, Millisecond
         if (step == PGRES_POLLING_FAILED) fail_with(PQerrorMessage(handle_.get()));
         if (!deadline.await(PQsocket(handle_.get()),
                             step == PGRES_POLLING_READING ? POLLIN : POLLOUT))
-            fail("{} did not answer within {} s", peer_, limit_ / 1s);
+            fail("{} did not answer within {} s{}", peer_, limit_ / 1s,
+                 PQstatus(handle_.get()) == CONNECTION_STARTED ? kFirewallHint : "");
         if (parameters.contains("passfile") && asks_for_bare_password(handle_.get()))
             fail("{} asks for the password without SCRAM, which no primary of ha-suite does",
                  peer_);
@@ -65,7 +70,8 @@ void Connection::fail_with(const char* message) const {
             text.remove_prefix(at + start.size());
     if (was_open_ && PQstatus(handle_.get()) == CONNECTION_BAD)
         throw ConnectionLost(fmt::format("the connection to {} was lost ({})", peer_, text));
-    fail("{} {} failed ({})", was_open_ ? "a query to" : "the connection to", peer_, text);
+    fail("{} {} failed ({}){}", was_open_ ? "a query to" : "the connection to", peer_, text,
+         text == std::strerror(EHOSTUNREACH) ? kFirewallHint : "");
 }
 
 void Connection::send(const std::string& statements) {

@@ -188,7 +188,7 @@ void carry_out(Call call) {
         enter_instance(call.instance, call.options, looks ? Access::kLook : Access::kChange);
     const auto problem = instance.missing.empty() ? mistake : instance.missing;
     if (call.action == "check")
-        fmt::print("{}", proof_warning(instance));
+        fmt::print("{}", problem.empty() ? proof_warning(instance) : problem + "\n");
     else if (looks)
         fmt::print("{}", status_text(instance, problem));
     else if (!instance.missing.empty() && !ends)

@@ -4,6 +4,7 @@
     driver_test.py PROGRAM [CASE]...
 """
 import os
+import pathlib
 import signal
 import subprocess
 import sys
@@ -718,9 +719,12 @@ def clusters_of_debian():
     same(a.sql(ROWS), '1')
     a.do('stop')
     has(a.sh('pg_lsclusters'), 'down')
+    hook = pathlib.Path(__file__).resolve().parents[2] / 'debian/pg_upgradecluster/ha-suite'
+    same(a.sh(f'for name in main other; do "{hook}" 14 $name {a.version} init || echo $name; done'), 'main')
     absent = next(version for version in range(15, 19) if not (VERSIONS / str(version)).exists())
     a.instance = f'{absent}/main'
     has(a.status()['problem'], f'apt install postgresql-{absent}')
+    has(a.do('check'), f'apt install postgresql-{absent}')
 
 
 def with_control_format(control, number):

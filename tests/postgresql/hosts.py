@@ -110,7 +110,7 @@ class Host:
 
     def sh(self, command, as_postgres=False):
         done = subprocess.run([*(self.as_postgres() if as_postgres else self.enter), 'sh', '-ec', command],
-                              env={'PATH': f'{self.bin}:/usr/sbin:/usr/bin:/sbin:/bin'},
+                              env={'PATH': f'{self.bin}:/usr/sbin:/usr/bin:/sbin:/bin', 'PGHOST': '/run/postgresql'},
                               capture_output=True, text=True, timeout=PATIENCE)
         assert done.returncode == 0, f'{self.name}: {command}: {done.stdout}{done.stderr}'
         return done.stdout.strip()

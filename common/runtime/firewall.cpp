@@ -26,7 +26,10 @@ std::string firewall_advice(Firewall firewall, const std::set<std::string>& open
         for (const std::string& opening : openings)
             command += fmt::format("firewall-cmd --permanent --add-{}={} && ",
                                    opening.contains('/') ? "port" : "service", opening);
-        command += "firewall-cmd --reload";
+        command +=
+            "firewall-cmd --reload\n\nThis opens the default zone. If 'firewall-cmd "
+            "--get-active-zones' shows the interface in another zone, add --zone=ZONE after "
+            "--permanent.";
     }
     return fmt::format("{} is active on this host. If you have not yet done so, run:\n\n  {}\n\n",
                        firewall == Firewall::kUfw ? "ufw" : "firewalld", command);

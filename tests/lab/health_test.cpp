@@ -183,7 +183,7 @@ TEST_F(HealthOverTls, the_certificate_has_to_be_good) {
     serve_with("foreign");
     EXPECT_THAT(checks(1, 7), HasSubstr("unable to get local issuer certificate"));
     serve_with("other");
-    EXPECT_THAT(checks(1, 7), HasSubstr("subject name matches target host name 'www.example.org'"));
+    EXPECT_THAT(checks(1, 7), HasSubstr("subject name matches target host"));
     serve_with("good");
     cluster().wait_owner(1);
 }

@@ -84,7 +84,10 @@ std::optional<DataPosition> parse_data_position(std::string_view text) {
 }
 
 bool is_later(const DataPosition& one, const DataPosition& other) {
-    return std::tie(one.timeline, one.offset) > std::tie(other.timeline, other.offset);
+    // The token breaks a tie between two branches. Otherwise each node would keep its own position,
+    // and the two would take turns at being promoted.
+    return std::tie(one.timeline, one.offset, one.token) >
+           std::tie(other.timeline, other.offset, other.token);
 }
 
 std::string history_lines(const DataHistory& history) {

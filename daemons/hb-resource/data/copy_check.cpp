@@ -79,12 +79,18 @@ bool CopyCheck::is_undecided(const DataFacts& facts) const {
 }
 
 std::optional<Kinship> CopyCheck::beside_partner(const DataFacts& facts) const {
-    const DataReport* const said = report_of_partner(facts);
-    if (said == nullptr || !said->history || !said->entry.is_member(facts.partner()->node) ||
+    const DataPeer* const other = facts.partner();
+    const DataReport* const said = other == nullptr ? nullptr : other->report;
+    if (said == nullptr || !said->history || !said->entry.is_member(other->node) ||
         said->lineage != facts.record().lineage || !facts.is_member() || !is_ours(facts))
         return std::nullopt;
     const std::optional<DataHistory> history = resting_history();
-    return history ? std::optional(kinship(*history, *said->history)) : std::nullopt;
+    if (!history) return std::nullopt;
+    const Kinship found = kinship(*history, *said->history);
+    // A fork is still there while a renewed record is on its way to the other node.
+    const bool lasts =
+        found == Kinship::kForeignFork && said->entry.record.id.era == facts.record().id.era;
+    return lasts || facts.agreeing(*other) != nullptr ? std::optional(found) : std::nullopt;
 }
 
 bool CopyCheck::awaits_consent() const {

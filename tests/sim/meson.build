@@ -55,6 +55,11 @@ test('sim_handover', ha_sim, args: ['--jobs', '1', '--profile', 'witness-handove
 # Replicated data, with a witness, with fencing, with three nodes, and with none of these.
 test('sim_data', ha_sim, args: ['--jobs', '1', '--profile', 'data', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
 test('sim_rollbacks', ha_sim, args: ['--jobs', '1', '--profile', 'data-rollbacks', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
+# Rare histories: two branches that end at one position, a fork while the record is renewed, and a
+# move in a view that the coordinator never saw.
+test('sim_equal_branches', ha_sim, args: ['--profile', 'data-rollbacks', '--seeds', '40137..40137'], suite: 'sim')
+test('sim_fork_and_renewal', ha_sim, args: ['--profile', 'data-rollbacks', '--seeds', '59805..59805'], suite: 'sim')
+test('sim_move_while_apart', ha_sim, args: ['--seeds', '28443..28443'], suite: 'sim')
 test('sim_drbd', ha_sim, args: ['--jobs', '1', '--profile', 'drbd', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
 test('sim_routed', ha_sim, args: ['--jobs', '1', '--profile', 'routed', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
 # These seeds take longer than others; they reach the code for large clusters.

@@ -30,12 +30,12 @@ for n in 1 2; do
     ip -n node$n address add 10.1.1.$n/24 broadcast + dev eth0
     ip -n node$n link set eth0 up
     ip -n node$n link set lo up
-    nsenter -n/var/run/netns/node$n /usr/lib/ha-suite/hb-master --node node$n --log stderr \
+    nsenter -n/run/netns/node$n /usr/lib/ha-suite/hb-master --node node$n --log stderr \
         --state-dir /var/lib/node$n --run-dir /run/node$n 2>&1 | tee -a /run/log &
 done
 
 await_owner() {
-    until ip -n "$1" address | grep -q 10.1.1.100/ && wget -qT 10 -O /dev/null http://10.1.1.100:9694/; do
+    until ip -n "$1" address | grep -q 10.1.1.100/ && timeout 10 wget -qO /dev/null http://10.1.1.100:9694/; do
         sleep 1
     done
     echo "VM: $1 serves on $(uname -m)"

@@ -33,7 +33,7 @@ def make_machine(package, scratch):
     unpack_debian(kernel, ['linux-image-cloud-arm64'])
     subprocess.run(['dpkg-deb', '-x', package, root], check=True)
     shutil.rmtree(root / 'usr/share')
-    for directory in 'proc', 'sys', 'dev', 'run', 'var/run':
+    for directory in 'proc', 'sys', 'dev', 'run':
         (root / directory).mkdir(exist_ok=True)
     for name, text in ACCOUNTS.items():
         (root / 'etc' / name).write_text(text)

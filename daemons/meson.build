@@ -1,7 +1,7 @@
 common_sources += files('hb-comm/probes/ping_packet.cpp')  # it is fuzzed
-common_sources += files('hb-master/file_rules.cpp')  # so is this
+common_sources += files('hb-master/change/file_rules.cpp')  # so is this
 common_sources += files('hb-health/process_name.cpp')  # and this
-common_sources += files('hb-master/data_file.cpp', 'hb-master/marks_file.cpp', 'hb-resource/data/driver.cpp')  # and these
+common_sources += files('hb-master/state/data_file.cpp', 'hb-master/state/marks_file.cpp', 'hb-resource/data/driver.cpp')  # and these
 common_sources += files('hb-bgp/bird.cpp', 'hb-bgp/dialect.cpp', 'hb-bgp/frr.cpp')  # and these
 
 # What decides, and the shells around it: no socket, no clock, no libevent. The simulator links it.
@@ -58,9 +58,9 @@ core_sources += files(
   'hb-ipfail/ipfail_core.cpp', 'hb-ipfail/ipfail_daemon.cpp',
   'hb-fence/fence_core.cpp', 'hb-fence/fence_core_desk.cpp', 'hb-fence/fence_daemon.cpp',
   'hb-witness/witness_core.cpp',
-  'hb-master/reload_core.cpp', 'hb-master/supervisor_core.cpp', 'hb-master/watchdog_core.cpp',
-  'hb-master/silence_core.cpp', 'hb-master/supervisor.cpp', 'hb-master/reload.cpp',
-  'hb-master/file_orders.cpp', 'hb-master/file_store.cpp',
+  'hb-master/change/reload_core.cpp', 'hb-master/supervisor_core.cpp', 'hb-master/watchdog/watchdog_core.cpp',
+  'hb-master/silence_core.cpp', 'hb-master/supervisor.cpp', 'hb-master/change/reload.cpp',
+  'hb-master/change/file_orders.cpp', 'hb-master/change/file_store.cpp',
 )
 
 # What carries it out.
@@ -123,15 +123,15 @@ daemon_sources += files(
   'hb-web/content_policy.cpp', 'hb-web/page_cards.cpp', 'hb-web/page_history.cpp',
   'hb-web/http_reply.cpp', 'hb-web/incident_file.cpp', 'hb-web/incidents.cpp', 'hb-web/main.cpp',
   'hb-web/incident_writer.cpp', 'hb-web/metrics.cpp', 'hb-web/page.cpp', 'hb-web/web_server.cpp',
-  'hb-master/call_record.cpp', 'hb-master/clients.cpp', 'hb-master/needed_capabilities.cpp',
-  'hb-master/daemon_process.cpp', 'hb-master/host_files.cpp', 'hb-master/new_addresses.cpp',
-  'hb-master/host_disk.cpp', 'hb-master/history_store.cpp', 'hb-master/data_store.cpp', 'hb-master/mark_store.cpp',
-  'hb-master/generation_store.cpp', 'hb-master/log_control.cpp', 'hb-master/log_files.cpp',
+  'hb-master/state/call_record.cpp', 'hb-master/clients.cpp', 'hb-master/needed_capabilities.cpp',
+  'hb-master/daemon_process.cpp', 'hb-master/change/host_files.cpp', 'hb-master/new_addresses.cpp',
+  'hb-master/change/host_disk.cpp', 'hb-master/state/history_store.cpp', 'hb-master/state/data_store.cpp', 'hb-master/state/mark_store.cpp',
+  'hb-master/state/generation_store.cpp', 'hb-master/log_control.cpp', 'hb-master/log_files.cpp',
   'hb-master/main.cpp', 'hb-master/master_daemon.cpp',
-  'hb-master/host_settings.cpp', 'hb-master/run_lock.cpp', 'hb-master/serial_device.cpp',
-  'hb-master/start.cpp', 'hb-master/suite.cpp', 'hb-master/watchdog_device.cpp',
-  'hb-master/watchdog_shell.cpp', 'hb-master/witness_address.cpp', 'hb-master/stop_time_store.cpp', 'hb-master/upgrade_watch.cpp',
-  'hb-master/files_watch.cpp', 'hb-master/trouble_watch.cpp', 'hb-message/command_pipe.cpp',
+  'hb-master/change/host_settings.cpp', 'hb-master/run_lock.cpp', 'hb-master/serial_device.cpp',
+  'hb-master/start.cpp', 'hb-master/suite.cpp', 'hb-master/watchdog/watchdog_device.cpp',
+  'hb-master/watchdog/watchdog_shell.cpp', 'hb-master/state/witness_address.cpp', 'hb-master/state/stop_time_store.cpp', 'hb-master/upgrade_watch.cpp',
+  'hb-master/change/files_watch.cpp', 'hb-master/trouble_watch.cpp', 'hb-message/command_pipe.cpp',
   'hb-message/outbox.cpp', 'hb-notify/program_record.cpp', 'hb-role/role_memory.cpp', 'hb-web/healthz.cpp',
   'skeleton/supervisor_link.cpp',
   'control/client.cpp', 'hb-master/errands.cpp',

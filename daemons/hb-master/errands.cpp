@@ -8,7 +8,7 @@
 
 #include "common/base/text.hpp"
 #include "common/config/rehearsal_note.hpp"
-#include "daemons/hb-master/host_disk.hpp"
+#include "daemons/hb-master/change/host_disk.hpp"
 
 namespace hb::master {
 namespace {

@@ -16,11 +16,11 @@
 #include "common/config/secrets.hpp"
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/privileges.hpp"
-#include "daemons/hb-master/files_watch.hpp"
-#include "daemons/hb-master/generation_store.hpp"
-#include "daemons/hb-master/host_disk.hpp"
+#include "daemons/hb-master/change/files_watch.hpp"
+#include "daemons/hb-master/change/host_disk.hpp"
 #include "daemons/hb-master/master_daemon.hpp"
 #include "daemons/hb-master/start.hpp"
+#include "daemons/hb-master/state/generation_store.hpp"
 #include "daemons/programs.hpp"
 
 namespace hb::master {

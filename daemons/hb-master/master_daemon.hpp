@@ -15,16 +15,16 @@
 #include "common/runtime/background_writer.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/events.hpp"
-#include "daemons/hb-master/call_record.hpp"
+#include "daemons/hb-master/change/host_files.hpp"
+#include "daemons/hb-master/change/host_settings.hpp"
 #include "daemons/hb-master/errands.hpp"
-#include "daemons/hb-master/host_files.hpp"
-#include "daemons/hb-master/host_settings.hpp"
 #include "daemons/hb-master/log_control.hpp"
+#include "daemons/hb-master/state/call_record.hpp"
 #include "daemons/hb-master/suite.hpp"
 #include "daemons/hb-master/supervisor.hpp"
 #include "daemons/hb-master/trouble_watch.hpp"
 #include "daemons/hb-master/upgrade_watch.hpp"
-#include "daemons/hb-master/watchdog_shell.hpp"
+#include "daemons/hb-master/watchdog/watchdog_shell.hpp"
 
 namespace hb::master {
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "daemons/hb-master/watchdog_core.hpp"
+#include "daemons/hb-master/watchdog/watchdog_core.hpp"
 
 namespace hb::master {
 

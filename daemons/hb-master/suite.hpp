@@ -11,13 +11,13 @@
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/sealed_text.hpp"
 #include "daemons/hb-master/daemon_process.hpp"
-#include "daemons/hb-master/data_store.hpp"
-#include "daemons/hb-master/history_store.hpp"
-#include "daemons/hb-master/mark_store.hpp"
 #include "daemons/hb-master/start.hpp"
-#include "daemons/hb-master/stop_time_store.hpp"
+#include "daemons/hb-master/state/data_store.hpp"
+#include "daemons/hb-master/state/history_store.hpp"
+#include "daemons/hb-master/state/mark_store.hpp"
+#include "daemons/hb-master/state/stop_time_store.hpp"
+#include "daemons/hb-master/state/witness_address.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"
-#include "daemons/hb-master/witness_address.hpp"
 
 namespace hb::master {
 

@@ -1,7 +1,7 @@
 // The status of a driver, which repeats what a database says, and the files of records and marks.
 #include "common/base/assert.hpp"
-#include "daemons/hb-master/data_file.hpp"
-#include "daemons/hb-master/marks_file.hpp"
+#include "daemons/hb-master/state/data_file.hpp"
+#include "daemons/hb-master/state/marks_file.hpp"
 #include "daemons/hb-resource/data/driver.hpp"
 
 int fuzz_data(const std::uint8_t* data, std::size_t size) {

@@ -7,7 +7,7 @@
 #include "common/config/parser.hpp"
 #include "common/config/rehearsal_note.hpp"
 #include "common/wire/sealed_text.hpp"
-#include "daemons/hb-master/file_rules.hpp"
+#include "daemons/hb-master/change/file_rules.hpp"
 
 int fuzz_sealed_files(const std::uint8_t* data, std::size_t size) {
     using namespace hb;

@@ -12,9 +12,9 @@
 
 #include "common/config/cluster_change.hpp"
 #include "common/status/incident.hpp"
-#include "daemons/hb-master/data_file.hpp"
-#include "daemons/hb-master/file_rules.hpp"
-#include "daemons/hb-master/generation_store.hpp"
+#include "daemons/hb-master/change/file_rules.hpp"
+#include "daemons/hb-master/state/data_file.hpp"
+#include "daemons/hb-master/state/generation_store.hpp"
 #include "daemons/hb-postgresql/config_text.hpp"
 #include "daemons/hb-witness/witness_store.hpp"
 

@@ -7,7 +7,7 @@
 
 #include <string>
 
-#include "daemons/hb-master/file_orders.hpp"
+#include "daemons/hb-master/change/file_orders.hpp"
 
 namespace hb::sim {
 

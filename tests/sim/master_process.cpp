@@ -7,7 +7,7 @@
 #include "common/base/watchdog_times.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/reload_plan.hpp"
-#include "daemons/hb-master/marks_file.hpp"
+#include "daemons/hb-master/state/marks_file.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/resource_process.hpp"
 

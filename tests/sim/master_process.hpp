@@ -13,10 +13,10 @@
 #include <set>
 #include <vector>
 
-#include "daemons/hb-master/file_orders.hpp"
+#include "daemons/hb-master/change/file_orders.hpp"
 #include "daemons/hb-master/silence_core.hpp"
 #include "daemons/hb-master/supervisor.hpp"
-#include "daemons/hb-master/watchdog_core.hpp"
+#include "daemons/hb-master/watchdog/watchdog_core.hpp"
 #include "tests/sim/master_files.hpp"
 #include "tests/sim/node.hpp"
 #include "tests/sim/process.hpp"

@@ -10,7 +10,7 @@
 #include "common/config/find_agent.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/state_file.hpp"
-#include "daemons/hb-master/data_file.hpp"
+#include "daemons/hb-master/state/data_file.hpp"
 #include "daemons/hb-resource/data/driver.hpp"
 
 namespace hb::hactl {

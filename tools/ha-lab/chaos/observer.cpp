@@ -7,7 +7,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "daemons/hb-master/generation_store.hpp"
+#include "daemons/hb-master/state/generation_store.hpp"
 #include "tools/ha-lab/chaos/service.hpp"
 
 namespace hb::chaos {

@@ -1,4 +1,4 @@
-#include "daemons/hb-master/file_orders.hpp"
+#include "daemons/hb-master/change/file_orders.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "common/config/parser.hpp"
-#include "daemons/hb-master/file_store.hpp"
+#include "daemons/hb-master/change/file_store.hpp"
 
 namespace hb::master {
 namespace {

@@ -1,4 +1,4 @@
-#include "daemons/hb-master/file_rules.hpp"
+#include "daemons/hb-master/change/file_rules.hpp"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

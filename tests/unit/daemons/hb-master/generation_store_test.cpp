@@ -1,4 +1,4 @@
-#include "daemons/hb-master/generation_store.hpp"
+#include "daemons/hb-master/state/generation_store.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/stat.h>

@@ -1,5 +1,5 @@
 // When the watchdog device may be fed.
-#include "daemons/hb-master/watchdog_core.hpp"
+#include "daemons/hb-master/watchdog/watchdog_core.hpp"
 
 #include <gtest/gtest.h>
 

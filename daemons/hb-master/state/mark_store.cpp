@@ -1,4 +1,4 @@
-#include "daemons/hb-master/mark_store.hpp"
+#include "daemons/hb-master/state/mark_store.hpp"
 
 #include <fmt/format.h>
 
@@ -6,7 +6,7 @@
 
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
-#include "daemons/hb-master/marks_file.hpp"
+#include "daemons/hb-master/state/marks_file.hpp"
 
 namespace hb::master {
 namespace {

@@ -1,4 +1,4 @@
-#include "daemons/hb-master/marks_file.hpp"
+#include "daemons/hb-master/state/marks_file.hpp"
 
 #include <fmt/format.h>
 

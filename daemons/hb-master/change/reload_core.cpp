@@ -1,4 +1,4 @@
-#include "daemons/hb-master/reload_core.hpp"
+#include "daemons/hb-master/change/reload_core.hpp"
 
 #include <fmt/format.h>
 

@@ -16,7 +16,7 @@
 #include "common/config/file_set.hpp"
 #include "common/config/load.hpp"
 #include "common/runtime/clock.hpp"
-#include "daemons/hb-master/file_rules.hpp"
+#include "daemons/hb-master/change/file_rules.hpp"
 #include "daemons/hb-master/supervisor.hpp"
 
 namespace hb::master {

@@ -1,4 +1,4 @@
-#include "daemons/hb-master/host_disk.hpp"
+#include "daemons/hb-master/change/host_disk.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

@@ -7,7 +7,7 @@
 #include "common/config/file_set.hpp"
 #include "common/log/logger.hpp"
 #include "common/runtime/background_writer.hpp"
-#include "daemons/hb-master/file_rules.hpp"
+#include "daemons/hb-master/change/file_rules.hpp"
 
 namespace hb::master {
 

@@ -1,4 +1,4 @@
-#include "daemons/hb-master/watchdog_device.hpp"
+#include "daemons/hb-master/watchdog/watchdog_device.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

@@ -1,4 +1,4 @@
-#include "daemons/hb-master/files_watch.hpp"
+#include "daemons/hb-master/change/files_watch.hpp"
 
 #include <fmt/format.h>
 #include <signal.h>

@@ -1,4 +1,4 @@
-#include "daemons/hb-master/history_store.hpp"
+#include "daemons/hb-master/state/history_store.hpp"
 
 #include <fmt/format.h>
 

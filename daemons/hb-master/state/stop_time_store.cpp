@@ -1,4 +1,4 @@
-#include "daemons/hb-master/stop_time_store.hpp"
+#include "daemons/hb-master/state/stop_time_store.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "daemons/hb-master/watchdog_shell.hpp"
+#include "daemons/hb-master/watchdog/watchdog_shell.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

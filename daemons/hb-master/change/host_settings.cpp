@@ -1,4 +1,4 @@
-#include "daemons/hb-master/host_settings.hpp"
+#include "daemons/hb-master/change/host_settings.hpp"
 
 #include <fmt/format.h>
 
@@ -10,9 +10,9 @@
 #include "common/config/data_guards.hpp"
 #include "common/config/reload_plan.hpp"
 #include "common/config/secrets.hpp"
+#include "daemons/hb-master/change/reload.hpp"
 #include "daemons/hb-master/needed_capabilities.hpp"
 #include "daemons/hb-master/new_addresses.hpp"
-#include "daemons/hb-master/reload.hpp"
 
 namespace hb::master {
 

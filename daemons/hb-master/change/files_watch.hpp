@@ -13,7 +13,7 @@
 #include "common/base/host_trouble.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/events.hpp"
-#include "daemons/hb-master/file_orders.hpp"
+#include "daemons/hb-master/change/file_orders.hpp"
 #include "daemons/hb-master/suite.hpp"
 
 namespace hb::master {

@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "common/runtime/clock.hpp"
+#include "daemons/hb-master/change/reload_core.hpp"
 #include "daemons/hb-master/master_host.hpp"
-#include "daemons/hb-master/reload_core.hpp"
 
 namespace hb::master {
 

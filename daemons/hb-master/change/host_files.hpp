@@ -6,8 +6,8 @@
 #include <string>
 
 #include "common/runtime/child_process.hpp"
+#include "daemons/hb-master/change/file_orders.hpp"
 #include "daemons/hb-master/errands.hpp"
-#include "daemons/hb-master/file_orders.hpp"
 #include "daemons/hb-master/suite.hpp"
 
 namespace hb::master {

@@ -1,4 +1,4 @@
-#include "daemons/hb-master/watchdog_core.hpp"
+#include "daemons/hb-master/watchdog/watchdog_core.hpp"
 
 #include <fmt/format.h>
 

@@ -1,7 +1,7 @@
 // The Disk of file_store.hpp on the file systems of this host. It has no state.
 #pragma once
 
-#include "daemons/hb-master/file_store.hpp"
+#include "daemons/hb-master/change/file_store.hpp"
 
 namespace hb::master {
 

@@ -1,4 +1,4 @@
-#include "daemons/hb-master/reload.hpp"
+#include "daemons/hb-master/change/reload.hpp"
 
 #include <fmt/format.h>
 

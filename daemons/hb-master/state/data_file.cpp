@@ -1,4 +1,4 @@
-#include "daemons/hb-master/data_file.hpp"
+#include "daemons/hb-master/state/data_file.hpp"
 
 #include <fmt/format.h>
 

@@ -1,4 +1,4 @@
-#include "daemons/hb-master/file_store.hpp"
+#include "daemons/hb-master/change/file_store.hpp"
 
 #include <fmt/format.h>
 
@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "common/config/secrets.hpp"
-#include "daemons/hb-master/file_rules.hpp"
+#include "daemons/hb-master/change/file_rules.hpp"
 
 namespace hb::master {
 

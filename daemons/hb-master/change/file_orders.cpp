@@ -1,4 +1,4 @@
-#include "daemons/hb-master/file_orders.hpp"
+#include "daemons/hb-master/change/file_orders.hpp"
 
 #include <fmt/format.h>
 
@@ -10,7 +10,7 @@
 #include "common/config/public_keys.hpp"
 #include "common/config/reload_plan.hpp"
 #include "common/config/secrets.hpp"
-#include "daemons/hb-master/file_store.hpp"
+#include "daemons/hb-master/change/file_store.hpp"
 
 namespace hb::master {
 

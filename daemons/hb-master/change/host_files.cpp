@@ -1,4 +1,4 @@
-#include "daemons/hb-master/host_files.hpp"
+#include "daemons/hb-master/change/host_files.hpp"
 
 #include <fmt/format.h>
 #include <signal.h>
@@ -10,7 +10,7 @@
 
 #include "common/config/secrets.hpp"
 #include "common/runtime/state_file.hpp"
-#include "daemons/hb-master/host_disk.hpp"
+#include "daemons/hb-master/change/host_disk.hpp"
 
 namespace hb::master {
 

@@ -1,4 +1,4 @@
-#include "daemons/hb-master/witness_address.hpp"
+#include "daemons/hb-master/state/witness_address.hpp"
 
 #include <fmt/format.h>
 

@@ -14,8 +14,8 @@
 #include "common/runtime/event_loop.hpp"
 #include "common/runtime/events.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"
-#include "daemons/hb-master/watchdog_core.hpp"
-#include "daemons/hb-master/watchdog_device.hpp"
+#include "daemons/hb-master/watchdog/watchdog_core.hpp"
+#include "daemons/hb-master/watchdog/watchdog_device.hpp"
 
 namespace hb::master {
 

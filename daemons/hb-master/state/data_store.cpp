@@ -1,4 +1,4 @@
-#include "daemons/hb-master/data_store.hpp"
+#include "daemons/hb-master/state/data_store.hpp"
 
 #include <fmt/format.h>
 
@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "common/runtime/state_file.hpp"
-#include "daemons/hb-master/data_file.hpp"
+#include "daemons/hb-master/state/data_file.hpp"
 
 namespace hb::master {
 namespace {

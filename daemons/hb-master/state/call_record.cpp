@@ -1,4 +1,4 @@
-#include "daemons/hb-master/call_record.hpp"
+#include "daemons/hb-master/state/call_record.hpp"
 
 #include <fcntl.h>
 #include <fmt/format.h>

@@ -4,6 +4,7 @@
 
 #include <utility>
 
+#include "common/base/state_table.hpp"
 #include "common/base/text.hpp"
 
 namespace hb::config {
@@ -62,7 +63,7 @@ Duration change_patience(Duration deadtime) {
 }
 
 std::string change_path(const std::string& state_dir) {
-    return state_dir + "/change";
+    return state_path(state_dir, StateFile::kChange);
 }
 
 std::string cancel_path(const std::string& run_dir, const ChangeNotice& notice) {

@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "common/base/state_table.hpp"
 #include "common/base/text.hpp"
 
 namespace hb::config {
@@ -26,7 +27,7 @@ RehearsalNote parse_rehearsal_note(std::string_view text) {
 }
 
 std::string rehearsal_path(const std::string& run_dir) {
-    return run_dir + "/rehearsal";
+    return state_path(run_dir, StateFile::kRehearsal);
 }
 
 std::string rehearsal_lock_path(const std::string& run_dir) {
@@ -34,7 +35,7 @@ std::string rehearsal_lock_path(const std::string& run_dir) {
 }
 
 std::string rehearsed_path(const std::string& state_dir) {
-    return state_dir + "/rehearsed";
+    return state_path(state_dir, StateFile::kRehearsed);
 }
 
 }  // namespace hb::config

@@ -2,8 +2,9 @@
 
 #include <sys/stat.h>
 
-#include <cstdio>
 #include <fstream>
+
+#include "common/runtime/state_file.hpp"
 
 namespace hb::drbd {
 namespace {
@@ -23,13 +24,8 @@ std::optional<PeerVerdict> read_verdict(const std::string& resource) {
 Result<void> write_verdict(const std::string& resource, PeerVerdict verdict) {
     if (::mkdir(kVerdictDirectory, 0700) != 0 && errno != EEXIST)
         return errno_failure(kVerdictDirectory);
-    const std::string draft = kVerdictDirectory + ("." + resource);
-    const std::string path = kVerdictDirectory + resource;
-    std::ofstream file(draft);
-    file << to_string(verdict) << '\n';
-    file.close();
-    if (!file || std::rename(draft.c_str(), path.c_str()) != 0) return errno_failure(path);
-    return {};
+    return runtime::replace_state_file(kVerdictDirectory + resource,
+                                       std::string(to_string(verdict)) + '\n');
 }
 
 }  // namespace hb::drbd

@@ -20,7 +20,6 @@
 #include "daemons/hb-master/change/host_disk.hpp"
 #include "daemons/hb-master/master_daemon.hpp"
 #include "daemons/hb-master/start.hpp"
-#include "daemons/hb-master/state/generation_store.hpp"
 #include "daemons/programs.hpp"
 
 namespace hb::master {
@@ -33,14 +32,9 @@ std::string absolute_directory(const std::string& given) {
 
 // What to put on disk, and end.
 struct Kept {
-    bool generations = false;
-    bool data = false;
-    bool data_marks = false;
-    bool history = false;
-    bool witness_address = false;
-    bool stop_times = false;
+    std::string name;  // of a row of the table of state
+    std::map<StateFile, bool> by_old_option;
     bool files = false;
-    bool change = false;
     bool trial_of_files = false;
     bool verdict_on_files = false;
 };
@@ -72,18 +66,20 @@ std::optional<int> parse(int argc, char** argv, Options& options, Kept& keep) {
              &options.node},
             {"no-realtime", "do not use real-time priority, and do not lock memory", &no_realtime},
             // Only for hb-master itself.
-            {"keep-generations", "", &keep.generations},
-            {"keep-data", "", &keep.data},
-            {"keep-data-marks", "", &keep.data_marks},
-            {"keep-history", "", &keep.history},
-            {"keep-witness-address", "", &keep.witness_address},
-            {"keep-stop-times", "", &keep.stop_times},
+            {"keep", "", &keep.name},
             {"keep-files", "", &keep.files},
-            {"keep-change", "", &keep.change},
             {"try-files", "", &keep.trial_of_files},
             {"judge-files", "", &keep.verdict_on_files},
+            // After an upgrade, the running hb-master of an earlier release calls this program.
+            {"keep-generations", "", &keep.by_old_option[StateFile::kGenerations]},
+            {"keep-data", "", &keep.by_old_option[StateFile::kData]},
+            {"keep-history", "", &keep.by_old_option[StateFile::kFileHistory]},
+            {"keep-witness-address", "", &keep.by_old_option[StateFile::kWitnessAddress]},
+            {"keep-change", "", &keep.by_old_option[StateFile::kChange]},
         }};
     if (const auto end = runtime::parse_command_line(argc, argv, line)) return end;
+    for (const auto& [file, is_given] : keep.by_old_option)
+        if (is_given) keep.name = state_row(file).name;
     options.log = target == "journal" ? log::Target::kJournal : log::Target::kStderr;
     options.realtime = !no_realtime;
     // Daemons and agents run elsewhere ("/"): for them a relative path would be another one.
@@ -147,14 +143,13 @@ int ended(const Result<void>& done) {
     return kExitFailed;
 }
 
-// For MasterDaemon::keeper_. The text comes on standard input; an error goes to its reader.
-int keep_generations(const Options& options) {
+// For StateStore. The text comes on standard input; an error goes to its reader.
+int keep_state(const Options& options, const std::string& name) {
     const std::string text{std::istreambuf_iterator<char>(std::cin), {}};
-    if (const auto understood = parse_generations(text); !understood) {
-        fmt::print("{}\n", understood.error().text);
-        return kExitUsage;
-    }
-    return ended(GenerationStore(options.state_dir).write(text));
+    for (const StateRow& row : kStateTable)
+        if (name == row.name)
+            return ended(host_disk().replace(state_path(options.state_dir, row.file), text));
+    return kExitUsage;
 }
 
 // See host_files.hpp.
@@ -168,35 +163,6 @@ int keep_files(const Options& options, bool is_trial) {
     return ended(store_files(host_disk(), options.state_dir, options.config_dir, std::move(*set)));
 }
 
-int keep_change(const Options& options) {
-    const std::string text{std::istreambuf_iterator<char>(std::cin), {}};
-    return ended(host_disk().replace(config::change_path(options.state_dir), text));
-}
-
-int keep_witness_address(const Options& options) {
-    return ended(
-        write_witness_address(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
-}
-
-int keep_stop_times(const Options& options) {
-    return ended(
-        write_stop_times(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
-}
-
-int keep_data(const Options& options) {
-    return ended(
-        write_data_file(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
-}
-
-int keep_data_marks(const Options& options) {
-    return ended(
-        write_marks_file(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
-}
-
-int keep_history(const Options& options) {
-    return ended(write_history(options.state_dir, {std::istreambuf_iterator<char>(std::cin), {}}));
-}
-
 }  // namespace
 }  // namespace hb::master
 
@@ -206,16 +172,10 @@ int hb::master_main(int argc, char** argv) {
         master::Options options;
         master::Kept keep;
         if (const auto end = master::parse(argc, argv, options, keep)) return *end;
-        if (keep.generations) return master::keep_generations(options);
-        if (keep.witness_address) return master::keep_witness_address(options);
-        if (keep.stop_times) return master::keep_stop_times(options);
-        if (keep.data) return master::keep_data(options);
-        if (keep.data_marks) return master::keep_data_marks(options);
-        if (keep.history) return master::keep_history(options);
+        if (!keep.name.empty()) return master::keep_state(options, keep.name);
         if (keep.files || keep.trial_of_files)
             return master::keep_files(options, keep.trial_of_files);
         if (keep.verdict_on_files) return master::judge_files(options);
-        if (keep.change) return master::keep_change(options);
         return master::run_and_restart(options, argv);
     } catch (const std::exception& problem) {
         fmt::print(stderr, "hb-master: {}\n", problem.what());

@@ -42,24 +42,18 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
       settings_(suite_, logs_, [this] { troubles_.reloaded(); }),
       supervisor_(suite_.loop, *this, settings_, suite_.core),
       calls_(suite_.prepared.options.run_dir),
-      keeper_(suite_.loop,
-              {.argv = {find_program(suite_.prepared.options.libexec_dir, "hb-master"),
-                        "--state-dir", suite_.prepared.options.state_dir, "--keep-generations"}},
-              {.on_kept = [this](const std::string& text) noexcept { is_kept(text); },
-               .on_failed = [this](const std::string& why) noexcept { is_not_kept(why); },
-               .on_slow = [this]() noexcept { keeps_slowly(); }}),
       errands_(suite_, supervisor_, [this] { troubles_.tell(); }),
       files_(suite_, errands_),
       orders_(suite_.loop, *this, files_, supervisor_, suite_.prepared.files),
-      troubles_(suite_, orders_, errands_,
+      troubles_(suite_, orders_, errands_, calls_,
                 [this](std::size_t client, int signal) {
                     if (const auto at = clients_.find(client); at != clients_.end())
                         at->second->signal_group(signal);
                 }),
       reap_more_(suite_.loop, [this]() noexcept { reap_orphans(); }),
       groups_(suite_.loop, [this]() noexcept { watch_groups(); }),
-      terminate_(suite_.loop, SIGTERM, [this]() noexcept { supervisor_.handle(StopAsked{}); }),
-      interrupt_(suite_.loop, SIGINT, [this]() noexcept { supervisor_.handle(StopAsked{}); }),
+      terminate_(suite_.loop, SIGTERM, [this]() noexcept { stop_for_admin(); }),
+      interrupt_(suite_.loop, SIGINT, [this]() noexcept { stop_for_admin(); }),
       hangup_(suite_.loop, SIGHUP,
               [this]() noexcept { supervisor_.reload().ask(Reload::Wanted{}); }),
       new_errand_(suite_.loop, SIGURG, [this]() noexcept { errands_.look(); }),
@@ -69,7 +63,6 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
         suite_.log.log(Level::kWarn, "no-subreaper",
                        "ha-suite cannot adopt the processes that resource agents leave behind "
                        "(PR_SET_CHILD_SUBREAPER failed). Startup continues");
-    suite_.data.when_kept([this](const ipc::DataFile& file) noexcept { is_kept(file); });
     logs_.look_at_files();
     open_control_socket();
 }
@@ -106,8 +99,16 @@ int MasterDaemon::run() {
     suite_.service.status("starting");
     supervisor_.start();
     suite_.loop.run();
-    suite_.stop_times.finish();
+    suite_.state.finish();
+    for (const StateRow& row : kStateTable)
+        if (is_stopped_by_admin_ && row.survives == Survives::kCrash)
+            ::unlink(state_path(suite_.prepared.options.run_dir, row.file).c_str());
     return exit_code_;
+}
+
+void MasterDaemon::stop_for_admin() noexcept {
+    is_stopped_by_admin_ = true;
+    supervisor_.handle(StopAsked{});
 }
 
 // ---- for Supervisor
@@ -367,23 +368,10 @@ void MasterDaemon::act(const Event& action) {
 void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
                         const std::vector<runtime::UniqueFd>& fds) {
     if (!supervisor_.hear(from, message)) return;
+    suite_.memory.hear(message, settings_for(from).settings);
     std::visit(Overloaded{
                    [&](const ipc::Ready&) { troubles_.daemon_answered(from); },
-                   [&](const ipc::StillHere&) { troubles_.daemon_answered(from); },
-                   [&](const ipc::RememberGeneration& m) { remember(m); },
-                   [&](const ipc::RememberPing& m) { remember(m); },
-                   [&](const ipc::RememberRouteSerial& m) { remember(m); },
-                   [&](const ipc::RememberWitness& m) { remember(m); },
-                   [&](const ipc::RememberData& m) { remember(m); },
-                   [&](const ipc::RememberDataMark& m) { suite_.marks.remember(m.mark); },
-                   [&](const ipc::RememberWitnessAddress& m) {
-                       if (const auto& witness = settings_for(from).settings.witness)
-                           suite_.witness_address.remember(witness->host, m.address);
-                   },
-                   [&](const ipc::RememberStopTime& m) {
-                       suite_.stop_times.remember(m, settings_for(from).settings);
-                   },
-                   [&](const ipc::RememberChecks& m) { suite_.checks = m.checks; },
+                   [&](const ipc::StillHere& m) { troubles_.daemon_answered(from, m.trouble); },
                    [&](const ipc::CheckerSilent& m) { replace_checker(m.user); },
                    [&](const ipc::CallStarted& m) {
                        const std::string& tree = suite_.prepared.cgroup_tree;
@@ -406,7 +394,7 @@ void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
                            comm->send(answer, std::move(line));
                    },
                    [&](const ipc::FilesOrder& m) { orders_.carry_out(m); },
-                   [](const auto&) {},  // Supervisor has handled it
+                   [](const auto&) {},  // Supervisor or NodeMemory has handled it
                },
                message);
 }
@@ -429,72 +417,6 @@ void MasterDaemon::enlarge_buffer(int socket) {
             bytes, std::strerror(errno)));
 }
 
-void MasterDaemon::remember(const ipc::RememberGeneration& news) {
-    const config::Settings& settings = suite_.prepared.loaded.settings;
-    if (rank(news.peer) >= settings.nodes.size()) return;
-    if (suite_.prepared.store.remember(settings.node_name(news.peer), news.generation))
-        keeper_.keep(to_text(suite_.prepared.store.generations()));
-}
-
-void MasterDaemon::remember(const ipc::RememberPing& news) {
-    if (suite_.prepared.store.remember_ping(news.name))
-        keeper_.keep(to_text(suite_.prepared.store.generations()));
-}
-
-void MasterDaemon::remember(const ipc::RememberRouteSerial& news) {
-    if (suite_.prepared.store.remember_route_serial(news.serial))
-        keeper_.keep(to_text(suite_.prepared.store.generations()));
-}
-
-// Q2: hb-membership says it to others only when it is on disk.
-void MasterDaemon::remember(const ipc::RememberWitness& news) {
-    if (news.word <= suite_.witness_kept) return tell_of_witness();
-    static_cast<void>(suite_.prepared.store.remember_witness(news.word));
-    keeper_.keep(to_text(suite_.prepared.store.generations()));
-}
-
-// A word that an earlier hb-membership has asked for may still be on its way into `generations`,
-// which must never be ahead of this file.
-void MasterDaemon::remember(const ipc::RememberData& news) {
-    const WitnessWord asked = witness_word(suite_.prepared.store.generations());
-    suite_.data.remember({news.file.entries, std::max(news.file.word, asked)});
-}
-
-// `generations` repeats the word, because an earlier release looks for it there.
-void MasterDaemon::is_kept(const ipc::DataFile& file) noexcept {
-    suite_.witness_kept = std::max(suite_.witness_kept, file.word);
-    send(Program::kMembership, ipc::DataKept{file});
-    if (file.word.number != 0 && suite_.prepared.store.remember_witness(file.word))
-        keeper_.keep(to_text(suite_.prepared.store.generations()));
-}
-
-void MasterDaemon::is_kept(const std::string& text) noexcept {
-    const auto generations = parse_generations(text);
-    const WitnessWord before = suite_.witness_kept;
-    if (generations) suite_.witness_kept = std::max(before, witness_word(*generations));
-    if (suite_.witness_kept != before) tell_of_witness();
-}
-
-// If hb-master ends before they are on disk, the next one learns them from the peers.
-void MasterDaemon::is_not_kept(const std::string& why) noexcept {
-    suite_.log.log(Level::kError, "generation-not-kept",
-                   fmt::format("cannot save the generation numbers of the other nodes to disk "
-                               "({}). These numbers are used to detect replayed heartbeats",
-                               why));
-}
-
-void MasterDaemon::keeps_slowly() noexcept {
-    suite_.log.log(
-        Level::kWarn, "disk-slow",
-        fmt::format("the disk is slow: a small write to {} takes longer than {} s. This delays "
-                    "saving the counters that protect against replayed heartbeats",
-                    suite_.prepared.options.state_dir, runtime::BackgroundWriter::kSlow / 1s));
-}
-
-void MasterDaemon::tell_of_witness() {
-    send(Program::kMembership, ipc::WitnessKept{suite_.witness_kept});
-}
-
 // ---- signals and time
 
 // After every SIGCHLD: the suite's own children are looked at through their pidfds, what was
@@ -509,15 +431,10 @@ void MasterDaemon::reap_orphans() noexcept {
             if (DaemonProcess* daemon = suite_.find(program)) daemon->check();
         for (auto& [index, client] : clients_)
             client->check();
-        keeper_.check();
         files_.check();
         errands_.check();
         troubles_.check();
-        suite_.history.check();
-        suite_.data.check();
-        suite_.marks.check();
-        suite_.witness_address.check();
-        suite_.stop_times.check();
+        suite_.state.check();
         ::waitid(P_PID, static_cast<id_t>(info.si_pid), &info, WEXITED | WNOHANG);
     }
     reap_more_.schedule();

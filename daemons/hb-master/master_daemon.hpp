@@ -12,7 +12,6 @@
 #include <string>
 #include <vector>
 
-#include "common/runtime/background_writer.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/events.hpp"
 #include "daemons/hb-master/change/host_files.hpp"
@@ -57,16 +56,7 @@ class MasterDaemon final : private MasterHost {
     void hear(Program from, const ipc::DaemonToMaster& message,
               const std::vector<runtime::UniqueFd>& fds);
     void enlarge_buffer(int socket);
-    void remember(const ipc::RememberGeneration& news);
-    void remember(const ipc::RememberPing& news);
-    void remember(const ipc::RememberRouteSerial& news);
-    void remember(const ipc::RememberWitness& news);
-    void remember(const ipc::RememberData& news);
-    void is_kept(const ipc::DataFile& file) noexcept;
-    void is_kept(const std::string& text) noexcept;
-    void is_not_kept(const std::string& why) noexcept;
-    void keeps_slowly() noexcept;
-    void tell_of_witness();
+    void stop_for_admin() noexcept;
     // The settings that a daemon is started with now.
     [[nodiscard]] const config::Loaded& settings_for(Program program);
     [[nodiscard]] runtime::UniqueFd open_checker(std::size_t client);
@@ -84,7 +74,6 @@ class MasterDaemon final : private MasterHost {
     HostSettings settings_;
     Supervisor supervisor_;
     CallRecord calls_;
-    runtime::BackgroundWriter keeper_;  // of generations
     Errands errands_;
     HostFiles files_;
     FileOrders orders_;
@@ -96,6 +85,7 @@ class MasterDaemon final : private MasterHost {
     std::set<int> dying_groups_;
     bool has_said_small_buffers_ = false;
     bool has_said_receive_buffers_ = false;
+    bool is_stopped_by_admin_ = false;
     int exit_code_ = 0;
     runtime::Defer reap_more_;
     runtime::Timer groups_;

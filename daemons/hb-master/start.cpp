@@ -21,6 +21,7 @@
 
 #include "common/base/ipc/program.hpp"
 #include "common/base/limits.hpp"
+#include "common/base/state_table.hpp"
 #include "common/base/text.hpp"
 #include "common/base/version.hpp"
 #include "common/config/check_system.hpp"
@@ -89,8 +90,9 @@ bool make_directory(const std::string& path, mode_t mode, log::Logger& log) {
 
 // Up to 0.2.0, every user could read these files, which have the arguments of resources.
 void close_older_files(const std::string& run_dir) {
-    for (const char* name : {"groups", "started", "maintenance"})
-        ::chmod(fmt::format("{}/{}", run_dir, name).c_str(), 0600);
+    for (const StateRow& row : kStateTable)
+        if (row.survives != Survives::kPowerLoss)
+            ::chmod(state_path(run_dir, row.file).c_str(), 0600);
 }
 
 // Not there: its user does without.

@@ -42,23 +42,11 @@ Suite::Suite(Prepared with, log::Logger& to)
       log(to),
       core(supervised_by(prepared.loaded, prepared.clients)),
       service(loop),
-      history(loop, log, find_program(prepared.options.libexec_dir, "hb-master"),
-              prepared.options.state_dir, prepared.files),
-      witness_address(loop, log, find_program(prepared.options.libexec_dir, "hb-master"),
-                      prepared.options.state_dir),
-      stop_times(loop, log, find_program(prepared.options.libexec_dir, "hb-master"),
-                 prepared.options.state_dir),
-      data(loop, log,
-           {.program = find_program(prepared.options.libexec_dir, "hb-master"),
-            .state_dir = prepared.options.state_dir,
-            .nodes = prepared.loaded.settings.nodes,
-            .word = witness_word(prepared.store.generations())}),
-      marks(loop, log, find_program(prepared.options.libexec_dir, "hb-master"),
+      state(loop, log, find_program(prepared.options.libexec_dir, "hb-master"),
             prepared.options.state_dir),
-      witness_kept(data.first_word()) {
-    if (witness_kept.number != 0) static_cast<void>(prepared.store.remember_witness(witness_kept));
-    history.note(prepared.loaded.texts);
-}
+      memory(state, prepared, [this](Program program, const ipc::MasterToDaemon& message) {
+          if (DaemonProcess* daemon = find(program)) daemon->send(message);
+      }) {}
 
 DaemonProcess* Suite::find(Program program) const {
     const auto at = daemons.find(program);
@@ -67,41 +55,26 @@ DaemonProcess* Suite::find(Program program) const {
 
 ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
                             const config::Loaded& loaded) const {
-    ipc::Setup setup{
-        .settings = loaded.settings,
-        .self = *loaded.self,
-        .incarnation = {prepared.store.generations().own, respawn},
-        .config_dir = prepared.options.config_dir,
-        .run_dir = prepared.options.run_dir,
-        .cgroup_tree = prepared.cgroup_tree,
-        .lookers = prepared.lookers,
-        .pings_known = std::ranges::any_of(
-            loaded.settings.pings,
-            [this](const config::PingNode& ping) { return prepared.store.knows_ping(ping.name); }),
-        .witness_word = witness_kept,
-        .suite_age = runtime::now() - began};
+    ipc::Setup setup{.settings = loaded.settings,
+                     .self = *loaded.self,
+                     .incarnation = {prepared.store.generations().own, respawn},
+                     .config_dir = prepared.options.config_dir,
+                     .run_dir = prepared.options.run_dir,
+                     .cgroup_tree = prepared.cgroup_tree,
+                     .lookers = prepared.lookers,
+                     .suite_age = runtime::now() - began};
+    memory.fill(setup, program);
     remove_secrets(program, setup.settings);
     if (program == Program::kMembership) {
         setup.files = files_memory();
-        setup.data = data.memory();
         setup.digests = config::digests(loaded.settings);
     }
     if (program == Program::kResource && config::needs_data_password(loaded.settings))
         setup.data_password = wire::data_password(loaded.keys);
     setup.has_weak_key = !setup.data_password.empty() && config::is_weak_for_data(loaded.keys);
-    if (program == Program::kHealth) setup.checks = checks;
     if (program == Program::kResource)
         setup.is_changing = config::holds_groups_still(prepared.change, loaded.own_node);
-    if (program == Program::kResource) setup.route_serial = prepared.store.route_serial();
-    if (program == Program::kResource) setup.data_marks = marks.marks();
-    if (program == Program::kResource) setup.stop_times = stop_times.of(loaded.settings);
-    if (program != Program::kComm) return setup;
-    if (loaded.settings.witness)
-        setup.witness_address = witness_address.of(loaded.settings.witness->host);
-    setup.keys = wire::frame_keys_of(loaded.keys);
-    for (const auto& [name, generation] : prepared.store.generations().peers)
-        if (const auto node = loaded.settings.find_node(name); node && node != loaded.self)
-            setup.known_generations[*node] = generation;
+    if (program == Program::kComm) setup.keys = wire::frame_keys_of(loaded.keys);
     return setup;
 }
 

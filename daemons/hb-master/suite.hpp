@@ -12,11 +12,7 @@
 #include "common/wire/sealed_text.hpp"
 #include "daemons/hb-master/daemon_process.hpp"
 #include "daemons/hb-master/start.hpp"
-#include "daemons/hb-master/state/data_store.hpp"
-#include "daemons/hb-master/state/history_store.hpp"
-#include "daemons/hb-master/state/mark_store.hpp"
-#include "daemons/hb-master/state/stop_time_store.hpp"
-#include "daemons/hb-master/state/witness_address.hpp"
+#include "daemons/hb-master/state/node_memory.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"
 
 namespace hb::master {
@@ -43,17 +39,12 @@ struct Suite {
     SupervisorCore core;
     runtime::SdService service;
     std::map<Program, std::unique_ptr<DaemonProcess>> daemons;
-    HistoryStore history;
-    WitnessAddress witness_address;
-    StopTimeStore stop_times;
-    DataStore data;
-    MarkStore marks;
-    wire::SealReader reader;   // of the files that other nodes send
-    WitnessWord witness_kept;  // Q2: on disk
-    bool is_ready = false;     // all daemons were, once
+    StateStore state;
+    NodeMemory memory;
+    wire::SealReader reader;  // of the files that other nodes send
+    bool is_ready = false;    // all daemons were, once
     MonoTime began = runtime::now();
-    std::vector<ipc::CheckMemory> checks;  // for the next hb-health
-    HostRecord record;                     // as Errands has read it
+    HostRecord record;  // as Errands has read it
 };
 
 }  // namespace hb::master

@@ -19,10 +19,11 @@ constexpr unsigned kRotationRestsAtMost = 4;
 }  // namespace
 
 TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, const Errands& errands,
-                           SignalClient signal_client)
+                           const CallRecord& calls, SignalClient signal_client)
     : suite_(suite),
       orders_(orders),
       errands_(errands),
+      calls_(calls),
       signal_client_(std::move(signal_client)),
       silence_(!suite.prepared.loaded.settings.watchdog.empty()),
       files_(suite, orders, [this] { update(); }),
@@ -36,7 +37,8 @@ void TroubleWatch::daemon_started(Program program) {
         tell();
 }
 
-void TroubleWatch::daemon_answered(Program program) {
+void TroubleWatch::daemon_answered(Program program, const std::optional<HostTrouble>& trouble) {
+    if (program == Program::kResource) of_resource_ = trouble;
     silence_.answered(program);
     update();
 }
@@ -127,8 +129,10 @@ std::vector<HostTrouble> TroubleWatch::troubles() const {
         all.push_back({.kind = kDaemonSilent, .about = name_of(who)});
     for (const auto& [program, end] : suite_.core.crashing_daemons(now))
         all.push_back({kDaemonCrashes, name_of(program), end});
-    if (files_.trouble()) all.push_back(*files_.trouble());
-    if (const auto& trouble = suite_.marks.trouble()) all.push_back(*trouble);
+    for (const std::optional<HostTrouble>& trouble :
+         {files_.trouble(), of_resource_, calls_.trouble()})
+        if (trouble) all.push_back(*trouble);
+    std::ranges::move(suite_.state.troubles(), std::back_inserter(all));
     if (rotation_rests_ > kRotationRestsAtMost) all.push_back({.kind = kRotationInterrupted});
     for (const auto& [place, client] : clients_)
         if (client.trouble && suite_.core.wants(place))

@@ -12,6 +12,7 @@
 #include "daemons/hb-master/change/files_watch.hpp"
 #include "daemons/hb-master/errands.hpp"
 #include "daemons/hb-master/silence_core.hpp"
+#include "daemons/hb-master/state/call_record.hpp"
 #include "daemons/hb-master/suite.hpp"
 #include "daemons/skeleton/supervisor_link.hpp"
 
@@ -21,10 +22,10 @@ class TroubleWatch {
   public:
     using SignalClient = std::move_only_function<void(std::size_t client, int signal)>;
     TroubleWatch(Suite& suite, const FileOrders& orders, const Errands& errands,
-                 SignalClient signal_client);
+                 const CallRecord& calls, SignalClient signal_client);
 
     void daemon_started(Program program);
-    void daemon_answered(Program program);
+    void daemon_answered(Program program, const std::optional<HostTrouble>& trouble = {});
     void daemon_ended(Program program) { silence_.ended(program); }
     // Before its start: one of our own programs gets its channel.
     void client_starts(std::size_t client, runtime::ChildSpec& start);
@@ -51,6 +52,8 @@ class TroubleWatch {
     Suite& suite_;
     const FileOrders& orders_;
     const Errands& errands_;
+    const CallRecord& calls_;
+    std::optional<HostTrouble> of_resource_;  // as hb-resource said last
     SignalClient signal_client_;
     SilenceCore silence_;
     FilesWatch files_;

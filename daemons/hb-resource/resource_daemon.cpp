@@ -27,6 +27,7 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
     result.config = settings;
     result.incarnation = setup.incarnation;
     result.memory = memory_for(host, settings);
+    result.was_on_standby = host.read_standby();
     for (const config::Group& group : settings.groups)
         result.groups.push_back({group.name, group.preferred, group.label,
                                  config::resource_fingerprints(group),
@@ -247,9 +248,8 @@ void ResourceDaemon::look_at_the_clock() {
 
 // ---- what comes of it
 
-void ResourceDaemon::remember(const Memory& memory) {
-    if (const auto written = memory_->write_memory(memory); !written)
-        host_.log({"memory-not-written", Level::kError, written.error().text, {}});
+void ResourceDaemon::log_if_failed(const Result<void>& written) {
+    if (!written) host_.log({"memory-not-written", Level::kError, written.error().text, {}});
 }
 
 // What agents do, they do within a transition that only the core knows.
@@ -285,7 +285,8 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](CompleteGroup& m) { agents_->complete(m.group); },
             [&](ForgetRestarts& m) { agents_->forget_restarts(m.group); },
             [&](LeaveAlone& m) { agents_->leave_alone(m.group, m.on); },
-            [&](Remember& m) { remember(m.memory); },
+            [&](Remember& m) { log_if_failed(memory_->write_memory(m.memory)); },
+            [&](RememberStandby& m) { log_if_failed(memory_->write_standby(m.is_on)); },
             [&](AnnounceGroup& m) { agents_->announce(m.group); },
             [&](KeepAnnouncing& m) { agents_->keep_announcing(m.on); },
             [&](UseRouteMetric& m) { agents_->use_route_metric(m.metric); },

@@ -34,6 +34,9 @@ class ResourceDaemon final
     // A gap of ours counts only beside one of hb-comm, which looks more closely (L5).
     [[nodiscard]] unsigned looks_for_gaps() const noexcept override { return 2; }
     [[nodiscard]] bool is_well() noexcept override { return core_.may_feed_watchdog(host_.now()); }
+    [[nodiscard]] std::optional<HostTrouble> trouble() noexcept override {
+        return memory_->retry();
+    }
     [[nodiscard]] std::string prepare_settings(const ipc::Setup& fresh) noexcept override;
     void adopt_settings(const ipc::Setup& before) noexcept override;
     void on_stop(skeleton::Host&) noexcept override { handle(StopRequested{}); }
@@ -50,7 +53,7 @@ class ResourceDaemon final
     void look_at_the_clock();
     void before_deadline() override;
     void carry_out(OwnershipAction& action) override;
-    void remember(const Memory& memory);
+    void log_if_failed(const Result<void>& written);
     void say(Event event);
 
     const ipc::Setup& setup_;

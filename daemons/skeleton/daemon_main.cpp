@@ -338,7 +338,7 @@ void Skeleton::carry_out(ipc::HostTroubles& message, std::vector<UniqueFd>&) {
 }
 
 void Skeleton::carry_out(ipc::AreYouThere&, std::vector<UniqueFd>&) {
-    tell_master(ipc::StillHere{});
+    tell_master(ipc::StillHere{daemon_ ? daemon_->trouble() : std::nullopt});
 }
 
 void Skeleton::report_health() {

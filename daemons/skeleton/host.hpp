@@ -83,6 +83,8 @@ class Daemon {
     virtual void on_witness_kept(WitnessWord) noexcept {}
     // The answer to RememberData.
     virtual void on_data_kept(const ipc::DataKept&) noexcept {}
+    // hb-master asks for it regularly, and shows it in the status.
+    [[nodiscard]] virtual std::optional<HostTrouble> trouble() noexcept { return std::nullopt; }
     // The answer to a FilesOrder.
     virtual void on_files_done(const ipc::FilesDone&) noexcept {}
     // The installed programs were replaced, or put back.

@@ -43,6 +43,7 @@ class ResourceProcess;
 struct OnHost {
     resource::Memory memory;
     std::vector<config::Group> groups;
+    bool standby = false;  // an admin's stop ends it, too
 };
 
 struct StateDirectory {

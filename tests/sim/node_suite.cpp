@@ -77,6 +77,7 @@ void Node::end_master() {
 
 void Node::master_exits() {
     world_.say(name_, "suite ends");
+    if (!suite_.wanted) on_host_.standby = false;
     end_master();
 }
 

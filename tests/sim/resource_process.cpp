@@ -43,6 +43,11 @@ class RunDirectory final : public resource::HostMemory {
         kept_.groups = groups;
         return {};
     }
+    [[nodiscard]] bool read_standby() const override { return kept_.standby; }
+    [[nodiscard]] Result<void> write_standby(bool is_on) override {
+        kept_.standby = is_on;
+        return {};
+    }
 
   private:
     OnHost& kept_;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/base/state_table.hpp"
 #include "common/base/text.hpp"
 #include "common/base/version.hpp"
 #include "common/config/data_guards.hpp"
@@ -73,7 +74,7 @@ void check_database_logins(const config::Loaded& loaded, const std::string& conf
     const config::Settings& settings = loaded.settings;
     // Only this host's records can show that a database is new.
     const auto may_have_run = [&](const config::DataSpec& spec) {
-        const auto text = runtime::read_state_file(fmt::format("{}/data", kStateDir));
+        const auto text = runtime::read_state_file(state_path(kStateDir, StateFile::kData));
         if (!text || !spec.nodes.contains(self)) return true;
         if (!*text) return false;
         const auto file = master::parse_data_text(**text, settings.nodes);

@@ -298,7 +298,7 @@ struct ReloadRequest {
 
 // The loop of this process works. hb-notify and hb-web also send it when their trouble changes.
 struct StillHere {
-    std::optional<HostTrouble> trouble;  // hb-master fills in `about`
+    std::optional<HostTrouble> trouble;  // for those two, hb-master fills in `about`
     HB_MESSAGE(StillHere, still_here, HB_F(trouble))
 };
 

@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "common/base/state_table.hpp"
 #include "common/config/secrets.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"
 
@@ -23,7 +24,7 @@ constexpr const char* kNotApplied = ".not-applied";
 constexpr std::array kCopySuffixes = {kBeforeApply, kNotApplied, ".before-join"};
 
 std::string stored_files_path(const std::string& state_dir) {
-    return state_dir + "/files";
+    return state_path(state_dir, StateFile::kFiles);
 }
 
 // The most that the copy may have. Within that, a file that is there keeps its mode.

@@ -19,9 +19,9 @@ class HostFiles final : public FilesHost {
 
     [[nodiscard]] const config::Loaded& running() const override { return suite_.prepared.loaded; }
     [[nodiscard]] ipc::FilesMemory memory() const override { return suite_.files_memory(); }
-    [[nodiscard]] const FileHistory& history() const override { return suite_.history.history(); }
+    [[nodiscard]] const FileHistory& history() const override { return suite_.memory.history(); }
     [[nodiscard]] config::ClusterChange change() const override { return suite_.prepared.change; }
-    void note_texts(const config::FileSet& set) override { suite_.history.note(set); }
+    void note_texts(const config::FileSet& set) override { suite_.memory.note_texts(set); }
     [[nodiscard]] Result<config::FileSet> read_files() override;
     [[nodiscard]] Result<config::FileSet> take_proposal(std::uint64_t number) override;
     [[nodiscard]] Result<std::string> stage(const config::FileSet& texts) override;

@@ -86,7 +86,8 @@ void HostSettings::put_fresh_in_force() {
     configure_log(now, suite_.log);
     if (before.logfile != now.logfile || before.debugfile != now.debugfile)
         logs_.use_files(LogFiles(now.logfile, now.debugfile, suite_.prepared.accounts.haclient));
-    if (before.health.empty()) suite_.checks.clear();  // of lines that were removed long ago
+    if (before.health.empty())
+        suite_.memory.forget_checks();  // of lines that were removed long ago
 }
 
 // Lines that stay keep their program; what it was started with is its own.
@@ -100,7 +101,7 @@ void HostSettings::drop_fresh(bool were_taken) {
     if (were_taken) {
         // Also if only a comment has changed, and no setting.
         std::swap(suite_.prepared.loaded.texts, fresh_.texts);
-        suite_.history.note(suite_.prepared.loaded.texts);
+        suite_.memory.note_texts(suite_.prepared.loaded.texts);
         on_taken_();
     }
     wipe(fresh_);

@@ -5,8 +5,10 @@
 #include <unistd.h>
 
 #include <charconv>
+#include <cstring>
 #include <utility>
 
+#include "common/base/state_table.hpp"
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/child_process.hpp"
 
@@ -75,8 +77,8 @@ std::uint64_t start_time_of(std::string_view stat) {
 }
 
 CallRecord::CallRecord(const std::string& run_dir)
-    : file_(::open((run_dir + "/calls").c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600)) {
-}
+    : path_(state_path(run_dir, StateFile::kCalls)),
+      file_(::open(path_.c_str(), O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600)) {}
 
 std::vector<RecordedCall> CallRecord::left_over() const {
     std::vector<RecordedCall> left;
@@ -113,10 +115,10 @@ void CallRecord::remove(int group) {
 
 void CallRecord::write() {
     const std::string text = to_text(calls_);
-    // It is read only after this process has died; what a failure leaves unwritten is of no use to
-    // others.
-    if (::pwrite(file_.get(), text.data(), text.size(), 0) < 0) return;
-    if (::ftruncate(file_.get(), static_cast<off_t>(text.size())) != 0) return;
+    trouble_.reset();
+    if (::pwrite(file_.get(), text.data(), text.size(), 0) < 0 ||
+        ::ftruncate(file_.get(), static_cast<off_t>(text.size())) != 0)
+        trouble_ = {HostTrouble::Kind::kStateNotSaved, path_, std::strerror(errno)};
 }
 
 }  // namespace hb::master

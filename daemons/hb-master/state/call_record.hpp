@@ -10,10 +10,12 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "common/base/host_trouble.hpp"
 #include "common/runtime/unique_fd.hpp"
 
 namespace hb::master {
@@ -42,10 +44,13 @@ class CallRecord {
     void remove(int group);
     // Where it is; empty: no such call, or no cgroup.
     [[nodiscard]] std::string cgroup_of(int group) const;
+    [[nodiscard]] const std::optional<HostTrouble>& trouble() const { return trouble_; }
 
   private:
     void write();
 
+    std::string path_;
+    std::optional<HostTrouble> trouble_;  // of the last write
     runtime::UniqueFd file_;
     std::map<int, RecordedCall> calls_;
 };

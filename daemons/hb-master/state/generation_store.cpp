@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "common/base/limits.hpp"
+#include "common/base/state_table.hpp"
 #include "common/base/text.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/unique_fd.hpp"
@@ -66,7 +67,7 @@ std::uint64_t next_generation(std::uint64_t stored, std::int64_t unix_time) {
 }
 
 GenerationStore::GenerationStore(const std::string& directory)
-    : path_(directory + "/generations") {}
+    : path_(state_path(directory, StateFile::kGenerations)) {}
 
 Result<void> GenerationStore::begin(std::int64_t unix_time) {
     const runtime::UniqueFd fd(::open(path_.c_str(), O_RDONLY | O_CLOEXEC));

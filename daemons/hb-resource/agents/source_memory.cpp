@@ -9,6 +9,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "common/runtime/state_file.hpp"
 #include "daemons/hb-resource/agents/marker.hpp"
 #include "daemons/hb-resource/agents/source_routes.hpp"
 
@@ -82,23 +83,13 @@ SourceMemo SourceMemory::read_file(const std::string& path) const {
 }
 
 Result<void> SourceMemory::write(const SourceMemo& memo) const {
-    if (memo == SourceMemo{}) {
-        if (::unlink(path_.c_str()) == 0 || errno == ENOENT) return {};
-        return errno_failure(path_);
-    }
-    if (!make_marker_directory()) return errno_failure(path_);
-    const std::string fresh = path_ + kNew;
-    {
-        std::ofstream file(fresh, std::ios::trunc);
-        for (const SourceRoute& route : memo.changed)
-            file << hex_of(route.message) << '\n';
-        for (const SourceRoute& route : memo.left)
-            file << kLeft << hex_of(route.message) << '\n';
-        file.flush();
-        if (!file) return errno_failure(fresh);
-    }
-    if (::rename(fresh.c_str(), path_.c_str()) != 0) return errno_failure(path_);
-    return {};
+    std::string text;
+    for (const SourceRoute& route : memo.changed)
+        text += hex_of(route.message) + '\n';
+    for (const SourceRoute& route : memo.left)
+        text += std::string(kLeft) + hex_of(route.message) + '\n';
+    if (!text.empty() && !make_marker_directory()) return errno_failure(path_);
+    return runtime::replace_state_file(path_, text);
 }
 
 }  // namespace hb::agent

@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/limits.hpp"
+#include "common/base/state_table.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/parser.hpp"
 #include "common/runtime/state_file.hpp"
@@ -19,10 +20,6 @@ using Json = nlohmann::json;
 
 constexpr int kGroupsVersion = 1;
 constexpr std::size_t kMostGroups = 2 * limits::kGroups;  // with a removed part of each
-
-std::string groups_path(const std::string& run_dir) {
-    return run_dir + "/groups";
-}
 
 // As its line in haresources would be read, whatever its name is.
 Result<config::Group> group_of(const Json& from, const std::vector<std::string>& nodes) {
@@ -86,7 +83,7 @@ Result<std::vector<config::Group>> parse_groups(std::string_view text,
 
 Result<std::vector<config::Group>> read_groups(const std::string& run_dir,
                                                const std::vector<std::string>& nodes) {
-    const std::string path = groups_path(run_dir);
+    const std::string path = state_path(run_dir, StateFile::kGroups);
     const auto text = runtime::read_state_file(path);
     if (!text) return std::unexpected(text.error());
     if (!*text) return std::vector<config::Group>{};
@@ -97,12 +94,6 @@ Result<std::vector<config::Group>> read_groups(const std::string& run_dir,
                         "that was removed from haresources is still running",
                         path, groups.error().text));
     return groups;
-}
-
-Result<void> write_groups(const std::string& run_dir, const std::vector<config::Group>& groups,
-                          const std::vector<std::string>& nodes) {
-    return runtime::replace_state_file(groups_path(run_dir),
-                                       groups.empty() ? "" : groups_text(groups, nodes));
 }
 
 }  // namespace hb::resource

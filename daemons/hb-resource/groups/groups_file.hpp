@@ -24,9 +24,5 @@ namespace hb::resource {
 // No file: there are none.
 [[nodiscard]] Result<std::vector<config::Group>> read_groups(const std::string& run_dir,
                                                              const std::vector<std::string>& nodes);
-// Replaces the file as a whole; removes it when there are none.
-[[nodiscard]] Result<void> write_groups(const std::string& run_dir,
-                                        const std::vector<config::Group>& groups,
-                                        const std::vector<std::string>& nodes);
 
 }  // namespace hb::resource

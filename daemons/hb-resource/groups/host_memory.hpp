@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "common/base/host_trouble.hpp"
 #include "common/base/result.hpp"
 #include "common/config/settings.hpp"
 #include "daemons/hb-resource/ownership/ownership_core.hpp"
@@ -17,6 +18,10 @@ class HostMemory {
     [[nodiscard]] virtual Result<void> write_memory(const Memory& memory) = 0;
     [[nodiscard]] virtual Result<std::vector<config::Group>> read_groups() const = 0;
     [[nodiscard]] virtual Result<void> write_groups(const std::vector<config::Group>& groups) = 0;
+    [[nodiscard]] virtual bool read_standby() const = 0;
+    [[nodiscard]] virtual Result<void> write_standby(bool is_on) = 0;
+    // Repeats the writes that have failed, and returns one that fails again.
+    [[nodiscard]] virtual std::optional<HostTrouble> retry() { return std::nullopt; }
 };
 
 }  // namespace hb::resource

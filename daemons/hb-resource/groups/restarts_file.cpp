@@ -7,18 +7,13 @@
 #include "common/base/text.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "daemons/hb-resource/groups/run_files.hpp"
 
 namespace hb::resource {
 
-namespace {
-
-constexpr const char* kRestartsFile = "/restarts";
-
-}  // namespace
-
 std::multimap<std::uint64_t, MonoTime> read_restarts(const std::string& run_dir) {
     std::multimap<std::uint64_t, MonoTime> all;
-    const auto text = runtime::read_state_file(run_dir + kRestartsFile);
+    const auto text = runtime::read_state_file(state_path(run_dir, StateFile::kRestarts));
     if (!text || !*text) return all;
     for (std::string_view left = **text; !left.empty();) {
         std::string_view line = take_until(left, '\n');
@@ -34,7 +29,7 @@ void write_restarts(const std::string& run_dir, const std::multimap<std::uint64_
     std::string text;
     for (const auto& [key, at] : all)
         text += fmt::format("{} {}\n", key, (at - MonoTime{}).count());
-    std::ignore = runtime::replace_state_file(run_dir + kRestartsFile, text);
+    std::ignore = write_run_file(run_dir, StateFile::kRestarts, text);
 }
 
 }  // namespace hb::resource

@@ -1,5 +1,7 @@
-// RunDirectory: the HostMemory of a real host, two small files (memory_file.hpp, groups_file.hpp).
+// RunDirectory: the HostMemory of a real host, in small files of the run directory.
 #pragma once
+
+#include <unistd.h>
 
 #include <string>
 #include <utility>
@@ -7,6 +9,7 @@
 
 #include "daemons/hb-resource/groups/groups_file.hpp"
 #include "daemons/hb-resource/groups/host_memory.hpp"
+#include "daemons/hb-resource/groups/run_files.hpp"
 #include "daemons/hb-resource/ownership/memory_file.hpp"
 
 namespace hb::resource {
@@ -27,8 +30,16 @@ class RunDirectory final : public HostMemory {
         return resource::read_groups(path_, nodes_);
     }
     [[nodiscard]] Result<void> write_groups(const std::vector<config::Group>& groups) override {
-        return resource::write_groups(path_, groups, nodes_);
+        return write_run_file(path_, StateFile::kGroups,
+                              groups.empty() ? "" : groups_text(groups, nodes_));
     }
+    [[nodiscard]] bool read_standby() const override {
+        return ::access(state_path(path_, StateFile::kStandby).c_str(), F_OK) == 0;
+    }
+    [[nodiscard]] Result<void> write_standby(bool is_on) override {
+        return write_run_file(path_, StateFile::kStandby, is_on ? "standby\n" : "");
+    }
+    [[nodiscard]] std::optional<HostTrouble> retry() override { return retry_run_files(); }
 
   private:
     std::string path_;

@@ -4,22 +4,15 @@
 #include <unistd.h>
 
 #include <string_view>
-#include <tuple>
 #include <utility>
 
 #include "common/base/text.hpp"
 #include "common/runtime/state_file.hpp"
+#include "daemons/hb-resource/groups/run_files.hpp"
 
 namespace hb::resource {
 
 using Outcome = OperationDone::Outcome;
-
-namespace {
-
-constexpr const char* kStartedFile = "/started";
-constexpr const char* kGroupsFile = "/groups";
-
-}  // namespace
 
 StartedHere::StartedHere(std::string run_dir, OnEvent on_event)
     : run_dir_(std::move(run_dir)), on_event_(std::move(on_event)) {
@@ -30,9 +23,10 @@ StartedHere::StartedHere(std::string run_dir, OnEvent on_event)
 }
 
 void StartedHere::read() {
-    const auto text = runtime::read_state_file(run_dir_ + kStartedFile);
+    const auto text = runtime::read_state_file(state_path(run_dir_, StateFile::kStarted));
     if (!text || !*text) {
-        const bool something_ran = ::access((run_dir_ + kGroupsFile).c_str(), F_OK) == 0;
+        const bool something_ran =
+            ::access(state_path(run_dir_, StateFile::kGroups).c_str(), F_OK) == 0;
         marks_[""] = something_ran ? Mark::kStarted : Mark::kStopped;
         return;
     }
@@ -51,9 +45,8 @@ void StartedHere::write() const {
     for (const auto& [word, mark] : marks_)
         text += fmt::format("{}{}\n", static_cast<char>(mark), word);
     // An old one would be believed: better none.
-    const std::string path = run_dir_ + kStartedFile;
-    if (!runtime::replace_state_file(path, text))
-        std::ignore = runtime::replace_state_file(path, "");
+    if (!write_run_file(run_dir_, StateFile::kStarted, text))
+        ::unlink(state_path(run_dir_, StateFile::kStarted).c_str());
 }
 
 void StartedHere::set(const std::string& word, Mark mark) {

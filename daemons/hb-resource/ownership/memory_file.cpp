@@ -7,6 +7,7 @@
 
 #include "common/base/limits.hpp"
 #include "common/runtime/state_file.hpp"
+#include "daemons/hb-resource/groups/run_files.hpp"
 
 namespace hb::resource {
 
@@ -15,10 +16,6 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr int kMemoryVersion = 1;
-
-std::string memory_path(const std::string& run_dir) {
-    return run_dir + "/maintenance";
-}
 
 std::optional<NodeId> node_named(const std::string& name, const std::vector<std::string>& nodes) {
     const auto it = std::ranges::find(nodes, name);
@@ -80,7 +77,7 @@ Result<Memory> parse_memory(std::string_view text, const std::vector<std::string
 }
 
 Result<Memory> read_memory(const std::string& run_dir, const std::vector<std::string>& nodes) {
-    const std::string path = memory_path(run_dir);
+    const std::string path = state_path(run_dir, StateFile::kMaintenance);
     const auto text = runtime::read_state_file(path);
     if (!text) return std::unexpected(text.error());
     if (!*text) return Memory{};
@@ -94,8 +91,8 @@ Result<Memory> read_memory(const std::string& run_dir, const std::vector<std::st
 
 Result<void> write_memory(const std::string& run_dir, const Memory& memory,
                           const std::vector<std::string>& nodes) {
-    return runtime::replace_state_file(memory_path(run_dir),
-                                       memory.empty() ? "" : memory_text(memory, nodes));
+    return write_run_file(run_dir, StateFile::kMaintenance,
+                          memory.empty() ? "" : memory_text(memory, nodes));
 }
 
 }  // namespace hb::resource

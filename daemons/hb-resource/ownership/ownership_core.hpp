@@ -59,9 +59,10 @@ using Memory = std::map<GroupName, Remembered>;
 // A reload replaces the whole value.
 struct OwnershipSettings {
     NodeId self{};
-    Incarnation incarnation;    // of this hb-resource process
-    config::Settings config;    // ha.cf and haresources
-    bool has_weak_key = false;  // authkeys is not good enough for a new database
+    Incarnation incarnation;      // of this hb-resource process
+    config::Settings config;      // ha.cf and haresources
+    bool has_weak_key = false;    // authkeys is not good enough for a new database
+    bool was_on_standby = false;  // as the host remembers
 
     // ---- derived from `config` once, because the rules ask often
     std::vector<GroupSettings> groups;
@@ -195,6 +196,9 @@ struct LeaveAlone {
 struct Remember {  // all of it, instead of what was remembered before
     Memory memory;
 };
+struct RememberStandby {
+    bool is_on = false;
+};
 struct AnnounceGroup {  // gratuitous ARP again, for an owner that stays
     GroupName group;
 };
@@ -212,10 +216,10 @@ struct LeaveDone {
 using OwnershipAction =
     std::variant<ipc::ResourceHello, ipc::Publish, ipc::AdminAnswer, ipc::Watch, ipc::FenceWishes,
                  ipc::FenceRequest, StartGroup, StopGroup, EndStart, AskGroup, GroupReleased,
-                 CompleteGroup, ForgetRestarts, LeaveAlone, Remember, AnnounceGroup, KeepAnnouncing,
-                 LeaveDone, ipc::DataWishes, DriverCall, EndDriverCall, DataAnswer, PrimaryLost,
-                 UseRouteMetric, ipc::RememberRouteSerial, ipc::RememberDataMark, RemoveAddresses,
-                 ipc::RememberStopTime, Event>;
+                 CompleteGroup, ForgetRestarts, LeaveAlone, Remember, RememberStandby,
+                 AnnounceGroup, KeepAnnouncing, LeaveDone, ipc::DataWishes, DriverCall,
+                 EndDriverCall, DataAnswer, PrimaryLost, UseRouteMetric, ipc::RememberRouteSerial,
+                 ipc::RememberDataMark, RemoveAddresses, ipc::RememberStopTime, Event>;
 
 class OwnershipCore {
   public:

@@ -37,7 +37,7 @@ void Impl::on(const ipc::MembershipReady& m, MonoTime now) {
 
 // The memory of this process across its own respawn (section 8): bars and flags of the one before.
 void Impl::adopt(const Report& old, MonoTime now) {
-    known.standby = old.standby && !old.leaving;
+    known.standby = known.standby || (old.standby && !old.leaving);
     contact.ignore_quorum(old.quorum_ignored);
     serials.adopt(old.routing);
     if (old.leaving) leaving.resume(now);
@@ -298,6 +298,7 @@ void Impl::on(const ipc::AdminRequest& r, MonoTime now) {
 }
 
 void Impl::stand_by(const ipc::AdminRequest& r) {
+    outbox.before_publish(RememberStandby{true});
     if (std::exchange(known.standby, true))
         return outbox.answer(r, true, "this node is on standby already");
     outbox.say(Level::kInfo, "standby",
@@ -306,6 +307,7 @@ void Impl::stand_by(const ipc::AdminRequest& r) {
 }
 
 void Impl::end_standby(const ipc::AdminRequest& r) {
+    outbox.before_publish(RememberStandby{false});
     const bool was = std::exchange(known.standby, false);
     outbox.answer(r, true, was ? "no longer on standby" : "this node is active already");
 }

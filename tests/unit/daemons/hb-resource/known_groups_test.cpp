@@ -51,13 +51,13 @@ const char* const kFirst = "a 10.0.0.5 one two\nb 10.0.0.6\n";
 TEST_F(KnownGroupsTest, TheFileIsReadAsItWasWritten) {
     const config::Settings now =
         groups("b 10.0.0.5/24/eth0 Delay::3 web::a\na IPv6addr::fd00::5/64/eth0\n");
-    ASSERT_TRUE(write_groups(dir_, now.groups, now.nodes));
+    ASSERT_TRUE(RunDirectory(dir_, now.nodes).write_groups(now.groups));
     const auto read = read_groups(dir_, now.nodes);
     ASSERT_TRUE(read);
     EXPECT_EQ(lines(*read), lines(now.groups));
     EXPECT_EQ(read->front().preferred, node_id(1));
     EXPECT_EQ(read->front().resources[1].args, now.groups.front().resources[1].args);
-    ASSERT_TRUE(write_groups(dir_, {}, now.nodes));
+    ASSERT_TRUE(RunDirectory(dir_, now.nodes).write_groups({}));
     EXPECT_TRUE(fs::is_empty(dir_));
     EXPECT_THAT(*read_groups(dir_, now.nodes), IsEmpty());
 }
@@ -113,7 +113,7 @@ TEST_F(KnownGroupsTest, WhatWasRemovedEarlierGoesFirst) {
 
 TEST_F(KnownGroupsTest, WhatIsThereInAnotherWayIsLeftBehindButAnAddress) {
     const config::Settings now = groups("a 10.0.0.5 10.0.0.8/24/eth0 Filesystem::/dev/x::/a\n");
-    ASSERT_TRUE(write_groups(dir_, now.groups, now.nodes));
+    ASSERT_TRUE(RunDirectory(dir_, now.nodes).write_groups(now.groups));
     EXPECT_THAT(
         lines(left_behind(host_, groups("a 10.0.0.5 10.0.0.8/24/eth1 Filesystem::/dev/x::/b\n"), {})
                   ->to_stop),
@@ -128,7 +128,7 @@ TEST_F(KnownGroupsTest, WhatCannotBeReadIsNotOverwrittenByAStart) {
 
 TEST_F(KnownGroupsTest, AGroupOfANodeThatHaCfDoesNotNameAnyMoreIsFound) {
     const config::Settings now = groups(kFirst);
-    ASSERT_TRUE(write_groups(dir_, now.groups, now.nodes));
+    ASSERT_TRUE(RunDirectory(dir_, now.nodes).write_groups(now.groups));
     const auto read = read_groups(dir_, {"a", "z"});
     ASSERT_TRUE(read);
     EXPECT_EQ(lines(*read), lines(now.groups));

@@ -1,6 +1,6 @@
 tool_sources = files()
 tool_sources += files(
-  'control/local_interfaces.cpp', 'control/names.cpp', 'control/private_line.cpp',
+  'control/names.cpp', 'control/private_line.cpp',
   'control/line_cipher.cpp', 'control/line_door.cpp', 'control/subscription.cpp',
   'control/wish.cpp',
 )

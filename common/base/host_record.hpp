@@ -49,8 +49,9 @@ struct HostRecord {
     std::uint64_t rehearsed = 0;  // when a rehearsal last passed here, in Unix time; 0: never
     bool is_rehearsing = false;
     bool is_removed = false;  // by that change
+    bool has_unapplied_edit = false;
     HB_FIELDS(HostRecord, HB_F(change), HB_F(change_phase, OrUnknown{}), HB_F(rehearsed),
-              HB_F(is_rehearsing), HB_F(is_removed))
+              HB_F(is_rehearsing), HB_F(is_removed), HB_F(has_unapplied_edit))
 };
 
 }  // namespace hb

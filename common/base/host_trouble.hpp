@@ -28,6 +28,8 @@ struct HostTrouble {
         kChangeUnreadable,
         kErrandFails,  // hb-finish
         kStateNotSaved,
+        kFilesRefused,  // by a reload, although the suite would start with them
+        kEditNotApplied,
     };
 
     Kind kind = Kind::kUnknown;
@@ -35,6 +37,6 @@ struct HostTrouble {
     std::string detail;  // for people; may be empty
     HB_FIELDS(HostTrouble, HB_F(kind, OrUnknown{}), HB_F(about), HB_F(detail))
 };
-HB_VALUES(HostTrouble::Kind, kUnknown, kStateNotSaved)
+HB_VALUES(HostTrouble::Kind, kUnknown, kEditNotApplied)
 
 }  // namespace hb

@@ -1,8 +1,7 @@
 // What only this host can tell about a configuration: do the programs, users and agents exist?
 //
-// Reads the file system, the user database and the services database; changes nothing. Asked by
-// hb-master before it starts anything and by `hactl check`. Interfaces may come and go while the
-// suite runs: that one is not there is a warning.
+// Reads the file system, the user database and the services database; changes nothing. assess()
+// asks it. Interfaces may come and go while the suite runs: that one is not there is a warning.
 #pragma once
 
 #include "common/config/diagnostic.hpp"

@@ -37,6 +37,8 @@ bool is_same_service(const Group& one, const Group& other) {
                                       &Resource::word) != one.resources.end();
 }
 
+}  // namespace
+
 void check_instances(const Settings& running, const Settings& fresh, Diagnostics& diagnostics) {
     const std::vector<DataSpec> before = data_specs(running);
     const std::vector<DataSpec> after = data_specs(fresh);
@@ -55,8 +57,6 @@ void check_instances(const Settings& running, const Settings& fresh, Diagnostics
                     gone.name, come.name));
         }
 }
-
-}  // namespace
 
 bool is_weak_for_data(const AuthKeys& keys) {
     const auto key = keys.keys.find(keys.sign_with);

@@ -20,7 +20,9 @@ namespace hb::config {
 void check_data_key(const Loaded& loaded, const std::function<bool(const DataSpec&)>& has_used_it,
                     Diagnostics& diagnostics);
 
-// Refuses to exchange a group's data for other data, and to give a database a weak key.
+// Refuses to exchange a group's data for other data.
+void check_instances(const Settings& running, const Settings& fresh, Diagnostics& diagnostics);
+// Refuses that, and also to give a database a weak key.
 void check_data_changes(const Loaded& running, const Loaded& fresh, Diagnostics& diagnostics);
 
 // Why the copies cannot be reduced to those that `fresh` has; empty if they can.

@@ -124,8 +124,11 @@ struct TextSource {
     const FileSet& given;
 
     [[nodiscard]] Result<std::string> read(const std::string& name) const {
-        if (const SharedFile* const file = given.find(name)) return file->text;
-        return read_file(dir + "/" + name);
+        const SharedFile* const file = given.find(name);
+        if (file == nullptr) return read_file(dir + "/" + name);
+        if (file->text.size() > kMostBytes)
+            return failure(fmt::format("[{}] is larger than {} KiB", name, kMostBytes / 1024));
+        return file->text;
     }
     [[nodiscard]] std::optional<std::string> read_key_file(const std::string& name,
                                                            Diagnostics& diagnostics) const {
@@ -278,9 +281,9 @@ std::string own_node_name(const std::string& dir, std::string_view given) {
     return given.empty() ? find_own_node(dir) : to_lower(given);
 }
 
-Loaded load_directory(const std::string& dir, std::string_view own_node, const std::string& home,
-                      const FileSet& given) {
-    const TextSource source{dir, given};
+Loaded load_directory(const std::string& dir, std::string_view own_node, const GivenTexts& given) {
+    const FileSet none;
+    const TextSource source{dir, given.files != nullptr ? *given.files : none};
     Loaded result;
     result.own_node = own_node_name(dir, own_node);
     Diagnostics diagnostics;
@@ -301,9 +304,10 @@ Loaded load_directory(const std::string& dir, std::string_view own_node, const s
             {"ha.cf", 0, 0},
             text.error().text + "; there is a sample file in /usr/share/doc/ha-suite/examples");
     }
-    if (const Result<std::string> text = source.read("haresources")) {
+    if (const Result<std::string> text =
+            given.lacks_haresources ? failure("it is not installed") : source.read("haresources")) {
         result.texts.put({.name = "haresources", .text = *text});
-        const AgentDirectories agents = agent_directories(home.empty() ? dir : home);
+        const AgentDirectories agents = agent_directories(dir);
         parse_haresources(*text, result.settings, diagnostics, "haresources", &agents);
     } else {
         diagnostics.error({"haresources", 0, 0}, text.error().text);

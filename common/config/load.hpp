@@ -26,11 +26,15 @@ struct Loaded {
 
 void wipe(Loaded& loaded);  // its keys, and the texts that have them
 
-// `own_node` empty: the first line of `dir`/nodeinfo, or what uname(2) says. `home` is the
-// directory with resource.d, if `dir` has only files that are to be installed there. The texts in
-// `given` are used instead of the files with their names.
+// How a configuration differs from the one in its directory.
+struct GivenTexts {
+    const FileSet* files = nullptr;  // these texts are used instead of the files with their names
+    bool lacks_haresources = false;
+};
+
+// `own_node` empty: the first line of `dir`/nodeinfo, or what uname(2) says.
 [[nodiscard]] Loaded load_directory(const std::string& dir, std::string_view own_node = {},
-                                    const std::string& home = {}, const FileSet& given = {});
+                                    const GivenTexts& given = {});
 
 // The name under which load_directory() reads the files.
 [[nodiscard]] std::string own_node_name(const std::string& dir, std::string_view given = {});

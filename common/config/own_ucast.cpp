@@ -1,36 +1,18 @@
 #include "common/config/own_ucast.hpp"
 
-#include <ifaddrs.h>
-#include <netinet/in.h>
 #include <strings.h>
 #include <sys/utsname.h>
 
 #include <algorithm>
-#include <cstring>
 #include <fstream>
-#include <memory>
 #include <optional>
 #include <sstream>
 
 #include "common/config/address_spec.hpp"
+#include "common/net/local_interfaces.hpp"
 
 namespace hb::config {
 namespace {
-
-std::optional<IpAddress> address_at(const sockaddr* place) {
-    if (place == nullptr) return std::nullopt;
-    if (place->sa_family == AF_INET) {
-        sockaddr_in v4{};
-        std::memcpy(&v4, place, sizeof v4);
-        return IpAddress::v4(ntohl(v4.sin_addr.s_addr));
-    }
-    if (place->sa_family != AF_INET6) return std::nullopt;
-    sockaddr_in6 v6{};
-    std::memcpy(&v6, place, sizeof v6);
-    IpAddress address{.family = IpAddress::Family::kV6};
-    std::memcpy(address.bytes.data(), &v6.sin6_addr, address.bytes.size());
-    return address;
-}
 
 bool is_same_host_name(const std::string& one, const std::string& other) {
     return ::strcasecmp(one.c_str(), other.c_str()) == 0;
@@ -80,12 +62,10 @@ ThisHost look_at_this_host() {
     std::ostringstream text;
     text << std::ifstream("/etc/hosts").rdbuf();
     host.hosts_file = text.str();
-    ifaddrs* first = nullptr;
-    if (::getifaddrs(&first) != 0) return host;
-    const std::unique_ptr<ifaddrs, void (*)(ifaddrs*)> all(first, &::freeifaddrs);
-    for (const ifaddrs* one = first; one != nullptr; one = one->ifa_next)
-        if (const auto address = address_at(one->ifa_addr))
-            host.addresses.insert({*address, one->ifa_name});
+    for (const LocalInterface& interface :
+         read_local_interfaces().value_or(std::vector<LocalInterface>()))
+        for (const LocalAddress& own : interface.addresses)
+            host.addresses.insert({own.address, own.label});
     return host;
 }
 

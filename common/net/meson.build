@@ -1,4 +1,4 @@
-common_sources += files('kernel_table.cpp')
+common_sources += files('kernel_table.cpp', 'local_interfaces.cpp')
 daemon_sources += files(
   'kernel_messages.cpp', 'kernel_watch.cpp', 'link_packet.cpp', 'netlink.cpp', 'next_hop.cpp',
   'netlink_filter.cpp', 'packet_socket.cpp',

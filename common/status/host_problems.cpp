@@ -41,6 +41,17 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
                                        "configuration has an error at {}",
                                        node, about),
                            "run 'hactl check'");
+        case kFilesRefused:
+            return problem("files-broken",
+                           fmt::format("the configuration on {} has an error at {}", node, about),
+                           "run 'hactl check'");
+        case kEditNotApplied:
+            return problem(
+                "edit-not-applied",
+                fmt::format("the configuration on {} has an edit{}{} that was never applied, and "
+                            "would take effect at the next start",
+                            node, about.empty() ? "" : " at ", about),
+                "run 'hactl reload --dry-run' to see the edit, then undo it or run 'hactl apply'");
         case kFilesUnread:
             return problem("files-unreadable",
                            fmt::format("{} cannot read its configuration in {}", node, about),

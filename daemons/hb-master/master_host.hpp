@@ -11,6 +11,7 @@
 
 #include "common/base/ipc/master.hpp"
 #include "common/base/reload_outcome.hpp"
+#include "common/config/load.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"
 
 namespace hb::master {
@@ -33,8 +34,7 @@ class SettingsHost {
     };
 
     virtual ~SettingsHost() = default;
-    // An empty `directory` stands for the configuration directory.
-    [[nodiscard]] virtual Fresh read_fresh(const std::string& directory, bool dry_run) = 0;
+    [[nodiscard]] virtual Fresh read_fresh(const config::GivenTexts& texts, bool dry_run) = 0;
     virtual void send_fresh(Program to) = 0;
     virtual void put_fresh_in_force() = 0;
     // Tells where SupervisorCore has put each of the fresh clients, before it starts any of them.

@@ -24,7 +24,6 @@
 #include "common/base/state_table.hpp"
 #include "common/base/text.hpp"
 #include "common/base/version.hpp"
-#include "common/config/check_system.hpp"
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/cgroup_tree.hpp"
 #include "common/runtime/privileges.hpp"
@@ -231,10 +230,22 @@ bool is_ipfail_wanted(const config::Settings& settings) {
 
 }  // namespace
 
-void check_here(const Options& options, const config::Loaded& loaded, config::Diagnostics& to) {
-    config::AgentDirectories agents = config::agent_directories(options.config_dir);
-    agents.hb_agent = options.libexec_dir + "/hb-agent";
-    config::check_system(loaded.settings, agents, to);
+config::Assessment assess_here(const Options& options, const config::GivenTexts& texts,
+                               const config::Loaded* running) {
+    // A start has an exit code of its own for missing capabilities.
+    const auto probe = [running](const config::Loaded& loaded, config::Diagnostics& to) {
+        if (std::string missing = missing_capabilities(loaded.settings);
+            running != nullptr && !missing.empty())
+            to.error({"ha.cf", 0, 0}, std::move(missing));
+    };
+    return config::assess(
+        {.purpose = running == nullptr ? config::Purpose::kStart : config::Purpose::kChange,
+         .config_dir = options.config_dir,
+         .node = running != nullptr && texts.files != nullptr ? running->own_node : options.node,
+         .run_dir = options.run_dir,
+         .texts = texts,
+         .running = running,
+         .probe = probe});
 }
 
 void configure_log(const config::Settings& settings, log::Logger& log) {
@@ -333,12 +344,10 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
                          change.error().text, options.config_dir));
         return std::nullopt;
     }
-    config::Loaded loaded = config::load_directory(options.config_dir, options.node, {},
-                                                   config::texts_of_phase(*change));
+    config::Loaded loaded =
+        assess_here(options, {&config::texts_of_phase(*change)}, nullptr).loaded;
     wipe(change->before);
     wipe(change->after);
-    config::Diagnostics system;
-    check_here(options, loaded, system);
     const bool ipfail = is_ipfail_wanted(loaded.settings);
     const bool fence = loaded.self && loaded.settings.fencing.is_used_by(*loaded.self);
     const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
@@ -347,7 +356,7 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     if (!missing.empty()) fail(log, "no-capability", missing);
     const bool has_programs =
         find_programs(options, ipfail, fence, !loaded.settings.health.empty(), log);
-    const bool is_good = loaded.ok() && !system.has_errors() && loaded.self && accounts;
+    const bool is_good = loaded.ok() && loaded.self && accounts;
     // A start that fails leaves nothing behind, not even a log file.
     std::optional<LogFiles> files;
     if (is_good && has_programs && !missing.empty()) {
@@ -356,7 +365,6 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     }
     if (is_good && has_programs) files = open_log(loaded, accounts->haclient, log);
     log_diagnostics(loaded.diagnostics, log);
-    log_diagnostics(system.sorted(), log);
     if (!files) {
         fail(log, "not-started", "Configuration error, heartbeat not started.");
         return std::nullopt;

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "common/config/assess.hpp"
 #include "common/config/cluster_change.hpp"
 #include "common/config/file_set.hpp"
-#include "common/config/load.hpp"
 #include "common/log/logger.hpp"
 #include "common/runtime/child_process.hpp"
 #include "common/runtime/unique_fd.hpp"
@@ -58,8 +58,10 @@ struct Prepared {
 // Puts the files of an open change in place, and returns its record.
 Result<config::ClusterChange> settle_change(const Options& options, log::Logger& log);
 
-// What the files and this host make of a configuration, beyond what load_directory() says.
-void check_here(const Options& options, const config::Loaded& loaded, config::Diagnostics& to);
+// Judges the files for a change of the `running` configuration, or without one for a start.
+[[nodiscard]] config::Assessment assess_here(const Options& options,
+                                             const config::GivenTexts& texts,
+                                             const config::Loaded* running);
 // The file to start that program from: the one that was there at the first call, also when an
 // upgrade has put another in its place. So both ends of a channel stay one build.
 [[nodiscard]] const char* program_file(const std::string& path);

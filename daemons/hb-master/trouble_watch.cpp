@@ -65,7 +65,7 @@ void TroubleWatch::reloaded() {
     for (const auto& [place, client] : clients_)
         if (client.trouble && client.trouble->kind == HostTrouble::Kind::kNoStatusPage)
             signal_client_(place, SIGTERM);
-    if (files_.trouble()) files_.judge_soon();
+    files_.reloaded();
     if (rotation_rests_ > kRotationRestsAtMost) look_at_rotation();
     update();
 }
@@ -146,7 +146,9 @@ std::vector<HostTrouble> TroubleWatch::troubles() const {
 
 void TroubleWatch::update() {
     std::vector<HostTrouble> now = troubles();
-    if (now == told_) return;
+    const bool was_edited =
+        std::exchange(suite_.record.has_unapplied_edit, files_.has_unapplied_edit());
+    if (now == told_ && was_edited == files_.has_unapplied_edit()) return;
     for (const HostTrouble& trouble : now) {
         const auto is_same = [&](const HostTrouble& other) {
             return other.kind == trouble.kind && other.about == trouble.about;

@@ -304,6 +304,8 @@ class Cards {
         std::string version = as_markup(node.release.version);
         if (node.release.restart_due.value_or(false))
             version += signed_line({"odd", "ha-suite was upgraded and needs a restart"});
+        if (node.record.has_unapplied_edit)
+            version += signed_line({"odd", "an edit of the configuration is not applied yet"});
         return card(node.name, node_reading(node),
                     groups + "<dl class=\"facts\">\n" + card_fact("Links", links_of(id)) +
                         card_fact("Ping", id == status_.self ? pings() : "") +

@@ -4,9 +4,9 @@ witness_runtime = files(
   '../../common/log/backlog.cpp', '../../common/log/format.cpp', '../../common/log/logger.cpp',
   '../../common/runtime/command_line.cpp',
   '../../common/runtime/event_loop.cpp', '../../common/runtime/events.cpp',
-  '../../common/runtime/file_access.cpp', '../../common/runtime/firewall.cpp',
+  '../../common/runtime/firewall.cpp',
   '../../common/runtime/program.cpp',
-  '../../common/runtime/socket_address.cpp', '../../common/runtime/state_file.cpp',
+  '../../common/runtime/socket_address.cpp',
   '../../common/runtime/system_clock.cpp',
 )
 hb_witness = executable('hb-witness', 'main.cpp', 'witness_daemon.cpp', 'witness_port.cpp', 'witness_store.cpp',

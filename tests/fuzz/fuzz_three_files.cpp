@@ -7,8 +7,8 @@
 
 #include "common/base/assert.hpp"
 #include "common/base/ipc/master.hpp"
+#include "common/config/assess.hpp"
 #include "common/config/check_exposure.hpp"
-#include "common/config/check_system.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/load.hpp"
 #include "common/config/regroup.hpp"
@@ -20,7 +20,8 @@ namespace {
 
 constexpr const char* kNoConfigDir = "/nonexistent";
 
-hb::config::Loaded load_three_files(std::string_view text) {
+hb::config::Loaded load_three_files(std::string_view text,
+                                    const hb::config::Loaded* running = nullptr) {
     constexpr std::string_view kBetween = "%%\n";
     hb::config::FileSet files;
     for (const char* name : {"ha.cf", "haresources", "authkeys"}) {
@@ -28,7 +29,14 @@ hb::config::Loaded load_three_files(std::string_view text) {
         files.put({.name = name, .text = std::string(part)});
         text.remove_prefix(std::min(text.size(), part.size() + kBetween.size()));
     }
-    return hb::config::load_directory(kNoConfigDir, "node1", {}, files);
+    using hb::config::Purpose;
+    std::ignore =
+        hb::config::assess({.purpose = running == nullptr ? Purpose::kStart : Purpose::kChange,
+                            .config_dir = kNoConfigDir,
+                            .node = "node1",
+                            .texts = {&files},
+                            .running = running});
+    return hb::config::load_directory(kNoConfigDir, "node1", {&files});
 }
 
 }  // namespace
@@ -47,9 +55,8 @@ int fuzz_three_files(const std::uint8_t* data, std::size_t size) {
     if (text.contains("file:") || parse_ha_cf(text).places.fence_file) return 0;
 
     // All errors are named in one run, so these also see files that have some.
-    const Loaded fresh = load_three_files(text);
+    const Loaded fresh = load_three_files(text, &running);
     Diagnostics of_host;
-    check_system(fresh.settings, agent_directories(kNoConfigDir), of_host);
     check_exposure(fresh, kNoConfigDir, of_host);
     std::ignore = why_not_by_restart(running.settings, fresh.settings);
     if (!fresh.ok()) return 0;

@@ -21,13 +21,13 @@ endforeach
 # it sees these branches too.
 readers = []
 foreach folder, names : {
-  'common': ['log/format', 'status/downtime', 'status/incident', 'status/incident_html', 'runtime/interface_names'],
+  'common': ['log/format', 'status/downtime', 'status/incident', 'status/incident_html'],
   'daemons/hb-drbd': ['events', 'options', 'orders'],
   'daemons/hb-health': ['answers', 'dns_verdict'],
   'daemons/hb-postgresql': ['config_text', 'history', 'server_files'],
   'daemons/hb-web': ['content_policy', 'http_reply', 'incidents', 'page', 'page_cards', 'page_history'],
   'daemons/hb-witness': ['witness_core'],
-  'tools/control': ['line_cipher', 'local_interfaces'],
+  'tools/control': ['line_cipher'],
   'tools/hactl': ['first_files', 'join_talk', 'log_file', 'net_packets', 'timeline'],
   'tools/keepalived': ['balancer', 'check_command', 'conf_tree', 'groups', 'ha_cf_lines', 'import', 'keywords',
     'ledger', 'remarks', 'router', 'routing_words', 'scripts', 'tracking'],

@@ -30,8 +30,6 @@ class MasterFiles final : public master::FilesHost {
     [[nodiscard]] Result<config::FileSet> take_proposal(std::uint64_t) override {
         return failure("no simulated admin makes proposals");
     }
-    [[nodiscard]] Result<std::string> stage(const config::FileSet&) override { return "staged"; }
-    void remove_stage() override {}
     [[nodiscard]] Result<void> write(Write how, const config::FileSet& set,
                                      Written written) override;
     [[nodiscard]] Result<std::string> seal(const config::FileSet& set,

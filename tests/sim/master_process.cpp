@@ -83,7 +83,7 @@ void MasterProcess::stop() {
 
 void MasterProcess::reload(master::Reload::Then then) {
     after({}, [this, then = std::move(then)] {
-        supervisor_.reload().ask({.who = "an admin", .directory = {}, .then = then});
+        supervisor_.reload().ask({.who = "an admin", .texts = {}, .then = then});
     });
 }
 
@@ -237,9 +237,9 @@ ipc::Setup MasterProcess::setup_for(Kind k, const config::Loaded& loaded) const 
     return setup;
 }
 
-// The files that `hactl apply` has staged say what is in force (master_files.hpp).
-master::SettingsHost::Fresh MasterProcess::read_fresh(const std::string& directory, bool) {
-    fresh_files_ = directory.empty() ? node_.written() : node_.timings();
+// The files that `hactl apply` gives say what is in force (master_files.hpp).
+master::SettingsHost::Fresh MasterProcess::read_fresh(const config::GivenTexts& texts, bool) {
+    fresh_files_ = texts.files == nullptr ? node_.written() : node_.timings();
     fresh_ = load(fresh_files_);
     Fresh fresh{.outcome = {.changes = config::plan_reload(running_, fresh_)},
                 .supervised = master::supervised_by(fresh_.settings, node_.id())};

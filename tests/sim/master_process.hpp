@@ -58,7 +58,7 @@ class MasterProcess final : private master::MasterHost, private master::Settings
 
     void carry_out(const master::SupervisorAction& action) override;
     void send(Kind to, const ipc::MasterToDaemon& message) override;
-    [[nodiscard]] Fresh read_fresh(const std::string& directory, bool dry_run) override;
+    [[nodiscard]] Fresh read_fresh(const config::GivenTexts& texts, bool dry_run) override;
     void send_fresh(Kind to) override;
     void put_fresh_in_force() override;
     void drop_fresh(bool) override {}

@@ -6,11 +6,11 @@
 #include <set>
 #include <tuple>
 
+#include "common/config/check_addresses.hpp"
 #include "common/config/load.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "tools/hactl/net_listen.hpp"
 #include "tools/hactl/set_up.hpp"
-#include "tools/hactl/wanted_checks.hpp"
 
 namespace hb::hactl {
 
@@ -20,11 +20,9 @@ constexpr int kTimesAsked = 3;
 constexpr Duration kAnswerWithin = 200ms;
 
 // For an address of another subnet it asks from 0.0.0.0, or a router with proxy ARP would answer.
-std::optional<IpAddress> asker_for(const IpAddress& address,
-                                   const control::LocalInterface& interface) {
-    for (const control::LocalAddress& own : interface.addresses)
-        if (address.is_v4() ? control::in_network(address, own)
-                            : config::is_link_local(own.address))
+std::optional<IpAddress> asker_for(const IpAddress& address, const LocalInterface& interface) {
+    for (const LocalAddress& own : interface.addresses)
+        if (address.is_v4() ? in_network(address, own) : config::is_link_local(own.address))
             return own.address;
     return address.is_v4() ? std::optional(IpAddress::v4(0)) : std::nullopt;
 }
@@ -37,7 +35,7 @@ std::vector<std::string> addresses_in_use(const std::vector<config::AddressSpec>
     if (!listener || addresses.empty()) return {};
     for (int round = 0; round < kTimesAsked; round++) {
         for (const config::AddressSpec& spec : addresses) {
-            const control::LocalInterface* const interface = interface_for(spec, here);
+            const LocalInterface* const interface = interface_for(spec, here);
             if (interface == nullptr || !interface->can_arp) continue;
             if (const auto asker = asker_for(spec.address, *interface))
                 std::ignore = listener->ask(*interface, *asker, spec.address);
@@ -46,7 +44,7 @@ std::vector<std::string> addresses_in_use(const std::vector<config::AddressSpec>
     }
     std::vector<std::string> problems;
     for (const config::AddressSpec& spec : addresses)
-        if (const control::LocalInterface* const interface = interface_for(spec, here))
+        if (const LocalInterface* const interface = interface_for(spec, here))
             for (const MacAddress& mac : listener->answers(interface->index, spec.address))
                 problems.push_back(
                     fmt::format("{0} is already in use on {2} by the host with MAC address {1}. "
@@ -79,9 +77,9 @@ std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& cha
     for (const config::AddressSpec& spec : specs) {
         // An earlier resource of a new group may create the interface that the address names.
         const bool may_come_later = of_new_groups.contains(spec.address) && !spec.interface.empty();
-        if (may_come_later && holder_of(spec.address, *here) == nullptr) continue;
-        for (std::string& problem : address_problems(spec, *here))
-            problems.push_back(std::move(problem));
+        if (may_come_later && config::holder_of(spec.address, *here) == nullptr) continue;
+        for (config::AddressProblem& problem : address_problems(spec, *here))
+            problems.push_back(std::move(problem.text));
     }
     return problems;
 }

@@ -6,9 +6,9 @@
 
 #include "common/config/address_spec.hpp"
 #include "common/config/load.hpp"
+#include "common/net/local_interfaces.hpp"
 #include "common/runtime/program.hpp"
 #include "daemons/hb-bgp/dialect.hpp"
-#include "tools/control/local_interfaces.hpp"
 #include "tools/hactl/bgp_lines.hpp"
 
 namespace hb::hactl {
@@ -16,10 +16,10 @@ namespace {
 
 std::optional<IpAddress> first_own_address(const config::Settings& settings) {
     const std::vector<config::AddressSpec> moving = config::group_addresses(settings);
-    const auto interfaces = control::read_local_interfaces();
+    const auto interfaces = read_local_interfaces();
     if (!interfaces) return std::nullopt;
-    for (const control::LocalInterface& interface : *interfaces)
-        for (const control::LocalAddress& local : interface.addresses)
+    for (const LocalInterface& interface : *interfaces)
+        for (const LocalAddress& local : interface.addresses)
             if (local.address.is_v4() && local.address.bytes[0] != 127 &&
                 std::ranges::count(moving, local.address, &config::AddressSpec::address) == 0)
                 return local.address;

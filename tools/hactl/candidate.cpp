@@ -5,7 +5,6 @@
 #include "common/config/lexer.hpp"
 #include "common/config/values.hpp"
 #include "common/runtime/state_file.hpp"
-#include "tools/hactl/private_directory.hpp"
 
 namespace hb::hactl {
 
@@ -19,27 +18,23 @@ std::string kind_of_file(std::string_view text) {
     return "haresources";
 }
 
-Result<config::Loaded> load_with_candidate(const std::string& config_dir, const std::string& path,
-                                           std::string as, const std::string& node, bool is_alone) {
+Result<config::Loaded> assess_candidate(config::Inquiry inquiry, const std::string& path,
+                                        std::string as) {
     namespace fs = std::filesystem;
     const auto read = runtime::read_state_file(path);
     if (!read) return std::unexpected(read.error());
     const std::optional<std::string>& text = *read;
     if (!text) return failure(path + ": there is no such file");
     if (as.empty()) as = kind_of_file(*text);
-    const PrivateDirectory stage;
-    if (stage.path().empty()) return failure("cannot create a temporary directory");
-    std::error_code ignored;
-    for (const auto& entry : fs::directory_iterator(fs::absolute(config_dir), ignored))
-        if (entry.path().filename() != as &&
-            !(is_alone && entry.path().filename() == "haresources"))
-            fs::create_symlink(entry.path(), stage.path() / entry.path().filename(), ignored);
-    if (const auto copied = runtime::replace_durably(stage.path() + "/" + as, *text); !copied)
-        return std::unexpected(copied.error());
-    config::Loaded loaded = config::load_directory(stage.path(), node, config_dir);
+    const config::FileSet files{.files = {{.name = as, .text = *text}}};
+    inquiry.texts = {.files = &files,
+                     .lacks_haresources = inquiry.texts.lacks_haresources && as != "haresources"};
+    config::Loaded loaded = config::assess(inquiry).loaded;
     std::erase_if(loaded.diagnostics, [&](const config::Diagnostic& diagnostic) {
-        return diagnostic.at.file != as &&
-               !fs::exists(stage.path() + "/" + diagnostic.at.file, ignored);
+        const std::string& file = diagnostic.at.file;
+        std::error_code ignored;
+        return file != as && ((inquiry.texts.lacks_haresources && file == "haresources") ||
+                              !fs::exists(fs::path(inquiry.config_dir) / file, ignored));
     });
     return loaded;
 }

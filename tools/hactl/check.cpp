@@ -7,11 +7,11 @@
 
 #include "common/base/event.hpp"
 #include "common/config/address_spec.hpp"
+#include "common/config/assess.hpp"
 #include "common/config/check_exposure.hpp"
-#include "common/config/check_system.hpp"
 #include "common/config/compare.hpp"
 #include "common/config/coverage.hpp"
-#include "common/config/load.hpp"
+#include "common/config/find_agent.hpp"
 #include "tools/hactl/ask_driver.hpp"
 #include "tools/hactl/candidate.hpp"
 #include "tools/hactl/check_agents.hpp"
@@ -130,6 +130,21 @@ bool is_candidate(const CheckOptions& options) {
            !std::filesystem::exists(path.parent_path() / "haresources");
 }
 
+// These checks wait for the network or run programs, which the suite itself must not do.
+void probe_this_host(const CheckOptions& options, const config::Loaded& loaded,
+                     config::Diagnostics& to) {
+    if (options.node.empty()) {
+        check_pings(loaded.settings, to);
+        check_rights_of_checks(loaded.settings, to);
+        check_drbd_options(loaded.settings, options.config_dir, to);
+        check_database_logins(loaded, options.config_dir, to);
+        config::check_exposure(loaded, options.config_dir, to);
+    }
+    if (options.agents && loaded.ok() && loaded.self)
+        check_agents(loaded.settings, *loaded.self, options.config_dir,
+                     config::agent_directories(options.config_dir), to);
+}
+
 }  // namespace
 
 ExitCode run_check(const CheckOptions& given) {
@@ -142,33 +157,25 @@ ExitCode run_check(const CheckOptions& given) {
                              : path.has_parent_path() ? path.parent_path()
                                                       : ".";
     }
-    const Result<config::Loaded> read =
-        has_candidate ? load_with_candidate(options.config_dir, options.path, options.as,
-                                            options.node, options.alone)
-                      : config::load_directory(options.config_dir, options.node);
+    const config::Inquiry inquiry{.purpose = options.node.empty()
+                                                 ? config::Purpose::kCheck
+                                                 : config::Purpose::kCheckForOtherNode,
+                                  .config_dir = options.config_dir,
+                                  .node = options.node,
+                                  .run_dir = options.run_dir,
+                                  .texts = {.lacks_haresources = has_candidate && options.alone},
+                                  .probe = std::bind_front(probe_this_host, options)};
+    const Result<config::Loaded> read = has_candidate
+                                            ? assess_candidate(inquiry, options.path, options.as)
+                                            : config::assess(inquiry).loaded;
     if (!read) {
         fmt::print(stderr, "hactl check: {}\n", read.error().text);
         return ExitCode::kBadConfig;
     }
     const config::Loaded& loaded = *read;
-    config::Diagnostics system;  // as the start: also when the files have errors, all in one run
-    const config::AgentDirectories directories = config::agent_directories(options.config_dir);
-    config::check_system(loaded.settings, directories, system);
-    if (options.node.empty()) {  // the files are this host's
-        if (loaded.self || !has_candidate) config::check_any_medium(loaded.settings, system);
-        check_pings(loaded.settings, system);
-        check_rights_of_checks(loaded.settings, system);
-        check_drbd_options(loaded.settings, options.config_dir, system);
-        check_database_logins(loaded, options.config_dir, system);
-        config::check_exposure(loaded, options.config_dir, system);
-    }
-    if (options.agents && loaded.ok() && loaded.self)
-        check_agents(loaded.settings, *loaded.self, options.config_dir, directories, system);
     std::FILE* to = options.json ? nullptr : options.print.empty() ? stdout : stderr;
     Report report(to);
     for (const config::Diagnostic& diagnostic : loaded.diagnostics)
-        report.say(diagnostic);
-    for (const config::Diagnostic& diagnostic : system.sorted())
         report.say(diagnostic);
     say_what_is_not_covered(loaded, report);
     report.conclude(

@@ -20,6 +20,7 @@ struct CheckOptions {
     std::string as = {};  // the installed file that `path` is to replace; empty: by its content
     bool alone = false;   // a candidate for ha.cf is not compared with the installed haresources
     bool json = false;
+    std::string run_dir = {};
 };
 [[nodiscard]] ExitCode run_check(const CheckOptions& options);
 

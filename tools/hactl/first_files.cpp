@@ -46,31 +46,30 @@ std::string label_of(const Wanted& wanted) {
 }
 
 // Their netmasks may differ. Every interface has a link-local address, wherever it leads.
-bool is_neighbour(const control::LocalAddress& one, const control::LocalAddress& other) {
+bool is_neighbour(const LocalAddress& one, const LocalAddress& other) {
     return !config::is_link_local(one.address) && in_network(other.address, one) &&
            in_network(one.address, other);
 }
 
-const control::LocalInterface* same_network(const control::LocalInterface& one,
-                                            const std::vector<control::LocalInterface>& among) {
-    for (const control::LocalAddress& address : one.addresses)
-        for (const control::LocalInterface& other : among)
-            for (const control::LocalAddress& there : other.addresses)
+const LocalInterface* same_network(const LocalInterface& one,
+                                   const std::vector<LocalInterface>& among) {
+    for (const LocalAddress& address : one.addresses)
+        for (const LocalInterface& other : among)
+            for (const LocalAddress& there : other.addresses)
                 if (is_neighbour(address, there)) return &other;
     return nullptr;
 }
 
 }  // namespace
 
-std::vector<control::LocalInterface> heartbeat_ways(
-    const std::vector<control::LocalInterface>& interfaces) {
-    std::vector<control::LocalInterface> ways;
-    for (const control::LocalInterface& one : interfaces) {
+std::vector<LocalInterface> heartbeat_ways(const std::vector<LocalInterface>& interfaces) {
+    std::vector<LocalInterface> ways;
+    for (const LocalInterface& one : interfaces) {
         const bool is_inside = std::ranges::any_of(
             kInside, [&](std::string_view begin) { return one.name.starts_with(begin); });
-        const bool has_network = std::ranges::any_of(
-            one.addresses,
-            [](const control::LocalAddress& a) { return a.address.is_v4() && a.prefix < 32; });
+        const bool has_network = std::ranges::any_of(one.addresses, [](const LocalAddress& a) {
+            return a.address.is_v4() && a.prefix < 32;
+        });
         if (one.up && one.can_arp && !is_inside && has_network) ways.push_back(one);
     }
     return ways;
@@ -79,12 +78,12 @@ std::vector<control::LocalInterface> heartbeat_ways(
 Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here,
                                const HostFacts& there) {
     std::vector<std::string> ours, theirs;
-    const std::vector<control::LocalInterface> ways = heartbeat_ways(there.interfaces);
-    for (const control::LocalInterface& way : heartbeat_ways(here.interfaces)) {
+    const std::vector<LocalInterface> ways = heartbeat_ways(there.interfaces);
+    for (const LocalInterface& way : heartbeat_ways(here.interfaces)) {
         if (!wanted.heartbeats.empty() &&
             std::ranges::find(wanted.heartbeats, way.name) == wanted.heartbeats.end())
             continue;
-        const control::LocalInterface* const other = same_network(way, ways);
+        const LocalInterface* const other = same_network(way, ways);
         if (other == nullptr && !wanted.heartbeats.empty())
             return failure(
                 fmt::format("'--heartbeat {0}' cannot be used, because {1} is not connected to the "

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "common/base/result.hpp"
-#include "tools/control/local_interfaces.hpp"
+#include "common/net/local_interfaces.hpp"
 
 namespace hb::hactl {
 
@@ -19,12 +19,6 @@ inline constexpr const char* kHeadOfHaresources =
 
 inline constexpr const char* kWitnessComment =
     "# Gives its vote to one of the two nodes when they lose sight of each other.";
-
-// What a host says of itself.
-struct HostFacts {
-    std::string name;
-    std::vector<control::LocalInterface> interfaces;
-};
 
 struct Wanted {
     std::string address;                  // "10.0.0.5/24"
@@ -47,7 +41,7 @@ struct FirstFiles {
                                              const HostFacts& there);
 
 // Interfaces over which heartbeats may go: up, with neighbours and an address of their own.
-[[nodiscard]] std::vector<control::LocalInterface> heartbeat_ways(
-    const std::vector<control::LocalInterface>& interfaces);
+[[nodiscard]] std::vector<LocalInterface> heartbeat_ways(
+    const std::vector<LocalInterface>& interfaces);
 
 }  // namespace hb::hactl

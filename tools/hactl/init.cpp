@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <iostream>
 
+#include "common/config/check_addresses.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/load.hpp"
@@ -111,7 +112,7 @@ class FirstHost {
     [[nodiscard]] bool is_new() const { return files_.empty(); }
 
     std::vector<std::string> problems_of_old_files() {
-        Checked checked = check_files(files_, options_.config_dir);
+        Checked checked = check_files(files_, options_.config_dir, options_.run_dir);
         settings_ = std::move(checked.settings);
         if (const auto ignored = not_configured(options_.wanted, settings_); !ignored.empty())
             checked.problems.push_back(
@@ -168,7 +169,8 @@ class FirstHost {
     [[nodiscard]] std::vector<std::string> problems_on(const HostFacts& host) const {
         std::vector<std::string> all;
         for (const config::AddressSpec& spec : config::group_addresses(settings_))
-            add_problems(all, address_problems(spec, host));
+            for (config::AddressProblem& problem : address_problems(spec, host))
+                all.push_back(std::move(problem.text));
         return all;
     }
 

@@ -53,8 +53,8 @@ Result<void> Invitation::open(const config::Settings& settings) {
     listener_ = std::move(*listener);
     const std::vector<config::AddressSpec> moving = config::group_addresses(settings);
     std::string host = here_.name;
-    for (const control::LocalInterface& way : heartbeat_ways(here_.interfaces))
-        for (const control::LocalAddress& a : way.addresses)
+    for (const LocalInterface& way : heartbeat_ways(here_.interfaces))
+        for (const LocalAddress& a : way.addresses)
             if (a.address.is_v4() && host == here_.name &&
                 std::ranges::count(moving, a.address, &config::AddressSpec::address) == 0)
                 host = a.address.to_string();

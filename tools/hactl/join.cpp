@@ -181,7 +181,7 @@ ExitCode run_join(const JoinOptions& options) {
     if (!line) return cannot_join(line.error().text, ExitCode::kRefused);
     const auto offer = ask_for_files(*line, *here);
     if (!offer) return with_secret_used_up(cannot_join(offer.error().text, ExitCode::kRefused));
-    Checked checked = check_files(offer->files, options.config_dir);
+    Checked checked = check_files(offer->files, options.config_dir, options.run_dir);
     for (const std::vector<std::string>& more :
          {write_problems(offer->files, options.config_dir, options.run_dir),
           LinkTrial(checked.settings).problems()})

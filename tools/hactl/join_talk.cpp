@@ -27,8 +27,8 @@ bool is_one_word(const std::string& name) {
     return !name.empty() && !name.contains(' ') && is_plain_text(name);
 }
 
-Result<control::LocalInterface> interface_in(const Talk& talk) {
-    control::LocalInterface interface;
+Result<LocalInterface> interface_in(const Talk& talk) {
+    LocalInterface interface;
     interface.name = talk.at("name");
     interface.up = talk.at("up");
     interface.can_arp = talk.at("can_arp");
@@ -52,9 +52,9 @@ bool holds_keys(std::string_view name) {
 
 std::string joiner_message(const HostFacts& facts) {
     Talk interfaces = Talk::array();
-    for (const control::LocalInterface& one : facts.interfaces) {
+    for (const LocalInterface& one : facts.interfaces) {
         Talk addresses = Talk::array();
-        for (const control::LocalAddress& a : one.addresses)
+        for (const LocalAddress& a : one.addresses)
             addresses.push_back({{"address", a.address.to_string()}, {"prefix", a.prefix}});
         interfaces.push_back({{"name", one.name},
                               {"up", one.up},

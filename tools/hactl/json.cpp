@@ -96,6 +96,7 @@ Json node_json(const NodeSummary& node) {
         {"change", is_open(node.record.change_phase) ? Json(to_string(node.record.change_phase))
                                                      : Json(nullptr)},
         {"rehearsed", node.record.rehearsed != 0 ? Json(node.record.rehearsed) : Json(nullptr)},
+        {"unapplied_edit", node.record.has_unapplied_edit},
         {"bgp", bgp_json(node.routing.bgp)},
     };
 }

@@ -660,7 +660,8 @@ int run(int argc, char** argv) {
                 arguments.apply.run_dir = arguments.diff.run_dir = arguments.key_rotate.run_dir =
                     arguments.run_dir;
     arguments.notify.run_dir = arguments.data.run_dir = arguments.node.run_dir =
-        arguments.rehearse.run_dir = arguments.timeline.run_dir = arguments.run_dir;
+        arguments.rehearse.run_dir = arguments.timeline.run_dir = arguments.check.run_dir =
+            arguments.run_dir;
     if (app.got_subcommand("node"))
         return code(app.get_subcommand("node")->got_subcommand("add")
                         ? run_node_add(arguments.node)

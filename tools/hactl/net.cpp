@@ -23,7 +23,7 @@ namespace hb::hactl {
 
 namespace {
 
-using control::LocalInterface;
+using LocalInterface;
 
 constexpr Duration kBetweenQuestions = 300ms;
 constexpr unsigned kQuestions = 3;
@@ -85,15 +85,15 @@ class NetLook {
         a.address = spec.address.to_string();
         a.group = name;
         for (const LocalInterface& interface : here_)
-            for (const control::LocalAddress& local : interface.addresses)
+            for (const LocalAddress& local : interface.addresses)
                 if (local.address == spec.address) a.here.push_back(local.label);
         if (spec.peer) {
             a.not_asked = "this address is announced with BGP";
             return;
         }
         const LocalInterface* interface = spec.interface.empty()
-                                              ? control::network_of(here_, spec.address)
-                                              : control::find_interface(here_, spec.interface);
+                                              ? network_of(here_, spec.address)
+                                              : find_interface(here_, spec.interface);
         if (interface == nullptr) {
             a.not_asked = spec.interface.empty()
                               ? "this host has no interface in the same subnet as the address"
@@ -105,7 +105,7 @@ class NetLook {
             return;
         }
         // From what stays here: an answer must find its way.
-        for (const control::LocalAddress& local : interface->addresses) {
+        for (const LocalAddress& local : interface->addresses) {
             if (local.address.family != spec.address.family) continue;
             if (std::ranges::find(moving, local.address) != moving.end()) continue;
             questions_.push_back(
@@ -126,7 +126,7 @@ class NetLook {
             f.name = m.interface;
             f.interface = m.interface;
             f.port = m.port;
-            const LocalInterface* interface = control::find_interface(here_, m.interface);
+            const LocalInterface* interface = find_interface(here_, m.interface);
             if (m.interface.starts_with('/'))
                 f.note = "this command does not test serial links";
             else if (interface == nullptr)
@@ -180,7 +180,7 @@ class NetLook {
 
     void take_packet(const HeardPacket& packet, const wire::KeyRing& keys) {
         for (MediumFacts& m : facts_.media) {
-            const LocalInterface* interface = control::find_interface(here_, m.interface);
+            const LocalInterface* interface = find_interface(here_, m.interface);
             if (interface == nullptr || interface->index != packet.interface) continue;
             const auto datagram = udp_to(m.port, packet.bytes);
             if (!datagram) continue;
@@ -291,7 +291,7 @@ control::ExitCode run_net(const NetOptions& options) {
             "hactl net: the configuration has errors, or is not readable: see 'hactl check'\n");
         return control::ExitCode::kBadConfig;
     }
-    auto here = control::read_local_interfaces();
+    auto here = read_local_interfaces();
     if (!here) {
         fmt::print(stderr, "hactl net: {}\n", here.error().text);
         return control::ExitCode::kLost;

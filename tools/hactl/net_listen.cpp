@@ -77,7 +77,7 @@ Result<void> NetListener::send(int interface, std::uint16_t protocol, const MacA
     return {};
 }
 
-Result<void> NetListener::ask(const control::LocalInterface& interface, const IpAddress& own,
+Result<void> NetListener::ask(const LocalInterface& interface, const IpAddress& own,
                               const IpAddress& target) {
     if (target.is_v4())
         return send(interface.index, ETH_P_ARP, wire::kBroadcastMac,

@@ -13,8 +13,8 @@
 #include "common/base/ip_address.hpp"
 #include "common/base/result.hpp"
 #include "common/base/time.hpp"
+#include "common/net/local_interfaces.hpp"
 #include "common/runtime/unique_fd.hpp"
-#include "tools/control/local_interfaces.hpp"
 
 namespace hb::hactl {
 
@@ -29,7 +29,7 @@ class NetListener {
   public:
     [[nodiscard]] static Result<NetListener> open();
 
-    [[nodiscard]] Result<void> ask(const control::LocalInterface& interface, const IpAddress& own,
+    [[nodiscard]] Result<void> ask(const LocalInterface& interface, const IpAddress& own,
                                    const IpAddress& target);
     // IP packets to `heard`, answers to answers(), until `end`.
     void listen(MonoTime end, const std::function<void(const HeardPacket&)>& heard);

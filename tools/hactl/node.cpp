@@ -177,7 +177,7 @@ class NodeCommand {
     // Checks the files here and on all nodes, says what they change, and asks if that is a risk.
     [[nodiscard]] Outcome<void> prepare(const Files& files, const config::ChangeNotice& notice,
                                         const std::string& risk) const {
-        const Checked checked = check_files(files, options_.config_dir);
+        const Checked checked = check_files(files, options_.config_dir, options_.run_dir);
         if (!checked.problems.empty())
             return node_refusal(
                 fmt::format("this change would make the configuration invalid. Fix the following "

@@ -48,13 +48,13 @@ std::size_t offset_of(const config::Word& word) {
 }
 
 // The address that a host has in one of these networks, other than one of a group.
-std::optional<IpAddress> address_in(const control::LocalInterface& network, const HostFacts& host,
+std::optional<IpAddress> address_in(const LocalInterface& network, const HostFacts& host,
                                     const config::Settings& settings, bool is_v4) {
     const std::vector<config::AddressSpec> moving = config::group_addresses(settings);
-    for (const control::LocalInterface& interface : host.interfaces)
-        for (const control::LocalAddress& own : interface.addresses) {
-            const auto has_it = [&](const control::LocalAddress& net) {
-                return control::in_network(own.address, net);
+    for (const LocalInterface& interface : host.interfaces)
+        for (const LocalAddress& own : interface.addresses) {
+            const auto has_it = [&](const LocalAddress& net) {
+                return in_network(own.address, net);
             };
             if (own.address.is_v4() == is_v4 && !config::is_link_local(own.address) &&
                 std::ranges::any_of(network.addresses, has_it) &&
@@ -75,8 +75,7 @@ std::string ucast_lines(const config::Settings& settings, const HostFacts& here,
     std::string text;
     for (const auto& [link, peers] : links) {
         const auto& [name, is_v4] = link;
-        const control::LocalInterface* const network =
-            control::find_interface(here.interfaces, name);
+        const LocalInterface* const network = find_interface(here.interfaces, name);
         for (const HostFacts* host : {&here, &joiner}) {
             if (network == nullptr || (host == &here && peers.size() >= settings.nodes.size()))
                 continue;

@@ -13,10 +13,8 @@
 #include <set>
 #include <thread>
 
-#include "common/config/check_system.hpp"
+#include "common/config/assess.hpp"
 #include "common/config/data_spec.hpp"
-#include "common/config/find_agent.hpp"
-#include "common/config/load.hpp"
 #include "common/log/secret_values.hpp"
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/firewall.hpp"
@@ -24,7 +22,6 @@
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/control/client.hpp"
-#include "tools/hactl/private_directory.hpp"
 #include "tools/hactl/show.hpp"
 #include "tools/hactl/wanted_data.hpp"
 
@@ -95,28 +92,22 @@ void stop_database_units(const config::Settings& settings) {
 }  // namespace
 
 Result<HostFacts> facts_of_this_host(const std::string& config_dir) {
-    auto interfaces = control::read_local_interfaces();
+    auto interfaces = read_local_interfaces();
     if (!interfaces) return std::unexpected(interfaces.error());
-    return HostFacts{config::load_directory(config_dir).own_node, std::move(*interfaces)};
+    return HostFacts{config::own_node_name(config_dir), std::move(*interfaces)};
 }
 
-Checked check_files(const Files& files, const std::string& config_dir) {
-    Checked checked;
-    const PrivateDirectory directory;
-    if (directory.path().empty()) return {{}, {"cannot create a directory in /run"}};
+Checked check_files(const Files& files, const std::string& config_dir, const std::string& run_dir) {
+    config::FileSet texts;
     for (const auto& [name, file] : files)
-        if (const auto done = runtime::replace_durably(directory.path() + "/" + name, file.text);
-            !done)
-            return {{}, {done.error().text}};
-    const std::string self = config::load_directory(config_dir).own_node;
-    config::Loaded loaded = config::load_directory(directory.path(), self);
-    config::Diagnostics system;
-    config::check_system(loaded.settings, config::agent_directories(config_dir), system);
-    config::check_any_medium(loaded.settings, system);
-    std::vector<config::Diagnostic> all = loaded.diagnostics;
-    for (const config::Diagnostic& d : system.sorted())
-        all.push_back(d);
-    for (const config::Diagnostic& d : all)
+        texts.put({.name = name, .text = file.text});
+    config::Loaded loaded = config::assess({.purpose = config::Purpose::kCheck,
+                                            .config_dir = config_dir,
+                                            .run_dir = run_dir,
+                                            .texts = {&texts}})
+                                .loaded;
+    Checked checked;
+    for (const config::Diagnostic& d : loaded.diagnostics)
         if (d.severity == config::Severity::kError) checked.problems.push_back(to_string(d));
     checked.settings = std::move(loaded.settings);
     return checked;

@@ -50,8 +50,9 @@ struct Checked {
     config::Settings settings;
     std::vector<std::string> problems;  // errors only; empty: the suite would start with them
 };
-// As this host would read them.
-[[nodiscard]] Checked check_files(const Files& files, const std::string& config_dir);
+// Assesses them for this host. Without `run_dir`, no address counts as new.
+[[nodiscard]] Checked check_files(const Files& files, const std::string& config_dir,
+                                  const std::string& run_dir = {});
 // Those of kGivenFiles that are there.
 [[nodiscard]] Files read_files(const std::string& config_dir);
 // What keeps write_files() from working, or its files from being used: a directory that cannot be

@@ -91,6 +91,18 @@ std::string restart_line(const ClusterStatus& status, const Look& look) {
                look);
 }
 
+// It becomes a problem of the verdict only after some minutes, because an admin may be at work.
+std::string edit_line(const ClusterStatus& status, const Look& look) {
+    std::vector<std::string_view> edited;
+    for (const NodeSummary& node : status.nodes)
+        if (node.record.has_unapplied_edit) edited.push_back(node.name);
+    if (edited.empty()) return {};
+    return row("",
+               fmt::format("The configuration on {} has an edit that is not applied yet.",
+                           fmt::join(edited, " and ")),
+               look);
+}
+
 std::string link_text(const LinkStatus& link) {
     std::string text = link.state.up ? "up" : "dead";
     switch (link.state.fault) {
@@ -220,7 +232,8 @@ std::string show(const ClusterStatus& status, const Look& look) {
     std::string text = show_verdict(status, find_problems(status), look) + "\n";
     text += row("", view_line(status), look);
     if (status.quorum) text += row("", quorum_line(status, *status.quorum), look);
-    text += restart_line(status, look) + rehearsal_line(status) + "\nNodes\n";
+    text +=
+        restart_line(status, look) + edit_line(status, look) + rehearsal_line(status) + "\nNodes\n";
     const auto add = [&](const std::string& name, const std::string& what) {
         text += row(fmt::format("  {:<{}}  ", name, width), what, look);
     };

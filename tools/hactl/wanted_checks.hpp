@@ -12,18 +12,6 @@
 
 namespace hb::hactl {
 
-// The one that the address names, or in whose network it is. Null: there is none.
-[[nodiscard]] const control::LocalInterface* interface_for(const config::AddressSpec& spec,
-                                                           const HostFacts& host);
-
-// Returns the interface that has the address, or null.
-[[nodiscard]] const control::LocalInterface* holder_of(const IpAddress& address,
-                                                       const HostFacts& host);
-
-// Can the address come to this host and leave it again, and the host's own network stay whole?
-[[nodiscard]] std::vector<std::string> address_problems(const config::AddressSpec& spec,
-                                                        const HostFacts& host);
-
 // Of --heartbeat, on the first host.
 [[nodiscard]] std::vector<std::string> heartbeat_problems(const Wanted& wanted,
                                                           const HostFacts& host);

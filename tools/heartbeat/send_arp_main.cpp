@@ -15,9 +15,9 @@
 #include <ctime>
 #include <fstream>
 
+#include "common/net/local_interfaces.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/runtime/unique_fd.hpp"
-#include "tools/control/local_interfaces.hpp"
 #include "tools/heartbeat/send_arp.hpp"
 #include "tools/programs.hpp"
 
@@ -30,12 +30,11 @@ void on_signal(int) {
     ended = 1;
 }
 
-Result<control::LocalInterface> look_up(const ArpJob& job) {
-    const auto all = control::read_local_interfaces();
+Result<LocalInterface> look_up(const ArpJob& job) {
+    const auto all = read_local_interfaces();
     if (!all) return std::unexpected(all.error());
-    const control::LocalInterface* found = job.device.empty()
-                                               ? control::network_of(*all, job.address)
-                                               : control::find_interface(*all, job.device);
+    const LocalInterface* found =
+        job.device.empty() ? network_of(*all, job.address) : find_interface(*all, job.device);
     if (found == nullptr && job.device.empty())
         return failure(
             fmt::format("no interface is on the same network as {}: specify the interface with the "
@@ -49,7 +48,7 @@ Result<control::LocalInterface> look_up(const ArpJob& job) {
 
 // With an Ethernet header of our own: the MAC that is announced is the one that sends, so that
 // switches learn where it is.
-Result<void> send(int socket, const control::LocalInterface& device, const MacAddress& mac,
+Result<void> send(int socket, const LocalInterface& device, const MacAddress& mac,
                   const wire::ArpPacket& packet) {
     std::array<std::uint8_t, ETH_HLEN + wire::kArpBytes> frame{};
     std::fill_n(frame.begin(), ETH_ALEN, std::uint8_t{0xff});

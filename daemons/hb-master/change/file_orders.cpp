@@ -80,7 +80,7 @@ void FileOrders::begin() {
     // The new files do not name this node, so it cannot try them.
     if (plan_.to_run.change && plan_.to_run.change->leaving == files_.running().own_node)
         return tried({.ok = true});
-    reload_staged(true, [this](const ReloadOutcome& outcome) { tried(outcome); });
+    reload_planned(true, [this](const ReloadOutcome& outcome) { tried(outcome); });
 }
 
 bool FileOrders::is_joining() const {
@@ -221,20 +221,6 @@ Result<void> FileOrders::plan(const FileSet& offered, const FileSet& on_disk) {
     return {};
 }
 
-// The configuration as it would be, in a directory of its own. Files that the order does not
-// concern have the text that is in effect: an edit that is not finished yet stays out of it.
-Result<std::string> FileOrders::stage() {
-    FileSet texts;
-    for (const std::string_view name : config::kSharedFiles) {
-        const SharedFile* file = plan_.to_run.find(name);
-        if (file == nullptr) file = files_.running().texts.find(name);
-        if (file != nullptr) texts.put(*file);
-    }
-    Result<std::string> directory = files_.stage(texts);
-    wipe(texts);
-    return directory;
-}
-
 // ---- the trial, and the real thing
 
 void FileOrders::when_possible(Step what) {
@@ -249,14 +235,18 @@ void FileOrders::wait() noexcept {
     std::exchange(waiting_, nullptr)();
 }
 
-void FileOrders::reload_staged(bool dry_run, Reload::Then then) {
+void FileOrders::reload_planned(bool dry_run, Reload::Then then) {
     when_possible([this, dry_run, then = std::move(then)] {
-        const Result<std::string> staged = stage();
-        if (!staged) return refuse(staged.error().text);
+        // Files that the order does not concern have the text that is in effect, so an edit that is
+        // not finished yet stays out of it.
+        FileSet texts = files_.running().texts;
+        for (const SharedFile& file : plan_.to_run.files)
+            texts.put(file);
         supervisor_.reload().ask({.dry_run = dry_run,
                                   .who = fmt::format("'hactl apply' by {}", order_.who),
-                                  .directory = *staged,
+                                  .texts = {&texts},
                                   .then = then});
+        wipe(texts);
     });
 }
 
@@ -302,7 +292,7 @@ void FileOrders::take() {
                          [this] { answer(done_.outcome); });
         files_.note_texts(plan_.to_run);
         if (!config::is_refused(done_.outcome.changes))
-            return reload_staged(false, [this](const ReloadOutcome& outcome) { answer(outcome); });
+            return reload_planned(false, [this](const ReloadOutcome& outcome) { answer(outcome); });
         host_.log({"restart-for-files",
                    Level::kNotice,
                    "the other nodes have newer configuration files, so ha-suite is restarting to "
@@ -329,7 +319,6 @@ void FileOrders::refuse(std::string why) {
 }
 
 void FileOrders::answer(ReloadOutcome outcome) {
-    files_.remove_stage();
     wipe(plan_.to_store);
     wipe(plan_.to_run);
     if (!outcome.ok) done_.sealed.clear();

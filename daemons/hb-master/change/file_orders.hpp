@@ -40,9 +40,6 @@ class FilesHost {
     [[nodiscard]] virtual Result<config::FileSet> read_files() = 0;
     // Reads a proposal of root and removes it, so that it serves one request.
     [[nodiscard]] virtual Result<config::FileSet> take_proposal(std::uint64_t number) = 0;
-    // Returns a directory that is like the configuration directory, but has these texts.
-    [[nodiscard]] virtual Result<std::string> stage(const config::FileSet& texts) = 0;
-    virtual void remove_stage() = 0;
     // Begins to write beside the loop. Unless that fails at once, `written` is called later.
     [[nodiscard]] virtual Result<void> write(Write how, const config::FileSet& set,
                                              Written written) = 0;
@@ -79,8 +76,7 @@ class FileOrders {
     [[nodiscard]] Result<void> open_sealed();
     [[nodiscard]] Result<void> seal(const config::FileSet& set);
     [[nodiscard]] Result<void> plan(const config::FileSet& offered, const config::FileSet& on_disk);
-    [[nodiscard]] Result<std::string> stage();
-    void reload_staged(bool dry_run, Reload::Then then);
+    void reload_planned(bool dry_run, Reload::Then then);
     void tried(const ReloadOutcome& outcome);
     void remember_number();
     void take();

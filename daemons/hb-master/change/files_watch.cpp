@@ -8,9 +8,11 @@
 
 #include <algorithm>
 #include <array>
+#include <iostream>
+#include <iterator>
 #include <utility>
 
-#include "common/config/check_system.hpp"
+#include "common/config/secrets.hpp"
 #include "daemons/hb-master/needed_capabilities.hpp"
 
 namespace hb::master {
@@ -22,6 +24,19 @@ constexpr Duration kFilesSettle = 1s;  // an editor or an apply writes in severa
 constexpr Duration kJudgeAtRest = 5min;
 constexpr Duration kJudgeOften = 10s;  // while something is wrong, or without inotify
 constexpr Duration kJudgeWithin = 20s;
+constexpr Duration kAppliedWithin = 5min;
+
+// The child's exit codes beside 0 and kExitNotConfigured.
+constexpr int kExitChangeRefused = 10;
+constexpr int kExitEdited = 11;
+
+// The text of the error may quote a secret.
+bool prints_error(const config::Loaded& loaded) {
+    const auto error =
+        std::ranges::find(loaded.diagnostics, Severity::kError, &config::Diagnostic::severity);
+    if (error != loaded.diagnostics.end()) fmt::print("{}\n", to_string(error->at));
+    return !loaded.ok();
+}
 
 void watch_config_files(const std::string& directory) {
     constexpr unsigned kNames = IN_CREATE | IN_DELETE | IN_MOVE | IN_DELETE_SELF | IN_MOVE_SELF;
@@ -39,19 +54,23 @@ int judge_files(const Options& options) {
     ::prctl(PR_SET_NAME, "hb-files-check");  // scripts look for the one hb-master by its name
     ::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);    // it reads the keys
     watch_config_files(options.config_dir);
-    config::Loaded loaded = config::load_directory(options.config_dir, options.node);
-    config::Diagnostics system;
-    check_here(options, loaded, system);
-    if (std::string missing = missing_capabilities(loaded.settings); !missing.empty())
-        system.error({"ha.cf", 0, 0}, std::move(missing));
-    wipe(loaded);
-    for (const std::vector<config::Diagnostic>& all : {loaded.diagnostics, system.sorted()}) {
-        const auto error = std::ranges::find(all, Severity::kError, &config::Diagnostic::severity);
-        if (error == all.end()) continue;
-        fmt::print("{}\n", to_string(error->at));  // its text may quote a secret
+    const config::Loaded at_start = assess_here(options, {}, nullptr).loaded;
+    if (prints_error(at_start)) return kExitNotConfigured;
+    if (!missing_capabilities(at_start.settings).empty()) {
+        fmt::print("ha.cf\n");
         return kExitNotConfigured;
     }
-    return 0;
+    // There are no texts during a change, or if hb-master is that of an earlier release.
+    const auto texts =
+        config::parse_file_set(std::string(std::istreambuf_iterator<char>(std::cin), {}));
+    if (!texts) return 0;
+    const config::Loaded running = assess_here(options, {&*texts}, nullptr).loaded;
+    if (!running.self) return 0;
+    const config::Assessment as_change = assess_here(options, {}, &running);
+    if (prints_error(as_change.loaded)) return kExitChangeRefused;
+    if (as_change.changes.empty()) return 0;
+    fmt::print("{}\n", as_change.changes.front().at);
+    return kExitEdited;
 }
 
 FilesWatch::FilesWatch(Suite& suite, const FileOrders& orders, OnChange on_change)
@@ -75,6 +94,10 @@ void FilesWatch::judge_soon() {
     judge_in(kFilesSettle);
 }
 
+void FilesWatch::reloaded() {
+    if (last_verdict_ != 0 || trouble_ || child_) judge_in({});
+}
+
 void FilesWatch::judge_in(Duration time) {
     due_ = std::min(due_, runtime::now() + time);
     if (!child_) timer_.arm(due_);
@@ -94,11 +117,14 @@ void FilesWatch::judge() noexcept {
     if (suite_.core.is_stopping() || program_.empty()) return;
     if (orders_.is_writing()) return judge_soon();
     const Options& options = suite_.prepared.options;
-    runtime::ChildSpec spec{.argv = {program_, "--config-dir", options.config_dir, "--libexec-dir",
-                                     options.libexec_dir, "--judge-files"},
-                            .program = program_file(program_),
-                            .death_signal = SIGKILL,
-                            .is_ordinary = true};
+    runtime::ChildSpec spec{
+        .argv = {program_, "--config-dir", options.config_dir, "--libexec-dir", options.libexec_dir,
+                 "--run-dir", options.run_dir, "--judge-files"},
+        .program = program_file(program_),
+        .death_signal = SIGKILL,
+        .is_ordinary = true};
+    if (!is_open(suite_.prepared.change.phase)) spec.input = to_text(suite_.prepared.loaded.texts);
+    place_.clear();
     if (!options.node.empty()) spec.argv.insert(spec.argv.end(), {"--node", options.node});
     for (char** each = ::environ; *each != nullptr; ++each)  // it has a say in where agents are
         spec.environment.emplace_back(*each);
@@ -107,6 +133,7 @@ void FilesWatch::judge() noexcept {
         suite_.loop, spec,
         {.on_line = [this](std::string_view line) noexcept { place_ = line; },
          .on_exit = [this](const runtime::ExitStatus& status) noexcept { judged(status); }});
+    config::wipe(spec.input);
     if (!started) return judge_in(kJudgeOften);
     child_ = std::move(*started);
     too_slow_.arm(runtime::now() + kJudgeWithin);
@@ -115,12 +142,20 @@ void FilesWatch::judge() noexcept {
 void FilesWatch::judged(const runtime::ExitStatus& status) {
     const std::unique_ptr<runtime::ChildProcess> child = std::move(child_);
     too_slow_.disarm();
-    const bool is_bad = !status.signalled && status.code == kExitNotConfigured;
-    // One verdict may be of files that were half written.
-    if (const bool was_bad = std::exchange(was_bad_, is_bad); is_bad && !was_bad)
-        return judge_soon();
-    if (is_bad) set(HostTrouble{.kind = HostTrouble::Kind::kBadFiles, .about = place_});
-    if (status.ok()) set(std::nullopt);
+    const int verdict = status.signalled ? kExitFailed : status.code;
+    // One verdict may be of files that were half written, or that are being applied.
+    if (std::exchange(last_verdict_, verdict) != verdict && verdict != 0) return judge_soon();
+    using enum HostTrouble::Kind;
+    const MonoTime now = runtime::now();
+    edited_since_ =
+        verdict == kExitEdited ? std::optional(edited_since_.value_or(now)) : std::nullopt;
+    if (verdict == kExitNotConfigured || verdict == kExitChangeRefused)
+        set(HostTrouble{.kind = verdict == kExitNotConfigured ? kBadFiles : kFilesRefused,
+                        .about = place_});
+    else if (edited_since_ && now >= *edited_since_ + kAppliedWithin)
+        set(HostTrouble{.kind = kEditNotApplied, .about = place_});
+    else if (verdict == 0 || verdict == kExitEdited)
+        set(std::nullopt);
     judge_in(status.ok() && changes_ ? kJudgeAtRest : kJudgeOften);
 }
 

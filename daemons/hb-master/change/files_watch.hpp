@@ -1,8 +1,8 @@
-// FilesWatch: notices files on disk with which the suite would not start again.
+// FilesWatch: notices files on disk that are wrong, or that have an edit which was not applied.
 //
-// Another hb-master ("hb-master --judge-files") reads them as a start does. That child also sets
-// the inotify watches, so the loop of hb-master never waits for the disk. At rest it runs every 5
-// minutes, for what no watch sees, such as a script that was removed.
+// Another hb-master ("hb-master --judge-files") assesses them. That child also sets the inotify
+// watches, so the loop of hb-master never waits for the disk. At rest it runs every 5 minutes, for
+// what no watch sees, such as a script that was removed.
 #pragma once
 
 #include <functional>
@@ -24,11 +24,13 @@ class FilesWatch {
     FilesWatch(Suite& suite, const FileOrders& orders, OnChange on_change);
 
     [[nodiscard]] const std::optional<HostTrouble>& trouble() const { return trouble_; }
-    void judge_soon();
+    [[nodiscard]] bool has_unapplied_edit() const { return edited_since_.has_value(); }
+    void reloaded();
     void check() noexcept;  // as BackgroundWriter
 
   private:
     void changed() noexcept;
+    void judge_soon();
     void judge() noexcept;
     void judged(const runtime::ExitStatus& status);
     void judge_in(Duration time);
@@ -39,8 +41,9 @@ class FilesWatch {
     OnChange on_change_;
     const std::string program_;
     std::optional<HostTrouble> trouble_;
-    bool was_bad_ = false;  // by the last verdict
-    std::string place_;     // as the child printed it
+    int last_verdict_ = 0;
+    std::optional<MonoTime> edited_since_;
+    std::string place_;  // as the child printed it
     MonoTime due_ = kForever;
     runtime::UniqueFd changes_;
     runtime::FdEvent changed_;
@@ -49,7 +52,8 @@ class FilesWatch {
     std::unique_ptr<runtime::ChildProcess> child_;
 };
 
-// The child. With kExitNotConfigured it has printed the place of the first error.
+// The child. It reads the texts in effect from its standard input, and prints the place of the
+// first error or edit.
 [[nodiscard]] int judge_files(const Options& options);
 
 }  // namespace hb::master

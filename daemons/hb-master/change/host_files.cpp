@@ -1,11 +1,8 @@
 #include "daemons/hb-master/change/host_files.hpp"
 
-#include <fmt/format.h>
 #include <signal.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
-#include <filesystem>
 #include <utility>
 
 #include "common/config/secrets.hpp"
@@ -17,8 +14,7 @@ namespace hb::master {
 HostFiles::HostFiles(Suite& suite, Errands& errands)
     : suite_(suite),
       errands_(errands),
-      program_(find_program(suite.prepared.options.libexec_dir, "hb-master")),
-      stage_(suite.prepared.options.run_dir + "/files-to-check") {}
+      program_(find_program(suite.prepared.options.libexec_dir, "hb-master")) {}
 
 void HostFiles::check() noexcept {
     if (writer_) writer_->check();
@@ -36,26 +32,6 @@ Result<config::FileSet> HostFiles::take_proposal(std::uint64_t number) {
     config::wipe(text);
     if (!set) return failure(path + " is missing or cannot be read: try again");
     return set;
-}
-
-Result<std::string> HostFiles::stage(const config::FileSet& texts) {
-    namespace fs = std::filesystem;
-    remove_stage();
-    if (::mkdir(stage_.c_str(), 0700) != 0) return errno_failure(stage_);
-    std::error_code error;
-    for (const fs::directory_entry& entry :
-         fs::directory_iterator(suite_.prepared.options.config_dir, error))
-        fs::create_symlink(entry.path(), stage_ / entry.path().filename(), error);
-    if (error) return failure(fmt::format("{}: {}", stage_, error.message()));
-    for (const config::SharedFile& file : texts.files)
-        if (auto done = runtime::replace_durably(stage_ + "/" + file.name, file.text); !done)
-            return std::unexpected(done.error());
-    return stage_;
-}
-
-void HostFiles::remove_stage() {
-    std::error_code ignored;
-    std::filesystem::remove_all(stage_, ignored);
 }
 
 Result<void> HostFiles::write(Write how, const config::FileSet& set, Written written) {

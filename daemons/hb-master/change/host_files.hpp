@@ -24,8 +24,6 @@ class HostFiles final : public FilesHost {
     void note_texts(const config::FileSet& set) override { suite_.memory.note_texts(set); }
     [[nodiscard]] Result<config::FileSet> read_files() override;
     [[nodiscard]] Result<config::FileSet> take_proposal(std::uint64_t number) override;
-    [[nodiscard]] Result<std::string> stage(const config::FileSet& texts) override;
-    void remove_stage() override;
     [[nodiscard]] Result<void> write(Write how, const config::FileSet& set,
                                      Written written) override;
     [[nodiscard]] Result<std::string> seal(const config::FileSet& set,
@@ -41,8 +39,7 @@ class HostFiles final : public FilesHost {
     Suite& suite_;
     Errands& errands_;
     const std::string program_;  // hb-master
-    const std::string stage_;
-    std::string last_line_;  // of the writer
+    std::string last_line_;      // of the writer
     std::unique_ptr<runtime::ChildProcess> writer_;
 };
 

@@ -6,27 +6,41 @@
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/config/check_system.hpp"
-#include "common/config/data_guards.hpp"
-#include "common/config/reload_plan.hpp"
 #include "common/config/secrets.hpp"
 #include "daemons/hb-master/change/reload.hpp"
-#include "daemons/hb-master/needed_capabilities.hpp"
-#include "daemons/hb-master/new_addresses.hpp"
 
 namespace hb::master {
+
+namespace {
+
+ReloadOutcome outcome_of(const config::Assessment& assessment) {
+    ReloadOutcome outcome{.changes = assessment.changes};
+    for (const config::Diagnostic& d : assessment.loaded.diagnostics)
+        outcome.findings.push_back({.severity = d.severity, .at = to_string(d.at), .text = d.text});
+    const auto errors =
+        std::ranges::count(outcome.findings, Severity::kError, &ReloadFinding::severity);
+    if (errors == 0)
+        judge_changes(outcome);
+    else
+        outcome.text = fmt::format(
+            "found {} in the configuration files; the running configuration is unchanged",
+            counted(static_cast<std::size_t>(errors), "error"));
+    return outcome;
+}
+
+}  // namespace
 
 HostSettings::HostSettings(Suite& suite, LogControl& logs, OnTaken on_taken)
     : suite_(suite), logs_(logs), on_taken_(std::move(on_taken)) {}
 
-SettingsHost::Fresh HostSettings::read_fresh(const std::string& directory, bool dry_run) {
+SettingsHost::Fresh HostSettings::read_fresh(const config::GivenTexts& texts, bool dry_run) {
     const Options& options = suite_.prepared.options;
-    fresh_ = directory.empty() ? config::load_directory(options.config_dir, options.node)
-                               : config::load_directory(directory, suite_.prepared.loaded.own_node,
-                                                        options.config_dir);
-    Fresh result{.outcome = check_fresh(!dry_run), .supervised = {}};
+    config::Assessment assessment = assess_here(options, texts, &suite_.prepared.loaded);
+    Fresh result{.outcome = outcome_of(assessment), .supervised = {}};
+    fresh_ = std::move(assessment.loaded);
+    if (!dry_run) log_diagnostics(fresh_.diagnostics, suite_.log);
     // N1: the next restart would take the reload back, and forget a group that it had added.
-    if (directory.empty() && result.outcome.ok && !result.outcome.changes.empty() &&
+    if (texts.files == nullptr && result.outcome.ok && !result.outcome.changes.empty() &&
         is_open(suite_.prepared.change.phase))
         result.outcome = {
             .text =
@@ -37,38 +51,6 @@ SettingsHost::Fresh HostSettings::read_fresh(const std::string& directory, bool 
     }
     if (suite_.is_ready && !dry_run) suite_.service.reloading();
     return result;
-}
-
-ReloadOutcome HostSettings::check_fresh(bool logs_findings) const {
-    const config::Loaded& running = suite_.prepared.loaded;
-    config::Diagnostics system;
-    check_here(suite_.prepared.options, fresh_, system);
-    if (std::string missing = missing_capabilities(fresh_.settings); !missing.empty())
-        system.error({"ha.cf", 0, 0}, std::move(missing));
-    check_new_addresses(running, fresh_.settings, system);
-    config::check_data_changes(running, fresh_, system);
-    // Only of a node that has a medium now: the reload would cut it off from its peers.
-    config::Diagnostics before;
-    config::check_any_medium(running.settings, before);
-    if (!before.has_errors()) config::check_any_medium(fresh_.settings, system);
-    std::vector<config::Diagnostic> all = fresh_.diagnostics;
-    const std::vector<config::Diagnostic> more = system.sorted();
-    all.insert(all.end(), more.begin(), more.end());
-    if (logs_findings) log_diagnostics(all, suite_.log);
-    ReloadOutcome outcome;
-    for (const config::Diagnostic& d : all)
-        outcome.findings.push_back({.severity = d.severity, .at = to_string(d.at), .text = d.text});
-    const auto errors =
-        std::ranges::count(all, config::Severity::kError, &config::Diagnostic::severity);
-    if (errors > 0 || !fresh_.self) {
-        outcome.text = fmt::format(
-            "found {} in the configuration files; the running configuration is unchanged",
-            counted(static_cast<std::size_t>(errors), "error"));
-        return outcome;
-    }
-    outcome.changes = config::plan_reload(running, fresh_);
-    judge_changes(outcome);
-    return outcome;
 }
 
 void HostSettings::send_fresh(Program to) {

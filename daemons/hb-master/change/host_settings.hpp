@@ -1,5 +1,5 @@
 // HostSettings: the SettingsHost of hb-master. It reads the three files while the suite runs,
-// checks them as a start would, and finds out what would change. The Suite keeps its settings until
+// and has them assessed. The Suite keeps its settings until
 // Reload puts the fresh ones in force.
 #pragma once
 
@@ -21,7 +21,7 @@ class HostSettings final : public SettingsHost {
 
     [[nodiscard]] const config::Loaded& fresh() const { return fresh_; }
 
-    [[nodiscard]] Fresh read_fresh(const std::string& directory, bool dry_run) override;
+    [[nodiscard]] Fresh read_fresh(const config::GivenTexts& texts, bool dry_run) override;
     void send_fresh(Program to) override;
     void put_fresh_in_force() override;
     void place_clients(const std::vector<std::size_t>& places) override;
@@ -29,8 +29,6 @@ class HostSettings final : public SettingsHost {
     void reload_logged() override;
 
   private:
-    [[nodiscard]] ReloadOutcome check_fresh(bool logs_findings) const;
-
     Suite& suite_;
     LogControl& logs_;
     OnTaken on_taken_;

@@ -46,7 +46,7 @@ Reload::Reload(runtime::Clock& clock, MasterHost& host, SettingsHost& settings,
 void Reload::ask(const ipc::ReloadRequest& request) {
     ask({.dry_run = request.dry_run,
          .who = request.who,
-         .directory = {},
+         .texts = {},
          .then = [this, id = request.id, asker = membership_](const ReloadOutcome& outcome) {
              if (asker == membership_)
                  host_.send(Program::kMembership, ipc::ReloadAnswer{id, outcome});
@@ -78,7 +78,7 @@ void Reload::ask(const Wanted& wanted) {
     }
     // Nothing has changed yet, so a bug in the reading of the files need not end the suite.
     try {
-        fresh_ = settings_.read_fresh(wanted.directory, wanted.dry_run);
+        fresh_ = settings_.read_fresh(wanted.texts, wanted.dry_run);
     } catch (const std::exception& bug) {
         fresh_ = {.outcome = {.text = refusal_for(bug)}, .supervised = {}};
     }

@@ -31,8 +31,8 @@ class Reload {
     using Then = std::function<void(const ReloadOutcome&)>;
     struct Wanted {
         bool dry_run = false;
-        std::string who;        // empty: SIGHUP
-        std::string directory;  // of the three files; empty: that of the suite
+        std::string who;           // empty: SIGHUP
+        config::GivenTexts texts;  // they are read before ask() returns
         Then then;
     };
     void ask(const ipc::ReloadRequest& request);

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <set>
 
-#include "common/config/load.hpp"
+#include "common/config/assess.hpp"
 #include "common/runtime/cgroup_tree.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "daemons/hb-resource/groups/host_agents.hpp"
@@ -46,7 +46,11 @@ bool is_part_in_maintenance(const GroupName& part, const config::Settings& setti
 }  // namespace
 
 int release_all(const ReleaseOptions& options, log::Logger& log) {
-    const config::Loaded loaded = config::load_directory(options.config_dir, options.own_node);
+    const config::Loaded loaded = config::assess({.purpose = config::Purpose::kStart,
+                                                  .config_dir = options.config_dir,
+                                                  .node = options.own_node,
+                                                  .run_dir = options.run_dir})
+                                      .loaded;
     // Groups and node names count here. An error elsewhere (the mode of authkeys, say) must not
     // keep addresses on a host whose suite is dead.
     if (!loaded.self) {

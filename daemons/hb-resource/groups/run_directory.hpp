@@ -7,7 +7,7 @@
 #include <utility>
 #include <vector>
 
-#include "daemons/hb-resource/groups/groups_file.hpp"
+#include "common/config/groups_file.hpp"
 #include "daemons/hb-resource/groups/host_memory.hpp"
 #include "daemons/hb-resource/groups/run_files.hpp"
 #include "daemons/hb-resource/ownership/memory_file.hpp"
@@ -27,7 +27,7 @@ class RunDirectory final : public HostMemory {
         return resource::write_memory(path_, memory, nodes_);
     }
     [[nodiscard]] Result<std::vector<config::Group>> read_groups() const override {
-        return resource::read_groups(path_, nodes_);
+        return config::read_groups(path_, nodes_);
     }
     [[nodiscard]] Result<void> write_groups(const std::vector<config::Group>& groups) override {
         return write_run_file(path_, StateFile::kGroups,

@@ -74,7 +74,6 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
         orders_.carry_out(order);
         run_for(1s);
         EXPECT_EQ(answers_.size(), 1U);
-        EXPECT_FALSE(has_stage_);
         return answers_.at(0);
     }
     // The order has to be refused before anything is tried or written.
@@ -86,7 +85,7 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
         return done.outcome.text;
     }
 
-    FileSet on_disk_, stored_, staged_, tried_, kept_;
+    FileSet on_disk_, stored_, assessed_, tried_, kept_;
     config::ClusterChange change_;
     std::optional<FileSet> proposal_;
     config::Loaded running_;
@@ -120,8 +119,8 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
         if (const auto* done = std::get_if<ipc::FilesDone>(&message)) answers_.push_back(*done);
     }
 
-    [[nodiscard]] Fresh read_fresh(const std::string& directory, bool dry_run) override {
-        EXPECT_EQ(directory, "stage");
+    [[nodiscard]] Fresh read_fresh(const config::GivenTexts& texts, bool dry_run) override {
+        assessed_ = *texts.files;
         if (failing_step_ == "bug in the reload") throw std::out_of_range(failing_step_);
         Fresh fresh{.outcome = {.changes = {{.what = "group", .refused = needs_restart_}}}};
         judge_changes(fresh.outcome);
@@ -148,13 +147,6 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
         if (!proposal_) return failure("the proposal is gone");
         return *std::exchange(proposal_, std::nullopt);
     }
-    [[nodiscard]] Result<std::string> stage(const FileSet& texts) override {
-        staged_ = texts;
-        has_stage_ = true;
-        if (failing_step_ == "stage") return failure("stage fails");
-        return "stage";
-    }
-    void remove_stage() override { has_stage_ = false; }
     [[nodiscard]] Result<void> write(Write how, const FileSet& set, Written written) override {
         if (failing_step_ == "fork") return failure("fork fails");
         const Result<void> done = step(how == Write::kTrial ? "try" : "keep");
@@ -174,7 +166,6 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
     void renew_reader() override { steps_.emplace_back("new key"); }
 
     FileHistory history_;
-    bool has_stage_ = false;
     std::deque<std::function<void()>> replies_;
 };
 
@@ -198,8 +189,8 @@ TEST_F(FileOrdersTest, ACheckStoresTheNumberAndNoFile) {
 TEST_F(FileOrdersTest, AnUnfinishedEditOfAnotherFileStaysOutOfTheReload) {
     on_disk_.put({.name = "ha.cf", .text = "half edited"});
     answer_to(from_peer(FilesTask::kTake));
-    EXPECT_EQ(staged_.find("ha.cf")->text, "cf");
-    EXPECT_EQ(staged_.find("haresources")->text, "new");
+    EXPECT_EQ(assessed_.find("ha.cf")->text, "cf");
+    EXPECT_EQ(assessed_.find("haresources")->text, "new");
 }
 
 TEST_F(FileOrdersTest, ARepeatedOrderToTakeWritesNothing) {
@@ -227,8 +218,7 @@ TEST_F(FileOrdersTest, ANodeWithAcceptFilesOffWritesNone) {
 }
 
 TEST_F(FileOrdersTest, AFailureBeforeTheFilesAreOnDiskChangesNothing) {
-    for (const auto& [name, why] : {std::pair{"stage", "stage fails"},
-                                    {"dry run", "an error in the files"},
+    for (const auto& [name, why] : {std::pair{"dry run", "an error in the files"},
                                     {"fork", "fork fails"},
                                     {"try", "the files cannot be saved to disk (try fails)"},
                                     {"keep", "the files cannot be saved to disk (keep fails)"}})

@@ -13,6 +13,8 @@
 namespace hb::resource {
 namespace {
 
+using config::parse_groups, config::read_groups;
+
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;

@@ -1,4 +1,4 @@
-#include "tools/control/local_interfaces.hpp"
+#include "common/net/local_interfaces.hpp"
 
 #include <gtest/gtest.h>
 

@@ -6,7 +6,7 @@
 namespace hb::hactl {
 namespace {
 
-using control::LocalInterface;
+using LocalInterface;
 using testing::HasSubstr;
 
 LocalInterface interface(const std::string& name, const std::string& address,

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "common/config/check_addresses.hpp"
 #include "common/config/parser.hpp"
 
 namespace hb::hactl {
@@ -14,7 +15,7 @@ using testing::IsEmpty;
 
 HostFacts host_one() {
     const auto own = [](const char* address, unsigned prefix) {
-        return control::LocalAddress{IpAddress::parse(address).value(), prefix, ""};
+        return LocalAddress{IpAddress::parse(address).value(), prefix, ""};
     };
     return {"one",
             {{.name = "lo", .up = true, .addresses = {own("10.0.0.80", 32)}},
@@ -26,7 +27,11 @@ HostFacts host_one() {
 }
 
 std::vector<std::string> problems_of(const char* address) {
-    return address_problems(config::parse_address_spec(address).value(), host_one());
+    std::vector<std::string> texts;
+    for (const auto& problem :
+         address_problems(config::parse_address_spec(address).value(), host_one()))
+        texts.push_back(problem.text);
+    return texts;
 }
 
 TEST(WantedAddress, Fits) {

@@ -7,7 +7,7 @@
 #include "common/base/ip_address.hpp"
 #include "common/base/result.hpp"
 
-namespace hb::control {
+namespace hb {
 
 struct LocalAddress {
     IpAddress address;
@@ -27,6 +27,12 @@ struct LocalInterface {
     bool operator==(const LocalInterface&) const = default;
 };
 
+// What a host says of itself.
+struct HostFacts {
+    std::string name;
+    std::vector<LocalInterface> interfaces;
+};
+
 [[nodiscard]] Result<std::vector<LocalInterface>> read_local_interfaces();
 
 [[nodiscard]] bool in_network(const IpAddress& address, const LocalAddress& network);
@@ -36,4 +42,4 @@ struct LocalInterface {
 [[nodiscard]] const LocalInterface* find_interface(const std::vector<LocalInterface>& interfaces,
                                                    const std::string& name);
 
-}  // namespace hb::control
+}  // namespace hb

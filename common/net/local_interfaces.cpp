@@ -1,4 +1,4 @@
-#include "tools/control/local_interfaces.hpp"
+#include "common/net/local_interfaces.hpp"
 
 #include <ifaddrs.h>
 #include <linux/if_packet.h>
@@ -14,7 +14,7 @@
 
 #include "common/runtime/interface_names.hpp"
 
-namespace hb::control {
+namespace hb {
 
 namespace {
 
@@ -109,4 +109,4 @@ const LocalInterface* find_interface(const std::vector<LocalInterface>& interfac
     return it == interfaces.end() ? nullptr : &*it;
 }
 
-}  // namespace hb::control
+}  // namespace hb

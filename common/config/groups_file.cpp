@@ -1,4 +1,4 @@
-#include "daemons/hb-resource/groups/groups_file.hpp"
+#include "common/config/groups_file.hpp"
 
 #include <fmt/format.h>
 
@@ -12,7 +12,7 @@
 #include "common/config/parser.hpp"
 #include "common/runtime/state_file.hpp"
 
-namespace hb::resource {
+namespace hb::config {
 
 namespace {
 
@@ -22,53 +22,52 @@ constexpr int kGroupsVersion = 1;
 constexpr std::size_t kMostGroups = 2 * limits::kGroups;  // with a removed part of each
 
 // As its line in haresources would be read, whatever its name is.
-Result<config::Group> group_of(const Json& from, const std::vector<std::string>& nodes) {
-    config::Settings settings;
+Result<Group> group_of(const Json& from, const std::vector<std::string>& nodes) {
+    Settings settings;
     settings.nodes = nodes;
-    config::Diagnostics diagnostics;
+    Diagnostics diagnostics;
     // Of a node that ha.cf does not name any more: the group may be here all the same.
     std::string line = from.at("preferred").get<std::string>();
     if (std::ranges::find(nodes, line) == nodes.end()) line = nodes.at(0);
     for (const Json& word : from.at("resources"))
         line += ' ' + word.get<std::string>();
-    config::parse_haresources(line, settings, diagnostics);
+    parse_haresources(line, settings, diagnostics);
     if (settings.groups.size() != 1)
         return failure(fmt::format("'{}' is not a valid line of haresources", line));
-    config::Group group = std::move(settings.groups.front());
+    Group group = std::move(settings.groups.front());
     group.name = from.at("name").get<std::string>();
     group.label = from.value("label", "");
     const auto built_in = from.value("drbd", std::vector<std::string>());
-    for (config::Resource& resource : group.resources)
+    for (Resource& resource : group.resources)
         resource.is_drbd = std::ranges::find(built_in, resource.word) != built_in.end();
     return group;
 }
 
 }  // namespace
 
-std::string groups_text(const std::vector<config::Group>& groups,
-                        const std::vector<std::string>& nodes) {
+std::string groups_text(const std::vector<Group>& groups, const std::vector<std::string>& nodes) {
     Json all = Json::array();
-    for (const config::Group& group : groups) {
+    for (const Group& group : groups) {
         Json words = Json::array();
-        for (const config::Resource& resource : group.resources)
-            words.push_back(config::with_data_options(resource));
+        for (const Resource& resource : group.resources)
+            words.push_back(with_data_options(resource));
         all.push_back({{"name", group.name},
                        {"preferred", nodes.at(rank(group.preferred))},
                        {"resources", std::move(words)}});
         if (!group.label.empty()) all.back()["label"] = group.label;
-        for (const config::Resource& resource : group.resources)
+        for (const Resource& resource : group.resources)
             if (resource.is_drbd) all.back()["drbd"].push_back(resource.word);
     }
     return Json({{"version", kGroupsVersion}, {"groups", std::move(all)}}).dump(1) + "\n";
 }
 
-Result<std::vector<config::Group>> parse_groups(std::string_view text,
-                                                const std::vector<std::string>& nodes) {
+Result<std::vector<Group>> parse_groups(std::string_view text,
+                                        const std::vector<std::string>& nodes) {
     try {
         const Json all = Json::parse(text);
         if (all.at("version").get<int>() != kGroupsVersion)
             return failure("unknown format version");
-        std::vector<config::Group> groups;
+        std::vector<Group> groups;
         for (const Json& each : all.at("groups")) {
             if (groups.size() >= kMostGroups) return failure("too many groups");
             auto group = group_of(each, nodes);
@@ -81,12 +80,12 @@ Result<std::vector<config::Group>> parse_groups(std::string_view text,
     }
 }
 
-Result<std::vector<config::Group>> read_groups(const std::string& run_dir,
-                                               const std::vector<std::string>& nodes) {
+Result<std::vector<Group>> read_groups(const std::string& run_dir,
+                                       const std::vector<std::string>& nodes) {
     const std::string path = state_path(run_dir, StateFile::kGroups);
     const auto text = runtime::read_state_file(path);
     if (!text) return std::unexpected(text.error());
-    if (!*text) return std::vector<config::Group>{};
+    if (!*text) return std::vector<Group>{};
     auto groups = parse_groups(**text, nodes);
     if (!groups)
         return failure(
@@ -96,4 +95,4 @@ Result<std::vector<config::Group>> read_groups(const std::string& run_dir,
     return groups;
 }
 
-}  // namespace hb::resource
+}  // namespace hb::config

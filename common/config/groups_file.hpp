@@ -14,15 +14,15 @@
 #include "common/base/result.hpp"
 #include "common/config/settings.hpp"
 
-namespace hb::resource {
+namespace hb::config {
 
-[[nodiscard]] std::string groups_text(const std::vector<config::Group>& groups,
+[[nodiscard]] std::string groups_text(const std::vector<Group>& groups,
                                       const std::vector<std::string>& nodes);
-[[nodiscard]] Result<std::vector<config::Group>> parse_groups(
-    std::string_view text, const std::vector<std::string>& nodes);
+[[nodiscard]] Result<std::vector<Group>> parse_groups(std::string_view text,
+                                                      const std::vector<std::string>& nodes);
 
 // No file: there are none.
-[[nodiscard]] Result<std::vector<config::Group>> read_groups(const std::string& run_dir,
-                                                             const std::vector<std::string>& nodes);
+[[nodiscard]] Result<std::vector<Group>> read_groups(const std::string& run_dir,
+                                                     const std::vector<std::string>& nodes);
 
-}  // namespace hb::resource
+}  // namespace hb::config

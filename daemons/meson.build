@@ -21,7 +21,7 @@ core_sources += files(
   'hb-membership/facts.cpp', 'hb-membership/group_history.cpp', 'hb-membership/group_news.cpp',
   'hb-membership/ipfail_news.cpp', 'hb-membership/judging.cpp', 'hb-membership/leaving.cpp',
   'hb-membership/membership_core.cpp', 'hb-membership/membership_daemon.cpp',
-  'hb-membership/outages.cpp',
+  'hb-membership/change_course.cpp', 'hb-membership/outages.cpp',
   'hb-membership/parameter.cpp', 'hb-membership/ping_nodes.cpp', 'hb-membership/replication.cpp',
   'hb-membership/status_view.cpp', 'hb-membership/views.cpp', 'hb-membership/witness.cpp',
   'hb-resource/resource_daemon.cpp',
@@ -60,7 +60,7 @@ core_sources += files(
   'hb-witness/witness_core.cpp',
   'hb-master/change/reload_core.cpp', 'hb-master/supervisor_core.cpp', 'hb-master/watchdog/watchdog_core.cpp',
   'hb-master/silence_core.cpp', 'hb-master/supervisor.cpp', 'hb-master/change/reload.cpp',
-  'hb-master/change/file_orders.cpp', 'hb-master/change/file_store.cpp',
+  'hb-master/change/change_keeper.cpp', 'hb-master/change/file_orders.cpp', 'hb-master/change/file_store.cpp',
 )
 
 # What carries it out.
@@ -135,8 +135,8 @@ daemon_sources += files(
   'hb-message/outbox.cpp', 'hb-notify/program_record.cpp', 'hb-role/role_memory.cpp', 'hb-web/healthz.cpp',
   'hb-master/state/node_memory.cpp', 'hb-master/state/state_store.cpp', 'hb-resource/groups/run_files.cpp',
   'skeleton/supervisor_link.cpp',
-  'control/client.cpp', 'hb-master/errands.cpp',
-  'hb-finish/change_steps.cpp', 'hb-finish/main.cpp', 'hb-finish/way_home.cpp',
+  'control/client.cpp', 'hb-master/rehearsal_end.cpp',
+  'hb-finish/main.cpp', 'hb-finish/way_home.cpp',
   'hb-bgp/connection.cpp', 'hb-bgp/main.cpp', 'hb-resource/kinds/routed.cpp',
   'hb-resource/routed/bgp_watch.cpp', 'hb-resource/routed/kernel_routes.cpp',
 )

@@ -13,6 +13,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <tuple>
 #include <vector>
 
 #include "common/base/cause.hpp"
@@ -148,8 +149,12 @@ struct Maintenance {
     std::uint64_t counter = 0;  // 0: never asked for
     NodeId by{};                // where it was asked for
     bool on = false;
-    auto operator<=>(const Maintenance&) const = default;
-    HB_FIELDS(Maintenance, HB_F(counter, Given{}), HB_F(by), HB_F(on))
+    // N9: no change ends it. Earlier releases drop this flag, so it has no part in the order.
+    bool by_admin = false;
+    std::weak_ordering operator<=>(const Maintenance& other) const {
+        return std::tie(counter, by, on) <=> std::tie(other.counter, other.by, other.on);
+    }
+    HB_FIELDS(Maintenance, HB_F(counter, Given{}), HB_F(by), HB_F(on), HB_F(by_admin))
 };
 
 // That a node held a group in maintenance, and whether it still may (M4). Of two of the same node

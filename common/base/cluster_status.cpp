@@ -273,10 +273,11 @@ class Story {
                 keepers[node] = std::max(keepers[node], keeper);
         }
         summary.maintenance = newest.on;
+        summary.maintenance_by_admin = newest.by_admin;
         // Just after a start no node has reported yet, which does not mean that maintenance is off.
         summary.maintenance_known =
             !heard_.empty() && std::ranges::all_of(heard_, [&](const Word& word) {
-                return word.report->maintenance == newest && word.report->keepers == keepers;
+                return word.report->maintenance >= newest && word.report->keepers == keepers;
             });
         std::string kept;
         for (const auto& [id, keeper] : keepers) {

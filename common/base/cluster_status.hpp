@@ -144,6 +144,7 @@ struct GroupSummary {
     // For how long is_down() has held, through all attempts to start the group.
     std::optional<Duration> down_for = {};
     std::optional<SlowStop> slow_stop = {};  // the longest, of the nodes that are heard
+    bool maintenance_by_admin = false;       // as in Maintenance
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     HB_FIELDS(GroupSummary, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(preferred), HB_F(owner),
               HB_F(state), HB_F(reason, Sentence{limits::kEventTextBytes}), HB_F(age),
@@ -158,7 +159,7 @@ struct GroupSummary {
               HB_F(failed_before, Most{limits::kNodes}, Given{}),
               HB_F(unchecked, Most{limits::kNodes}), HB_F(no_data, Most{limits::kNodes}, Given{}),
               HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(no_session, Most{limits::kNodes}),
-              HB_F(addresses), HB_F(down_for), HB_F(slow_stop))
+              HB_F(addresses), HB_F(down_for), HB_F(slow_stop), HB_F(maintenance_by_admin))
 };
 
 // Appends to `reason` and `remarks`.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <cstdint>
+#include <string>
 
 #include "common/base/fields.hpp"
 #include "common/base/words.hpp"
@@ -42,6 +43,17 @@ HB_VALUES(ChangePhase, kUnknown, kUndone)
     using enum ChangePhase;
     return phase != kUnknown && phase != kDone && phase != kUndone;
 }
+
+// It marks files that come into effect by a restart of all nodes.
+struct ChangeNotice {
+    std::uint64_t id = 0;
+    std::string author;
+    std::string joining = {};  // the node that is added, if there is one
+    std::string leaving = {};
+    bool is_leaver_away = false;  // the admin has said that the leaving node is off for good
+    HB_FIELDS(ChangeNotice, HB_F(id), HB_F(author), HB_F(joining), HB_F(leaving),
+              HB_F(is_leaver_away))
+};
 
 struct HostRecord {
     std::uint64_t change = 0;  // the number of the newest change; 0: there has been none

@@ -8,6 +8,7 @@
 
 #include "common/base/event.hpp"
 #include "common/base/fields.hpp"
+#include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
 
 namespace hb {
@@ -20,12 +21,13 @@ struct ReloadChange {
     std::string after;
     std::string refused;          // why that needs a restart; empty: it takes effect
     std::string note;             // what that does, or what it does not touch; may be empty
-    bool is_new_address = false;  // a named group has another first resource
+    bool is_new_address = false;  // or a resource goes to another group: apply restarts unasked
     // The group gets these addresses. No gate asks the network for them while all nodes are
     // present.
     std::vector<IpAddress> gained = {};
     // The difference as a sentence, for a change that is not a plain setting; otherwise empty.
     std::string wording = {};
+    GroupName stops = {};  // this group stops as a whole; empty: none does
     HB_FIELDS(ReloadChange, HB_F(at, Sentence{limits::kReloadTextBytes}),
               HB_F(what, Sentence{limits::kReloadTextBytes}),
               HB_F(before, Sentence{limits::kReloadTextBytes}),
@@ -33,7 +35,8 @@ struct ReloadChange {
               HB_F(refused, Sentence{limits::kReloadTextBytes}),
               HB_F(note, Sentence{limits::kReloadTextBytes}), HB_F(is_new_address),
               HB_F(gained, Most{limits::kResourcesPerGroup}),
-              HB_F(wording, Sentence{limits::kReloadTextBytes}))
+              HB_F(wording, Sentence{limits::kReloadTextBytes}),
+              HB_F(stops, NameOrNone{limits::kGroupNameBytes}))
 };
 
 // What the reading of the files found.

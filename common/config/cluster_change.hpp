@@ -1,6 +1,6 @@
 // ClusterChange: one node's record of a change that needs a restart of all nodes (docs/protocol.md,
-// N1 to N6). It is the file `change` in the state directory. hb-master writes it first and puts its
-// files in place, and hb-finish advances its phase. Pure.
+// N1 to N6). It is the file `change` in the state directory. While the suite runs, only
+// hb-master writes it. Pure.
 #pragma once
 
 #include <string>

@@ -99,9 +99,9 @@ const SharedFile* FileSet::find(std::string_view name) const {
 
 std::string to_text(const FileSet& set) {
     std::string text =
-        fmt::format("{}\nin-force {} {}\nseen {} {}\nin-place {} forced={:d}\n", kFirstLine,
+        fmt::format("{}\nin-force {} {}\nseen {} {}\nin-place {} forced={:d}{}\n", kFirstLine,
                     set.in_force.count, rank(set.in_force.by), set.seen.count, rank(set.seen.by),
-                    count_in_place(set), set.is_forced);
+                    count_in_place(set), set.is_forced, set.is_repair ? " repair=1" : "");
     if (const auto& c = set.change)
         text += fmt::format("change {} author={} joining={} leaving={} away={:d}\n", c->id,
                             c->author, c->joining, c->leaving, c->is_leaver_away);
@@ -132,6 +132,7 @@ Result<FileSet> parse_file_set(std::string_view text) {
             if (!count) return failure("the file is damaged");
             in_place = *count;
             set.is_forced = std::ranges::count(split(line, ' '), "forced=1") > 0;
+            set.is_repair = std::ranges::count(split(line, ' '), "repair=1") > 0;
             continue;
         }
         SharedFile file{.name = std::string(take_until(line, ' '))};

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "common/base/cluster_files.hpp"
+#include "common/base/host_record.hpp"
 #include "common/base/result.hpp"
 
 namespace hb::config {
@@ -45,15 +46,7 @@ struct SharedFile {
     bool operator==(const SharedFile&) const = default;
 };
 
-// These files come into effect by a restart of all nodes (docs/protocol.md, N1 to N6).
-struct ChangeNotice {
-    std::uint64_t id = 0;
-    std::string author;
-    std::string joining = {};  // the node that is added, if there is one
-    std::string leaving = {};
-    bool is_leaver_away = false;  // the admin has said that the leaving node is off for good
-    bool operator==(const ChangeNotice&) const = default;
-};
+using hb::ChangeNotice;
 
 struct FileSet {
     FilesNumber in_force;
@@ -61,6 +54,7 @@ struct FileSet {
     bool is_forced = false;  // root wants the files of this apply to replace newer ones, too
     std::vector<SharedFile> files;
     std::optional<ChangeNotice> change = {};  // 0.1.0 refuses a set that has one
+    bool is_repair = false;  // F9: a node that cannot reload these files restarts by itself
     bool operator==(const FileSet&) const = default;
 
     void put(SharedFile file);  // instead of the one of that name

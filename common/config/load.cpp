@@ -312,6 +312,7 @@ Loaded load_directory(const std::string& dir, std::string_view own_node, const G
     } else {
         diagnostics.error({"haresources", 0, 0}, text.error().text);
     }
+    if (given.groups != nullptr) result.settings.groups = *given.groups;
     ParsedKeys keys = read_keys(source, result.texts);
     diagnostics.append(keys.diagnostics);
     result.keys = std::move(keys.keys);

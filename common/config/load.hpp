@@ -30,6 +30,8 @@ void wipe(Loaded& loaded);  // its keys, and the texts that have them
 struct GivenTexts {
     const FileSet* files = nullptr;  // these texts are used instead of the files with their names
     bool lacks_haresources = false;
+    const std::vector<Group>* groups =
+        nullptr;  // these are used instead of those of haresources (N8)
 };
 
 // `own_node` empty: the first line of `dir`/nodeinfo, or what uname(2) says.

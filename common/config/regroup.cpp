@@ -160,26 +160,22 @@ std::optional<MovedResource> moved_into(const Group& group, const Layout& before
     return std::nullopt;
 }
 
-std::string why_not_by_restart(Settings before, const Settings& after) {
-    follow_labels(before, after);
-    for (const Group& group : before.groups)
-        if (find(after, group.name) == nullptr)
-            return fmt::format(
-                "this change would remove the group {} while it is still running. To remove the "
-                "group, run 'hactl apply haresources' with no other changes. If you only meant to "
-                "replace its first resource, undo that edit, give the group a name and run 'hactl "
-                "apply'. Then replace the resource",
-                group.shown());
-    const Layout layout_before = layout_of(before);
-    const Layout layout_after = layout_of(after);
-    for (const Group& group : after.groups)
-        if (const auto moved = moved_into(group, layout_before, layout_after))
-            return fmt::format(
-                "this change would move {} from one group to another, so the resource could run on "
-                "two nodes at once. First remove the resource from its old group and run 'hactl "
-                "apply'. Then add the resource to the group {}",
-                moved->word, group.shown());
-    return {};
+std::vector<Group> groups_that_stay(const Settings& before, const Settings& after) {
+    const Layout layout = layout_of(after);
+    std::vector<Group> staying;
+    for (Group group : before.groups) {
+        const Group* fresh = find(after, group.name);
+        if (fresh == nullptr) fresh = under_other_name(group, before, after);
+        const auto goes_elsewhere = [&](const Resource& resource) {
+            const auto owners = layout.find(fingerprint64(identity(resource)));
+            return owners != layout.end() && !owners->second.contains(fresh->name);
+        };
+        // The nodes know a group by its first resource.
+        if (fresh == nullptr || goes_elsewhere(group.resources.front())) continue;
+        std::erase_if(group.resources, goes_elsewhere);
+        staying.push_back(std::move(group));
+    }
+    return staying;
 }
 
 std::uint64_t groups_fingerprint(const Settings& settings) {

@@ -50,9 +50,9 @@ struct MovedResource {
 [[nodiscard]] std::optional<MovedResource> moved_into(const Group& group, const Layout& before,
                                                       const Layout& after);
 
-// In a change of all nodes the groups go on running in maintenance, so nothing stops a group that
-// is removed, or a resource before another group starts it. Returns the reason if that is needed.
-[[nodiscard]] std::string why_not_by_restart(Settings before, const Settings& after);
+// N8: returns the groups of `before` as far as they can run on through a restart with `after`. It
+// leaves out those that are removed, and resources that go to another group.
+[[nodiscard]] std::vector<Group> groups_that_stay(const Settings& before, const Settings& after);
 
 // Of all groups and their resources, in any order of lines; never 0.
 [[nodiscard]] std::uint64_t groups_fingerprint(const Settings& settings);

@@ -202,7 +202,8 @@ class Planner {
         const Group* const fresh = under_other_name(old, before, after);
         if (fresh == nullptr) return false;
         const std::vector<std::uint64_t> had = resource_fingerprints(old);
-        return std::ranges::find_first_of(had, resource_fingerprints(*fresh)) != had.end();
+        return std::ranges::find_first_of(had, resource_fingerprints(*fresh)) != had.end() &&
+               std::ranges::count(groups_that_stay(before, after), old.name, &Group::name) > 0;
     }
 
     // Such a change stops more than an address, so the admin has to ask for the restart.
@@ -249,9 +250,11 @@ class Planner {
         };
         for (const Group& group : before.groups)
             if (std::ranges::find(after.groups, group.name, &Group::name) == after.groups.end() &&
-                !is_readdressed(group, before, after))
+                !is_readdressed(group, before, after)) {
                 add_group(group, group.name, words_of(before, group), "",
                           "the group will be stopped, and will not be started on any other node");
+                found_.back().stops = group.name;
+            }
         for (const Group& group : after.groups) {
             if (const Group* const former = under_other_name(group, after, before);
                 former != nullptr && is_readdressed(*former, before, after)) {
@@ -295,12 +298,13 @@ class Planner {
                           "removed resources will be stopped, and new resources will be started; "
                           "the group's other resources keep running");
             found_.back().gained = new_addresses(group, layout_before);
-            if (const auto moved = moved_into(group, layout_before, layout_after))
+            if (const auto moved = moved_into(group, layout_before, layout_after)) {
                 found_.back().refused = fmt::format(
-                    "{} was in group {}, and may still run on another node. To avoid the restart, "
-                    "move the resource in two steps. Remove it from the old group, and reload on "
-                    "all nodes. Then add it to the new group, and reload again",
+                    "{} was in group {}, and may still run on another node. Run 'hactl apply', "
+                    "which stops it there first",
                     moved->word, moved->from);
+                found_.back().is_new_address = true;
+            }
         }
     }
 

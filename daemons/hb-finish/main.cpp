@@ -1,5 +1,4 @@
-// hb-finish: takes the next step of a change of all nodes, or ends a rehearsal. hb-master starts
-// it, and logs each line that it prints (daemons/hb-master/errands.hpp).
+// hb-finish: ends a rehearsal. hb-master starts it, and logs each line that it prints.
 #include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -8,12 +7,12 @@
 
 #include <thread>
 
+#include "common/config/change_steps.hpp"
 #include "common/config/cluster_change.hpp"
 #include "common/runtime/command_line.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/control/client.hpp"
-#include "daemons/hb-finish/change_steps.hpp"
 #include "daemons/hb-finish/way_home.hpp"
 #include "daemons/programs.hpp"
 
@@ -37,6 +36,7 @@ void ask_suite(const Errand& errand, const ipc::AdminRequest& request) {
         std::ignore = client->request(request);
 }
 
+// Only the hb-master of release 0.2.0 asks for this, between an upgrade and its restart.
 Result<void> step_of_change(const Errand& errand) {
     const std::string path = config::change_path(errand.state_dir);
     const auto text = runtime::read_state_file(path);
@@ -46,14 +46,14 @@ Result<void> step_of_change(const Errand& errand) {
     const std::string cancel = config::cancel_path(errand.run_dir, change->notice);
     for (const MonoTime began = runtime::now();; std::this_thread::sleep_for(kLookAtChange)) {
         const std::optional<ClusterStatus> status = control::present_status(errand.run_dir);
-        const ChangeStep step =
-            next_change_step({.notice = change->notice,
-                              .phase = change->phase,
-                              .self = errand.node,
-                              .status = status ? &*status : nullptr,
-                              .waited = runtime::now() - began,
-                              .patience = config::change_patience(errand.deadtime),
-                              .is_cancelled = ::access(cancel.c_str(), F_OK) == 0});
+        const config::ChangeStep step =
+            config::next_change_step({.notice = change->notice,
+                                      .phase = change->phase,
+                                      .self = errand.node,
+                                      .status = status ? &*status : nullptr,
+                                      .waited = runtime::now() - began,
+                                      .patience = config::change_patience(errand.deadtime),
+                                      .is_cancelled = ::access(cancel.c_str(), F_OK) == 0});
         if (step.maintenance)
             ask_suite(errand, {.kind = *step.maintenance ? ipc::RequestKind::kMaintenanceOn
                                                          : ipc::RequestKind::kMaintenanceOff,
@@ -98,8 +98,12 @@ Result<void> end_rehearsal(const Errand& errand) {
     if (has_passed)
         if (auto kept = runtime::replace_durably(config::rehearsed_path(errand.state_dir),
                                                  fmt::format("{}\n", note.passed));
-            !kept)
-            fmt::print("{}\n", kept.error().text);
+            !kept) {
+            // hb-master reports the failure and tries again, and the groups may move meanwhile.
+            std::ignore =
+                runtime::replace_state_file(path, to_text(config::RehearsalNote{{}, note.passed}));
+            return kept;
+        }
     fmt::print("the rehearsal has {}; {}\n", has_passed ? "passed" : "ended without passing",
                away.empty()
                    ? "every group is on its original node"
@@ -120,7 +124,7 @@ int hb::finish_main(int argc, char** argv) {
         .program = "hb-finish",
         .about = "hb-finish is an internal program of ha-suite, started by hb-master.",
         .options = {
-            {"change", "continue the unfinished configuration change", &is_change},
+            {"change", "", &is_change},
             {"rehearsal", "wait for the end of the rehearsal, and clean up", &is_rehearsal},
             {"state-dir", "the state directory of ha-suite", &errand.state_dir, true},
             {"run-dir", "the runtime directory of ha-suite", &errand.run_dir, true},
@@ -131,7 +135,7 @@ int hb::finish_main(int argc, char** argv) {
     errand.deadtime = std::chrono::milliseconds(deadtime);
     const Result<void> done = is_change      ? finish::step_of_change(errand)
                               : is_rehearsal ? finish::end_rehearsal(errand)
-                                             : failure("specify --change or --rehearsal");
+                                             : failure("specify --rehearsal");
     if (!done) fmt::print("{}\n", done.error().text);
     return done ? 0 : 1;
 }

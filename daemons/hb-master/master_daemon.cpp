@@ -42,21 +42,29 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
       settings_(suite_, logs_, [this] { troubles_.reloaded(); }),
       supervisor_(suite_.loop, *this, settings_, suite_.core),
       calls_(suite_.prepared.options.run_dir),
-      errands_(suite_, supervisor_, [this] { troubles_.tell(); }),
-      files_(suite_, errands_),
-      orders_(suite_.loop, *this, files_, supervisor_, suite_.prepared.files),
-      troubles_(suite_, orders_, errands_, calls_,
-                [this](std::size_t client, int signal) {
-                    if (const auto at = clients_.find(client); at != clients_.end())
-                        at->second->signal_group(signal);
-                }),
+      rehearsal_(suite_, [this] { troubles_.update(); }),
+      files_(suite_),
+      keeper_(suite_.loop, *this, files_, supervisor_, suite_.prepared.change,
+              [this] { troubles_.update(); }),
+      orders_(suite_.loop, *this, files_, supervisor_, keeper_, suite_.prepared.files),
+      troubles_(
+          suite_, orders_,
+          [this](ipc::HostTroubles& report) {
+              keeper_.fill(report);
+              rehearsal_.fill(report);
+              if (calls_.trouble()) report.troubles.push_back(*calls_.trouble());
+          },
+          [this](std::size_t client, int signal) {
+              if (const auto at = clients_.find(client); at != clients_.end())
+                  at->second->signal_group(signal);
+          }),
       reap_more_(suite_.loop, [this]() noexcept { reap_orphans(); }),
       groups_(suite_.loop, [this]() noexcept { watch_groups(); }),
       terminate_(suite_.loop, SIGTERM, [this]() noexcept { stop_for_admin(); }),
       interrupt_(suite_.loop, SIGINT, [this]() noexcept { stop_for_admin(); }),
       hangup_(suite_.loop, SIGHUP,
               [this]() noexcept { supervisor_.reload().ask(Reload::Wanted{}); }),
-      new_errand_(suite_.loop, SIGURG, [this]() noexcept { errands_.look(); }),
+      new_rehearsal_(suite_.loop, SIGURG, [this]() noexcept { rehearsal_.look(); }),
       child_(suite_.loop, SIGCHLD, [this]() noexcept { reap_orphans(); }) {
     // What hb-resource's agents leave behind becomes our child, so that we can tell what it is.
     if (::prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0) != 0)
@@ -161,7 +169,7 @@ void MasterDaemon::act(const StartProgram& action) {
                  troubles_.daemon_ended(program);
                  Exit end = exit_of(status);
                  end.is_rehearsed =
-                     suite_.record.is_rehearsing && end.signalled && end.code == SIGKILL;
+                     rehearsal_.is_rehearsing() && end.signalled && end.code == SIGKILL;
                  supervisor_.daemon_ended(program, std::move(end));
              }});
     if (!started) {
@@ -394,6 +402,7 @@ void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
                            comm->send(answer, std::move(line));
                    },
                    [&](const ipc::FilesOrder& m) { orders_.carry_out(m); },
+                   [&](const ipc::NextPhase& m) { keeper_.take_step(m); },
                    [](const auto&) {},  // Supervisor or NodeMemory has handled it
                },
                message);
@@ -432,7 +441,7 @@ void MasterDaemon::reap_orphans() noexcept {
         for (auto& [index, client] : clients_)
             client->check();
         files_.check();
-        errands_.check();
+        rehearsal_.check();
         troubles_.check();
         suite_.state.check();
         ::waitid(P_PID, static_cast<id_t>(info.si_pid), &info, WEXITED | WNOHANG);

@@ -16,8 +16,8 @@
 #include "common/runtime/events.hpp"
 #include "daemons/hb-master/change/host_files.hpp"
 #include "daemons/hb-master/change/host_settings.hpp"
-#include "daemons/hb-master/errands.hpp"
 #include "daemons/hb-master/log_control.hpp"
+#include "daemons/hb-master/rehearsal_end.hpp"
 #include "daemons/hb-master/state/call_record.hpp"
 #include "daemons/hb-master/suite.hpp"
 #include "daemons/hb-master/supervisor.hpp"
@@ -74,8 +74,9 @@ class MasterDaemon final : private MasterHost {
     HostSettings settings_;
     Supervisor supervisor_;
     CallRecord calls_;
-    Errands errands_;
+    RehearsalEnd rehearsal_;
     HostFiles files_;
+    ChangeKeeper keeper_;
     FileOrders orders_;
     TroubleWatch troubles_;
     std::optional<Watchdog> watchdog_;  // none configured, or not armed any more
@@ -92,7 +93,7 @@ class MasterDaemon final : private MasterHost {
     runtime::SignalEvent terminate_;
     runtime::SignalEvent interrupt_;
     runtime::SignalEvent hangup_;
-    runtime::SignalEvent new_errand_;
+    runtime::SignalEvent new_rehearsal_;
     runtime::SignalEvent child_;
 };
 

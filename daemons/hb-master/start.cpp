@@ -346,8 +346,6 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
     }
     config::Loaded loaded =
         assess_here(options, {&config::texts_of_phase(*change)}, nullptr).loaded;
-    wipe(change->before);
-    wipe(change->after);
     const bool ipfail = is_ipfail_wanted(loaded.settings);
     const bool fence = loaded.self && loaded.settings.fencing.is_used_by(*loaded.self);
     const Result<skeleton::Accounts> accounts = skeleton::find_accounts();
@@ -414,7 +412,7 @@ std::optional<Prepared> prepare(const Options& options, log::Logger& log, int& e
                     .lock = std::move(*lock),
                     .store = std::move(store),
                     .files = std::move(files_of_all),
-                    .change = {.notice = change->notice, .phase = change->phase}};
+                    .change = std::move(*change)};
 }
 
 }  // namespace hb::master

@@ -48,7 +48,7 @@ struct Prepared {
     RunLock lock;
     GenerationStore store;
     config::FileSet files;         // of `hactl apply`, as on disk
-    config::ClusterChange change;  // the newest one, without its files
+    config::ClusterChange change;  // the newest one
 };
 
 // Reads and judges; on failure everything was logged, and `exit_code` says how to end.

@@ -44,7 +44,6 @@ struct Suite {
     wire::SealReader reader;  // of the files that other nodes send
     bool is_ready = false;    // all daemons were, once
     MonoTime began = runtime::now();
-    HostRecord record;  // as Errands has read it
 };
 
 }  // namespace hb::master

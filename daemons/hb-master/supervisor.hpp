@@ -32,6 +32,7 @@ class Supervisor {
     // Stops the suite in order. The host then exits so that systemd starts it again.
     void restart();
 
+    [[nodiscard]] bool is_stopping() const { return core_.is_stopping(); }
     [[nodiscard]] bool is_restarting() const { return is_restarting_; }
     [[nodiscard]] Reload& reload() { return reload_; }
 

@@ -18,12 +18,11 @@ constexpr unsigned kRotationRestsAtMost = 4;
 
 }  // namespace
 
-TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, const Errands& errands,
-                           const CallRecord& calls, SignalClient signal_client)
+TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, Fill fill,
+                           SignalClient signal_client)
     : suite_(suite),
       orders_(orders),
-      errands_(errands),
-      calls_(calls),
+      fill_(std::move(fill)),
       signal_client_(std::move(signal_client)),
       silence_(!suite.prepared.loaded.settings.watchdog.empty()),
       files_(suite, orders, [this] { update(); }),
@@ -33,8 +32,7 @@ TroubleWatch::TroubleWatch(Suite& suite, const FileOrders& orders, const Errands
 
 void TroubleWatch::daemon_started(Program program) {
     silence_.started(program);
-    if (program == Program::kMembership && (!told_.empty() || suite_.record != HostRecord{}))
-        tell();
+    if (program == Program::kMembership && told_ != ipc::HostTroubles{}) tell();
 }
 
 void TroubleWatch::daemon_answered(Program program, const std::optional<HostTrouble>& trouble) {
@@ -121,16 +119,18 @@ std::string TroubleWatch::name_of(Watched who) const {
     return suite_.prepared.clients.at(std::get<std::size_t>(who)).name;
 }
 
-std::vector<HostTrouble> TroubleWatch::troubles() const {
+ipc::HostTroubles TroubleWatch::report() const {
     using enum HostTrouble::Kind;
     const MonoTime now = runtime::now();
-    std::vector<HostTrouble> all = errands_.troubles();
+    ipc::HostTroubles report{.troubles = {},
+                             .record = {.has_unapplied_edit = files_.has_unapplied_edit()}};
+    fill_(report);
+    std::vector<HostTrouble>& all = report.troubles;
     for (const Watched who : silence_.silent())
         all.push_back({.kind = kDaemonSilent, .about = name_of(who)});
     for (const auto& [program, end] : suite_.core.crashing_daemons(now))
         all.push_back({kDaemonCrashes, name_of(program), end});
-    for (const std::optional<HostTrouble>& trouble :
-         {files_.trouble(), of_resource_, calls_.trouble()})
+    for (const std::optional<HostTrouble>& trouble : {files_.trouble(), of_resource_})
         if (trouble) all.push_back(*trouble);
     std::ranges::move(suite_.state.troubles(), std::back_inserter(all));
     if (rotation_rests_ > kRotationRestsAtMost) all.push_back({.kind = kRotationInterrupted});
@@ -141,19 +141,17 @@ std::vector<HostTrouble> TroubleWatch::troubles() const {
     for (const auto& [place, end] : suite_.core.failing_clients(now))
         all.push_back({kProgramFails, name_of(place), end});
     if (all.size() > HostTrouble::kMost) all.resize(HostTrouble::kMost);
-    return all;
+    return report;
 }
 
 void TroubleWatch::update() {
-    std::vector<HostTrouble> now = troubles();
-    const bool was_edited =
-        std::exchange(suite_.record.has_unapplied_edit, files_.has_unapplied_edit());
-    if (now == told_ && was_edited == files_.has_unapplied_edit()) return;
-    for (const HostTrouble& trouble : now) {
+    ipc::HostTroubles now = report();
+    if (now == told_) return;
+    for (const HostTrouble& trouble : now.troubles) {
         const auto is_same = [&](const HostTrouble& other) {
             return other.kind == trouble.kind && other.about == trouble.about;
         };
-        if (std::ranges::none_of(told_, is_same))
+        if (std::ranges::none_of(told_.troubles, is_same))
             suite_.log.log(Level::kWarn, "host-trouble",
                            problem_of(trouble, suite_.prepared.loaded.own_node).text);
     }
@@ -162,8 +160,7 @@ void TroubleWatch::update() {
 }
 
 void TroubleWatch::tell() {
-    if (DaemonProcess* membership = suite_.find(Program::kMembership))
-        membership->send(ipc::HostTroubles{told_, suite_.record});
+    if (DaemonProcess* membership = suite_.find(Program::kMembership)) membership->send(told_);
 }
 
 }  // namespace hb::master

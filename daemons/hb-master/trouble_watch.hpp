@@ -10,9 +10,7 @@
 #include <vector>
 
 #include "daemons/hb-master/change/files_watch.hpp"
-#include "daemons/hb-master/errands.hpp"
 #include "daemons/hb-master/silence_core.hpp"
-#include "daemons/hb-master/state/call_record.hpp"
 #include "daemons/hb-master/suite.hpp"
 #include "daemons/skeleton/supervisor_link.hpp"
 
@@ -21,8 +19,9 @@ namespace hb::master {
 class TroubleWatch {
   public:
     using SignalClient = std::move_only_function<void(std::size_t client, int signal)>;
-    TroubleWatch(Suite& suite, const FileOrders& orders, const Errands& errands,
-                 const CallRecord& calls, SignalClient signal_client);
+    // Adds what other parts of hb-master know.
+    using Fill = std::function<void(ipc::HostTroubles&)>;
+    TroubleWatch(Suite& suite, const FileOrders& orders, Fill fill, SignalClient signal_client);
 
     void daemon_started(Program program);
     void daemon_answered(Program program, const std::optional<HostTrouble>& trouble = {});
@@ -31,8 +30,8 @@ class TroubleWatch {
     void client_starts(std::size_t client, runtime::ChildSpec& start);
     void client_ended(std::size_t client);
     void reloaded();
-    // Sends the troubles and the host's record to hb-membership.
-    void tell();
+    // Sends the troubles and the host's record to hb-membership, if they have changed.
+    void update();
     void check() noexcept { files_.check(); }
 
   private:
@@ -46,13 +45,12 @@ class TroubleWatch {
     void replace(Watched who);
     void look_at_rotation();
     [[nodiscard]] std::string name_of(Watched who) const;
-    [[nodiscard]] std::vector<HostTrouble> troubles() const;
-    void update();
+    [[nodiscard]] ipc::HostTroubles report() const;
+    void tell();
 
     Suite& suite_;
     const FileOrders& orders_;
-    const Errands& errands_;
-    const CallRecord& calls_;
+    Fill fill_;
     std::optional<HostTrouble> of_resource_;  // as hb-resource said last
     SignalClient signal_client_;
     SilenceCore silence_;
@@ -60,7 +58,7 @@ class TroubleWatch {
     std::map<std::size_t, Client> clients_;
     unsigned rotation_rests_ = 0;  // looks since the last step of a rotation that is not through
     std::uint64_t files_count_ = 0;
-    std::vector<HostTrouble> told_;
+    ipc::HostTroubles told_;
     runtime::Timer timer_;
 };
 

@@ -163,6 +163,7 @@ void ControlDesk::ask(ClientId id, Client& client, const ipc::AdminRequest& requ
     ipc::AdminRequest passed = request;
     passed.id = ours;
     passed.who = describe(client.caller);
+    passed.is_of_change = false;
     if (resource_here_) {
         out.emplace_back(std::move(passed));
         return;

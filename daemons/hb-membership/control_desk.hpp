@@ -80,6 +80,7 @@ class ControlDesk {
 
     void resource_here(std::vector<DeskAction>& out);
     void resource_gone(std::vector<DeskAction>& out);
+    [[nodiscard]] bool is_resource_here() const { return resource_here_; }
     void answered(const ipc::AdminAnswer& answer, std::vector<DeskAction>& out);
     void reloaded(const ipc::ReloadAnswer& answer, std::vector<DeskAction>& out);
     void files_answered(const FilesAnswer& answer, std::vector<DeskAction>& out);

@@ -26,6 +26,7 @@ class ControlServer {
     void listen(runtime::UniqueFd socket);
     void resource_here();
     void resource_gone();
+    [[nodiscard]] bool is_resource_here() const { return desk_.is_resource_here(); }
     void answered(const ipc::AdminAnswer& answer);
     void log_level_is(unsigned debug);
     void reloaded(const ipc::ReloadAnswer& answer);

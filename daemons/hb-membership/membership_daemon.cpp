@@ -121,7 +121,12 @@ MembershipDaemon::MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup
               return history_.tell(names_.real(group), core_.status());
           },
           [this](const ipc::AdminRequest& request) { to_resource(request); },
-          [this](const FilesRequest& request) { handle(request); }) {}
+          [this](const FilesRequest& request) { handle(request); }),
+      change_(
+          host, setup, [this] { return compose(host_.now()); },
+          [this](const ipc::AdminRequest& request) {
+              if (control_.is_resource_here()) to_resource(request);
+          }) {}
 
 std::int64_t MembershipDaemon::wall_ns() const {
     const runtime::WallTime now = host_.clock().wall_time();
@@ -466,6 +471,7 @@ void MembershipDaemon::on_programs_on_disk(const ipc::ProgramsOnDisk& programs) 
 
 void MembershipDaemon::on_host_troubles(const ipc::HostTroubles& troubles) noexcept {
     handle(troubles);
+    change_.follow(troubles.notice, troubles.record.change_phase);
     control_.changed();
 }
 

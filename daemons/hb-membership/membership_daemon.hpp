@@ -15,6 +15,7 @@
 
 #include "common/base/cluster_status.hpp"
 #include "common/status/passing.hpp"
+#include "daemons/hb-membership/change_course.hpp"
 #include "daemons/hb-membership/control_server.hpp"
 #include "daemons/hb-membership/edge.hpp"
 #include "daemons/hb-membership/group_history.hpp"
@@ -96,6 +97,7 @@ class MembershipDaemon final
     runtime::Timer passing_ends_;
     runtime::Timer health_gone_{host_.clock(), [this]() noexcept { handle(HealthGone{}); }};
     ControlServer control_;
+    ChangeCourse change_;
 };
 
 }  // namespace hb::membership

@@ -58,7 +58,7 @@ int fuzz_three_files(const std::uint8_t* data, std::size_t size) {
     const Loaded fresh = load_three_files(text, &running);
     Diagnostics of_host;
     check_exposure(fresh, kNoConfigDir, of_host);
-    std::ignore = why_not_by_restart(running.settings, fresh.settings);
+    std::ignore = groups_that_stay(running.settings, fresh.settings);
     if (!fresh.ok()) return 0;
 
     std::ignore = plan_reload(running, fresh);

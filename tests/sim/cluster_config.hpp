@@ -61,6 +61,7 @@ struct WorldRulesDropped {
     bool v1_newer = false;           // hb-comm passes on frames older than the newest
     bool claim_outlives = false;     // hb-comm drops its claims when hb-resource dies
     bool agents_gone = false;        // hb-master leaves the unfinished calls of a dead hb-resource
+    bool n2_hold = false;            // a node that boots during a change starts groups
     bool g8_both_forms = false;      // nodes ask for addresses only from 0.0.0.0
     bool q4_disk = false;            // the witness forgets its ballot
     bool g9_nodes_only = false;      // any host that asks counts as a node that wants the address
@@ -79,6 +80,7 @@ struct Timings {
     // last resource of groups.
     std::set<GroupName> without;
     bool witness_line = true;  // where the cluster has one
+    bool other_port = false;   // nodes hear each other only on the same port
 };
 
 struct ClusterConfig {

@@ -15,6 +15,7 @@
 
 #include "tests/sim/matrix.hpp"
 #include "tests/sim/profiles.hpp"
+#include "tests/sim/profiles_changes.hpp"
 #include "tests/sim/profiles_data.hpp"
 #include "tests/sim/profiles_rollback.hpp"
 #include "tests/sim/profiles_routed.hpp"
@@ -51,6 +52,7 @@ constexpr std::pair<const char*, Profile (*)()> kProfiles[] = {
     {"applies", profiles::applies},
     {"many-groups", profiles::many_groups},
     {"routed", profiles::routed},
+    {"changes", profiles::changes},
     {"data", profiles::data},
     {"data-pair", profiles::data_of_a_pair},
     {"data-witness", profiles::data_with_witness},

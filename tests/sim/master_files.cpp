@@ -4,10 +4,25 @@
 
 #include <utility>
 
+#include "common/base/text.hpp"
 #include "tests/sim/cluster.hpp"
 #include "tests/sim/master_process.hpp"
 
 namespace hb::sim {
+
+config::FileSet texts_of(const Timings& files) {
+    return {
+        .files = {{.name = "ha.cf", .text = files.other_port ? "# other port\n" : ""},
+                  {.name = "haresources", .text = fmt::to_string(fmt::join(files.without, "\n"))}}};
+}
+
+Timings with_texts(Timings files, const config::FileSet& texts) {
+    files.other_port = !texts.find("ha.cf")->text.empty();
+    files.without.clear();
+    for (const std::string_view name : split(texts.find("haresources")->text, '\n'))
+        if (!name.empty()) files.without.emplace(name);
+    return files;
+}
 
 MasterFiles::MasterFiles(Node& node, MasterProcess& process)
     : node_(node), process_(process), stored_(node.files()) {}
@@ -43,6 +58,27 @@ Result<void> MasterFiles::write(Write how, const config::FileSet& set, Written w
         written({});
     });
     return {};
+}
+
+Result<config::FileSet> MasterFiles::take_proposal(std::uint64_t) {
+    return node_.proposal();
+}
+
+// The record goes through its text, as on a real disk.
+void MasterFiles::save_change(const config::ClusterChange& change, std::function<void()> saved) {
+    World& world = node_.cluster().world();
+    process_.after_disk(
+        world.prng().between(500us, 20ms), [this, &world, change, saved = std::move(saved)] {
+            if (node_.disk().full) return save_change(change, saved);
+            node_.disk().change = config::parse_cluster_change(to_text(change)).value();
+            world.say(node_.name(), "phase on disk: {}", to_string(change.phase));
+            node_.cluster().disturbed();
+            saved();
+        });
+}
+
+config::Settings MasterFiles::settings_of(const config::FileSet& texts) const {
+    return sim::settings_of(node_.cluster().config(), with_texts(node_.timings(), texts));
 }
 
 std::string MasterFiles::reader() const {

@@ -22,7 +22,9 @@ MasterProcess::MasterProcess(Node& node, bool after_a_death)
       core_(master::supervised_by(running_.settings, node.id())),
       supervisor_(clock_, *this, *this, core_),
       files_(node, *this),
-      orders_(clock_, *this, files_, supervisor_, files_.stored()),
+      change_(node.disk().change),
+      keeper_(clock_, *this, files_, supervisor_, change_, [this] { tell_of_change(); }),
+      orders_(clock_, *this, files_, supervisor_, keeper_, files_.stored()),
       silence_(node.cluster().config().watchdog.has_value()),
       next_look_(clock_, [this]() noexcept { look_for_silence(); }) {
     const ClusterConfig& config = node.cluster().config();
@@ -119,6 +121,7 @@ void MasterProcess::hear(Kind from, const ipc::DaemonToMaster& message) {
                    [&](const ipc::RememberData& m) { remember_data(m.file); },
                    [&](const ipc::RememberDataMark& m) { remember_mark(m.mark); },
                    [&](const ipc::FilesOrder& m) { orders_.carry_out(m); },
+                   [&](const ipc::NextPhase& m) { keeper_.take_step(m); },
                    [](const auto&) {},
                },
                message);
@@ -151,7 +154,9 @@ void MasterProcess::carry_out(const master::SupervisorAction& action) {
                 watchdog_.reset();
                 if (may_disarm(a.rest, after_a_death_)) node_.disarm_watchdog();
             },
-            [&](const SuiteEnded&) { after({}, [this] { node_.master_exits(); }); },
+            [&](const SuiteEnded&) {
+                after({}, [this] { node_.master_exits(supervisor_.is_restarting()); });
+            },
             [&](const Event& e) { world_.say(node_.who(Kind::kMaster), "[{}] {}", e.id, e.text); },
             [](const SuiteReady&) {},
             [](const StartClient&) { HB_UNREACHABLE(); },  // ha.cf has no such line
@@ -167,6 +172,7 @@ void MasterProcess::start_daemon(const master::StartProgram& action) {
     Child& child = children_[index(k)];
     child = {.is_starting = true, .starts = action.respawn, .missed_since = child.missed_since};
     silence_.started(k);
+    if (k == Kind::kMembership && change_.phase != ChangePhase::kUnknown) tell_of_change();
     const WorldTime born =
         child.missed_since + node_.cluster().config().respawn.draw(world_.prng());
     const bool has_fresh = supervisor_.reload().starts_with_fresh(k);
@@ -216,6 +222,7 @@ void MasterProcess::deliver(Kind to, Node::Work work) {
 
 config::Loaded MasterProcess::load(const Timings& files) const {
     return {.settings = settings_of(node_.cluster().config(), files),
+            .texts = texts_of(files),
             .own_node = node_.name(),
             .self = node_.id()};
 }
@@ -230,6 +237,8 @@ ipc::Setup MasterProcess::setup_for(Kind k, const config::Loaded& loaded) const 
                      .witness_word = disk.witness,
                      .files = files_.memory(),
                      .route_serial = disk.route_serial};
+    setup.is_changing = config::holds_groups_still(change_, node_.name()) &&
+                        !node_.cluster().config().drop_world.n2_hold;
     if (k == Kind::kMembership) setup.data = {disk.data, unfinished_data_};
     if (k == Kind::kResource) setup.data_marks = unwritten_marks_.value_or(disk.data_marks);
     if (k == Kind::kResource) setup.stop_times = disk.stop_times;
@@ -240,6 +249,12 @@ ipc::Setup MasterProcess::setup_for(Kind k, const config::Loaded& loaded) const 
 // The files that `hactl apply` gives say what is in force (master_files.hpp).
 master::SettingsHost::Fresh MasterProcess::read_fresh(const config::GivenTexts& texts, bool) {
     fresh_files_ = texts.files == nullptr ? node_.written() : node_.timings();
+    const bool is_of_keeper = texts.files == &running_.texts;
+    if (is_of_keeper) fresh_files_ = node_.written();
+    for (const GroupSpec& group : node_.cluster().config().groups)
+        if (texts.groups != nullptr &&
+            std::ranges::count(*texts.groups, group.name, &config::Group::name) == 0)
+            fresh_files_.without.insert(group.name);
     fresh_ = load(fresh_files_);
     Fresh fresh{.outcome = {.changes = config::plan_reload(running_, fresh_)},
                 .supervised = master::supervised_by(fresh_.settings, node_.id())};
@@ -258,6 +273,12 @@ void MasterProcess::send_fresh(Kind to) {
 void MasterProcess::put_fresh_in_force() {
     running_ = fresh_;
     node_.runs_with(fresh_files_);
+}
+
+void MasterProcess::tell_of_change() {
+    ipc::HostTroubles report;
+    keeper_.fill(report);
+    send(Kind::kMembership, report);
 }
 
 // ---- the witness, silence, the watchdog

@@ -74,6 +74,7 @@ class MasterProcess final : private master::MasterHost, private master::Settings
     void remember_mark(const DataMark& mark);
     void write_marks();
     void remember_data(const ipc::DataFile& file);
+    void tell_of_change();
     void look_for_silence();
     void arm();
     [[nodiscard]] Duration channel_delay();
@@ -94,6 +95,8 @@ class MasterProcess final : private master::MasterHost, private master::Settings
     std::optional<std::vector<DataMark>> unwritten_marks_;
     std::optional<ipc::DataFile> unfinished_data_;
     MasterFiles files_;
+    config::ClusterChange change_;
+    master::ChangeKeeper keeper_;
     master::FileOrders orders_;
     master::SilenceCore silence_;
     runtime::Timer next_look_;

@@ -73,9 +73,9 @@ ClusterStatus MembershipProcess::status() {
     return admins_->status();
 }
 
-void MembershipProcess::apply_files() {
+void MembershipProcess::apply_files(std::uint64_t proposal) {
     node().cluster().disturbed();
-    admins_->ask(ipc::ApplyWanted{.id = 1});
+    admins_->ask(ipc::ApplyWanted{.id = 1, .proposal = proposal});
 }
 
 void MembershipProcess::says(const ipc::Message& message) {

@@ -14,7 +14,7 @@ class MembershipProcess final : public Process {
 
     void born() override;
     void ask(const ipc::AdminRequest& request);
-    void apply_files();
+    void apply_files(std::uint64_t proposal = 0);
     [[nodiscard]] ClusterStatus status();
 
     [[nodiscard]] const membership::MembershipCore& core() const {

@@ -85,6 +85,7 @@ void Node::boot(bool lose_disk) {
         disk_.route_serial = 0;
         disk_.stop_times.clear();
         disk_.files = {};
+        disk_.change = {};
         disk_.data = {};
         disk_.data_marks = {};
         disk_.was_lost = true;

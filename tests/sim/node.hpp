@@ -18,7 +18,7 @@
 #include "common/base/ids.hpp"
 #include "common/base/ipc/master.hpp"
 #include "common/base/ipc/message.hpp"
-#include "common/config/file_set.hpp"
+#include "common/config/cluster_change.hpp"
 #include "daemons/hb-comm/compat/old_heartbeats.hpp"
 #include "daemons/hb-comm/links/announced_deadtimes.hpp"
 #include "daemons/hb-master/supervisor_core.hpp"
@@ -61,6 +61,7 @@ struct StateDirectory {
     bool was_lost = false;  // at some time in this run
     config::FileSet files;
     WorldTime files_since{};
+    config::ClusterChange change;
 };
 
 [[nodiscard]] inline master::Exit killed_exit() {
@@ -168,6 +169,10 @@ class Node {
     // The shortest that a frame announced which was sent then or later.
     [[nodiscard]] Duration shortest_since(MonoTime sent) const;
 
+    // As `hactl apply --restart` after an edit of the port and the groups.
+    void change_all(const Timings& files);
+    [[nodiscard]] const config::FileSet& proposal() const { return proposal_; }
+
     // ---- from the networks
     void frame_arrived(LinkId link, const FramePtr& frame);
     void arp_arrived(const ArpPacket& packet);
@@ -221,7 +226,7 @@ class Node {
     void runs_with(const Timings& files);
     void kill_calls();  // of agents and drivers
     void disarm_watchdog() { watchdog_.armed = false; }
-    void master_exits();
+    void master_exits(bool restarts);
 
   private:
     struct Message {
@@ -308,6 +313,7 @@ class Node {
     StateDirectory disk_;
     std::unique_ptr<MasterProcess> master_;  // null when dead
     std::uint64_t generation_ = 0;
+    config::FileSet proposal_;
     OnHost on_host_;
     std::map<NodeId, std::deque<WorldTime>> old_heard_;
 };

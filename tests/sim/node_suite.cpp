@@ -48,7 +48,10 @@ void Node::begin_suite() {
     kernel_.cancel_clean_up();
     if (!cluster_.config().drop_world.agents_gone) kill_calls();
     suite_.master++;
+    if (is_open(disk_.change.phase))
+        files_.written = with_texts(files_.written, config::texts_of_phase(disk_.change));
     files_.in_force = files_.written;
+    cluster_.network().set_port(id_, files_.in_force.other_port);
     generation_ = std::max(disk_.generation + 1, unix_time());
     disk_.generation = generation_;
     world_.say(name_, "hb-master starts, generation {}", generation_);
@@ -75,10 +78,14 @@ void Node::end_master() {
     suite_.master++;
 }
 
-void Node::master_exits() {
+void Node::master_exits(bool restarts) {
     world_.say(name_, "suite ends");
     if (!suite_.wanted) on_host_.standby = false;
     end_master();
+    if (restarts && suite_.wanted)
+        world_.after(100ms, [this, master = suite_.master] {
+            if (master == suite_.master) start_suite();
+        });
 }
 
 std::unique_ptr<Process> Node::make(Kind k, ipc::Setup given) {
@@ -288,6 +295,13 @@ void Node::reload(std::function<void()> if_refused) {
     master_->reload([if_refused = std::move(if_refused)](const ReloadOutcome& outcome) {
         if (!outcome.ok && if_refused) if_refused();
     });
+}
+
+void Node::change_all(const Timings& files) {
+    proposal_ = texts_of(files);
+    proposal_.is_forced = true;
+    proposal_.change = {.id = static_cast<std::uint64_t>(world_.now().count()), .author = name_};
+    if (MembershipProcess* const asked = membership()) asked->apply_files(/*proposal=*/1);
 }
 
 void Node::want_all_groups() {

@@ -50,6 +50,7 @@ void Process::hear_master(const ipc::MasterToDaemon& message) {
                    [&](const ipc::DataKept& m) { shell_->on_data_kept(m); },
                    [&](const ipc::WitnessKept& m) { shell_->on_witness_kept(m.word); },
                    [&](const ipc::FilesDone& m) { shell_->on_files_done(m); },
+                   [&](const ipc::HostTroubles& m) { shell_->on_host_troubles(m); },
                    [&](const ipc::AreYouThere&) { tell_master(ipc::StillHere{}); },
                    [](const auto&) { HB_UNREACHABLE(); },
                },

@@ -4,6 +4,7 @@
 
 #include "tests/sim/checkers/route_checker.hpp"
 #include "tests/sim/profiles.hpp"
+#include "tests/sim/profiles_changes.hpp"
 #include "tests/sim/profiles_data.hpp"
 #include "tests/sim/profiles_rollback.hpp"
 #include "tests/sim/profiles_routed.hpp"
@@ -62,6 +63,8 @@ const std::vector<Rule>& table_rules() {
         {"t4-eligible", "the only node goes on standby: row to none, start, row back, without end",
          "I9 no move without a reason", [](C& c) { c.drop_resource.t4_only_to_eligible = true; },
          p::standby_stay},
+        {"n2", "a node that boots with the new files takes over from those with the old ones",
+         "N2 groups are held still", [](C& c) { c.drop_world.n2_hold = true; }, p::changes},
         {"t4-pin", "failback undoes the standby of the preferred node",
          "I9 no move without a reason", [](C& c) { c.drop_resource.t4_pin = true; },
          p::standby_with_failback},

@@ -14,7 +14,8 @@ SimNetwork::SimNetwork(World& world, std::size_t nodes, std::size_t links, Deliv
       cable_(nodes * links, 1) {}
 
 bool SimNetwork::passes(NodeId from, NodeId to, LinkId link) const {
-    return cut_[pair(from, to, link)] == 0 && cable(from, link) && cable(to, link);
+    return cut_[pair(from, to, link)] == 0 && cable(from, link) && cable(to, link) &&
+           on_other_port_.contains(from) == on_other_port_.contains(to);
 }
 
 void SimNetwork::send(NodeId from, LinkId link, const FramePtr& frame, Duration takes) {
@@ -66,6 +67,15 @@ void SimNetwork::set_cut(NodeId from, NodeId to, LinkId link, bool cut) {
 void SimNetwork::set_cut_on_all(NodeId from, NodeId to, bool cut) {
     for (std::size_t l = 0; l < links_; l++)
         set_cut(from, to, link_id(l), cut);
+}
+
+void SimNetwork::set_port(NodeId n, bool is_other) {
+    if (on_other_port_.contains(n) == is_other) return;
+    if (is_other)
+        on_other_port_.insert(n);
+    else
+        on_other_port_.erase(n);
+    changed_at_ = world_.now();
 }
 
 void SimNetwork::cut_both(NodeId a, NodeId b) {

@@ -11,6 +11,7 @@
 
 #include "common/base/frame.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/node_set.hpp"
 #include "tests/sim/world.hpp"
 
 namespace hb::sim {
@@ -43,6 +44,8 @@ class SimNetwork {
     void cut(NodeId from, NodeId to) { set_cut_on_all(from, to, true); }
     void heal(NodeId from, NodeId to) { set_cut_on_all(from, to, false); }
     void cut_both(NodeId a, NodeId b);
+    // Nodes hear each other only on the same port. No repair changes that.
+    void set_port(NodeId n, bool is_other);
     void heal_all();
     [[nodiscard]] bool is_cut(NodeId from, NodeId to, LinkId link) const;
     [[nodiscard]] bool passes(NodeId from, NodeId to, LinkId link) const;
@@ -75,6 +78,7 @@ class SimNetwork {
     std::size_t links_;
     Deliver deliver_;
     std::vector<LinkQuality> quality_;  // by link
+    NodeSet on_other_port_;
     std::vector<char> cut_;             // by pair()
     std::vector<char> cable_;           // by node and link
     unsigned replay_per_mille_ = 0;

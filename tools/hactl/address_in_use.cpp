@@ -7,7 +7,6 @@
 #include <tuple>
 
 #include "common/config/check_addresses.hpp"
-#include "common/config/load.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "tools/hactl/net_listen.hpp"
 #include "tools/hactl/set_up.hpp"
@@ -54,6 +53,7 @@ std::vector<std::string> addresses_in_use(const std::vector<config::AddressSpec>
 }
 
 std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& changes,
+                                            const config::Settings& fresh,
                                             const std::string& config_dir) {
     std::set<IpAddress> gained;
     std::set<IpAddress> of_new_groups;
@@ -63,7 +63,7 @@ std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& cha
     }
     const auto here = facts_of_this_host(config_dir);
     if (gained.empty() || !here) return {};
-    auto specs = config::group_addresses(config::load_directory(config_dir).settings);
+    auto specs = config::group_addresses(fresh);
     std::erase_if(specs, [&](const config::AddressSpec& spec) {
         return !gained.contains(spec.address) || (spec.interface == "lo" && !spec.peer);
     });

@@ -18,6 +18,7 @@ namespace hb::hactl {
 
 // Checks the addresses that a reload would give to groups, as `hactl init` checks its own.
 [[nodiscard]] std::vector<std::string> problems_of_gained(const std::vector<ReloadChange>& changes,
+                                                          const config::Settings& fresh,
                                                           const std::string& config_dir);
 
 }  // namespace hb::hactl

@@ -63,7 +63,7 @@ std::string why_no_change(const ClusterStatus& status, const config::ChangeNotic
                                node.name);
         if (node.release.version == kUntoldVersion)
             return fmt::format("{} runs ha-suite 0.1.0 and must be upgraded first", node.name);
-        if (node.standby && node.name != notice.leaving)
+        if (node.standby && node.name != notice.leaving && node.release.version == "0.2.0")
             return fmt::format(
                 "{0} is on standby, and this change would end the standby by restarting ha-suite. "
                 "Run 'hactl active' on {0} first",

@@ -9,6 +9,7 @@
 #include "common/base/reload_outcome.hpp"
 #include "common/base/time.hpp"
 #include "common/base/version.hpp"
+#include "common/config/file_set.hpp"
 #include "daemons/control/exit_code.hpp"
 
 namespace hb::hactl {
@@ -69,9 +70,12 @@ struct ApplyOptions {
     bool cancel = false;
     std::string config_dir = kConfigDir;
     bool is_sure = false;
+    config::FileSet texts = {};  // of `hactl edit`: they are applied instead of the files on disk
 };
 // The files of this node, on all nodes or on none.
 [[nodiscard]] ExitCode run_apply(const ApplyOptions& options);
+// Lets the admin edit copies of the named files, and applies those.
+[[nodiscard]] ExitCode run_edit(ApplyOptions options);
 [[nodiscard]] std::string show_reload(const ReloadOutcome& outcome, bool dry_run);
 
 }  // namespace hb::hactl

@@ -23,4 +23,8 @@ control::Outcome<void> ask_admin(bool is_sure) {
     return std::unexpected(control::Trouble{ExitCode::kRefused, "nothing was changed"});
 }
 
+bool has_terminal() {
+    return ::isatty(STDIN_FILENO) == 1 && ::isatty(STDERR_FILENO) == 1;
+}
+
 }  // namespace hb::hactl

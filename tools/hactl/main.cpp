@@ -244,15 +244,20 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
     CLI::Option* restart = apply->add_flag("--restart", arguments.apply.restart,
                                            "restart ha-suite on all nodes if a changed setting "
                                            "requires a restart; the groups keep running");
-    CLI::Option* cancel = apply
-                              ->add_flag("--cancel", arguments.apply.cancel,
-                                         "cancel a configuration change that is stuck waiting for "
-                                         "an unreachable node (affects this node only)")
-                              ->excludes(restart)
-                              ->excludes("--dry-run")
-                              ->excludes("--json");
-    apply->add_flag("--yes", arguments.apply.is_sure, "with --cancel: do not ask for confirmation")
-        ->needs(cancel);
+    apply
+        ->add_flag("--cancel", arguments.apply.cancel,
+                   "cancel a configuration change that is stuck waiting for "
+                   "an unreachable node (affects this node only)")
+        ->excludes(restart)
+        ->excludes("--dry-run")
+        ->excludes("--json");
+    apply->add_flag("--yes", arguments.apply.is_sure, "do not ask for confirmation");
+    CLI::App* edit = app.add_subcommand(
+        "edit", "edit a copy of a configuration file, and apply it to all nodes");
+    edit->add_option("file", arguments.apply.names, "the files to edit (default: haresources)")
+        ->check(CLI::IsMember({"ha.cf", "haresources"}));
+    edit->add_flag("--force", arguments.apply.force, "as for 'hactl apply'");
+    edit->add_flag("--yes", arguments.apply.is_sure, "do not ask for confirmation");
     CLI::App* diff = app.add_subcommand(
         "diff", "show how the other nodes' configuration files differ from this node's");
     diff->add_option("node", arguments.diff.node,
@@ -673,6 +678,7 @@ int run(int argc, char** argv) {
     if (app.got_subcommand("init")) return code(run_init(arguments.init));
     if (app.got_subcommand("join")) return code(run_join(arguments.join));
     if (app.got_subcommand("apply")) return code(run_apply(arguments.apply));
+    if (app.got_subcommand("edit")) return code(run_edit(arguments.apply));
     if (app.got_subcommand("timeline")) return code(run_timeline(arguments.timeline));
     if (app.got_subcommand("diff")) return code(run_diff(arguments.diff));
     if (app.got_subcommand("key")) return code(run_key_rotate(arguments.key_rotate));

@@ -3,13 +3,11 @@
 #include <algorithm>
 #include <cstdio>
 
-#include "common/config/data_guards.hpp"
 #include "daemons/control/client.hpp"
-#include "tools/hactl/address_in_use.hpp"
+#include "tools/hactl/apply.hpp"
 #include "tools/hactl/change_run.hpp"
 #include "tools/hactl/commands.hpp"
 #include "tools/hactl/json.hpp"
-#include "tools/hactl/proposal.hpp"
 
 namespace hb::hactl {
 
@@ -28,95 +26,6 @@ ExitCode code_of(const ReloadOutcome& outcome) {
 void print(const std::string& text, bool is_good) {
     std::fputs(text.c_str(), is_good ? stdout : stderr);
     std::fflush(stdout);
-}
-
-bool sends_haresources(const ApplyOptions& options) {
-    return options.names.empty() || std::ranges::count(options.names, "haresources") > 0;
-}
-
-bool needs_restart(const ReloadChange& change) {
-    return !change.refused.empty();
-}
-
-// A new address is meant to be one edit and one command, so it needs no option.
-bool may_restart_for(const ReloadOutcome& outcome, const ApplyOptions& options) {
-    const auto is_allowed = [&](const ReloadChange& change) {
-        return change.what != "node" &&
-               (options.restart || change.is_new_address || !needs_restart(change));
-    };
-    return std::ranges::any_of(outcome.changes, needs_restart) &&
-           std::ranges::all_of(outcome.changes, is_allowed);
-}
-
-// This node may have been restarted with the new files already, so that only its peers need a
-// restart. If they have another objection, they repeat it when the restart is tried out.
-bool is_refused_by_peers(const ReloadOutcome& outcome, const ClusterStatus& status) {
-    return std::ranges::any_of(outcome.findings, [&](const auto& finding) {
-        return std::ranges::count(status.nodes, finding.at, &NodeSummary::name) > 0;
-    });
-}
-
-control::Outcome<ReloadOutcome> apply_by_restart(const ClusterStatus& status_before,
-                                                 const ApplyOptions& options) {
-    if (sends_haresources(options)) {
-        const config::Loaded fresh = config::load_directory(
-            options.config_dir, status_before.nodes.at(rank(status_before.self)).name);
-        if (std::string why = config::why_copies_must_stay(status_before, fresh.settings);
-            !why.empty())
-            return ReloadOutcome{.text = std::move(why)};
-    }
-    ChangeRun run(options.run_dir, {.is_forced = options.force}, options.names);
-    auto outcome = run.try_out();
-    if (!outcome || !outcome->ok) return outcome;
-    outcome->text = "all nodes would accept these files, but ha-suite would have to be restarted";
-    if (options.dry_run) return outcome;
-    if (auto begun = run.begin(); !begun || !begun->ok) return begun;
-    const auto status = run.wait();
-    if (!status) return std::unexpected(status.error());
-    outcome->text =
-        "the new configuration is in effect on all nodes; ha-suite was restarted, and the groups "
-        "kept running";
-    return outcome;
-}
-
-// Returns the refusal, if a group would get an address that is wrong or that a host has already.
-std::optional<ReloadOutcome> refuse_addresses(const ReloadOutcome& trial,
-                                              const ApplyOptions& options) {
-    if (options.force || !sends_haresources(options)) return std::nullopt;
-    ReloadOutcome refusal{
-        .text =
-            "a new address in haresources is already in use, or is not valid on "
-            "this host's networks. Use --force to apply the configuration anyway"};
-    for (std::string& problem : problems_of_gained(trial.changes, options.config_dir))
-        refusal.findings.push_back({Severity::kError, "haresources", std::move(problem)});
-    return refusal.findings.empty() ? std::nullopt : std::optional(refusal);
-}
-
-// A warning may be the only sign that an edit has no effect, such as a udpport below all links.
-void show_warnings(const ReloadOutcome& trial) {
-    for (const ReloadFinding& finding : trial.findings)
-        if (finding.severity == Severity::kWarning)
-            print(fmt::format("{}: warning: {}\n", finding.at, finding.text), false);
-}
-
-control::Outcome<ReloadOutcome> ask_to_apply(control::Client& client, const ClusterStatus& status,
-                                             const ApplyOptions& options) {
-    if (auto upgraded = expect_upgraded_daemons(status); options.force && !upgraded)
-        return std::unexpected(upgraded.error());
-    const ReloadOutcome trial = client.reload(true).value_or(ReloadOutcome{});
-    if (!options.json) show_warnings(trial);
-    if (const auto refusal = refuse_addresses(trial, options)) return *refusal;
-    auto outcome = options.force ? apply_proposal(client, options.run_dir, {.is_forced = true},
-                                                  options.dry_run, options.names)
-                                 : client.apply(options.dry_run, options.names);
-    if (!outcome || outcome->ok) return outcome;
-    if (may_restart_for(*outcome, options) ||
-        (options.restart && is_refused_by_peers(*outcome, status)))
-        return apply_by_restart(status, options);
-    if (std::ranges::any_of(outcome->changes, needs_restart) &&
-        std::ranges::count(outcome->changes, "node", &ReloadChange::what) == 0)
-        outcome->text += ". Try 'hactl apply --restart', which keeps the groups running";
-    return outcome;
 }
 
 ExitCode run_cancel(const ApplyOptions& options) {
@@ -169,7 +78,7 @@ ExitCode run_apply(const ApplyOptions& options) {
     }
     const auto status = client->status();
     const auto outcome =
-        status ? ask_to_apply(*client, *status, options) : std::unexpected(status.error());
+        status ? apply_files(*client, *status, options) : std::unexpected(status.error());
     if (!outcome) {
         if (options.json)
             fmt::print("{}\n", reload_json({.text = outcome.error().text}, options.dry_run));

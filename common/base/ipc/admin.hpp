@@ -46,9 +46,10 @@ struct AdminRequest {
     std::optional<NodeId> target;  // for kMove and the first three of fencing
     bool force = false;            // for kFence, and for a move to a failing health check
     std::string who = {};  // "root (pid 812)", for the log: said by hb-membership, never by a tool
+    bool is_of_change = false;  // the same: a change of all nodes asks, and no admin
     HB_MESSAGE(AdminRequest, admin_request, HB_F(id, Given{}), HB_F(kind), HB_F(scope),
                HB_F(group, NameOrNone{limits::kGroupNameBytes}), HB_F(stay), HB_F(target),
-               HB_F(force), HB_F(who))
+               HB_F(force), HB_F(who), HB_F(is_of_change))
 };
 // A group is named with Scope::kGroup only, a node with what is done to one.
 inline std::string_view fault(const AdminRequest& r) {

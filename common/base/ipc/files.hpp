@@ -8,6 +8,7 @@
 
 #include "common/base/cluster_files.hpp"
 #include "common/base/fields.hpp"
+#include "common/base/host_record.hpp"
 #include "common/base/reload_outcome.hpp"
 
 namespace hb::ipc {
@@ -58,6 +59,16 @@ struct FilesDone {
     bool needs_all = false;  // kOffer: the files would shut out a node that is away
     HB_MESSAGE(FilesDone, files_done, HB_F(task), HB_F(number, OrNone{}), HB_F(memory),
                HB_F(sealed, Bytes{limits::kFilesBytes}), HB_F(outcome), HB_F(life), HB_F(needs_all))
+};
+
+// This node may take a step in a change of all nodes. It is repeated until the phase has changed.
+struct NextPhase {
+    std::uint64_t change = 0;
+    ChangePhase before{};
+    ChangePhase after{};
+    std::string why;
+    HB_MESSAGE(NextPhase, next_phase, HB_F(change), HB_F(before, OrUnknown{}),
+               HB_F(after, OrUnknown{}), HB_F(why))
 };
 
 }  // namespace hb::ipc

@@ -172,8 +172,9 @@ struct ProgramsOnDisk {
 struct HostTroubles {
     std::vector<HostTrouble> troubles;
     HostRecord record = {};
+    ChangeNotice notice = {};  // of the change in `record`
     HB_MESSAGE(HostTroubles, host_troubles, HB_F(troubles, Most{HostTrouble::kMost}),
-               HB_F(record, Spread{}))
+               HB_F(record, Spread{}), HB_F(notice, OrNone{}))
 };
 
 // hb-notify and hb-web are asked, too. The answer is StillHere.
@@ -307,6 +308,6 @@ using DaemonToMaster =
                  EnlargeBuffer, OpenLine, SettingsPrepared, SettingsAdopted, ReloadRequest,
                  SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress,
                  RememberChecks, CheckerSilent, StillHere, RememberData, RememberDataMark,
-                 RememberRouteSerial, RememberStopTime>;
+                 RememberRouteSerial, RememberStopTime, NextPhase>;
 
 }  // namespace hb::ipc

@@ -48,11 +48,12 @@ Result<FileSet> read_files_to_send(FilesHost& files) {
 }  // namespace
 
 FileOrders::FileOrders(runtime::Clock& clock, MasterHost& host, FilesHost& files,
-                       Supervisor& supervisor, FileSet& stored)
+                       Supervisor& supervisor, ChangeKeeper& keeper, FileSet& stored)
     : clock_(clock),
       host_(host),
       files_(files),
       supervisor_(supervisor),
+      keeper_(keeper),
       stored_(stored),
       timer_(clock, [this]() noexcept { wait(); }) {}
 
@@ -72,7 +73,7 @@ void FileOrders::begin() {
         return answer({.ok = true});
     const bool only_seals = order_.task == FilesTask::kShow || order_.task == FilesTask::kGive;
     // N7: the next phase of the change would replace files that are taken now.
-    if (!only_seals && is_open(files_.change().phase) &&
+    if (!only_seals && is_open(keeper_.change().phase) &&
         !(order_.task == FilesTask::kTake && is_joining()))
         return refuse(kChangeInProgress);
     if (const Result<void> begun = read_order(); !begun) return refuse(begun.error().text);
@@ -84,7 +85,7 @@ void FileOrders::begin() {
 }
 
 bool FileOrders::is_joining() const {
-    const config::ClusterChange change = files_.change();
+    const config::ClusterChange& change = keeper_.change();
     return is_open(change.phase) && change.notice.joining == files_.running().own_node;
 }
 
@@ -112,7 +113,7 @@ Result<void> FileOrders::show() {
 Result<void> FileOrders::give() {
     if (order_.number != stored_.in_force)
         return failure("the files were replaced by another 'hactl apply' in the meantime");
-    if (!may_give_files(files_.change())) return failure(kChangeInProgress);
+    if (!may_give_files(keeper_.change())) return failure(kChangeInProgress);
     FileSet set = stored_;
     // ha-suite 0.1.0 has stored neither a history nor a time, and the receiver needs one of them.
     if (Result<FileSet> on_disk = files_.read_files()) {
@@ -148,6 +149,7 @@ Result<void> FileOrders::offer() {
     offered.in_force = order_.number;
     offered.is_forced = proposal->is_forced;
     offered.change = proposal->change;
+    offered.is_repair = proposal->is_repair;
     FileHistory history = files_.history();
     for (const std::string_view name : config::kSharedFiles) {
         if (!is_asked_for(name, order_.names)) continue;
@@ -215,9 +217,6 @@ Result<void> FileOrders::plan(const FileSet& offered, const FileSet& on_disk) {
                            order_.task != FilesTask::kTake);
     if (!made) return std::unexpected(made.error());
     plan_ = std::move(*made);
-    if (plan_.to_run.change && order_.task != FilesTask::kTake)
-        if (std::string why = why_no_restart(plan_.to_run, running.settings); !why.empty())
-            return failure(std::move(why));
     return {};
 }
 
@@ -253,9 +252,12 @@ void FileOrders::reload_planned(bool dry_run, Reload::Then then) {
 void FileOrders::tried(const ReloadOutcome& outcome) {
     done_.outcome = outcome;
     const bool is_change = plan_.to_run.change.has_value();
-    const bool restarts = (order_.may_restart || is_change) && config::is_refused(outcome.changes);
-    if (!outcome.ok && !restarts) return answer(outcome);
-    if (is_change) {
+    // F9: the node that offers a repair runs with the right files already.
+    const bool is_repaired = plan_.to_run.is_repair && order_.task != FilesTask::kOffer;
+    needs_restart_ = config::is_refused(outcome.changes);
+    if (!outcome.ok && !(needs_restart_ && (order_.may_restart || is_change || is_repaired)))
+        return answer(outcome);
+    if (is_change || is_repaired) {
         done_.outcome.ok = true;
         for (ReloadChange& change : done_.outcome.changes)
             change.refused.clear();
@@ -288,15 +290,14 @@ void FileOrders::take() {
         mark_in_place(stored_);
         files_.renew_reader();  // F6
         if (plan_.to_run.change)
-            return write(FilesHost::Write::kChange, plan_.to_run,
-                         [this] { answer(done_.outcome); });
+            return keeper_.begin(plan_.to_run, [this] { answer(done_.outcome); });
         files_.note_texts(plan_.to_run);
-        if (!config::is_refused(done_.outcome.changes))
+        if (!needs_restart_)
             return reload_planned(false, [this](const ReloadOutcome& outcome) { answer(outcome); });
         host_.log({"restart-for-files",
                    Level::kNotice,
                    "the other nodes have newer configuration files, so ha-suite is restarting to "
-                   "use them. No group is running on this node yet",
+                   "use them",
                    {}});
         supervisor_.restart();
         answer(done_.outcome);

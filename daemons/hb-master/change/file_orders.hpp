@@ -16,46 +16,17 @@
 #include "common/config/file_set.hpp"
 #include "common/config/load.hpp"
 #include "common/runtime/clock.hpp"
+#include "daemons/hb-master/change/change_keeper.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"
 #include "daemons/hb-master/supervisor.hpp"
 
 namespace hb::master {
 
-class FilesHost {
-  public:
-    // The first two are try_storing_files() and store_files() of file_store.hpp. kChange writes the
-    // record of a change to these files, which hb-finish then carries through.
-    enum class Write : std::uint8_t { kTrial, kKeep, kChange };
-    using Written = std::function<void(const Result<void>&)>;
-
-    virtual ~FilesHost() = default;
-    [[nodiscard]] virtual const config::Loaded& running() const = 0;
-    [[nodiscard]] virtual ipc::FilesMemory memory() const = 0;
-    [[nodiscard]] virtual const FileHistory& history() const = 0;
-    // The newest one, without its files.
-    [[nodiscard]] virtual config::ClusterChange change() const = 0;
-    virtual void note_texts(const config::FileSet& set) = 0;
-
-    // Reads the shared files from the configuration directory.
-    [[nodiscard]] virtual Result<config::FileSet> read_files() = 0;
-    // Reads a proposal of root and removes it, so that it serves one request.
-    [[nodiscard]] virtual Result<config::FileSet> take_proposal(std::uint64_t number) = 0;
-    // Begins to write beside the loop. Unless that fails at once, `written` is called later.
-    [[nodiscard]] virtual Result<void> write(Write how, const config::FileSet& set,
-                                             Written written) = 0;
-
-    [[nodiscard]] virtual Result<std::string> seal(const config::FileSet& set,
-                                                   const ReaderKeys& readers) = 0;
-    [[nodiscard]] virtual Result<std::string> open(const std::string& sealed) = 0;
-    // Afterwards no seal opens that was made for the earlier key of this node.
-    virtual void renew_reader() = 0;
-};
-
 class FileOrders {
   public:
     // `stored` is the set in the state directory. FileOrders updates it after each write.
     FileOrders(runtime::Clock& clock, MasterHost& host, FilesHost& files, Supervisor& supervisor,
-               config::FileSet& stored);
+               ChangeKeeper& keeper, config::FileSet& stored);
 
     // The next one waits for the end of this.
     void carry_out(const ipc::FilesOrder& order);
@@ -90,12 +61,14 @@ class FileOrders {
     MasterHost& host_;
     FilesHost& files_;
     Supervisor& supervisor_;
+    ChangeKeeper& keeper_;
     config::FileSet& stored_;
     std::optional<ipc::FilesOrder> next_;
     ipc::FilesOrder order_;
-    bool is_busy_ = false;  // with order_
-    FilesPlan plan_;        // of order_
-    ipc::FilesDone done_;   // the answer, as far as it is known
+    bool is_busy_ = false;        // with order_
+    FilesPlan plan_;              // of order_
+    bool needs_restart_ = false;  // a reload cannot bring the plan into effect
+    ipc::FilesDone done_;         // the answer, as far as it is known
     Step waiting_;
     MonoTime waits_until_{};
     runtime::Timer timer_;

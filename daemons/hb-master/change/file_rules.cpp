@@ -12,7 +12,6 @@
 #include "common/base/text.hpp"
 #include "common/config/parser.hpp"
 #include "common/config/public_keys.hpp"
-#include "common/config/regroup.hpp"
 #include "common/config/secrets.hpp"
 #include "common/wire/sealed_text.hpp"
 
@@ -187,6 +186,7 @@ Result<FilesPlan> plan_files(FileSet offered, const OwnFiles& own, bool is_trial
         plan.to_run.put(file);
     }
     plan.to_run.change = std::exchange(offered.change, std::nullopt);
+    plan.to_run.is_repair = std::exchange(offered.is_repair, false);
     // N7: a node of 0.2.0 forgets its stored files in a change.
     for (const SharedFile& file : own.stored.files)
         if (offered.find(file.name) == nullptr) offered.put(file);
@@ -240,17 +240,6 @@ FileSet with_history(FileSet set, const FileHistory& history) {
     return set;
 }
 
-std::string why_no_restart(const FileSet& to_run, const config::Settings& running) {
-    const SharedFile* const haresources = to_run.find("haresources");
-    if (haresources == nullptr) return {};
-    const SharedFile* const ha_cf = to_run.find("ha.cf");
-    config::Settings fresh = ha_cf != nullptr ? config::parse_ha_cf(ha_cf->text).settings : running;
-    fresh.groups.clear();
-    config::Diagnostics errors;  // the trial of the files names them
-    config::parse_haresources(haresources->text, fresh, errors);
-    return errors.has_errors() ? "" : config::why_not_by_restart(running, fresh);
-}
-
 bool removes_a_medium(const FileSet& offered, const std::vector<config::Medium>& before) {
     const SharedFile* const ha_cf = offered.find("ha.cf");
     if (ha_cf == nullptr || ha_cf->count != offered.in_force.count) return false;
@@ -286,7 +275,7 @@ Result<std::string> seal_files(FileSet set, const config::AuthKeys& keys,
                 "upgrade all nodes that still run ha-suite 0.1.0 first. With that version, an "
                 "eavesdropper who knows the old key could read the new key");
         // Such a seal opens for ever, so it must not be one that overwrites anything.
-        set.is_forced = false;
+        set.is_forced = set.is_repair = false;
         std::erase_if(set.files,
                       [](const SharedFile& file) { return file.name == config::kWitnessKeyFile; });
     }

@@ -52,11 +52,6 @@ struct FilesPlan {
 [[nodiscard]] Result<FilesPlan> plan_files(config::FileSet offered, const OwnFiles& own,
                                            bool is_trial);
 
-// N1: why this node cannot restart with these texts; empty if it can. `running` has the settings in
-// effect.
-[[nodiscard]] std::string why_no_restart(const config::FileSet& to_run,
-                                         const config::Settings& running);
-
 // No admin has asked to send this text, so it replaces only a text that is known to be older.
 void make_unasked(config::SharedFile& file);
 

@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "common/config/secrets.hpp"
+#include "daemons/hb-master/change/host_disk.hpp"
 #include "daemons/hb-master/needed_capabilities.hpp"
 
 namespace hb::master {
@@ -29,6 +30,7 @@ constexpr Duration kAppliedWithin = 5min;
 // The child's exit codes beside 0 and kExitNotConfigured.
 constexpr int kExitChangeRefused = 10;
 constexpr int kExitEdited = 11;
+constexpr int kExitChangeUnreadable = 12;
 
 // The text of the error may quote a secret.
 bool prints_error(const config::Loaded& loaded) {
@@ -64,6 +66,7 @@ int judge_files(const Options& options) {
     const auto texts =
         config::parse_file_set(std::string(std::istreambuf_iterator<char>(std::cin), {}));
     if (!texts) return 0;
+    if (!read_change(host_disk(), options.state_dir)) return kExitChangeUnreadable;
     const config::Loaded running = assess_here(options, {&*texts}, nullptr).loaded;
     if (!running.self) return 0;
     const config::Assessment as_change = assess_here(options, {}, &running);
@@ -119,7 +122,7 @@ void FilesWatch::judge() noexcept {
     const Options& options = suite_.prepared.options;
     runtime::ChildSpec spec{
         .argv = {program_, "--config-dir", options.config_dir, "--libexec-dir", options.libexec_dir,
-                 "--run-dir", options.run_dir, "--judge-files"},
+                 "--state-dir", options.state_dir, "--run-dir", options.run_dir, "--judge-files"},
         .program = program_file(program_),
         .death_signal = SIGKILL,
         .is_ordinary = true};
@@ -152,6 +155,9 @@ void FilesWatch::judged(const runtime::ExitStatus& status) {
     if (verdict == kExitNotConfigured || verdict == kExitChangeRefused)
         set(HostTrouble{.kind = verdict == kExitNotConfigured ? kBadFiles : kFilesRefused,
                         .about = place_});
+    else if (verdict == kExitChangeUnreadable)
+        set(HostTrouble{.kind = kChangeUnreadable,
+                        .about = config::change_path(suite_.prepared.options.state_dir)});
     else if (edited_since_ && now >= *edited_since_ + kAppliedWithin)
         set(HostTrouble{.kind = kEditNotApplied, .about = place_});
     else if (verdict == 0 || verdict == kExitEdited)

@@ -11,10 +11,8 @@
 
 namespace hb::master {
 
-HostFiles::HostFiles(Suite& suite, Errands& errands)
-    : suite_(suite),
-      errands_(errands),
-      program_(find_program(suite.prepared.options.libexec_dir, "hb-master")) {}
+HostFiles::HostFiles(Suite& suite)
+    : suite_(suite), program_(find_program(suite.prepared.options.libexec_dir, "hb-master")) {}
 
 void HostFiles::check() noexcept {
     if (writer_) writer_->check();
@@ -39,17 +37,12 @@ Result<void> HostFiles::write(Write how, const config::FileSet& set, Written wri
     const Options& options = suite_.prepared.options;
     runtime::ChildSpec spec{
         .argv = {program_, "--state-dir", options.state_dir, "--config-dir", options.config_dir,
-                 how == Write::kTrial ? "--try-files"
-                 : set.change         ? "--keep-change"
-                                      : "--keep-files"},
+                 how == Write::kTrial ? "--try-files" : "--keep-files"},
         .program = program_file(program_),
-        .input = set.change ? to_text(config::prepare_change(*set.change, running().texts, set))
-                            : to_text(set),
+        .input = to_text(set),
         .death_signal = SIGKILL};
-    auto ended = [this, how,
-                  written = std::move(written)](const runtime::ExitStatus& status) noexcept {
+    auto ended = [this, written = std::move(written)](const runtime::ExitStatus& status) noexcept {
         const std::unique_ptr<runtime::ChildProcess> process = std::move(writer_);
-        if (how == Write::kChange) errands_.look();
         if (status.ok()) return written({});
         written(failure(last_line_.empty() ? status.to_string() : last_line_));
     };
@@ -61,6 +54,23 @@ Result<void> HostFiles::write(Write how, const config::FileSet& set, Written wri
     if (!started) return std::unexpected(started.error());
     writer_ = std::move(*started);
     return {};
+}
+
+void HostFiles::save_change(const config::ClusterChange& change, std::function<void()> saved) {
+    suite_.state.save(StateFile::kChange, to_text(change),
+                      [saved = std::move(saved)](const std::string&) { saved(); });
+}
+
+bool HostFiles::is_cancelled(const ChangeNotice& notice) const {
+    return ::access(config::cancel_path(suite_.prepared.options.run_dir, notice).c_str(), F_OK) ==
+           0;
+}
+
+config::Settings HostFiles::settings_of(const config::FileSet& texts) const {
+    config::Loaded loaded =
+        config::load_directory(suite_.prepared.options.config_dir, running().own_node, {&texts});
+    wipe(loaded);
+    return loaded.settings;
 }
 
 }  // namespace hb::master

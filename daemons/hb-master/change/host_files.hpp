@@ -6,21 +6,19 @@
 #include <string>
 
 #include "common/runtime/child_process.hpp"
-#include "daemons/hb-master/change/file_orders.hpp"
-#include "daemons/hb-master/errands.hpp"
+#include "daemons/hb-master/change/files_host.hpp"
 #include "daemons/hb-master/suite.hpp"
 
 namespace hb::master {
 
 class HostFiles final : public FilesHost {
   public:
-    HostFiles(Suite& suite, Errands& errands);
+    explicit HostFiles(Suite& suite);
     void check() noexcept;  // as BackgroundWriter
 
     [[nodiscard]] const config::Loaded& running() const override { return suite_.prepared.loaded; }
     [[nodiscard]] ipc::FilesMemory memory() const override { return suite_.files_memory(); }
     [[nodiscard]] const FileHistory& history() const override { return suite_.memory.history(); }
-    [[nodiscard]] config::ClusterChange change() const override { return suite_.prepared.change; }
     void note_texts(const config::FileSet& set) override { suite_.memory.note_texts(set); }
     [[nodiscard]] Result<config::FileSet> read_files() override;
     [[nodiscard]] Result<config::FileSet> take_proposal(std::uint64_t number) override;
@@ -34,10 +32,12 @@ class HostFiles final : public FilesHost {
         return suite_.reader.open(sealed, running().keys);
     }
     void renew_reader() override { suite_.reader.renew(); }
+    void save_change(const config::ClusterChange& change, std::function<void()> saved) override;
+    [[nodiscard]] bool is_cancelled(const ChangeNotice& notice) const override;
+    [[nodiscard]] config::Settings settings_of(const config::FileSet& texts) const override;
 
   private:
     Suite& suite_;
-    Errands& errands_;
     const std::string program_;  // hb-master
     std::string last_line_;      // of the writer
     std::unique_ptr<runtime::ChildProcess> writer_;

@@ -81,12 +81,19 @@ void MaintenanceRules::request(const ipc::AdminRequest& r, bool on) {
     std::size_t changed = 0;
     std::string kept;
     for (const auto& [name, g] : known_.groups) {
-        if (!known_.in_scope(g, r) || g.maintenance.on == on) continue;
-        // Newer than what a node knows that boots meanwhile, and than what others said.
+        if (!known_.in_scope(g, r) || (r.is_of_change && g.maintenance.by_admin)) continue;
+        const bool by_admin = on && !r.is_of_change;
+        if (g.maintenance.on != on)
+            changed++;
+        else if (g.maintenance.by_admin == by_admin)
+            continue;
+        // An admin's word is newer than what a node knows that boots meanwhile, than what others
+        // said, and than what a change says at the same moment (N9).
         const std::uint64_t counter =
-            std::max(g.maintenance.counter + 1, known_.s.incarnation.generation);
-        set(g, {.counter = counter, .by = known_.s.self, .on = on}, "requested by " + r.who);
-        changed++;
+            r.is_of_change ? g.maintenance.counter + 1
+                           : std::max(g.maintenance.counter + 2, known_.s.incarnation.generation);
+        set(g, {.counter = counter, .by = known_.s.self, .on = on, .by_admin = by_admin},
+            "requested by " + r.who);
         for (const auto& [node, keeper] : g.keeping.keepers)
             if (!on && node != known_.s.self && !keeper.released && !known_.in_view(node))
                 kept += fmt::format(

@@ -27,6 +27,7 @@ Remembered parse_group(const Json& from, const std::vector<std::string>& nodes) 
     Remembered to;
     to.maintenance.counter = from.at("counter").get<std::uint64_t>();
     to.maintenance.on = from.at("on").get<bool>();
+    to.maintenance.by_admin = from.value("by_admin", false);
     if (const auto by = node_named(from.at("by").get<std::string>(), nodes))
         to.maintenance.by = *by;
     to.pinned = from.at("pinned").get<bool>();
@@ -52,6 +53,7 @@ std::string memory_text(const Memory& memory, const std::vector<std::string>& no
         groups[name] = {{"counter", m.maintenance.counter},
                         {"by", nodes.at(rank(m.maintenance.by))},
                         {"on", m.maintenance.on},
+                        {"by_admin", m.maintenance.by_admin},
                         {"keepers", std::move(keepers)},
                         {"pinned", m.pinned},
                         {"pinned_generation", m.pinned_generation},

@@ -98,7 +98,8 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
     SteppedClock clock_;
     SupervisorCore core_{{.deadtime = 1s}};
     Supervisor supervisor_{clock_, *this, *this, core_};
-    FileOrders orders_{clock_, *this, *this, supervisor_, stored_};
+    ChangeKeeper keeper_{clock_, *this, *this, supervisor_, change_, [] {}};
+    FileOrders orders_{clock_, *this, *this, supervisor_, keeper_, stored_};
 
   private:
     void reply(Program from, const ipc::DaemonToMaster& message) {
@@ -141,7 +142,11 @@ class FileOrdersTest : public testing::Test, MasterHost, SettingsHost, FilesHost
         for (const config::SharedFile& file : set.files)
             history_.note(file);
     }
-    [[nodiscard]] config::ClusterChange change() const override { return change_; }
+    void save_change(const config::ClusterChange&, std::function<void()> saved) override {
+        replies_.push_back(std::move(saved));
+    }
+    [[nodiscard]] bool is_cancelled(const ChangeNotice&) const override { return false; }
+    [[nodiscard]] config::Settings settings_of(const FileSet&) const override { return {}; }
     [[nodiscard]] Result<FileSet> read_files() override { return on_disk_; }
     [[nodiscard]] Result<FileSet> take_proposal(std::uint64_t) override {
         if (!proposal_) return failure("the proposal is gone");
@@ -345,6 +350,25 @@ TEST_F(FileOrdersTest, AChangeTriesTheNewTextsAndStoresItsNumberWithTheRunningOn
     EXPECT_FALSE(is_in_place(tried_));
     EXPECT_EQ(kept_.files.at(0).text, "old");
     EXPECT_TRUE(is_in_place(kept_));
+}
+
+TEST_F(FileOrdersTest, HbMembershipCanProposeOnlyTheStepsOfTheRules) {
+    using enum ChangePhase;
+    keeper_.begin({.change = ChangeNotice{.id = 7, .author = "b"}}, [] {});
+    run_for(1s);
+    for (const ipc::NextPhase& step : {ipc::NextPhase{7, kPrepared, kDone},
+                                       {7, kSwitched, kArrived},
+                                       {8, kPrepared, kSwitched}}) {
+        keeper_.take_step(step);
+        run_for(1s);
+        EXPECT_EQ(change_.phase, kPrepared);
+    }
+    keeper_.take_step({7, kPrepared, kSwitched});
+    keeper_.take_step({7, kPrepared, kReverted});
+    EXPECT_FALSE(supervisor_.is_restarting()) << "the phase is not on disk yet";
+    run_for(1s);
+    EXPECT_EQ(change_.phase, kSwitched);
+    EXPECT_TRUE(supervisor_.is_restarting());
 }
 
 TEST_F(FileOrdersTest, AnUndecidedChangeNeitherGivesNorTakesFiles) {

@@ -1,4 +1,4 @@
-#include "daemons/hb-finish/change_steps.hpp"
+#include "common/config/change_steps.hpp"
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
@@ -6,7 +6,7 @@
 #include <algorithm>
 #include <vector>
 
-namespace hb::finish {
+namespace hb::config {
 namespace {
 
 using enum ChangePhase;
@@ -19,6 +19,9 @@ bool goes_back(ChangePhase phase) {
 }
 bool goes_on(ChangePhase phase) {
     return phase == kFinishing || phase == kDone;
+}
+bool may_go_back(ChangePhase phase) {
+    return is_open(phase) && !goes_back(phase) && !goes_on(phase);
 }
 bool has_arrived(ChangePhase phase) {
     return phase == kArrived || phase == kLookingBack || goes_on(phase);
@@ -72,7 +75,8 @@ class ChangeRules {
     }
     [[nodiscard]] bool all_groups_have(bool maintenance) const {
         return std::ranges::all_of(status_.groups, [=](const GroupSummary& group) {
-            return group.maintenance == maintenance && group.maintenance_known;
+            return group.maintenance_known &&
+                   (group.maintenance == maintenance || group.maintenance_by_admin);
         });
     }
 
@@ -98,10 +102,16 @@ class ChangeRules {
 
     // N1. A node that has switched cannot be heard any more, so maintenance is the signal to go.
     [[nodiscard]] ChangeStep when_prepared() const {
-        const bool is_at_rest = std::ranges::all_of(status_.groups, [](const GroupSummary& group) {
-            return group.state != GroupState::kStarting && group.state != GroupState::kStopping;
-        });
-        if (all_groups_have(true) && is_leaver_ready() && is_at_rest)
+        const bool is_at_rest =
+            std::ranges::none_of(
+                status_.nodes,
+                [](const NodeSummary& node) { return node.in_view && node.is_removing; }) &&
+            std::ranges::all_of(status_.groups, [](const GroupSummary& group) {
+                return group.state != GroupState::kStarting && group.state != GroupState::kStopping;
+            });
+        const bool has_signal =
+            status_.groups.empty() ? facts_.has_signalled : all_groups_have(true);
+        if (has_signal && is_leaver_ready() && is_at_rest)
             return {kSwitched,
                     "restarting ha-suite with the new configuration; the groups keep running"};
         if (has_waited(2))
@@ -109,8 +119,8 @@ class ChangeRules {
                 kReverted,
                 "the configuration change is cancelled, because not all nodes were ready for it"};
         const bool are_ready = lacking(has_change).empty() && is_leaver_ready() && is_at_rest;
-        return notice_.author == facts_.self && are_ready ? ChangeStep{.maintenance = true}
-                                                          : ChangeStep{};
+        const bool gives_signal = notice_.author == facts_.self || status_.groups.empty();
+        return gives_signal && are_ready ? ChangeStep{.maintenance = true} : ChangeStep{};
     }
 
     // N3, N4
@@ -171,21 +181,21 @@ class ChangeRules {
 
     [[nodiscard]] ChangeStep end_maintenance(ChangePhase end, const char* why) const {
         if (all_groups_have(false)) return {end, why};
-        const bool is_on = std::ranges::any_of(status_.groups, &GroupSummary::maintenance);
+        const bool is_on = std::ranges::any_of(status_.groups, [](const GroupSummary& group) {
+            return group.maintenance && !group.maintenance_by_admin;
+        });
         return is_on ? ChangeStep{.maintenance = false} : ChangeStep{};
     }
 
     const ChangeFacts& facts_;
-    const config::ChangeNotice& notice_;
+    const ChangeNotice& notice_;
     const ClusterStatus& status_;
 };
 
 }  // namespace
 
 ChangeStep next_change_step(const ChangeFacts& facts) {
-    const bool may_go_back =
-        is_open(facts.phase) && !goes_back(facts.phase) && !goes_on(facts.phase);
-    if (facts.is_cancelled && may_go_back)
+    if (facts.is_cancelled && may_go_back(facts.phase))
         return {kReverted, "an admin has cancelled the configuration change"};
     if (facts.status != nullptr) return ChangeRules(facts, *facts.status).step();
     if (facts.phase != kSwitched || facts.waited < facts.patience) return {};
@@ -194,4 +204,20 @@ ChangeStep next_change_step(const ChangeFacts& facts) {
             "configuration"};
 }
 
-}  // namespace hb::finish
+bool is_making_way(const ClusterStatus& status) {
+    return std::ranges::any_of(status.nodes, [](const NodeSummary& node) {
+        return node.in_view && node.is_removing && node.leftover.empty();
+    });
+}
+
+bool may_follow(ChangePhase before, ChangePhase after, bool is_leaving) {
+    if (after == kReverted) return may_go_back(before);
+    if (before == kPrepared) return after == (is_leaving ? kDone : kSwitched);
+    if (before == kSwitched || before == kLookingBack) return after == kArrived;
+    if (before == kArrived) return after == kFinishing || after == kLookingBack;
+    return (before == kFinishing && after == kDone) ||
+           (before == kReverted && after == kReturning) ||
+           (before == kReturning && after == kUndone);
+}
+
+}  // namespace hb::config

@@ -1,5 +1,5 @@
 // The rules by which one node takes its next step in a change of all nodes (docs/protocol.md, N1 to
-// N6). Pure.
+// N9). Pure.
 #pragma once
 
 #include <optional>
@@ -9,7 +9,7 @@
 #include "common/base/host_record.hpp"
 #include "common/config/file_set.hpp"
 
-namespace hb::finish {
+namespace hb::config {
 
 // Each drops one rule, for the tests only.
 struct ChangeRulesDropped {
@@ -19,13 +19,15 @@ struct ChangeRulesDropped {
 };
 
 struct ChangeFacts {
-    const config::ChangeNotice& notice;
+    const ChangeNotice& notice;
     ChangePhase phase{};
     const std::string& self;
     const ClusterStatus* status = nullptr;  // null while the suite does not answer
     Duration waited{};                      // in this phase, since the suite was started
     Duration patience{};
     bool is_cancelled = false;  // by an admin
+    // This node has asked for maintenance long enough ago that its peers have seen it ready.
+    bool has_signalled = true;
     ChangeRulesDropped dropped = {};
 };
 
@@ -37,4 +39,11 @@ struct ChangeStep {
 
 [[nodiscard]] ChangeStep next_change_step(const ChangeFacts& facts);
 
-}  // namespace hb::finish
+// N8: a node is stopping what cannot run on. That time is not counted, as a stop has its own limit.
+[[nodiscard]] bool is_making_way(const ClusterStatus& status);
+
+// Whether any rule leads from the one phase to the other. `is_leaving`: the change removes this
+// node.
+[[nodiscard]] bool may_follow(ChangePhase before, ChangePhase after, bool is_leaving);
+
+}  // namespace hb::config

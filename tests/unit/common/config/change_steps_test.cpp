@@ -1,6 +1,6 @@
 // A model checker for N1 to N6. It tries every order of steps, with every peer hidden or seen in
 // any phase that it has had, and with every timer run out or not. That covers crashes and cuts too.
-#include "daemons/hb-finish/change_steps.hpp"
+#include "common/config/change_steps.hpp"
 
 #include <gmock/gmock.h>
 
@@ -9,7 +9,7 @@
 
 #include "common/config/cluster_change.hpp"
 
-namespace hb::finish {
+namespace hb::config {
 namespace {
 
 using enum ChangePhase;
@@ -28,7 +28,7 @@ using Seen = std::array<ChangePhase, kModelNodes>;
 
 class ChangeModel {
   public:
-    ChangeModel(config::ChangeNotice notice, ChangeRulesDropped dropped)
+    ChangeModel(ChangeNotice notice, ChangeRulesDropped dropped)
         : notice_(std::move(notice)), dropped_(dropped) {
         ModelState first;
         first[0] = {kPrepared, {kUnknown, kPrepared}};
@@ -37,6 +37,9 @@ class ChangeModel {
                 for (std::size_t node = 0; node < kModelNodes; ++node)
                     for (const ChangePhase next : steps_of(open.front(), node)) {
                         ModelState state = open.front();
+                        const ChangePhase own = state.at(node).phase;
+                        EXPECT_TRUE(own == kUnknown ||
+                                    may_follow(own, next, !is_member(node, true)));
                         state.at(node).phase = next;
                         state.at(node).published.insert(next);
                         open.push_back(state);
@@ -75,7 +78,7 @@ class ChangeModel {
                                   Duration waited) const {
         ClusterStatus status;
         for (std::size_t node = 0; node < kModelNodes; ++node)
-            if (is_member(node, config::runs_new_files(seen.at(self))))
+            if (is_member(node, runs_new_files(seen.at(self))))
                 status.nodes.push_back({.name = kModelNames.at(node),
                                         .in_view = seen.at(node) != kUnknown,
                                         .record = {notice_.id, seen.at(node)}});
@@ -114,7 +117,7 @@ class ChangeModel {
     [[nodiscard]] bool ends_from(Seen phases) const {
         std::array<Duration, kModelNodes> waited = {0s, 7s, 13s};
         const auto has_new = [&](std::size_t node) {
-            return config::runs_new_files(phases.at(node)) && is_member(node, true);
+            return runs_new_files(phases.at(node)) && is_member(node, true);
         };
         for (int tick = 0; tick < 600; ++tick)
             for (std::size_t self = 0; self < kModelNodes; ++self) {
@@ -133,16 +136,16 @@ class ChangeModel {
         return true;
     }
 
-    config::ChangeNotice notice_;
+    ChangeNotice notice_;
     ChangeRulesDropped dropped_;
     std::set<ModelState> states_;
 };
 
-const config::ChangeNotice kAdds{.id = 1, .author = "a", .joining = "c"};
-const config::ChangeNotice kRemoves{.id = 1, .author = "a", .leaving = "c"};
+const ChangeNotice kAdds{.id = 1, .author = "a", .joining = "c"};
+const ChangeNotice kRemoves{.id = 1, .author = "a", .leaving = "c"};
 
 TEST(ChangeSteps, NoOrderOfStepsEndsInTwoClustersOrInNone) {
-    for (const config::ChangeNotice& notice : {kAdds, kRemoves}) {
+    for (const ChangeNotice& notice : {kAdds, kRemoves}) {
         const ChangeModel model(notice, {});
         EXPECT_FALSE(model.can_split());
         EXPECT_TRUE(model.always_ends());
@@ -164,21 +167,21 @@ TEST(ChangeSteps, ACancelNeedsNoDaemonAndComesTooLateWhenAllHaveArrived) {
 }
 
 TEST(ChangeRecord, KeepsAllTextsUntilItHasEnded) {
-    config::FileSet running;
+    FileSet running;
     running.put({.name = "ha.cf", .text = "node a b\n"});
     running.put({.name = "authkeys", .text = "secret\n"});
-    config::FileSet fresh;
+    FileSet fresh;
     fresh.put({.name = "ha.cf", .text = "node a b c\n"});
-    config::ClusterChange change = config::prepare_change(kAdds, running, fresh);
-    EXPECT_EQ(config::parse_cluster_change(to_text(change)).value(), change);
-    EXPECT_EQ(config::texts_of_phase(change), running);
+    ClusterChange change = prepare_change(kAdds, running, fresh);
+    EXPECT_EQ(parse_cluster_change(to_text(change)).value(), change);
+    EXPECT_EQ(texts_of_phase(change), running);
     change.phase = kSwitched;
     running.put(fresh.files.front());
-    EXPECT_EQ(config::texts_of_phase(change), running);
+    EXPECT_EQ(texts_of_phase(change), running);
     change.phase = kDone;
     EXPECT_THAT(to_text(change), testing::Not(testing::HasSubstr("secret")));
     EXPECT_THAT(to_text(change), testing::Not(testing::HasSubstr("node a b")));
 }
 
 }  // namespace
-}  // namespace hb::finish
+}  // namespace hb::config

@@ -54,6 +54,49 @@ void add_remark_on_node(GroupSummary& group, const std::string& text) {
         *to += (to->empty() ? "" : ". ") + text;
 }
 
+// Tools of earlier releases look for each obstacle that they know in a member of its own.
+void add_obstacles(GroupSummary& summary, const Word& word) {
+    using enum Obstacle;
+    const NodeId node = word.node->node;
+    const Obstacles found = Obstacles(*word.node->report) | Obstacles(*word.report);
+    for (const ObstacleRow& row : obstacle_table()) {
+        if (!found.has(row.kind)) continue;
+        const std::string detail = detail_of(row, *word.report);
+        if (row.kind == kNoSession) summary.no_session.push_back(node);
+        if (row.kind == kNoSession || row.kind == kNoCarrier)
+            summary.cut_off[node] = std::string("the node ") + row.words;
+        else if (row.kind == kIll)
+            summary.ill[node] = detail;
+        else if (row.kind == kStartFailed)
+            summary.cannot_run[node] = detail.empty() ? "the group failed to start" : detail;
+        else if (row.kind == kFailedBefore)
+            summary.failed_before[node] = detail;
+        else if (row.kind == kNoData)
+            summary.no_data[node] = detail;
+        else if (row.kind == kUnchecked)
+            summary.unchecked.push_back(node);
+        else if (row.kind > kNoPing)
+            summary.obstacles.push_back({node, row.kind, detail});
+    }
+}
+
+bool lists_resource(const Report& report, const GroupName& group, std::uint64_t resource) {
+    const auto said = report.groups.find(group);
+    return said != report.groups.end() && std::ranges::count(said->second.resources, resource) > 0;
+}
+
+// Nodes name their resources while their haresources differ. A resource that both groups are
+// meant to have does not count.
+bool runs_in_other_group(const Word& holder, const GroupName& name, const Report& other) {
+    for (const std::uint64_t resource : holder.report->resources)
+        for (const auto& [other_name, group] : other.groups)
+            if (holds(group.state) && std::ranges::count(group.resources, resource) > 0 &&
+                !lists_resource(other, name, resource) &&
+                !lists_resource(*holder.node->report, other_name, resource))
+                return true;
+    return false;
+}
+
 // Tells the story of one group.
 class Story {
   public:
@@ -86,18 +129,7 @@ class Story {
         summary.preferred = group_.preferred;
         for (const Word& word : heard_) {
             summary.by_node[word.node->node] = word.report->state;
-            if (!word.report->ill.empty()) summary.ill[word.node->node] = word.report->ill;
-            if (word.report->no_carrier)
-                summary.cut_off[word.node->node] = "the node " + lacks_network(*word.report);
-            if (word.report->no_session) summary.no_session.push_back(word.node->node);
-            if (word.report->start_failed)
-                summary.cannot_run[word.node->node] =
-                    word.report->reason.empty() ? "the group failed to start" : word.report->reason;
-            if (!word.report->last_failure.empty())
-                summary.failed_before[word.node->node] = word.report->last_failure;
-            if (!word.report->no_data.empty())
-                summary.no_data[word.node->node] = word.report->no_data;
-            if (word.report->unchecked) summary.unchecked.push_back(word.node->node);
+            add_obstacles(summary, word);
             if (!word.report->trouble.empty())
                 summary.troubles.push_back(
                     {word.node->node, word.report->trouble_kind, word.report->trouble});
@@ -111,6 +143,7 @@ class Story {
         else
             nobody(summary);
         others_that_cannot(summary);
+        second_runs(summary);
         maintenance(summary);
         summary.course = course();
         if (const Word* holder = find_holder()) summary.transition = holder->report->transition;
@@ -264,6 +297,18 @@ class Story {
     }
 
     // The newest word that is heard; who keeps the group where nobody hears it; whether all know.
+    void second_runs(GroupSummary& summary) const {
+        const Word* const holder = find_holder();
+        if (holder == nullptr) return;
+        for (const NodeView& other : view_.nodes)
+            if (&other != holder->node && is_heard(other) && other.report &&
+                summary.troubles.size() < limits::kNodes &&
+                runs_in_other_group(*holder, group_.name, *other.report))
+                summary.troubles.push_back({other.node, TroubleKind::kCopyStays,
+                                            "one of its resources runs there too, because that "
+                                            "node's haresources has it in another group"});
+    }
+
     void maintenance(GroupSummary& summary) const {
         Maintenance newest;
         std::map<NodeId, Keeper> keepers;
@@ -505,6 +550,8 @@ std::vector<NodeId> nodes_named_by(const GroupSummary& g) {
     if (!g.by_node.empty()) all.push_back(g.by_node.rbegin()->first);
     for (const auto* texts : {&g.cannot_run, &g.ill, &g.cut_off, &g.failed_before, &g.no_data})
         if (!texts->empty()) all.push_back(texts->rbegin()->first);
+    for (const ObstacleOn& obstacle : g.obstacles)
+        all.push_back(obstacle.node);
     for (const GroupTroubleOn& trouble : g.troubles)
         all.push_back(trouble.node);
     return all;

@@ -15,6 +15,7 @@
 #include "common/base/fields.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ipc/comm_membership.hpp"
+#include "common/base/obstacle.hpp"
 #include "common/base/status_view.hpp"
 #include "common/base/time.hpp"
 
@@ -93,6 +94,13 @@ struct GroupTroubleOn {
     HB_FIELDS(GroupTroubleOn, HB_F(node), HB_F(kind, OrUnknown{}), HB_F(text))
 };
 
+struct ObstacleOn {
+    NodeId node{};
+    Obstacle kind{};
+    std::string detail;
+    HB_FIELDS(ObstacleOn, HB_F(node), HB_F(kind, OrUnknown{}), HB_F(detail))
+};
+
 // A stop that took longer than the peers of a node that is cut off would wait (L12).
 struct SlowStop {
     NodeId node{};
@@ -145,6 +153,8 @@ struct GroupSummary {
     std::optional<Duration> down_for = {};
     std::optional<SlowStop> slow_stop = {};  // the longest, of the nodes that are heard
     bool maintenance_by_admin = false;       // as in Maintenance
+    // Those that have no member of their own above. common/status/obstacle.hpp reads both.
+    std::vector<ObstacleOn> obstacles = {};
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
     HB_FIELDS(GroupSummary, HB_F(name, Name{limits::kGroupNameBytes}), HB_F(preferred), HB_F(owner),
               HB_F(state), HB_F(reason, Sentence{limits::kEventTextBytes}), HB_F(age),
@@ -159,7 +169,8 @@ struct GroupSummary {
               HB_F(failed_before, Most{limits::kNodes}, Given{}),
               HB_F(unchecked, Most{limits::kNodes}), HB_F(no_data, Most{limits::kNodes}, Given{}),
               HB_F(routed, Most{limits::kRoutedAddresses}), HB_F(no_session, Most{limits::kNodes}),
-              HB_F(addresses), HB_F(down_for), HB_F(slow_stop), HB_F(maintenance_by_admin))
+              HB_F(addresses), HB_F(down_for), HB_F(slow_stop), HB_F(maintenance_by_admin),
+              HB_F(obstacles, Most{32 * limits::kNodes}))
 };
 
 // Appends to `reason` and `remarks`.

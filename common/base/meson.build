@@ -1,6 +1,6 @@
 common_sources += files(
   'cluster_status.cpp', 'data_history.cpp', 'data_record.cpp', 'fingerprint.cpp', 'group_change.cpp', 'mirror.cpp', 'text.cpp', 'to_string.cpp',
-  'transition.cpp', 'ip_address.cpp', 'markup.cpp', 'cause.cpp', 'reload_outcome.cpp',
+  'transition.cpp', 'ip_address.cpp', 'markup.cpp', 'cause.cpp', 'obstacle.cpp', 'reload_outcome.cpp',
 )
 
 # Included as "common/base/version.hpp".

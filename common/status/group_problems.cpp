@@ -205,8 +205,7 @@ class GroupSearch {
         };
         std::optional<NodeId> spare;
         for (std::size_t r = status_.nodes.size(); r-- > 0;)
-            if (node_id(r) != group_.owner &&
-                obstacle(status_, group_, node_id(r)) == Obstacle::kNone)
+            if (node_id(r) != group_.owner && obstacles(status_, group_, node_id(r)) == Obstacles())
                 spare = node_id(r);
         if (!spare) return fails("No healthy node is available to take over", "repair the service");
         const std::string move = fmt::format("hactl move {} {}", shown_, name(*spare));
@@ -283,49 +282,40 @@ class GroupSearch {
 
     // ---- would this node take it over?
 
+    // Other findings name the obstacles of a whole node, of its data and of its routes. If none
+    // does, add_spare_problems() notices.
     void look_at_spare(NodeId node) {
+        using enum Obstacle;
         const std::string& there = name(node);
-        const Obstacle found = obstacle(status_, group_, node);
-        const std::string text = fmt::format("{0} cannot take over {1}, because {0} {2}", there,
-                                             shown_, to_string(found));
-        switch (found) {
-            case Obstacle::kNone:
-            // These are findings on the node, which are said once for all groups.
-            case Obstacle::kAway:
-            case Obstacle::kStandby:
-            case Obstacle::kLeaving:
-            case Obstacle::kIsolated:
-            case Obstacle::kNoPing:
-            case Obstacle::kNoSession:  // a finding on the routes
-            case Obstacle::kNoData:     // a finding on the data
-                return;
-            case Obstacle::kStartFailed:
-                return could_not_start(node);
-            case Obstacle::kIll:
-                return warn("health-fails",
-                            fmt::format("{0} cannot fail over to {1}, because the group's health "
-                                        "check is failing on {1}: {2}",
-                                        shown_, there, group_.ill.at(node)),
-                            fmt::format("repair the service on {}. If the service is meant to run "
-                                        "only on the active node, add on=owner to the health check",
-                                        there));
-            case Obstacle::kNoCarrier:
-                return warn(
-                    "no-carrier", text,
-                    fmt::format(
-                        "on {}, check the cable of the network interface that the group uses",
-                        there));
-            case Obstacle::kUnchecked:
-                return is_unchecked(node);
-            case Obstacle::kNotReported:
-                if (status_.nodes.at(rank(node)).config_differs.haresources || runs_too(node))
-                    return;
-                warn("not-ready", text, fmt::format("run 'hactl status' on {}", there));
-                return allow(
-                    kStepTime,
-                    fmt::format("{} is checking whether any resources of {} are running there",
-                                there, shown_));
-        }
+        const Obstacles found = obstacles(status_, group_, node);
+        const ObstacleRow* const first = found.first();
+        if (first == nullptr || first->kind == kAway || first->of_node != nullptr) return;
+        const auto text = [&](Obstacle obstacle) {
+            return fmt::format("{0} cannot take over {1}, because {0} {2}", there, shown_,
+                               to_string(obstacle));
+        };
+        if (found.has(kStartFailed) || found.has(kFailedBefore))
+            return could_not_start(node, found.has(kStartFailed));
+        if (found.has(kIll))
+            return warn("health-fails",
+                        fmt::format("{0} cannot fail over to {1}, because the group's health "
+                                    "check is failing on {1}: {2}",
+                                    shown_, there, detail_of(kIll, group_, node)),
+                        fmt::format("repair the service on {}. If the service is meant to run "
+                                    "only on the active node, add on=owner to the health check",
+                                    there));
+        if (found.has(kNoCarrier))
+            return warn(
+                "no-carrier", text(kNoCarrier),
+                fmt::format("on {}, check the cable of the network interface that the group uses",
+                            there));
+        if (first->kind == kUnchecked) return is_unchecked(node);
+        if (first->kind != kNotReported ||
+            status_.nodes.at(rank(node)).config_differs.haresources || runs_too(node))
+            return;
+        warn("not-ready", text(kNotReported), fmt::format("run 'hactl status' on {}", there));
+        allow(kStepTime, fmt::format("{} is checking whether any resources of {} are running there",
+                                     there, shown_));
     }
 
     // That has been noted as `group-twice`.
@@ -335,12 +325,12 @@ class GroupSearch {
                (there->second == GroupState::kRunning || there->second == GroupState::kStopping);
     }
 
-    void could_not_start(NodeId node) {
-        const bool is_barred = group_.cannot_run.contains(node);
+    void could_not_start(NodeId node, bool is_barred) {
         warn("no-takeover",
              fmt::format("{0} {2} take over {1}. At an earlier attempt on {0}, {3}", name(node),
                          shown_, is_barred ? "will not" : "may fail to",
-                         (is_barred ? group_.cannot_run : group_.failed_before).at(node)),
+                         detail_of(is_barred ? Obstacle::kStartFailed : Obstacle::kFailedBefore,
+                                   group_, node)),
              fmt::format("repair the cause, then run 'hactl cleanup {1}' on {0}", name(node),
                          shown_));
     }
@@ -355,6 +345,30 @@ class GroupSearch {
 
 void add_group_problems(const ClusterStatus& status, const GroupSummary& group, Problems& out) {
     GroupSearch(status, group, out).run();
+}
+
+void add_spare_problems(const ClusterStatus& status, const GroupSummary& group, Problems& out) {
+    const auto is_mentioned = [&](const std::string& name) {
+        return std::ranges::count(out, name, &Problem::about) > 0;
+    };
+    if (group.maintenance || group.state != GroupState::kRunning) return;
+    std::vector<std::string> reasons;
+    for (std::size_t r = 0; r < status.nodes.size(); ++r) {
+        if (node_id(r) == group.owner) continue;
+        const ObstacleRow* const first = obstacles(status, group, node_id(r)).first();
+        if (first == nullptr || is_mentioned(status.nodes[r].name)) return;
+        reasons.push_back(status.nodes[r].name + " " +
+                          in_words(*first, detail_of(first->kind, group, node_id(r))));
+    }
+    if (reasons.empty() || is_mentioned(group.name)) return;
+    const std::string text =
+        fmt::format("no node can take over {}: {}", group.shown(), fmt::join(reasons, "; "));
+    out.push_back({.id = "no-spare",
+                   .about = group.name,
+                   .text = text,
+                   .remedy = "run 'hactl status' on the other nodes",
+                   .grace = kStepTime,
+                   .progress = text});
 }
 
 }  // namespace hb

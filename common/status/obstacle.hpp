@@ -1,33 +1,17 @@
-// An Obstacle keeps a node from taking a group over, as far as a status shows it. Pure.
+// The obstacles of common/base/obstacle.hpp, as far as a status shows them. Pure.
 #pragma once
 
-#include <cstdint>
+#include <string>
 
 #include "common/base/cluster_status.hpp"
 
 namespace hb {
 
-enum class Obstacle : std::uint8_t {
-    kNone,
-    kAway,
-    kStandby,
-    kLeaving,
-    kIsolated,
-    kNoPing,
-    kStartFailed,
-    kIll,
-    kNoCarrier,
-    kNoSession,
-    kNoData,
-    kUnchecked,
-    kNotReported,
-};
-HB_VALUES(Obstacle, kNone, kNotReported)
+// What keeps the node from taking the group over. Having given it away does not last.
+[[nodiscard]] Obstacles obstacles(const ClusterStatus& status, const GroupSummary& group,
+                                  NodeId node);
 
-[[nodiscard]] Obstacle obstacle(const ClusterStatus& status, const GroupSummary& group,
-                                NodeId node);
-
-// The words that follow the name of the node: "is on standby".
-[[nodiscard]] const char* to_string(Obstacle obstacle);
+// What the node has said about it; may be empty.
+[[nodiscard]] std::string detail_of(Obstacle obstacle, const GroupSummary& group, NodeId node);
 
 }  // namespace hb

@@ -41,6 +41,8 @@ class Search {
         look_at_maintenance();
         for (std::size_t r = 0; r < status_.nodes.size(); ++r)
             add_node_problems(status_, node_id(r), found_);
+        for (const GroupSummary& group : status_.groups)
+            add_spare_problems(status_, group, found_);
         look_at_size();
         look_at_evidence();
         std::ranges::stable_partition(found_, &Problem::is_outage);

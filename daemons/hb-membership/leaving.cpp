@@ -1,5 +1,7 @@
 #include "daemons/hb-membership/leaving.hpp"
 
+#include "common/base/obstacle.hpp"
+
 namespace hb::membership {
 namespace {
 
@@ -35,10 +37,8 @@ bool eligible(const Question& q, NodeId n, const GroupName& group) {
     if (n != q.self && !q.peers[rank(n)].connected()) return false;
     const Report* report = report_of(q, n);
     if (report == nullptr) return false;
-    if (report->standby || report->leaving || report->isolated) return false;
     const auto it = report->groups.find(group);
-    return it != report->groups.end() && !it->second.start_failed && !it->second.move_away &&
-           it->second.no_data.empty();
+    return it != report->groups.end() && !(Obstacles(*report) | Obstacles(it->second)).forbid();
 }
 
 bool row_unanswered(const Question& q, NodeId leaving, const GroupName& group, const Row& row) {

@@ -168,10 +168,11 @@ class Cards {
         for (std::size_t r = 0; r < status_.nodes.size(); ++r) {
             const NodeId id = node_id(r);
             if (id == owner) continue;
-            if (const Obstacle why = obstacle(status_, group, id); why == Obstacle::kNone)
+            if (const ObstacleRow* const why = obstacles(status_, group, id).first();
+                why == nullptr)
                 able.push_back(name(id));
             else
-                unable.push_back(fmt::format("{} {}", name(id), to_string(why)));
+                unable.push_back(fmt::format("{} {}", name(id), why->words));
         }
         const std::string none = fmt::format("If {} fails, no node can take over", name(owner));
         if (able.empty())

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <vector>
 
+#include "common/status/obstacle.hpp"
+
 namespace hb::control {
 
 namespace {
@@ -68,17 +70,10 @@ std::string state_and_reason(const GroupSummary& group, const ClusterStatus& now
 
 // What keeps the group from that node, as far as the status shows it. Empty: nothing.
 std::string obstacle(const GroupSummary& group, NodeId node, const ClusterStatus& now) {
-    const NodeSummary& there = now.nodes.at(rank(node));
-    if (!there.in_view) return there.name + " is not available";
-    if (there.leaving) return there.name + " is leaving the cluster";
-    if (there.standby) return there.name + " is on standby";
-    if (there.isolated) return there.name + " is isolated";
-    if (const auto ill = group.ill.find(node); ill != group.ill.end())
-        return fmt::format("a health check fails on {} ({})", there.name, ill->second);
-    for (const auto* reasons : {&group.cannot_run, &group.cut_off})
-        if (const auto reason = reasons->find(node); reason != reasons->end())
-            return fmt::format("{} cannot run the group, because {}", there.name, reason->second);
-    return {};
+    const ObstacleRow* const first = obstacles(now, group, node).first(Hindrance::kRepels);
+    if (first == nullptr) return {};
+    return now.nodes.at(rank(node)).name + " " +
+           in_words(*first, detail_of(first->kind, group, node));
 }
 
 }  // namespace

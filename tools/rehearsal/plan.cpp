@@ -6,6 +6,7 @@
 
 #include "common/base/text.hpp"
 #include "common/status/incident.hpp"
+#include "common/status/obstacle.hpp"
 
 namespace hb::rehearsal {
 namespace {
@@ -60,7 +61,8 @@ class Planner {
             std::vector<NodeId> way = peers_;
             way.insert(way.begin(), status_.self);
             std::erase_if(way, [&](NodeId node) {
-                return node == group.owner || group.no_data.contains(node);
+                return node == group.owner ||
+                       obstacles(status_, group, node).has(Obstacle::kNoData);
             });
             if (way.empty() || !group.owner) continue;
             way.push_back(*group.owner);

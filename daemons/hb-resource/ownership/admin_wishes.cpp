@@ -32,20 +32,34 @@ std::string number_of_groups(std::size_t n) {
 
 }  // namespace
 
-// ---- health checks
+// ---- obstacles
 
-// Returns the end of a sentence if a check of the group fails on that node or has no result there.
+GroupReport AdminWishes::report_of(NodeId node, const Group& g) const {
+    if (node != known_.s.self) {
+        const GroupReport* const said = known_.said_by(node, g.settings.name);
+        return said != nullptr ? *said : GroupReport{};
+    }
+    GroupReport own = known_.own_report(g);
+    connectivity_.describe(g, own);
+    return own;
+}
+
+// A new wish replaces the one to give the group away.
+Obstacles AdminWishes::obstacles_of(NodeId node, const Group& g) const {
+    const Obstacles all = node == known_.s.self ? known_.own_obstacles(g, contact_.is_isolated())
+                                                : known_.obstacles_of(node, g.settings.name);
+    return all.without(Obstacle::kGivesAway);
+}
+
+// Returns the words for an obstacle that --force can override, or the empty text.
 std::string AdminWishes::doubt_on(NodeId node, const Group& g) const {
-    const bool is_self = node == known_.s.self;
-    const GroupReport* const said = is_self ? nullptr : known_.said_by(node, g.settings.name);
-    if (!is_self && said == nullptr) return {};
-    if (is_self ? connectivity_.has_no_session(g) : said->no_session)
-        return "there is no BGP session for one of the group's addresses";
-    if (const std::string ill = is_self ? connectivity_.illness(g) : said->ill; !ill.empty())
-        return fmt::format("a health check fails: {}", ill);
-    return (is_self ? connectivity_.is_unchecked(g) : said->unchecked)
-               ? "a health check has no result yet"
-               : "";
+    const GroupReport said = report_of(node, g);
+    // Scripts have always been able to move a group to a node without a carrier.
+    const ObstacleRow* const doubt = Obstacles(said)
+                                         .without(Hindrance::kForbids)
+                                         .without(Obstacle::kNoCarrier)
+                                         .first(Hindrance::kRanksLast);
+    return doubt == nullptr ? "" : in_words(*doubt, detail_of(*doubt, said));
 }
 
 // The nodes among which the request lets the group choose.
@@ -73,7 +87,7 @@ bool AdminWishes::refuses_for_health(const ipc::AdminRequest& r) {
         if (nodes.empty() || !std::ranges::all_of(nodes, is_doubtful)) continue;
         outbox_.answer(r, false,
                        fmt::format("{} is healthy on its current node, but this command would move "
-                                   "it to {}, where {}. Use --force to move the group anyway",
+                                   "it to {}, which {}. Use --force to move the group anyway",
                                    g.settings.shown(), known_.name_of(nodes.front()),
                                    doubt_on(nodes.front(), g)));
         return true;
@@ -138,16 +152,15 @@ void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
                               "this node is isolated: it cannot reach any peer or ping node");
     if (!is_in_view(r)) return;
     Count n;
-    std::string no_data;
+    std::string refusal;
     for (const auto& [name, g] : known_.groups) {
         if (g.is_ours() || !known_.in_scope(g, r)) continue;
         if (g.maintenance.on) {
             n.maintained++;
-        } else if (!g.copies.no_data.empty()) {
-            no_data =
-                fmt::format("this node cannot run {}: {}", g.settings.shown(), g.copies.no_data);
-        } else if (g.starts.failed || !g.addresses.problem.empty()) {
-            n.refused++;
+        } else if (const std::string why = refusal_of(known_.s.self, g); !why.empty()) {
+            refusal = fmt::format(
+                "this node cannot run {}: {}{}", g.settings.shown(), why,
+                g.starts.failed ? ". Run 'hactl cleanup' to allow another attempt" : "");
         } else {
             wishes_[g].wanted = true;
             wishes_[g].wanted_since = now;
@@ -157,29 +170,20 @@ void AdminWishes::takeover(const ipc::AdminRequest& r, MonoTime now) {
         }
     }
     if (n.asked == 0 && n.maintained > 0) return outbox_.answer(r, false, kInMaintenance);
-    if (n.asked == 0 && !no_data.empty()) return outbox_.answer(r, false, no_data);
-    if (n.asked == 0 && n.refused > 0)
-        return outbox_.answer(r, false,
-                              "this node cannot start the groups; 'hactl status' says why. After a "
-                              "failed start, run 'hactl cleanup' to allow another attempt");
+    if (n.asked == 0 && !refusal.empty()) return outbox_.answer(r, false, refusal);
     outbox_.answer(r, true,
                    n.asked == 0
                        ? fmt::format("all {} are already running on this node", resources(r))
                        : "taking over " + number_of_groups(n.asked));
 }
 
-// Why the node of this report cannot have the group; empty: it can.
-std::string AdminWishes::refusal_of(const Group& g, const Report& there) const {
+// Why the node cannot have the group; empty: it can.
+std::string AdminWishes::refusal_of(NodeId node, const Group& g) const {
     if (g.maintenance.on) return kInMaintenance;
-    const auto it = there.groups.find(g.settings.name);
-    const bool has_group = it != there.groups.end();
-    if (there.leaving) return "the node is leaving the cluster";
-    if (there.standby) return "the node is on standby or being stopped";
-    if (there.isolated) return "the node is isolated (it cannot reach any peer or ping node)";
-    if (has_group && it->second.start_failed)
-        return "the group failed to start on that node earlier";
-    if (has_group && !it->second.no_data.empty()) return it->second.no_data;
-    return has_group ? "" : "the group is not in that node's haresources";
+    const Obstacles found = obstacles_of(node, g);
+    if (const ObstacleRow* const first = found.first(Hindrance::kForbids))
+        return "the node " + in_words(*first, detail_of(*first, report_of(node, g)));
+    return found.has(Obstacle::kNotReported) ? "the group is not in that node's haresources" : "";
 }
 
 // An explicit move pins the group where it goes (T4).
@@ -190,13 +194,13 @@ void AdminWishes::move(const ipc::AdminRequest& r, MonoTime now) {
     if (target == known_.s.self) return takeover(r, now);
     const std::string& to = known_.name_of(target);
     if (!is_in_view(r)) return;
-    const Report* const there = known_.in_view(target) ? known_.report_of(target) : nullptr;
-    if (there == nullptr) return outbox_.answer(r, false, fmt::format("{} is not available", to));
+    if (!known_.in_view(target) || known_.report_of(target) == nullptr)
+        return outbox_.answer(r, false, fmt::format("{} is not available", to));
     Count n;
     std::string why;
     for (const auto& [name, g] : known_.groups) {
         if (!known_.in_scope(g, r) || (g.row() && g.row()->owner == target)) continue;
-        if (std::string refusal = refusal_of(g, *there); !refusal.empty()) {
+        if (std::string refusal = refusal_of(target, g); !refusal.empty()) {
             why = std::move(refusal);
             n.refused++;
             continue;
@@ -270,8 +274,8 @@ void AdminWishes::drop_takeover(const Group& g, MonoTime now) {
     GroupWishes& w = wishes_[g];
     if (!w.wanted_since) w.wanted_since = now;  // from an earlier life of this process
     const bool is_done = (g.row() && g.row()->owner == known_.s.self) ||
-                         g.state() == GroupState::kRunning || g.starts.failed ||
-                         !g.copies.no_data.empty();
+                         g.state() == GroupState::kRunning ||
+                         Obstacles(known_.own_report(g)).forbid();
     if (!is_done && now - *w.wanted_since < patience()) return;
     w.wanted = false;
     w.wanted_since.reset();
@@ -283,10 +287,7 @@ void AdminWishes::drop_takeover(const Group& g, MonoTime now) {
 }
 
 bool AdminWishes::can_have(NodeId node, const Group& g) const {
-    if (node == known_.s.self)
-        return !known_.is_on_standby() && !g.starts.failed && g.copies.no_data.empty();
-    const Report* const report = known_.in_view(node) ? known_.report_of(node) : nullptr;
-    return report != nullptr && refusal_of(g, *report).empty();
+    return known_.in_view(node) && refusal_of(node, g).empty();
 }
 
 void AdminWishes::drop_move(const Group& g, MonoTime now) {

@@ -45,7 +45,9 @@ class AdminWishes {
     };
 
     [[nodiscard]] bool is_in_view(const ipc::AdminRequest& r);
-    [[nodiscard]] std::string refusal_of(const Group& g, const Report& there) const;
+    [[nodiscard]] std::string refusal_of(NodeId node, const Group& g) const;
+    [[nodiscard]] GroupReport report_of(NodeId node, const Group& g) const;
+    [[nodiscard]] Obstacles obstacles_of(NodeId node, const Group& g) const;
     [[nodiscard]] bool can_have(NodeId node, const Group& g) const;
     [[nodiscard]] std::string doubt_on(NodeId node, const Group& g) const;
     [[nodiscard]] std::vector<NodeId> destinations(const ipc::AdminRequest& r,

@@ -14,7 +14,7 @@ namespace {
 // As failback sees it.
 bool worse(const Connection& a, const Connection& than) {
     if (than.is_cut()) return a.blind;  // where both are, it stays
-    if (a.is_cut() || a.unchecked) return true;
+    if (a.obstacles.first(Hindrance::kRanksLast) != nullptr) return true;
     return a.opinion && than.opinion && a.sure < than.reached;
 }
 
@@ -28,25 +28,17 @@ bool as_it_was_wanted(const Group& g, const Connection& owner_has) {
 
 }  // namespace
 
-bool Connectivity::has_no_session(const Group& g) const {
-    if (!bgp_ || known_.s.dropped.r4_session) return false;
-    return !std::ranges::all_of(
-        g.settings.routed, [&bgp = *bgp_](const IpAddress& one) { return bgp.can_announce(one); });
-}
-
-bool Connectivity::has_no_carrier(const Group& g) const {
-    return has_no_session(g) ||
-           std::ranges::any_of(g.addresses.interfaces,
-                               [&](const std::string& on) { return no_carrier_.contains(on); });
-}
-
-std::string Connectivity::illness(const Group& g) const {
-    const auto it = ill_.find(g.settings.name);
-    return it == ill_.end() ? std::string() : it->second;
-}
-
-bool Connectivity::is_unchecked(const Group& g) const {
-    return unchecked_.contains(g.settings.name) || (!bgp_ && !g.settings.routed.empty());
+void Connectivity::describe(const Group& g, GroupReport& r) const {
+    r.no_session = bgp_ && !known_.s.dropped.r4_session &&
+                   !std::ranges::all_of(g.settings.routed, [this](const IpAddress& one) {
+                       return bgp_->can_announce(one);
+                   });
+    r.no_carrier =
+        r.no_session || std::ranges::any_of(g.addresses.interfaces, [&](const std::string& on) {
+            return no_carrier_.contains(on);
+        });
+    if (const auto ill = ill_.find(g.settings.name); ill != ill_.end()) r.ill = ill->second;
+    r.unchecked = unchecked_.contains(g.settings.name) || (!bgp_ && !g.settings.routed.empty());
 }
 
 // A node reports it only of groups that would come back to it by failback.
@@ -108,22 +100,19 @@ Connection Connectivity::connection(NodeId n, const Group& g) const {
         c.sure = known_.s.dropped.t4_unsure ? c.reached : c.reached - count(ping->unsure);
     }
     if (n == known_.s.self) {
-        c.no_carrier = has_no_carrier(g);
-        c.no_session = has_no_session(g);
-        c.ill = !illness(g).empty();
-        c.unchecked = is_unchecked(g);
+        GroupReport own;
+        describe(g, own);
+        c.obstacles = Obstacles(own);
     } else if (const auto& report = known_.peers.at(n).report) {
-        const auto said = report->groups.find(g.settings.name);
-        if (said != report->groups.end()) {
-            c.no_carrier = said->second.no_carrier;
-            c.no_session = said->second.no_session;
-            c.ill = !said->second.ill.empty();
-            c.unchecked = said->second.unchecked;
-        }
+        if (const auto said = report->groups.find(g.settings.name); said != report->groups.end())
+            c.obstacles =
+                Obstacles(said->second).without(Hindrance::kForbids).without(Hindrance::kIsShown);
     }
-    if (known_.s.dropped.t4_health) c.ill = c.unchecked = false;
+    if (known_.s.dropped.t4_health)
+        c.obstacles = c.obstacles.without(Obstacle::kIll).without(Obstacle::kUnchecked);
     const bool can_tell = has_ping_nodes(g) && (contact_.pings_count() || pings_answer_a_node_);
-    c.blind = c.is_cut() || c.unchecked || (can_tell && c.opinion && c.reached == 0);
+    c.blind = c.obstacles.first(Hindrance::kRanksLast) != nullptr ||
+              (can_tell && c.opinion && c.reached == 0);
     return c;
 }
 
@@ -135,9 +124,9 @@ std::optional<CauseKind> Connectivity::better(const Connection& a, const Connect
     if (opinion_is_awaited(a, than, now) || !better_connected(a, than)) return {};
     if (!than.is_cut()) return CauseKind::kPingNodes;
     // Behind a dying switch one node loses its carrier after the other. `fall` did this for checks.
-    if (!than.ill && !g.reach.owner_is_cut_for(carrier_settles(g), now)) return {};
-    if (than.no_session) return CauseKind::kNoSession;
-    return than.no_carrier ? CauseKind::kNoCarrier : CauseKind::kHealth;
+    if (!than.obstacles.has(Obstacle::kIll) && !g.reach.owner_is_cut_for(carrier_settles(g), now))
+        return {};
+    return than.obstacles.first(Hindrance::kRepels)->cause;
 }
 
 Duration Connectivity::carrier_settles(const Group& g) const {

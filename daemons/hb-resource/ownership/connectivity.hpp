@@ -59,12 +59,9 @@ class Connectivity {
     void checks_change(const std::set<GroupName>& before, const std::set<GroupName>& now);
 
     // ---- of this node, for its report
-    [[nodiscard]] bool has_no_carrier(const Group& g) const;
-    [[nodiscard]] bool has_no_session(const Group& g) const;
+    // Sets the fields of the obstacles that this class knows of.
+    void describe(const Group& g, GroupReport& r) const;
     [[nodiscard]] const std::optional<BgpState>& bgp() const { return bgp_; }
-    // Why a health check of it fails here; empty: none does.
-    [[nodiscard]] std::string illness(const Group& g) const;
-    [[nodiscard]] bool is_unchecked(const Group& g) const;
     // Only of groups that would come back to this node by failback.
     [[nodiscard]] bool port_is_silent(const Group& g, MonoTime now) const;
     [[nodiscard]] bool port_is_silent(const Group& g, const PlacedAddress& place,

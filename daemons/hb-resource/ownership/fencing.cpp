@@ -78,16 +78,14 @@ std::string Fencing::failed_stop_of(NodeId peer) const {
         if (r.state != GroupState::kFailed || ours == known_.groups.end()) continue;
         const Group& g = ours->second;
         if (g.maintenance.on) continue;  // no node could start it
-        const bool we_can = !known_.standby && !g.starts.failed && g.addresses.problem.empty() &&
-                            g.copies.no_data.empty() && !contact_.is_isolated();
-        const bool third_can = std::ranges::any_of(members, [&](const Member& m) {
-            if (m.node == known_.s.self || m.node == peer) return false;
-            const GroupReport* const said = known_.said_by(m.node, name);
-            if (said == nullptr || said->start_failed || !said->no_data.empty()) return false;
-            const Report& theirs = *known_.report_of(m.node);
-            return !theirs.standby && !theirs.leaving;
-        });
-        if (we_can || third_can)
+        const auto can_have_it = [&](const Member& m) {
+            const Obstacles found = m.node == known_.s.self
+                                        ? known_.own_obstacles(g, contact_.is_isolated())
+                                        : known_.obstacles_of(m.node, g.settings.name);
+            return m.node != peer && !found.has(Obstacle::kNotReported) &&
+                   !found.without(Obstacle::kGivesAway).forbid();
+        };
+        if (std::ranges::any_of(members, can_have_it))
             return fmt::format("the group {} could not be stopped on {}", name,
                                known_.name_of(peer));
     }

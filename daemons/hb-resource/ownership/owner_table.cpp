@@ -14,9 +14,6 @@ namespace {
 void fill(Candidate& c, const GroupReport& said) {
     c.state = said.state;
     c.bar = said.bar;
-    c.move_away = said.move_away;
-    c.start_failed = said.start_failed;
-    c.no_data = !said.no_data.empty();
     c.wanted = said.wanted;
     c.move_to = said.move_to;
     c.move_back = said.move_back;
@@ -98,17 +95,13 @@ PlacementInput OwnerTable::placement_input(const Group& g, const View& members,
         Candidate& c = in.members.emplace_back();
         c.node = m.node;
         if (m.node == s.self) {
-            c.standby = known_.is_on_standby();
-            c.leaving = known_.departure.is_said();
-            c.isolated = contact_.is_isolated();
+            c.obstacles = known_.own_obstacles(g, contact_.is_isolated());
             fill(c, known_.own_report(g));
-        } else if (const Report* const r = known_.report_of(m.node)) {
-            c.standby = r->standby;
-            c.leaving = r->leaving;
-            c.isolated = r->isolated;
+        } else {
+            c.obstacles = known_.obstacles_of(m.node, g.settings.name);
             if (const GroupReport* said = known_.said_by(m.node, g.settings.name)) fill(c, *said);
         }
-        c.no_data = c.no_data || g.copies.outdated.contains(m.node);
+        c.obstacles |= Obstacles(Obstacle::kNoData, g.copies.outdated.contains(m.node));
     }
     connectivity_.compare(in, g, now);
     return in;
@@ -228,7 +221,7 @@ std::optional<NodeId> OwnerTable::successor(const Group& g, const Loads& counts,
     const NodeId self = known_.s.self;
     PlacementInput in = placement_input(g, *known_.view, now);
     for (Candidate& c : in.members)
-        if (c.node == self) c.standby = true;
+        c.obstacles |= Obstacles(Obstacle::kStandby, c.node == self);
     if (!in.row) in.row = Row{.version = 1, .owner = self};
     in.row->owner = self;
     set_loads(in, counts, counted_at(g, ruling()));
@@ -241,9 +234,8 @@ bool OwnerTable::stays_at(const Group& g, NodeId owner) const {
     if (owner == known_.s.self) return false;  // then nothing is asked for
     const GroupReport* const said = known_.said_by(owner, g.settings.name);
     if (said == nullptr) return false;
-    const Report& r = *known_.report_of(owner);
-    return said->state == GroupState::kRunning && !said->move_away && !said->start_failed &&
-           said->no_data.empty() && !r.standby && !r.leaving && !r.isolated;
+    return said->state == GroupState::kRunning &&
+           !known_.obstacles_of(owner, g.settings.name).forbid();
 }
 
 std::map<GroupName, NodeId> OwnerTable::forecast(const View& rest, MonoTime now) const {

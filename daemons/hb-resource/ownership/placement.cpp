@@ -4,16 +4,6 @@
 
 namespace hb::resource {
 
-std::optional<CauseKind> Candidate::ineligible() const {
-    if (leaving) return CauseKind::kOwnerLeaves;
-    if (standby) return CauseKind::kOwnerStandsBy;
-    if (isolated) return CauseKind::kOwnerIsolated;
-    if (move_away) return CauseKind::kOwnerGivesAway;
-    if (no_data) return CauseKind::kOwnerLacksData;
-    if (start_failed) return CauseKind::kOwnerFailed;
-    return {};
-}
-
 bool better_connected(const Connection& a, const Connection& owner) {
     if (a.blind) return false;
     return owner.is_cut() || (a.opinion && owner.opinion && a.sure > owner.reached);
@@ -46,7 +36,10 @@ const Candidate* pick(const PlacementInput& in, Predicate qualifies) {
 // in any order.
 const Candidate* pick_free(const PlacementInput& in) {
     const auto may = [&](const Candidate& c) {
-        const bool comes_last = c.connection.unchecked && (in.row || c.node != in.preferred);
+        const bool comes_last =
+            c.connection.obstacles.without(Hindrance::kRepels).first(Hindrance::kRanksLast) !=
+                nullptr &&
+            (in.row || c.node != in.preferred);
         return can_get(c) && std::ranges::none_of(in.members, [&](const Candidate& other) {
                    return can_get(other) && (better_connected(other.connection, c.connection) ||
                                              (comes_last && !other.connection.blind));
@@ -115,8 +108,8 @@ bool is_as_wished(const PlacementInput& in, NodeId owner) {
 }
 
 bool anyone_gives_away(const PlacementInput& in, NodeId except) {
-    return std::ranges::any_of(in.members,
-                               [&](const Candidate& c) { return c.node != except && c.move_away; });
+    return std::ranges::any_of(
+        in.members, [&](const Candidate& c) { return c.node != except && c.gives_away(); });
 }
 
 Placement move_to(const Wish& wish, const PlacementInput& in, const TestOnlyRulesDropped& drop) {
@@ -149,7 +142,8 @@ std::optional<Placement> first_row(const PlacementInput& in, const TestOnlyRules
                      c->node == in.preferred ? CauseKind::kPreferred : CauseKind::kPreferredUnable);
     }
     // A primary that was deposed behind a cut must not make its successor stop.
-    const Candidate* holder = pick(in, [](const Candidate& m) { return m.holds() && !m.no_data; });
+    const Candidate* holder = pick(
+        in, [](const Candidate& m) { return m.holds() && !m.obstacles.has(Obstacle::kNoData); });
     if (holder == nullptr) holder = pick(in, [](const Candidate& m) { return m.holds(); });
     if (holder != nullptr) return place(*holder, CauseKind::kNoOtherNode);
     return std::nullopt;
@@ -252,9 +246,10 @@ std::optional<Placement> choose(const PlacementInput& in, const TestOnlyRulesDro
     }
     if (const Wish wish = wished(in, owner->node); wish.to != nullptr)
         return move_to(wish, in, drop);
-    const CauseKind why = owner->ineligible().value_or(CauseKind::kUnknown);
+    const CauseKind why = owner->obstacles.first(Hindrance::kForbids)->cause;
     if (const Candidate* c = pick_free(in)) {
-        if (owner->move_away || anyone_gives_away(in, c->node)) return pinned_at(*c, in, drop, why);
+        if (owner->gives_away() || anyone_gives_away(in, c->node))
+            return pinned_at(*c, in, drop, why);
         return place(*c, why);
     }
     if (drop.t4_only_to_eligible) {  // test only: a row to a node that cannot have it

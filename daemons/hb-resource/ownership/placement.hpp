@@ -9,6 +9,7 @@
 
 #include "common/base/cluster_state.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/obstacle.hpp"
 #include "daemons/hb-resource/ownership/rules.hpp"
 
 namespace hb::resource {
@@ -16,15 +17,12 @@ namespace hb::resource {
 // What a node reaches, for one group.
 struct Connection {
     bool opinion = false;     // an hb-ipfail spoke there
-    bool no_carrier = false;  // no client would reach the group there
-    bool ill = false;         // its health check fails there
-    bool unchecked = false;   // ... or has not said anything yet: no reason to leave a node
-    bool blind = false;       // ... or there are ping nodes, and none answers; or it is unchecked
+    Obstacles obstacles;      // those that do not forbid the group
+    bool blind = false;       // it has such an obstacle, or there are ping nodes and none answers
     std::size_t reached = 0;  // ping nodes, those that may be about to go included
     std::size_t sure = 0;     // ... without them
     // Clients are not served there.
-    bool no_session = false;  // that is the reason for `no_carrier`
-    [[nodiscard]] bool is_cut() const { return no_carrier || ill; }
+    [[nodiscard]] bool is_cut() const { return obstacles.first(Hindrance::kRepels) != nullptr; }
     bool operator==(const Connection&) const = default;
 };
 // A node that could get the group is judged by what it surely reaches, the owner by all.
@@ -35,12 +33,7 @@ struct Candidate {
     NodeId node{};
     GroupState state = GroupState::kUnknown;
     std::uint64_t bar = 0;
-    bool standby = false;  // lasting, or leaving (T12 reports standby from the wish on)
-    bool leaving = false;
-    bool isolated = false;
-    bool move_away = false;
-    bool start_failed = false;
-    bool no_data = false;           // D2
+    Obstacles obstacles;
     bool wanted = false;            // asked for there
     std::optional<NodeId> move_to;  // asked at this node, for that one
     bool move_back = false;         // ... which is the preferred one, and pins nothing
@@ -52,10 +45,9 @@ struct Candidate {
     bool no_worse_reach = true;  // ... no worse, for the hold time
     Connection connection;
 
-    // Why it may not own the group; none: eligible. Unknown is no reason to lose a group, only to
-    // get one.
-    [[nodiscard]] std::optional<CauseKind> ineligible() const;
-    [[nodiscard]] bool eligible() const { return !ineligible(); }
+    // An unknown state is no reason to lose a group, only not to get one.
+    [[nodiscard]] bool eligible() const { return !obstacles.forbid(); }
+    [[nodiscard]] bool gives_away() const { return obstacles.has(Obstacle::kGivesAway); }
     [[nodiscard]] bool holds() const {
         return state == GroupState::kRunning || state == GroupState::kStarting;
     }

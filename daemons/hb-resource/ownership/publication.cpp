@@ -128,10 +128,8 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
                });
     r.maintenance = g.maintenance;
     r.keepers = g.keeping.keepers;
-    r.no_carrier = connectivity_.has_no_carrier(g);
-    r.no_session = connectivity_.has_no_session(g);
-    r.ill = cut(connectivity_.illness(g));
-    r.unchecked = connectivity_.is_unchecked(g);
+    connectivity_.describe(g, r);
+    r.ill = cut(r.ill);
     r.port_silent = connectivity_.port_is_silent(g, now);
     r.transition = g.transition;
     r.longest_stop = stop_times_.longest(g);

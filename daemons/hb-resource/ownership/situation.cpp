@@ -52,13 +52,24 @@ bool Situation::any_unknown(const Group& g) const {
     });
 }
 
+Obstacles Situation::obstacles_of(NodeId peer, const GroupName& name) const {
+    const Report* const report = report_of(peer);
+    const GroupReport* const said = said_by(peer, name);
+    return (report != nullptr ? Obstacles(*report) : Obstacles()) |
+           (said != nullptr ? Obstacles(*said) : Obstacles(Obstacle::kNotReported));
+}
+
+Obstacles Situation::own_obstacles(const Group& g, bool is_isolated) const {
+    using enum Obstacle;
+    return Obstacles(kLeaving, departure.is_said()) | Obstacles(kStandby, is_on_standby()) |
+           Obstacles(kIsolated, is_isolated) | Obstacles(own_report(g));
+}
+
 bool Situation::another_is_eligible(const GroupName& name) const {
     return view && std::ranges::any_of(view->members, [&](const Member& m) {
                const GroupReport* const there = m.node == s.self ? nullptr : said_by(m.node, name);
                if (there == nullptr || there->state == GroupState::kUnknown) return false;
-               const Report& r = *report_of(m.node);
-               return !r.standby && !r.leaving && !r.isolated && !there->move_away &&
-                      !there->start_failed && there->no_data.empty();
+               return !obstacles_of(m.node, name).forbid();
            });
 }
 

@@ -9,6 +9,7 @@
 #include "common/base/ids.hpp"
 #include "common/base/ipc/membership_resource.hpp"
 #include "common/base/node_map.hpp"
+#include "common/base/obstacle.hpp"
 #include "common/base/time.hpp"
 #include "daemons/hb-resource/ownership/departure.hpp"
 #include "daemons/hb-resource/ownership/group_list.hpp"
@@ -70,6 +71,10 @@ struct Situation {
     [[nodiscard]] bool all_reported() const;
     // Does a member still ask its kernel what is there of it?
     [[nodiscard]] bool any_unknown(const Group& g) const;
+    // What keeps a peer from the group, by its report of the present view.
+    [[nodiscard]] Obstacles obstacles_of(NodeId peer, const GroupName& name) const;
+    // The same for this node, without what Connectivity knows.
+    [[nodiscard]] Obstacles own_obstacles(const Group& g, bool is_isolated) const;
     // May another member be given the group, by its report?
     [[nodiscard]] bool another_is_eligible(const GroupName& name) const;
     // ... or has it, or may have it?

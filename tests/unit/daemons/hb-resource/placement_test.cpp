@@ -20,6 +20,11 @@ Candidate with(Candidate c, bool Candidate::* flag, bool value = true) {
     return c;
 }
 
+Candidate with(Candidate c, Obstacle obstacle) {
+    c.obstacles |= Obstacles(obstacle);
+    return c;
+}
+
 Candidate moves(Candidate c, NodeId to) {
     c.move_to = to;
     return c;
@@ -29,7 +34,7 @@ Candidate sees(Candidate c, Connection connection) {
     c.connection = connection;
     return c;
 }
-const Connection kCut{.opinion = true, .no_carrier = true, .blind = true},
+const Connection kCut{.opinion = true, .obstacles = Obstacles(Obstacle::kNoCarrier), .blind = true},
     kOnePing{.opinion = true, .reached = 1, .sure = 1},
     kTwoPings{.opinion = true, .reached = 2, .sure = 2},
     kUnsurePings{.opinion = true, .reached = 2, .sure = 0};
@@ -40,7 +45,7 @@ Candidate better(Candidate c) {
 }
 
 TEST(Placement, ANodeWithoutHealthResultsComesLastExceptAtTheFirstStart) {
-    const Connection unchecked{.unchecked = true, .blind = true};
+    const Connection unchecked{.obstacles = Obstacles(Obstacle::kUnchecked), .blind = true};
     PlacementInput in{.preferred = kA, .members = {sees(node(kA), unchecked), node(kB), node(kC)}};
     EXPECT_EQ(choose(in, {})->owner, kA);
     in.row = Row{.owner = kC};
@@ -65,8 +70,9 @@ std::vector<Case> cases() {
                unk = GroupState::kUnknown, failed = GroupState::kFailed;
     const Row a{.version = 1, .owner = kA}, b{.version = 1, .owner = kB};
     const Row b_pinned{.version = 1, .owner = kB, .pinned = true, .pinned_generation = 5};
-    const auto standby = &Candidate::standby, away = &Candidate::move_away,
-               sfail = &Candidate::start_failed, wanted = &Candidate::wanted;
+    const auto standby = Obstacle::kStandby, away = Obstacle::kGivesAway,
+               sfail = Obstacle::kStartFailed;
+    const auto wanted = &Candidate::wanted;
     return {
         {"first: cold, preferred", {node(kA), node(kB)}, {}, true, 0},
         {"first: where it runs", {node(kA), node(kB, run)}, {}, true, 1},
@@ -223,16 +229,16 @@ TEST(Placement, InMaintenance) {
         {"nobody has it", {node(kA), node(kB)}, {}, kStays},
         {"the group already runs there", {node(kA), node(kB, run)}, {}, 1},
         {"it runs there, eligible or not",
-         {node(kA), with(node(kB, run), &Candidate::standby)},
+         {node(kA), with(node(kB, run), Obstacle::kStandby)},
          {},
          1},
         {"of two the eligible one",
-         {with(node(kA, run), &Candidate::standby), node(kB, run)},
+         {with(node(kA, run), Obstacle::kStandby), node(kB, run)},
          {},
          1},
-        {"owner on standby", {with(node(kA, run), &Candidate::standby), node(kB)}, a, kStays},
+        {"owner on standby", {with(node(kA, run), Obstacle::kStandby), node(kB)}, a, kStays},
         {"owner let go", {node(kA, GroupState::kStopped, 1), node(kB)}, a, kStays},
-        {"start failed", {with(node(kA), &Candidate::start_failed), node(kB)}, a, kStays},
+        {"start failed", {with(node(kA), Obstacle::kStartFailed), node(kB)}, a, kStays},
         {"wanted elsewhere", {node(kA, run), with(node(kB), &Candidate::wanted)}, a, kStays},
         {"better reach", {node(kA, run), better(node(kB))}, a, kStays},
         {"stop failed elsewhere", {node(kA, run), node(kB, GroupState::kFailed)}, a, 1},

@@ -265,7 +265,8 @@ TEST(Wish, AFailbackWaitsUnlessSomethingKeepsTheGroupAway) {
     now.groups[1].course = {.destination = kA};
     EXPECT_EQ(wish.failed(now), "");
     now.groups[1].ill[kB] = "no answer";
-    EXPECT_THAT(wish.failed(now), HasSubstr("a health check fails on node2 (no answer)"));
+    EXPECT_THAT(wish.failed(now),
+                HasSubstr(to_string(Obstacle::kIll) + std::string(" (no answer)")));
 }
 
 TEST(Wish, MaintenanceEndsTheWaitButNotWhatIsUnderWay) {

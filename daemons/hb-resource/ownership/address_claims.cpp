@@ -164,7 +164,9 @@ bool AddressClaims::is_worth_asking(const Group& g, Prospect& p, MonoTime now) c
     const bool is_asked = a.places.empty() || questions_.asked_since(a.places);
     if (p.hears_outsiders && !is_asked) return false;
     const bool is_ours = g.row() && g.row()->owner == known_.s.self;
-    if (is_ours && (p.has_outsiders || known_.has_no_owner_yet(g))) return true;
+    if (is_ours && p.has_outsiders) return true;
+    // A member that is still stopping a part of the group would answer, and pass for a stranger.
+    if (is_ours && known_.has_no_owner_yet(g) && !known_.another_is_stopping(g)) return true;
     // Between a new view and its table there is no row: a complete window must not be lost then.
     if (!p.is_smaller) return false;
     if (g.row() && p.rest.contains(g.row()->owner)) return is_ours;

@@ -83,6 +83,14 @@ bool Situation::another_may_have(const GroupName& name) const {
     });
 }
 
+bool Situation::another_is_stopping(const Group& g) const {
+    return std::ranges::any_of(view->members, [&](const Member& m) {
+        const GroupReport* const there =
+            m.node == s.self ? nullptr : said_by(m.node, g.settings.name);
+        return there != nullptr && there->state == GroupState::kStopping;
+    });
+}
+
 bool Situation::holds_anything() const {
     return std::ranges::any_of(groups, [](const auto& g) { return g.second.is_active(); });
 }

@@ -79,6 +79,7 @@ struct Situation {
     [[nodiscard]] bool another_is_eligible(const GroupName& name) const;
     // ... or has it, or may have it?
     [[nodiscard]] bool another_may_have(const GroupName& name) const;
+    [[nodiscard]] bool another_is_stopping(const Group& g) const;
 
     [[nodiscard]] bool holds_anything() const;
     // Whether this node would be the group's first owner in this view. A later row can name the

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <array>
 
+#include "common/base/fingerprint.hpp"
 #include "common/base/limits.hpp"
 #include "common/base/text.hpp"
 #include "common/config/check_target.hpp"
@@ -358,6 +359,16 @@ std::string shown_health_line(std::string_view line) {
     }
     if (std::ranges::find(kCheckKinds, word.text) == kCheckKinds.end()) return shown + " ...";
     return fmt::format("{} {} {}", shown, word.text, shown_target(word.text, rest.text));
+}
+
+std::uint64_t question_of(HealthCheck check) {
+    const HealthCheck usual;
+    if (!check.on_owner) check.groups.clear();
+    check.name.clear();
+    check.delay = usual.delay;
+    check.interval = check.timeout = usual.interval;
+    check.fall = check.rise = usual.fall;
+    return fingerprint64(line_of(check));
 }
 
 std::string line_of(const HealthCheck& check) {

@@ -317,6 +317,9 @@ struct HealthCheck {
 [[nodiscard]] std::string to_string(const HealthCheck& check);
 // All of it, as it follows `health` in ha.cf.
 [[nodiscard]] std::string line_of(const HealthCheck& check);
+// A fingerprint. A line with other times, counts or names still asks the same, and its verdict
+// still holds.
+[[nodiscard]] std::uint64_t question_of(HealthCheck check);
 // The line as advice for people: with `health`, without defaults and possible secrets.
 [[nodiscard]] std::string suggested_line(const HealthCheck& check);
 

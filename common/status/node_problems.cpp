@@ -115,6 +115,13 @@ class NodeSearch {
 
     void look_at_checks() {
         for (const CheckState& check : node_.checks)
+            if (check.is_untried && check.fails)
+                warn("health-never-passed",
+                     fmt::format("the health check '{}' has never passed, so it restarts nothing. "
+                                 "On {} it reports: {}",
+                                 check.check, node_.name, check.said),
+                     "correct its line with 'hactl edit ha.cf', or repair the service");
+        for (const CheckState& check : node_.checks)
             if (!check.stale.empty())
                 warn("health-stale",
                      fmt::format("the health check '{}' has no recent result on {}: {}",

@@ -18,17 +18,6 @@ constexpr Duration kTellPeople = 60s;
 constexpr int kStaleIntervals = 3;
 constexpr Duration kLeastStale = 5s;  // longer than it takes to replace a process of the checks
 
-// A line with other times, counts or names still asks the same, and its verdict still holds.
-std::uint64_t question_of(config::HealthCheck check) {
-    const config::HealthCheck usual;
-    if (!check.on_owner) check.groups.clear();
-    check.name.clear();
-    check.delay = usual.delay;
-    check.interval = check.timeout = usual.interval;
-    check.fall = check.rise = usual.fall;
-    return fingerprint64(line_of(check));
-}
-
 // The part of the memory that a successor must have exactly.
 auto counters_of(const ipc::CheckMemory& m) {
     return std::tuple(m.against, m.not_made, m.is_awaited, m.waits_since);
@@ -90,6 +79,10 @@ void HealthCore::recall(std::vector<ipc::CheckMemory> memory) {
 void HealthCore::handle(const HealthInput& input, MonoTime now, std::vector<HealthAction>& out) {
     if (const auto* result = std::get_if<CheckDone>(&input)) return done(*result, now, out);
     if (std::holds_alternative<MembershipHere>(input)) return tell_all(now, out);
+    if (const auto* passed = std::get_if<ipc::CheckPassed>(&input)) {
+        if (std::erase(settings_.untried, passed->question) > 0) tell_all(now, out);
+        return;
+    }
     if (const auto* runs = std::get_if<ipc::GroupRuns>(&input)) {
         bool has_news = false;
         for (std::size_t i = 0; i < states_.size(); ++i)
@@ -186,6 +179,7 @@ bool HealthCore::judge(const CheckDone& m, MonoTime now, std::vector<HealthActio
     kept.against = 0;
     kept.answered = true;
     kept.fails = fails;
+    if (!fails) std::erase(settings_.untried, kept.question);
     kept.since = now;
     const std::string what = to_string(line);
     if (fails)
@@ -230,6 +224,10 @@ void HealthCore::not_made(const CheckDone& m, std::vector<HealthAction>& out) {
         {{"HB_REASON", m.result.problem}}});
 }
 
+bool HealthCore::is_untried(const ipc::CheckMemory& kept) const {
+    return std::ranges::count(settings_.untried, kept.question) > 0;
+}
+
 MonoTime HealthCore::stale_at(std::size_t check) const {
     const State& state = states_[check];
     if (state.kept.idle || !state.kept.stale.empty()) return kForever;
@@ -270,6 +268,7 @@ void HealthCore::tell_people(MonoTime now, std::vector<HealthAction>& out) {
                                                         .took = kept.took,
                                                         .said = kept.said,
                                                         .stale = kept.stale});
+        say.checks.back().is_untried = is_untried(kept);
     }
     out.emplace_back(std::move(say));
 }
@@ -283,7 +282,7 @@ ipc::GroupsHealth HealthCore::of_groups() const {
         const HealthSettings::Check& check = settings_.checks[i];
         if (!kept.answered && !kept.idle)
             unchecked.insert(check.groups.begin(), check.groups.end());
-        if (!kept.fails || kept.idle || check.groups.empty()) continue;
+        if (!kept.fails || kept.idle || check.groups.empty() || is_untried(kept)) continue;
         std::string why = fmt::format("'{}' ({})", to_string(check.line), kept.problem);
         if (!check.managed.empty())
             why += fmt::format(

@@ -6,7 +6,8 @@
 // kPeersReload. Otherwise a mistyped line would move the group to a peer that has not read it yet.
 //
 // A check with `on=owner` is made only while its group runs here, and is reset at each start.
-// It always takes `fall` failures, because they restart a service.
+// It always takes `fall` failures, because they restart a service. Until it has passed on some
+// node, it restarts nothing: its line is more likely wrong than the service.
 //
 // A check without a result for several intervals is stale. Its verdict stands.
 #pragma once
@@ -40,7 +41,8 @@ struct HealthSettings {
     };
     std::vector<Check> checks;
     MonoTime suite_began{};
-    std::optional<MonoTime> reloaded = {};  // this process began then, later than the suite
+    std::optional<MonoTime> reloaded = {};    // this process began then, later than the suite
+    std::vector<std::uint64_t> untried = {};  // the questions that have never passed
 };
 
 // ---- inputs
@@ -53,8 +55,8 @@ struct CheckDone {         // once for each RunCheck
 struct GroupsChange {   // by a reload; the checks are the same
     HealthSettings to;  // only its checks count
 };
-using HealthInput =
-    std::variant<ResourceHere, MembershipHere, CheckDone, GroupsChange, ipc::GroupRuns>;
+using HealthInput = std::variant<ResourceHere, MembershipHere, CheckDone, GroupsChange,
+                                 ipc::GroupRuns, ipc::CheckPassed>;
 
 // ---- actions
 struct RunCheck {
@@ -71,6 +73,7 @@ struct ChecksSay {
         std::string said;
         std::string stale;
         bool idle = false;
+        bool is_untried = false;
     };
     std::vector<One> checks;
 };
@@ -106,6 +109,7 @@ class HealthCore {
     [[nodiscard]] bool follow(std::size_t check, const ipc::GroupRuns& runs, MonoTime now);
     void await(std::size_t check, const std::string& problem, std::vector<HealthAction>& out);
     void not_made(const CheckDone& m, std::vector<HealthAction>& out);
+    [[nodiscard]] bool is_untried(const ipc::CheckMemory& kept) const;
     [[nodiscard]] MonoTime stale_at(std::size_t check) const;
     void tell_all(MonoTime now, std::vector<HealthAction>& out);
     void remember(std::vector<HealthAction>& out) const;

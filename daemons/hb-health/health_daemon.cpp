@@ -19,7 +19,8 @@ constexpr Duration kSuiteStarts = 1s;
 
 HealthSettings health_settings(const ipc::Setup& setup, MonoTime now) {
     const config::Settings& settings = setup.settings;
-    HealthSettings result{.checks = {}, .suite_began = now - setup.suite_age};
+    HealthSettings result{
+        .checks = {}, .suite_began = now - setup.suite_age, .untried = setup.untried_checks};
     if (setup.suite_age > kSuiteStarts) result.reloaded = now;
     for (const config::HealthCheck& check : settings.health)
         result.checks.push_back(
@@ -69,7 +70,11 @@ ChecksTopic HealthDaemon::topic_of(const ChecksSay& say) const {
                                 .took = one.took,
                                 .said = one.said,
                                 .stale = one.stale,
-                                .idle = one.idle});
+                                .idle = one.idle,
+                                .is_untried = one.is_untried});
+        if (const config::HealthCheck& line = setup_.settings.health.at(i);
+            line.on_owner && one.answered && !one.fails)
+            topic.passed.push_back(question_of(line));
     }
     return topic;
 }

@@ -40,6 +40,7 @@ bool may_say(Program from, const ipc::DaemonToMaster& message) {
         bool operator()(const ipc::ReloadRequest&) const { return from == Program::kMembership; }
         bool operator()(const ipc::FilesOrder&) const { return from == Program::kMembership; }
         bool operator()(const ipc::NextPhase&) const { return from == Program::kMembership; }
+        bool operator()(const ipc::CheckPassed&) const { return from == Program::kMembership; }
     } allowed{from};
     return std::visit(allowed, message);
 }

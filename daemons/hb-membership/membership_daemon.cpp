@@ -281,10 +281,16 @@ void MembershipDaemon::look_at_topics(const PeerFrame& frame) {
             tell_ipfail(ipc::PeerPings{peer, *ping});
         } else if (const auto* report = std::get_if<Report>(&value)) {
             look_at_report(peer, *report);
-        } else if (std::holds_alternative<ChecksTopic>(value)) {
+        } else if (const auto* checks = std::get_if<ChecksTopic>(&value)) {
+            look_at_checks(*checks);
             control_.figures_changed();
         }
     }
+}
+
+void MembershipDaemon::look_at_checks(const ChecksTopic& checks) {
+    for (const std::uint64_t question : checks.passed)
+        host_.tell_master(ipc::CheckPassed{question});
 }
 
 void MembershipDaemon::look_at_report(NodeId node, const Report& report) {
@@ -317,6 +323,7 @@ void MembershipDaemon::from_resource(const ipc::ResourceToMembership& message) {
 void MembershipDaemon::from_health(const ipc::HealthToMembership& message) {
     health_gone_.disarm();
     handle(std::get<ChecksTopic>(message));
+    look_at_checks(std::get<ChecksTopic>(message));
     control_.changed();
 }
 

@@ -93,6 +93,7 @@ class Skeleton final : public Process {
     void carry_out(ipc::SettingsPart& part, std::vector<UniqueFd>& fds);
     void carry_out(ipc::CommitSettings& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::AbandonSettings& message, std::vector<UniqueFd>& fds);
+    void carry_out(ipc::CheckPassed& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::DataKept& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::WitnessKept& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::ReloadAnswer& message, std::vector<UniqueFd>& fds);
@@ -319,6 +320,10 @@ void Skeleton::carry_out(ipc::ReloadAnswer& message, std::vector<UniqueFd>&) {
 
 void Skeleton::carry_out(ipc::FilesDone& message, std::vector<UniqueFd>&) {
     if (daemon_) daemon_->on_files_done(message);
+}
+
+void Skeleton::carry_out(ipc::CheckPassed& message, std::vector<UniqueFd>&) {
+    if (daemon_) daemon_->on_check_passed(message);
 }
 
 void Skeleton::carry_out(ipc::DataKept& message, std::vector<UniqueFd>&) {

@@ -82,6 +82,7 @@ class Daemon {
     // The answer to RememberWitness.
     virtual void on_witness_kept(WitnessWord) noexcept {}
     // The answer to RememberData.
+    virtual void on_check_passed(const ipc::CheckPassed&) noexcept {}
     virtual void on_data_kept(const ipc::DataKept&) noexcept {}
     // hb-master asks for it regularly, and shows it in the status.
     [[nodiscard]] virtual std::optional<HostTrouble> trouble() noexcept { return std::nullopt; }

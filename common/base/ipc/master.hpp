@@ -73,6 +73,7 @@ struct Setup {
     std::uint64_t route_serial = 0;  // hb-resource only: the highest that this host has known (R3)
     std::map<GroupName, Duration> stop_times = {};  // hb-resource only (L12)
     std::vector<DataMark> data_marks = {};          // hb-resource only
+    std::vector<std::uint64_t> untried_checks = {};  // hb-health only: these have never passed
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
@@ -82,7 +83,8 @@ struct Setup {
               HB_F(suite_age), HB_F(digests, Spread{}), HB_F(witness_address),
               HB_F(checks, Most{limits::kHealthChecks}), HB_F(data, OrNone{}),
               HB_F(data_password, NameOrNone{kPathBytes}), HB_F(has_weak_key), HB_F(is_changing),
-              HB_F(route_serial), HB_F(data_marks, Most{limits::kDataSets}),
+              HB_F(untried_checks, Most{limits::kHealthChecks}), HB_F(route_serial),
+              HB_F(data_marks, Most{limits::kDataSets}),
               HB_F(stop_times, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 inline std::string_view fault(const Setup& setup) {
@@ -182,10 +184,18 @@ struct AreYouThere {
     HB_MESSAGE(AreYouThere, are_you_there)
 };
 
+// A check with `on=owner` has passed on some node. hb-membership tells hb-master, which remembers
+// it and tells hb-health.
+struct CheckPassed {
+    std::uint64_t question = 0;  // as in CheckMemory
+    HB_MESSAGE(CheckPassed, check_passed, HB_F(question))
+};
+
 using MasterToDaemon =
     std::variant<SetupPart, NeighbourChannel, ControlSocket, LogFiles, Stop, LineOpened,
                  SettingsPart, CommitSettings, AbandonSettings, ReloadAnswer, LogLevel, WitnessKept,
-                 FilesDone, CheckerChannel, ProgramsOnDisk, HostTroubles, AreYouThere, DataKept>;
+                 FilesDone, CheckerChannel, ProgramsOnDisk, HostTroubles, AreYouThere, DataKept,
+                 CheckPassed>;
 
 // ---- a daemon to hb-master
 
@@ -308,6 +318,6 @@ using DaemonToMaster =
                  EnlargeBuffer, OpenLine, SettingsPrepared, SettingsAdopted, ReloadRequest,
                  SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress,
                  RememberChecks, CheckerSilent, StillHere, RememberData, RememberDataMark,
-                 RememberRouteSerial, RememberStopTime, NextPhase>;
+                 RememberRouteSerial, RememberStopTime, NextPhase, CheckPassed>;
 
 }  // namespace hb::ipc

@@ -1,6 +1,7 @@
 #include "daemons/hb-master/state/node_memory.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <tuple>
@@ -12,6 +13,11 @@
 #include "daemons/hb-master/state/marks_file.hpp"
 
 namespace hb::master {
+namespace {
+
+constexpr std::string_view kPassedHeading = "ha-suite passed checks 1\n";
+
+}  // namespace
 
 NodeMemory::NodeMemory(StateStore& store, Prepared& prepared, Send send)
     : store_(store),
@@ -21,6 +27,7 @@ NodeMemory::NodeMemory(StateStore& store, Prepared& prepared, Send send)
       word_on_disk_(witness_word(generations_.generations())),
       witness_address_(store.read(StateFile::kWitnessAddress).value_or("")) {
     load_data();
+    load_passed_checks(prepared.loaded.settings);
     if (auto marks = store.load(StateFile::kDataMarks, parse_marks_text))
         marks_ = std::move(*marks);
     const std::string times = store.read(StateFile::kStopTimes).value_or("");
@@ -51,6 +58,34 @@ void NodeMemory::load_data() {
     if (word_on_disk_.number != 0) std::ignore = generations_.remember_witness(word_on_disk_);
 }
 
+// The checks that a node finds at its first start may have guarded a service under an earlier
+// release.
+void NodeMemory::load_passed_checks(const config::Settings& settings) {
+    const std::string text = store_.read(StateFile::kPassedChecks).value_or("");
+    for (const std::string_view line : split(text, '\n'))
+        if (const auto question = whole_number<std::uint64_t>(line))
+            passed_checks_.push_back(*question);
+    if (text.starts_with(kPassedHeading)) return;
+    for (const config::HealthCheck& check : settings.health)
+        if (check.on_owner) passed_checks_.push_back(question_of(check));
+    save_passed_checks();
+}
+
+void NodeMemory::remember_pass(const ipc::CheckPassed& news) {
+    const bool was_known = std::erase(passed_checks_, news.question) > 0;
+    passed_checks_.push_back(news.question);
+    if (was_known) return;
+    if (passed_checks_.size() > 4 * limits::kHealthChecks)
+        passed_checks_.erase(passed_checks_.begin());
+    save_passed_checks();
+    send_(ipc::Program::kHealth, news);
+}
+
+void NodeMemory::save_passed_checks() {
+    store_.save(StateFile::kPassedChecks,
+                fmt::format("{}{}\n", kPassedHeading, fmt::join(passed_checks_, "\n")));
+}
+
 void NodeMemory::hear(const ipc::DaemonToMaster& message, const config::Settings& settings) {
     const Overloaded remember{
         [&](const ipc::RememberGeneration& m) {
@@ -76,6 +111,7 @@ void NodeMemory::hear(const ipc::DaemonToMaster& message, const config::Settings
         },
         [&](const ipc::RememberStopTime& m) { remember_stop_time(m, settings); },
         [&](const ipc::RememberChecks& m) { checks_ = m.checks; },
+        [&](const ipc::CheckPassed& m) { remember_pass(m); },
         [](const auto&) {}};
     std::visit(remember, message);
 }
@@ -87,7 +123,12 @@ void NodeMemory::fill(ipc::Setup& setup, ipc::Program program) const {
         return generations_.knows_ping(ping.name);
     });
     if (program == ipc::Program::kMembership) setup.data = data_;
-    if (program == ipc::Program::kHealth) setup.checks = checks_;
+    if (program == ipc::Program::kHealth) {
+        setup.checks = checks_;
+        for (const config::HealthCheck& check : settings.health)
+            if (check.on_owner && std::ranges::count(passed_checks_, question_of(check)) == 0)
+                setup.untried_checks.push_back(question_of(check));
+    }
     if (program == ipc::Program::kResource) {
         setup.route_serial = generations_.route_serial();
         setup.data_marks = marks_;

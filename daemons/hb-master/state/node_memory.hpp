@@ -30,6 +30,9 @@ class NodeMemory {
 
   private:
     void load_data();
+    void load_passed_checks(const config::Settings& settings);
+    void remember_pass(const ipc::CheckPassed& news);
+    void save_passed_checks();
     void save_generations(bool have_changed);
     void remember_word(WitnessWord word);
     void remember_data(ipc::DataFile file);
@@ -47,6 +50,7 @@ class NodeMemory {
     std::map<GroupName, Duration> stop_times_;
     // "HOST ADDRESS\n". The name server may be a group that waits for the witness.
     std::string witness_address_;
+    std::vector<std::uint64_t> passed_checks_;  // the oldest first
     FileHistory history_;
     std::vector<ipc::CheckMemory> checks_;  // only for the next hb-health of this run
 };

@@ -185,17 +185,18 @@ hb_suite = executable('hb-suite', 'programs.cpp', dependencies: daemon_dep,
   install: true, install_dir: libexec_dir)
 link_to = [find_program('ln'), '-sfr', '@INPUT@', '@OUTPUT@']
 
-# A folder is read only through these loops, so no program can be missing from suite_programs, which is
+# A folder is read only through this loop, so no program can be missing from suite_programs, which is
 # what the lab and tools/demo build. The folder hb-NAME defines the target hb_NAME.
 suite_links = []
-foreach folder : ['comm', 'membership', 'resource', 'ipfail', 'fence', 'notify', 'master', 'finish', 'web', 'message', 'role']
-  subdir('hb-' + folder)
-  suite_links += get_variable('hb_' + folder)
+suite_programs = []
+foreach line : import('fs').read('programs.def').split('\n')
+  if line.startswith('HB_LINK(') or line.startswith('HB_FILE(')
+    program_name = line.substring(8, -1)
+    is_link = line.startswith('HB_LINK(')
+    subdir('hb-' + program_name)
+    suite_programs += get_variable('hb_' + program_name)
+    suite_links += is_link ? [get_variable('hb_' + program_name)] : []
+  endif
 endforeach
 suite_links += hb_agent
-suite_programs = suite_links
-foreach folder : ['health', 'witness', 'postgresql', 'drbd']
-  subdir('hb-' + folder)
-  suite_programs += get_variable('hb_' + folder)
-endforeach
-suite_programs += drbd_peer_outdater
+suite_programs += [hb_agent, drbd_peer_outdater]

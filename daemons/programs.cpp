@@ -14,12 +14,10 @@ int main(int argc, char** argv) {
         int (*main)(int, char**);
     };
     static constexpr Program kPrograms[] = {
-        {"hb-master", hb::master_main},         {"hb-comm", hb::comm_main},
-        {"hb-membership", hb::membership_main}, {"hb-resource", hb::resource_main},
-        {"hb-ipfail", hb::ipfail_main},         {"hb-fence", hb::fence_main},
-        {"hb-notify", hb::notify_main},         {"hb-web", hb::web_main},
-        {"hb-message", hb::message_main},       {"hb-role", hb::role_main},
-        {"hb-finish", hb::finish_main},         {"hb-bgp", hb::bgp_main},
+#define HB_LINK(name) {"hb-" #name, hb::name##_main},
+#define HB_INNER HB_LINK
+#define HB_FILE(name)
+#include "daemons/programs.def"
     };
     const std::string_view name = hb::runtime::program_name(argc, argv);
     for (const Program& program : kPrograms) {

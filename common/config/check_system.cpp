@@ -195,11 +195,14 @@ void check_driver(const Resource& resource, const Settings& settings,
     const Result<DataSpec> spec = parse_data_spec(resource, settings);
     if (!spec) return;  // the parser has said why
     const std::string path = driver_path(spec->driver, directories);
+    std::vector<std::string_view> built_in;
+    for (const DriverRow* const row : kBuiltInDrivers)
+        built_in.push_back(row->name);
     if (!is_executable_file(path))
         diagnostics.error(resource.position,
                           fmt::format("the driver '{}' is missing: {} is not an executable file. "
-                                      "Only '{}' and '{}' are built in",
-                                      spec->driver, path, kPostgresqlDriver, kDrbdDriver));
+                                      "Only '{}' are built in",
+                                      spec->driver, path, fmt::join(built_in, "' and '")));
     const auto warn = [&](const std::string& text) {
         diagnostics.warning(resource.position, text);
     };
@@ -207,18 +210,8 @@ void check_driver(const Resource& resource, const Settings& settings,
         warn(fmt::format(
             "the option link={} refers to an interface that does not exist on this host",
             spec->link));
-    if (spec->driver != kPostgresqlDriver) return;
-    if (!spec->instance.starts_with('/') &&
-        ::access(("/etc/postgresql/" + spec->instance).c_str(), F_OK) != 0)
-        warn(
-            fmt::format("this host has no PostgreSQL cluster {}; run 'pg_lsclusters' to list the "
-                        "existing clusters",
-                        spec->instance));
-    if (const auto bindir = spec->options.find("bindir");
-        bindir != spec->options.end() && !is_executable_file(bindir->second + "/postgres"))
-        warn(fmt::format(
-            "the directory in the option bindir={} does not contain the program 'postgres'",
-            bindir->second));
+    if (spec->row().host_warnings != nullptr)
+        std::ranges::for_each(spec->row().host_warnings(*spec), warn);
 }
 
 void check_agents(const Settings& settings, const AgentDirectories& directories,

@@ -68,7 +68,7 @@ void check_data_key(const Loaded& loaded, const std::function<bool(const DataSpe
                     Diagnostics& diagnostics) {
     if (!is_weak_for_data(loaded.keys)) return;
     for (const DataSpec& spec : data_specs(loaded.settings)) {
-        if (!needs_strong_key(spec)) continue;
+        if (!spec.row().needs_strong_key) continue;
         const std::string text = fmt::format(
             "key {} is too weak for {}, whose replication password is derived from it: the key "
             "needs "

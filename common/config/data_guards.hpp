@@ -11,10 +11,6 @@ namespace hb::config {
 
 // The signing key does not look like one of `hactl keygen`.
 [[nodiscard]] bool is_weak_for_data(const AuthKeys& keys);
-// Only of its own driver does the suite know that the password opens the data to the network.
-[[nodiscard]] inline bool needs_strong_key(const DataSpec& spec) {
-    return spec.driver == kPostgresqlDriver;
-}
 
 // A weak key is an error, but only a warning for a database that `has_used_it` already.
 void check_data_key(const Loaded& loaded, const std::function<bool(const DataSpec&)>& has_used_it,

@@ -4,8 +4,6 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
-#include <array>
-#include <filesystem>
 #include <set>
 
 #include "common/base/text.hpp"
@@ -20,8 +18,6 @@ namespace {
 
 constexpr std::size_t kMostCopies = 3;
 constexpr Duration kLeastPatience = 500ms;
-constexpr std::array<std::string_view, 8> kPostgresqlOptions = {
-    "copies", "failover", "link", "nodes", "patience", "bindir", "port", "user"};
 
 bool is_identifier(std::string_view text) {
     return !text.empty() && std::ranges::all_of(text, [](char c) {
@@ -66,24 +62,6 @@ Result<void> read_data_option(const std::string& key, const std::string& value,
     return {};
 }
 
-Result<void> check_postgresql_option(const std::string& key, const std::string& value) {
-    if (std::ranges::find(kPostgresqlOptions, key) == kPostgresqlOptions.end())
-        return failure(
-            fmt::format("the known options are {}", fmt::join(kPostgresqlOptions, ", ")));
-    if (key == "bindir" && !value.starts_with('/')) return failure("write an absolute path");
-    if (key == "user" && value == "root")
-        return failure("PostgreSQL cannot run as root; choose another user");
-    if (key != "port") return {};
-    if (const auto port = parse_number(value, 1, UINT16_MAX); !port)
-        return std::unexpected(port.error());
-    return {};
-}
-
-Result<void> check_drbd_option(const std::string& key) {
-    if (key == "failover" || key == "patience") return {};
-    return failure("DRBD takes only the options 'failover' and 'patience'");
-}
-
 // The words of Heartbeat's days stand for Replicated::drbd::RESOURCE.
 std::vector<std::string> data_arguments(const Resource& resource) {
     if (!resource.is_drbd) return resource.args;
@@ -91,13 +69,6 @@ std::vector<std::string> data_arguments(const Resource& resource) {
     if (args.empty()) args.emplace_back(kAllOfDrbd);
     args.emplace(args.begin(), kDrbdDriver);
     return args;
-}
-
-// Debian calls a cluster VERSION/NAME.
-bool is_postgresql_instance(std::string_view instance) {
-    const std::vector<std::string_view> parts = split(instance, '/');
-    return (instance.starts_with('/') && instance.size() > 1) ||
-           (parts.size() == 2 && whole_number<unsigned>(parts[0]) && !parts[1].empty());
 }
 
 }  // namespace
@@ -124,7 +95,7 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
             "this resource needs a driver and an instance; write Replicated::DRIVER::INSTANCE, "
             "such as Replicated::postgresql::15/main");
     DataSpec spec{.name = args[0] + "::" + args[1], .driver = args[0], .instance = args[1]};
-    const bool is_postgresql = spec.driver == kPostgresqlDriver;
+    const DriverRow& row = spec.row();
     std::vector<std::string> wrong;
     if (spec.name.size() > limits::kGroupNameBytes || !is_plain_text(spec.name) ||
         spec.name.find(' ') != std::string::npos)
@@ -132,16 +103,11 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
             fmt::format("the driver and instance names must not contain spaces or control "
                         "characters, and together must fit in {} bytes",
                         limits::kGroupNameBytes));
-    else if (is_postgresql && !is_postgresql_instance(spec.instance))
-        wrong.push_back(
-            fmt::format("'{}' must be a PostgreSQL cluster name such as 15/main (see "
-                        "pg_lsclusters), or an absolute path",
-                        spec.instance));
-    if (spec.is_mirror() && (spec.instance.starts_with('-') || spec.instance.contains('/')))
-        wrong.push_back(
-            fmt::format("'{}' is not a valid DRBD resource name", printable(spec.instance)));
+    else if (row.check_instance != nullptr)
+        if (const Result<void> good = row.check_instance(spec.instance); !good)
+            wrong.push_back(good.error().text);
     if (spec.is_mirror() && settings.nodes.size() > 2)
-        return failure("DRBD is supported only in a cluster of two nodes");
+        return failure(fmt::format("{} is supported only in a cluster of two nodes", row.product));
     // A pair of DRBD has always failed over without proof, so it goes on doing that.
     spec.is_risky = spec.is_mirror();
     std::set<std::string> given;
@@ -152,8 +118,7 @@ Result<DataSpec> parse_data_spec(const Resource& resource, const Settings& setti
         Result<void> read;
         if (!is_identifier(key) || value.empty()) read = failure("write OPTION=VALUE");
         if (read && !given.insert(key).second) read = failure("an option may be given only once");
-        if (read && is_postgresql) read = check_postgresql_option(key, value);
-        if (read && spec.is_mirror()) read = check_drbd_option(key);
+        if (read && row.check_option != nullptr) read = row.check_option(key, value);
         if (read) read = read_data_option(key, value, settings, spec);
         if (!read)
             wrong.push_back(fmt::format("the option '{}' is not valid ({})", printable(args[i]),
@@ -236,11 +201,8 @@ void check_data_failover(const DataSpec& spec, const Resource& resource, const S
                 spec.name, better));
 }
 
-// A cluster of Debian can also be named by its directory.
 DataName database_of(const DataSpec& spec) {
-    if (spec.driver != kPostgresqlDriver) return spec.name;
-    const auto directory = std::filesystem::path("/var/lib/postgresql") / spec.instance / "";
-    return directory.lexically_normal().string();
+    return spec.row().identity == nullptr ? spec.name : spec.row().identity(spec.instance);
 }
 
 void check_data_neighbours(const DataSpec& spec, const Resource& resource, const Group& group,
@@ -252,11 +214,13 @@ void check_data_neighbours(const DataSpec& spec, const Resource& resource, const
                 fmt::format("the address {0} comes up before {1} is ready to accept writes. Move "
                             "the address so that it follows {1} on this line",
                             other.word, spec.name));
-        if (spec.driver == kPostgresqlDriver && other.word == kPostgresqlDriver)
-            diagnostics.warning(other.position,
-                                "remove the 'postgresql' service from this line. The Replicated "
-                                "resource already starts and stops PostgreSQL, and stopping the "
-                                "service would also stop the replica");
+        if (other.word == spec.row().service)
+            diagnostics.warning(
+                other.position,
+                fmt::format(
+                    "remove the '{}' service from this line. The Replicated resource already "
+                    "starts and stops {}, and stopping the service would also stop the replica",
+                    other.word, spec.row().product));
     }
 }
 

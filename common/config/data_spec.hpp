@@ -12,12 +12,12 @@
 #include "common/base/node_set.hpp"
 #include "common/base/result.hpp"
 #include "common/config/diagnostic.hpp"
+#include "common/config/drivers/driver_row.hpp"
 #include "common/config/settings.hpp"
 
 namespace hb::config {
 
 inline constexpr std::string_view kReplicatedType = "Replicated";
-inline constexpr std::string_view kPostgresqlDriver = "postgresql";
 inline constexpr std::string_view kDrbdDriver = "drbd";
 
 struct DataSpec {
@@ -32,8 +32,8 @@ struct DataSpec {
     std::map<std::string, std::string> options;  // the driver's own
     GroupName group;                             // empty unless it comes from data_specs()
     CallTimes times;                             // the same
-    // The kernel replicates it, and the suite only decides who may go on alone.
-    [[nodiscard]] bool is_mirror() const { return driver == kDrbdDriver; }
+    [[nodiscard]] const DriverRow& row() const { return driver_row(driver); }
+    [[nodiscard]] bool is_mirror() const { return row().is_mirror; }
     bool operator==(const DataSpec&) const = default;
 };
 

@@ -375,15 +375,15 @@ AgentDirectories agent_directories(const std::string& config_dir) {
     result.ocf_instances = config_dir + "/conf/OCF";
     result.replication_d = config_dir + "/replication.d";
     prefer_nearby_program("hb-resource", "hb-agent", result.hb_agent);
-    prefer_nearby_program("hb-postgresql", "hb-postgresql", result.hb_postgresql);
-    prefer_nearby_program("hb-drbd", "hb-drbd", result.hb_drbd);
     return result;
 }
 
 std::string driver_path(const std::string& driver, const AgentDirectories& directories) {
-    if (driver == kDrbdDriver) return directories.hb_drbd;
-    return driver == kPostgresqlDriver ? directories.hb_postgresql
-                                       : directories.replication_d + "/" + driver;
+    if (!driver_row(driver).is_built_in()) return directories.replication_d + "/" + driver;
+    const std::string program = "hb-" + driver;
+    std::string path = fmt::format("{}/{}", kLibexecDir, program);
+    prefer_nearby_program(program, program, path);
+    return path;
 }
 
 bool has_resource_agents(const AgentDirectories& directories) {

@@ -29,8 +29,6 @@ struct AgentDirectories {
     std::string init_d = "/etc/init.d";
     std::string rc_d = "/etc/ha.d/rc.d";  // hooks (rc_scripts.hpp)
     std::string replication_d = "/etc/ha.d/replication.d";
-    std::string hb_postgresql = std::string(kLibexecDir) + "/hb-postgresql";
-    std::string hb_drbd = std::string(kLibexecDir) + "/hb-drbd";
     std::string ocf_root = "/usr/lib/ocf";
     std::string ocf_instances = "/etc/ha.d/conf/OCF";  // OCF::TYPE::INSTANCE
     std::string hb_agent = std::string(kLibexecDir) + "/hb-agent";

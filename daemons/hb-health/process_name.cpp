@@ -3,18 +3,13 @@
 #include <vector>
 
 #include "common/base/text.hpp"
+#include "common/runtime/process_stat.hpp"
 
 namespace hb::health {
 
 bool is_alive(std::string_view stat) {
-    constexpr std::size_t kState = 1, kThreads = 18;  // counted from the end of the name
-    const std::size_t name_end = stat.rfind(')');
-    if (name_end == std::string_view::npos) return false;
-    const std::vector<std::string_view> fields = split(stat.substr(name_end), ' ');
-    if (fields.size() <= kThreads) return false;
-    if (fields[kState] != "Z") return fields[kState] != "X";
-    // A process whose first thread has ended looks like a zombie while the others work.
-    return whole_number<unsigned>(fields[kThreads]).value_or(0) > 1;
+    const auto process = runtime::parse_process_stat(stat);
+    return process && process->is_alive();
 }
 
 bool names_program(std::string_view cmdline, std::string_view name) {

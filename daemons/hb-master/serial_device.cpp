@@ -19,6 +19,7 @@
 #include <optional>
 
 #include "common/base/text.hpp"
+#include "common/runtime/process_stat.hpp"
 
 namespace hb::master {
 namespace {
@@ -42,21 +43,13 @@ std::string_view base_name(std::string_view path) {
 
 // The terminal of the process, as in /proc/PID/stat: minor and major in pieces; 0: none.
 std::optional<std::string> user_of(dev_t line, long pid) {
-    std::ifstream in(fmt::format("/proc/{}/stat", pid));
-    std::string text;
-    if (!std::getline(in, text)) return std::nullopt;
-    const std::size_t open = text.find('('), close = text.rfind(')');
-    if (open == std::string::npos || close == std::string::npos) return std::nullopt;
-    char state = 0;
-    int parent = 0, group = 0, session = 0;
-    unsigned terminal = 0;
-    if (::sscanf(text.c_str() + close + 1, " %c %d %d %d %u", &state, &parent, &group, &session,
-                 &terminal) != 5)
-        return std::nullopt;
+    const auto process = runtime::read_process_stat(pid);
+    if (!process) return std::nullopt;
+    const unsigned terminal = process->terminal;
     const unsigned minor_of = (terminal & 0xffU) | ((terminal >> 12U) & 0xfff00U);
     const unsigned major_of = (terminal >> 8U) & 0xfffU;
     if (terminal == 0 || major_of != major(line) || minor_of != minor(line)) return std::nullopt;
-    return text.substr(open + 1, close - open - 1);
+    return process->name;
 }
 
 // Whose terminal it is: a getty, or a user who logged in over it.

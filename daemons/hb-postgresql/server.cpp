@@ -6,6 +6,7 @@
 #include <csignal>
 
 #include "common/base/text.hpp"
+#include "common/runtime/process_stat.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/strays.hpp"
 
@@ -45,11 +46,10 @@ bool is_server_process(int pid) {
 }  // namespace
 
 std::string process_identity(int pid) {
-    const auto stat = read_text(fmt::format("/proc/{}/stat", pid)).value_or("");
-    const auto fields = split(std::string_view(stat).substr(stat.rfind(')') + 1), ' ');
-    if (fields.size() <= 20 || fields[1] == "Z") return "";
+    const auto process = runtime::read_process_stat(pid);
+    if (!process || !process->is_alive()) return "";
     const auto boot = read_text("/proc/sys/kernel/random/boot_id").value_or("");
-    return fmt::format("{}/{}/{}", pid, fields[20], boot.substr(0, 36));
+    return fmt::format("{}/{}/{}", pid, process->started, boot.substr(0, 36));
 }
 
 // Every process of a server works in the data directory. The kernel hides the directory of one that

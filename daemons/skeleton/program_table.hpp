@@ -51,6 +51,8 @@ enum class Role : std::uint8_t {
     kNotify,
     kHooks,
     kBgp,
+    kDriver,
+    kFinish,
 };
 
 enum class RunsAs : std::uint8_t {
@@ -118,6 +120,8 @@ inline constexpr auto kProgramTable = [] {
         {Role::kNotify, "other notify programs", kLineOrHacluster, 0, false, kOpen, kAdmin},
         {Role::kHooks, "hooks in rc.d", kRoot, kAll, false, kOpen, kAdmin},
         {Role::kBgp, "hb-bgp", kReader, 0, true, Filter::kChannels, kNone},
+        {Role::kDriver, "drivers of replicated data", kRoot, kAll, false, kOpen, kAdmin},
+        {Role::kFinish, "hb-finish", kRoot, kAll, false, kOpen, kAdmin},
     });
 }();
 

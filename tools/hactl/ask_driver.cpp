@@ -1,8 +1,7 @@
 #include "tools/hactl/ask_driver.hpp"
 
 #include <fmt/format.h>
-
-#include <algorithm>
+#include <unistd.h>
 
 #include "common/base/state_table.hpp"
 #include "common/base/text.hpp"
@@ -49,27 +48,9 @@ Result<std::string> ask_driver(const char* action, const config::DataSpec& spec,
     return lines;
 }
 
-void check_drbd_options(const config::Settings& settings, const std::string& config_dir,
-                        config::Diagnostics& diagnostics) {
-    for (const config::Group& group : settings.groups)
-        for (const config::Resource& resource : group.resources) {
-            if (!config::is_replicated(resource)) continue;
-            const Result<config::DataSpec> spec = config::parse_data_spec(resource, settings);
-            if (!spec || !spec->is_mirror()) continue;
-            const Result<std::string> found = ask_driver("check", *spec, config_dir);
-            if (!found)
-                diagnostics.warning(
-                    resource.position,
-                    fmt::format("DRBD cannot start on this host: {}", found.error().text));
-            const std::string lines = found.value_or("");
-            for (const std::string_view line : split(lines, '\n'))
-                if (!line.empty()) diagnostics.warning(resource.position, std::string(line));
-        }
-}
-
-void check_database_logins(const config::Loaded& loaded, const std::string& config_dir,
-                           config::Diagnostics& diagnostics) {
-    if (!loaded.ok() || !loaded.self) return;
+void check_drivers(const config::Loaded& loaded, const std::string& config_dir,
+                   config::Diagnostics& diagnostics) {
+    if (!loaded.self) return;
     const NodeId self = *loaded.self;
     const config::Settings& settings = loaded.settings;
     // Only this host's records can show that a database is new.
@@ -80,15 +61,21 @@ void check_database_logins(const config::Loaded& loaded, const std::string& conf
         const auto file = master::parse_data_text(**text, settings.nodes);
         return !file || find_entry(file->entries, spec.name) != nullptr;
     };
-    config::check_data_key(loaded, may_have_run, diagnostics);
-    for (const config::DataSpec& spec : config::data_specs(settings)) {
-        if (spec.driver != config::kPostgresqlDriver || !spec.nodes.contains(self)) continue;
-        // Only root can ask the driver, and other checks report a driver that is missing.
-        const std::string lines = ask_driver("check", spec, config_dir).value_or("");
-        const auto group = std::ranges::find(settings.groups, spec.group, &config::Group::name);
-        for (const std::string_view line : split(lines, '\n'))
-            if (!line.empty()) diagnostics.warning(group->position, std::string(line));
-    }
+    if (loaded.ok()) config::check_data_key(loaded, may_have_run, diagnostics);
+    for (const config::Group& group : settings.groups)
+        for (const config::Resource& resource : group.resources) {
+            if (!config::is_replicated(resource)) continue;
+            const Result<config::DataSpec> spec = config::parse_data_spec(resource, settings);
+            if (!spec || !spec->row().is_built_in() || !spec->nodes.contains(self)) continue;
+            const Result<std::string> found = ask_driver("check", *spec, config_dir);
+            if (!found && ::geteuid() == 0)  // a driver may refuse other users
+                diagnostics.warning(resource.position,
+                                    fmt::format("{} cannot start on this host: {}",
+                                                spec->row().product, found.error().text));
+            const std::string lines = found.value_or("");
+            for (const std::string_view line : split(lines, '\n'))
+                if (!line.empty()) diagnostics.warning(resource.position, std::string(line));
+        }
 }
 
 }  // namespace hb::hactl

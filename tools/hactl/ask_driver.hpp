@@ -12,12 +12,8 @@ namespace hb::hactl {
 [[nodiscard]] Result<std::string> ask_driver(const char* action, const config::DataSpec& spec,
                                              const std::string& config_dir);
 
-// Warns of each option of drbd.conf that weakens the suite's promises.
-void check_drbd_options(const config::Settings& settings, const std::string& config_dir,
-                        config::Diagnostics& diagnostics);
-
-// Finds the ways in which the password of a replicated PostgreSQL could be guessed or obtained.
-void check_database_logins(const config::Loaded& loaded, const std::string& config_dir,
-                           config::Diagnostics& diagnostics);
+// Asks each built-in driver what weakens the suite's promises on this host, and judges the key.
+void check_drivers(const config::Loaded& loaded, const std::string& config_dir,
+                   config::Diagnostics& diagnostics);
 
 }  // namespace hb::hactl

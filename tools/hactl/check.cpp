@@ -136,8 +136,7 @@ void probe_this_host(const CheckOptions& options, const config::Loaded& loaded,
     if (options.node.empty()) {
         check_pings(loaded.settings, to);
         check_rights_of_checks(loaded.settings, to);
-        check_drbd_options(loaded.settings, options.config_dir, to);
-        check_database_logins(loaded, options.config_dir, to);
+        check_drivers(loaded, options.config_dir, to);
         config::check_exposure(loaded, options.config_dir, to);
     }
     if (options.agents && loaded.ok() && loaded.self)

@@ -13,6 +13,7 @@
 #include <sstream>
 
 #include "common/base/text.hpp"
+#include "common/runtime/process_stat.hpp"
 #include "common/runtime/socket_address.hpp"
 #include "common/runtime/unique_fd.hpp"
 
@@ -60,14 +61,11 @@ std::map<std::string, int> daemons_of(int master) {
     std::map<std::string, int> daemons;
     std::error_code ignored;
     for (const auto& entry : std::filesystem::directory_iterator("/proc", ignored)) {
-        int pid = 0;
-        int parent = 0;
-        std::string name;
-        char state = 'Z';
-        std::ifstream(entry.path() / "stat") >> pid >> name >> state >> parent;
-        for (const std::string daemon : kDaemonNames)
-            if (parent == master && state != 'Z' && name == "(" + daemon + ")")
-                daemons.emplace(daemon, pid);
+        const int pid = whole_number<int>(entry.path().filename().string()).value_or(0);
+        const auto process = runtime::read_process_stat(pid);
+        if (process && process->parent == master && process->is_alive() &&
+            std::ranges::count(kDaemonNames, process->name) > 0)
+            daemons.emplace(process->name, pid);
     }
     return daemons;
 }

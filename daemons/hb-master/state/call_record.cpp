@@ -11,6 +11,7 @@
 #include "common/base/state_table.hpp"
 #include "common/runtime/cgroup.hpp"
 #include "common/runtime/child_process.hpp"
+#include "common/runtime/process_stat.hpp"
 
 namespace hb::master {
 
@@ -26,9 +27,7 @@ std::string read_some(int fd, std::size_t most) {
 }
 
 std::uint64_t start_time(int pid) {
-    const runtime::UniqueFd fd(
-        ::open(fmt::format("/proc/{}/stat", pid).c_str(), O_RDONLY | O_CLOEXEC));
-    return start_time_of(read_some(fd.get(), 4096));
+    return runtime::read_process_stat(pid).value_or(runtime::ProcessStat{}).started;
 }
 
 }  // namespace
@@ -59,21 +58,6 @@ std::vector<RecordedCall> parse_calls(std::string_view text) {
         }
         text.remove_prefix(end + 1);
     }
-}
-
-std::uint64_t start_time_of(std::string_view stat) {
-    // The second field is a name in parentheses that may hold anything: count from its end.
-    const std::size_t name_end = stat.rfind(')');
-    if (name_end == std::string_view::npos) return 0;
-    std::string_view rest = stat.substr(name_end + 1);
-    for (int field = 2; field < 22; ++field) {
-        const std::size_t blank = rest.find(' ');
-        if (blank == std::string_view::npos) return 0;
-        rest.remove_prefix(blank + 1);
-    }
-    std::uint64_t ticks = 0;
-    std::from_chars(rest.data(), rest.data() + rest.size(), ticks);
-    return ticks;
 }
 
 CallRecord::CallRecord(const std::string& run_dir)

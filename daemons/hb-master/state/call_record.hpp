@@ -30,8 +30,6 @@ struct RecordedCall {
 // The text of the file; lines that cannot be understood are skipped: they are of a crash.
 [[nodiscard]] std::string to_text(const std::map<int, RecordedCall>& calls);
 [[nodiscard]] std::vector<RecordedCall> parse_calls(std::string_view text);
-// Field 22 of /proc/PID/stat; 0: cannot be told.
-[[nodiscard]] std::uint64_t start_time_of(std::string_view stat);
 
 class CallRecord {
   public:

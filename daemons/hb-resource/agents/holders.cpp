@@ -19,6 +19,7 @@
 #include <set>
 
 #include "common/base/text.hpp"
+#include "common/runtime/process_stat.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/hb-resource/agents/mount_tree.hpp"
@@ -49,28 +50,8 @@ std::string user_of(const std::string& process) {
     return entry != nullptr ? entry->pw_name : std::to_string(status.st_uid);
 }
 
-// Of /proc/PID/stat, what is looked at here.
-struct ProcessFacts {
-    pid_t parent = 0;
-    std::uint64_t flags = 0;
-    std::uint64_t begun = 0;
-};
-
-ProcessFacts facts_of(pid_t pid) {
-    const std::string line = first_line(fmt::format("/proc/{}/stat", pid));
-    const std::size_t name_end = line.rfind(')');  // the name may have any character in it
-    ProcessFacts facts;
-    if (name_end == std::string::npos) return facts;
-    unsigned long flags = 0;
-    unsigned long long begun = 0;
-    if (std::sscanf(line.c_str() + name_end + 1,
-                    " %*c %d %*d %*d %*d %*d %lu %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %*d %*d "
-                    "%llu",
-                    &facts.parent, &flags, &begun) != 3)
-        return {};
-    facts.flags = flags;
-    facts.begun = begun;
-    return facts;
+runtime::ProcessStat facts_of(pid_t pid) {
+    return runtime::read_process_stat(pid).value_or(runtime::ProcessStat{});
 }
 
 std::vector<pid_t> processes() {
@@ -113,7 +94,7 @@ Holder holder_of(pid_t pid, const Spared& spared, std::string how) {
     const bool may_be_ended = !spared.has(pid);
     if (!may_be_ended) how += "; ha-suite will not kill this process";
     return {.pid = pid,
-            .begun = facts_of(pid).begun,
+            .begun = facts_of(pid).started,
             .may_be_ended = may_be_ended,
             .command = first_line(process + "/comm"),
             .user = user_of(process),
@@ -275,7 +256,7 @@ std::vector<std::string> find_kernel_holders(const MountEntry& mount) {
 void send_signal(const Holder& holder, int number) {
     if (!holder.may_be_ended) return;
     const runtime::UniqueFd process(static_cast<int>(::syscall(SYS_pidfd_open, holder.pid, 0)));
-    if (process && facts_of(holder.pid).begun == holder.begun)
+    if (process && facts_of(holder.pid).started == holder.begun)
         ::syscall(SYS_pidfd_send_signal, process.get(), number, nullptr, 0);
 }
 

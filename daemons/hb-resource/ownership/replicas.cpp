@@ -159,7 +159,7 @@ DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
     facts.is_leaving = ends_now || is_unwanted;
     // A suite that is being stopped cannot wait until its copy is dropped.
     facts.is_dismissed = is_unwanted && !(ends_now && facts.record().names(s.self));
-    facts.has_weak_key = s.has_weak_key && config::needs_strong_key(set.spec);
+    facts.has_weak_key = s.has_weak_key && set.spec.row().needs_strong_key;
     const Group* const g = group_of(set);
     if (g == nullptr) return facts;
     if (g->row()) facts.owner = g->row()->owner;

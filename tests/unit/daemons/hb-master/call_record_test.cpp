@@ -2,8 +2,14 @@
 
 #include <gtest/gtest.h>
 
+#include "common/runtime/process_stat.hpp"
+
 namespace hb::master {
 namespace {
+
+std::uint64_t start_time_of(const std::string& text) {
+    return runtime::parse_process_stat(text).value_or(runtime::ProcessStat{}).started;
+}
 
 TEST(CallRecord, TextRoundTrip) {
     const RecordedCall plain{.group = 400, .started = 12, .cgroup = ""};

@@ -1,0 +1,49 @@
+// DriverRow: all that the suite knows about a driver of replicated data beyond the contract in
+// docs/drivers.md. A built-in driver has a row in this folder, and its program in daemons/hb-NAME.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "common/base/result.hpp"
+
+namespace hb::config {
+
+struct DataSpec;
+
+// A script has the default of every member. Each function may be null.
+struct DriverRow {
+    std::string_view name = {};
+    // The kernel replicates the data, and the suite only decides who may go on alone.
+    bool is_mirror = false;
+    bool needs_strong_key = false;  // its password opens the data to the network
+    std::string_view product = {};  // for people
+    std::string_view service = {};  // of the distribution, which must not be in the group
+
+    // These two are pure.
+    Result<void> (*check_instance)(const std::string& instance) = nullptr;
+    Result<void> (*check_option)(const std::string& key, const std::string& value) = nullptr;
+    // Returns the same text for two instances that mean the same data.
+    std::string (*identity)(const std::string& instance) = nullptr;
+    std::vector<std::string> (*host_warnings)(const DataSpec& spec) = nullptr;
+    // For `hactl init`: the only instance on this host, and the unit that the distribution runs it
+    // by.
+    Result<std::string> (*only_instance)() = nullptr;
+    std::string (*unit)(const std::string& instance) = nullptr;
+
+    [[nodiscard]] bool is_built_in() const { return !name.empty(); }
+};
+
+extern const DriverRow kPostgresqlRow;
+extern const DriverRow kDrbdRow;
+inline constexpr const DriverRow* kBuiltInDrivers[] = {&kPostgresqlRow, &kDrbdRow};
+
+[[nodiscard]] inline const DriverRow& driver_row(std::string_view name) {
+    static constexpr DriverRow kScript;
+    for (const DriverRow* const row : kBuiltInDrivers)
+        if (row->name == name) return *row;
+    return kScript;
+}
+
+}  // namespace hb::config

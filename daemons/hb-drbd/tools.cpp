@@ -1,19 +1,15 @@
 #include "daemons/hb-drbd/tools.hpp"
 
-#include <fcntl.h>
 #include <fmt/format.h>
 #include <fmt/ranges.h>
 #include <sys/mman.h>
-#include <sys/prctl.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <array>
-#include <csignal>
 #include <fstream>
 
 #include "common/base/text.hpp"
+#include "common/runtime/program.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/hb-drbd/orders.hpp"
 
@@ -22,39 +18,11 @@ namespace {
 
 constexpr const char* kModuleFile = "/proc/drbd";
 
-[[noreturn]] void become(const Words& command, int output, int errors) {
-    std::vector<char*> arguments;
-    for (const std::string& word : command)
-        arguments.push_back(const_cast<char*>(word.c_str()));
-    arguments.push_back(nullptr);
-    ::prctl(PR_SET_PDEATHSIG, SIGKILL);
-    ::dup2(output, STDOUT_FILENO);
-    ::dup2(errors, STDERR_FILENO);
-    ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);
-    ::execvp(arguments[0], arguments.data());
-    ::dprintf(errors, "%s; install drbd-utils\n", std::strerror(errno));
-    ::_exit(127);
-}
-
-// Returns false if `take_line` has had enough.
-bool read_lines(int input, const std::function<bool(std::string_view)>& take_line) {
-    std::string line;
-    std::array<char, 4096> buffer{};
-    for (ssize_t got = 0; (got = ::read(input, buffer.data(), buffer.size())) > 0;)
-        for (const char c : std::string_view(buffer.data(), static_cast<std::size_t>(got))) {
-            if (c != '\n')
-                line += c;
-            else if (!take_line(std::exchange(line, "")))
-                return false;
-        }
-    return line.empty() || take_line(line);
-}
-
 // drbdadm gives advice on the rights that dopd needed, and ends by repeating the command.
 std::string complaint_in(int errors) {
     Words lines;
     ::lseek(errors, 0, SEEK_SET);
-    read_lines(errors, [&](std::string_view line) {
+    runtime::read_lines(errors, [&](std::string_view line) {
         const bool is_noise = line.empty() || line.starts_with(' ') || line.starts_with("WARN") ||
                               line.starts_with("Command '") ||
                               line.starts_with("dpkg-statoverride");
@@ -83,22 +51,16 @@ Words drbdadm_command(Words words, const std::string& resource) {
 
 Result<void> follow_tool(const Words& command,
                          const std::function<bool(std::string_view)>& take_line) {
-    std::array<int, 2> ends{};
-    if (::pipe2(ends.data(), O_CLOEXEC) != 0) return errno_failure(command[0]);
-    const runtime::UniqueFd reading(ends[0]);
-    runtime::UniqueFd writing(ends[1]);
     const runtime::UniqueFd errors(::memfd_create("errors", MFD_CLOEXEC));
     if (!errors) return errno_failure(command[0]);
-    const pid_t child = ::fork();
-    if (child < 0) return errno_failure(command[0]);
-    if (child == 0) become(command, writing.get(), errors.get());
-    writing.reset();
-    const bool has_ended = read_lines(reading.get(), take_line);
-    if (!has_ended) ::kill(child, SIGKILL);
-    int status = 0;
-    if ((::waitpid(child, &status, 0) == child && status == 0) || !has_ended) return {};
-    return failure(
-        fmt::format("'{}' failed: {}", fmt::join(command, " "), complaint_in(errors.get())));
+    const int code = runtime::follow_program({.words = command,
+                                              .bond = runtime::Invocation::Bond::kDiesWithCaller,
+                                              .errors = errors.get()},
+                                             take_line);
+    if (code == 0) return {};
+    return failure(fmt::format("'{}' failed: {}{}", fmt::join(command, " "),
+                               complaint_in(errors.get()),
+                               code == runtime::kNotStarted ? "; install drbd-utils" : ""));
 }
 
 Result<std::string> run_tool(const Words& command) {

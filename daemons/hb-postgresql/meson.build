@@ -11,6 +11,6 @@ hb_postgresql = executable('hb-postgresql',
   'primary.cpp', 'privileges.cpp', 'programs.cpp', 'rejoin.cpp', 'replica.cpp', 'server.cpp',
   'installation.cpp', 'roles.cpp', 'server_proof.cpp', 'strays.cpp',
   'status.cpp', 'upstream.cpp', 'own_writes.cpp', 'stamp.cpp', 'volume.cpp', 'wal_files.cpp',
-  '../../common/base/data_history.cpp', '../../common/base/text.cpp',
+  '../../common/base/data_history.cpp', '../../common/base/text.cpp', '../../common/runtime/program.cpp',
   dependencies: [postgresql_dep, dependency('libpq')], link_args: only_used,
   install: true, install_dir: libexec_dir)

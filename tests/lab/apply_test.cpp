@@ -43,29 +43,54 @@ class Apply : public ClusterTest {
     }
 };
 
-TEST_F(Apply, gives_the_files_of_one_node_to_all) {
-    run_cluster();
+// The parameter says whether each apply also brings a new mask, for which the suite restarts.
+class Activation : public Apply, public testing::WithParamInterface<bool> {
+  protected:
+    static ClusterConfig with_masks() {
+        ClusterConfig config;
+        config.groups.push_back({.resources = "masks = 10.77.0.60/24/eth0 10.77.0.61/24/eth0"});
+        return config;
+    }
+    std::string apply(unsigned n, Argv words = {}, int exit_code = 0) {
+        if (GetParam())
+            shell(n, fmt::format("sed -i --follow-symlinks 's,0.60/..,0.60/{},' {}", mask_,
+                                 kHaresources));
+        words.insert(words.begin(), "apply");
+        std::string said = hactl(n, words, exit_code);
+        if (exit_code != 0 || words.back() == "--dry-run") return said;
+        ++mask_;
+        EXPECT_EQ(node(3 - n).has_file("/var/lib/ha-suite/change"), GetParam());
+        return said;
+    }
+    unsigned mask_ = 25;
+};
+
+INSTANTIATE_TEST_SUITE_P(With, Activation, testing::Bool());
+
+TEST_P(Activation, gives_the_files_of_one_node_to_all) {
+    run_cluster(with_masks());
     const std::string before = node(2).read_file(kHaresources);
     edit(1, kHaresources, fmt::format("node2 second = {}/24\n", kSecond));
     EXPECT_THAT(hactl(1, {"diff"}, 7), HasSubstr("-node2 second"));
-    EXPECT_THAT(hactl(1, {"apply", "--dry-run"}), HasSubstr("valid on all nodes that are up"));
+    EXPECT_THAT(apply(1, {"--dry-run"}), HasSubstr("all nodes"));
     EXPECT_EQ(node(2).read_file(kHaresources), before);
-    const std::string said = hactl(1, {"apply"});
+    const std::string said = apply(1);
     EXPECT_THAT(said, HasSubstr("second"));
-    EXPECT_THAT(said, HasSubstr("in effect on node1, node2"));
+    EXPECT_THAT(said,
+                HasSubstr(GetParam() ? "in effect on all nodes" : "in effect on node1, node2"));
     cluster().wait_owner(2, kSecond);
     EXPECT_EQ(node(2).read_file("/etc/ha.d/haresources.before-apply"), before);
     expect_same_files();
     nothing_moved();
 }
 
-TEST_F(Apply, changes_nothing_when_one_node_cannot_run_with_the_files) {
-    run_cluster();
+TEST_P(Activation, changes_nothing_when_one_node_cannot_run_with_the_files) {
+    run_cluster(with_masks());
     node(1).write_file("/etc/ha.d/resource.d/Here", "#!/bin/sh\necho running\n", 0755);
     edit(1, kHaresources, fmt::format("node2 {}/24 Here\n", kSecond));
     const std::string before = node(2).read_file(kHaresources);
-    const std::string said = hactl(1, {"apply"}, 6);
-    EXPECT_THAT(said, HasSubstr("node2: haresources:2:"));
+    const std::string said = apply(1, {}, 6);
+    EXPECT_THAT(said, HasSubstr("node2: haresources:3:"));
     EXPECT_THAT(said, HasSubstr("Here"));
     EXPECT_THAT(said, HasSubstr("Nothing has changed on any node"));
     EXPECT_EQ(node(2).read_file(kHaresources), before);
@@ -137,8 +162,8 @@ TEST_F(Apply, leaves_the_old_key_in_no_file_and_in_no_daemon) {
     expect_same_files();
 }
 
-TEST_F(Apply, moves_no_file_while_a_public_key_is_listed) {
-    ClusterConfig config;
+TEST_P(Activation, moves_no_file_while_a_public_key_is_listed) {
+    ClusterConfig config = with_masks();
     config.authkeys = "auth 1\n1 hmac-sha256 a-key-of-the-lab\n";
     prepare_cluster(config);
     node(1).write_file(kAuthkeys, config.authkeys + "2 crc\n", 0600);
@@ -148,7 +173,7 @@ TEST_F(Apply, moves_no_file_while_a_public_key_is_listed) {
     for (const Argv& command : {Argv{"apply"}, Argv{"diff"}, Argv{"key", "rotate"}})
         EXPECT_THAT(hactl(1, command, 3), HasSubstr("key 2 in authkeys uses the crc method"));
     // The other node has a good key alone, and gets the same answer from this one.
-    EXPECT_THAT(hactl(2, {"apply", "haresources"}, 6),
+    EXPECT_THAT(apply(2, {"haresources"}, 6),
                 HasSubstr("node1: key 2 in authkeys uses the crc method"));
     const std::string difference = hactl(2, {"diff"}, 7);
     EXPECT_THAT(difference,
@@ -158,17 +183,17 @@ TEST_F(Apply, moves_no_file_while_a_public_key_is_listed) {
 
     node(1).write_file(kAuthkeys, config.authkeys, 0600);
     hactl(1, {"reload"});
-    hactl(2, {"apply"});
+    apply(2);
     expect_same_files();
 }
 
-TEST_F(Apply, writes_nothing_on_a_node_that_accepts_no_files) {
-    prepare_cluster();
+TEST_P(Activation, writes_nothing_on_a_node_that_accepts_no_files) {
+    prepare_cluster(with_masks());
     edit(2, "/etc/ha.d/ha.cf", "accept_files off\n");
     start_cluster();
     const std::string keys = node(1).read_file(kAuthkeys);
     edit(1, kHaresources, fmt::format("node2 {}/24\n", kSecond));
-    EXPECT_THAT(hactl(1, {"apply", "--force"}, 6), HasSubstr("'accept_files off'"));
+    EXPECT_THAT(apply(1, {"--force"}, 6), HasSubstr("'accept_files off'"));
     for (const unsigned n : {1U, 2U})
         EXPECT_THAT(hactl(n, {"key", "rotate"}, 3), HasSubstr("'accept_files off'"));
     for (const unsigned n : {1U, 2U})
@@ -176,41 +201,41 @@ TEST_F(Apply, writes_nothing_on_a_node_that_accepts_no_files) {
     EXPECT_THAT(node(2).read_file(kHaresources), Not(HasSubstr(kSecond)));
 }
 
-TEST_F(Apply, makes_no_copy_more_readable_and_keeps_links_and_groups) {
-    run_cluster();
+TEST_P(Activation, makes_no_copy_more_readable_and_keeps_links_and_groups) {
+    run_cluster(with_masks());
     for (const unsigned n : {1U, 2U})
         shell(
             n,
             "cd /etc/ha.d; mkdir /etc/kept; mv haresources /etc/kept; ln -s /etc/kept/haresources; "
             "chgrp adm haresources; chmod 640 haresources");
     shell(1, "cd /etc/ha.d; echo '# a password' | tee -a haresources >> ha.cf; chmod 600 ha.cf");
-    hactl(1, {"apply"});
+    apply(1);
     EXPECT_EQ(shell(2, "cd /etc/ha.d; test -L haresources; stat -Lc '%a %G' ha.cf haresources"),
               "600 root\n640 adm\n");
     shell(2, "chgrp users /etc/kept/haresources");
     shell(1, "cd /etc/ha.d; echo '# another one' | tee -a haresources >> ha.cf; chmod 644 ha.cf");
-    hactl(1, {"apply"});
+    apply(1);
     EXPECT_EQ(shell(2, "cd /etc/ha.d; stat -Lc %a ha.cf ha.cf.before-apply haresources"),
               "600\n600\n600\n");
 }
 
-TEST_F(Apply, loses_no_edit_of_another_node_unless_it_is_forced) {
-    run_cluster();
+TEST_P(Activation, loses_no_edit_of_another_node_unless_it_is_forced) {
+    run_cluster(with_masks());
     edit(2, kHaresources, "# of node2\n");
     edit(1, kHaresources, "# of node1\n");
-    EXPECT_THAT(hactl(1, {"apply"}, 6),
+    EXPECT_THAT(apply(1, {}, 6),
                 HasSubstr("node2: haresources has a local edit that would be lost"));
     EXPECT_THAT(node(2).read_file(kHaresources), HasSubstr("of node2"));
-    hactl(1, {"apply", "--force", "haresources"});
+    apply(1, {"--force", "haresources"});
     expect_same_files();
 }
 
-TEST_F(Apply, puts_into_effect_only_the_files_that_it_was_asked_for) {
-    run_cluster();
+TEST_P(Activation, puts_into_effect_only_the_files_that_it_was_asked_for) {
+    run_cluster(with_masks());
     for (const unsigned n : {1U, 2U})
         edit(n, "/etc/ha.d/ha.cf", "an unfinished edit\n");
     edit(1, kHaresources, fmt::format("node2 {}/24\n", kSecond));
-    hactl(1, {"apply", "haresources"});
+    apply(1, {"haresources"});
     cluster().wait_owner(2, kSecond);
     hactl(2, {"key", "rotate"});
 }

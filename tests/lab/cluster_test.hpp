@@ -6,6 +6,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <cstdlib>
 #include <memory>
 
@@ -57,6 +58,16 @@ class ClusterTest : public ::testing::Test {
         EXPECT_EQ(result.exit_code, exit_code)
             << "hactl " << join(words) << " on node" << n << ": " << result.out << result.err;
         return result.out + result.err;
+    }
+
+    bool has_problem(unsigned asked, const std::string& id) {
+        const auto status = cluster_->status(asked);
+        return status && std::ranges::any_of(status->at("problems"), [&](const auto& problem) {
+                   return problem.at("id") == id;
+               });
+    }
+    void wait_problem(unsigned asked, const std::string& id) {
+        cluster_->wait("the status names " + id, [&] { return has_problem(asked, id); });
     }
 
     // How often something is done that is worth doing often: with HA_LAB_SAMPLE in the environment

@@ -55,7 +55,7 @@ endif
 #   long    begins first
 lab_stories = {
   'alerts': {'file': 'alerts_test.cpp', 'cases': 'Alerts.*'},
-  'apply': {'file': 'apply_test.cpp', 'cases': 'Apply.*', 'parts': 2},
+  'apply': {'file': 'apply_test.cpp', 'cases': 'Apply.*:With/Activation.*', 'parts': 2},
   'articles': {'file': 'articles_test.cpp', 'cases': 'Each/Articles.*:ArticleLogs.*', 'timeout': 300, 'parts': 2, 'long': true},
   'cable': {'file': 'cable_test.cpp', 'cases': 'PulledCable.*'},
   'config differs': {'file': 'config_differs_test.cpp', 'cases': 'ConfigDiffers.*'},
@@ -63,6 +63,7 @@ lab_stories = {
   'control groups': {'file': 'control_groups_test.cpp', 'cases': 'ControlGroups.*', 'timeout': 300},
   'data faults': {'file': 'data_faults_test.cpp', 'cases': 'With/DataFaults.*:CommitJudge.*', 'timeout': 3000, 'parts': 5, 'long': true},
   'database': {'file': 'database_stories_test.cpp', 'cases': 'Database.*:Of/DatabaseMidway.*:Handovers.*', 'timeout': 600, 'parts': 4, 'long': true},
+  'edits': {'file': 'edits_test.cpp', 'cases': 'Edits.*', 'timeout': 600, 'parts': 2, 'long': true},
   'five nodes': {'file': 'five_nodes_test.cpp', 'cases': 'FiveNodes.*', 'parts': 2, 'long': true},
   'file system': {'file': 'file_system_test.cpp', 'cases': 'FileSystem.*'},
   'every agent': {'file': 'every_agent_test.cpp', 'cases': 'EveryAgent.*', 'timeout': 300, 'long': true},
@@ -93,6 +94,7 @@ lab_stories = {
   'messages': {'file': 'messages_test.cpp', 'cases': 'Messages.*'},
   'nats': {'file': 'nats_test.cpp', 'cases': 'Nats.*'},
   'node change': {'file': 'node_change_test.cpp', 'cases': 'NodeChange.*:Each/NodeChangeDeath.*', 'timeout': 900, 'parts': 4, 'long': true},
+  'node memory': {'file': 'node_memory_test.cpp', 'cases': 'StoredState.*', 'timeout': 600, 'long': true},
   'ocf agents': {'file': 'ocf_agents_test.cpp', 'cases': 'OcfAgents.*', 'timeout': 300, 'parts': 2, 'long': true},
   'old commands': {'file': 'old_commands_test.cpp', 'cases': 'OldCommands.*:InitScript.*'},
   'orderly stop': {'file': 'orderly_stop_test.cpp', 'cases': 'OrderlyStop.*'},

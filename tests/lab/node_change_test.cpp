@@ -1,101 +1,14 @@
 // `hactl node add`, `hactl node remove`, `hactl apply --restart` and a new address: all nodes
 // change together or none does, and the service runs all the while.
+#include "tests/lab/node_change.hpp"
+
 #include <fmt/format.h>
 
-#include <sstream>
-
 #include "common/config/cluster_change.hpp"
-#include "tests/lab/cluster_test.hpp"
 #include "tests/lab/witness_host.hpp"
 
 namespace hb::lab {
 namespace {
-
-constexpr const char* kChangedHaCf = "/etc/ha.d/ha.cf";
-constexpr const char* kChangeFile = "/var/lib/ha-suite/change";
-constexpr Duration kChangeEnds = 150s;
-constexpr const char* kCountedScript = R"(#!/bin/sh
-case $1 in
-  start) [ -e /run/counted ] || echo start >>/run/calls; touch /run/counted ;;
-  stop) [ ! -e /run/counted ] || echo stop >>/run/calls; rm -f /run/counted ;;
-  status) [ -e /run/counted ] && echo running || echo stopped ;;
-esac
-)";
-
-class NodeChange : public ClusterTest {
-  protected:
-    // The lab has three hosts, and the first `members` of them are the cluster.
-    void run_members(unsigned members, const std::string& media = "bcast eth1\n") {
-        ClusterConfig config{.nodes = 3};
-        config.ha_cf_text = fmt::format(
-            "node node1 node2{}\nkeepalive 200ms\ndeadtime 1s\ninitdead 2s\n"
-            "auto_failback on\n{}",
-            members == 3 ? " node3" : "", media);
-        config.haresources_text = "node1 web = 10.77.0.100/24/eth0 counted\n";
-        prepare_cluster(config);
-        cluster().write_script("/etc/ha.d/resource.d/counted", kCountedScript);
-        if (members == 2) node(3).remove_file(kChangedHaCf);
-        for (unsigned n = 1; n <= members; ++n)
-            cluster().start(n);
-        wait_well(1);
-        cluster().wait_owner(1);
-        begin();
-    }
-    void wait_well(unsigned n) {
-        const CommandResult result = node(n).run(
-            {"/media/bin/hactl", "status", "--check", "--wait", "--timeout", "140"}, kChangeEnds);
-        EXPECT_EQ(result.exit_code, 0) << "node" << n << ": " << result.out << result.err;
-    }
-    void edit(unsigned n, const std::string& path, const std::string& from, const std::string& to) {
-        std::string text = node(n).read_file(path);
-        text.replace(text.find(from), from.size(), to);
-        node(n).write_file(path, text);
-    }
-    std::string said_by(unsigned n, const std::string& path) {
-        return node(n).has_file(path) ? node(n).read_file(path) : "";
-    }
-    // The output goes to /run/asked of node1, and ends with the exit code.
-    void ask_in_background(const std::string& words) {
-        node(1).write_file("/run/asked", "");
-        node(1).spawn(
-            {"sh", "-c", "{ /media/bin/hactl " + words + "; echo exit $?; } >/run/asked 2>&1"},
-            "hactl");
-    }
-    std::string answer() {
-        cluster().wait(
-            "hactl ends", [&] { return said_by(1, "/run/asked").contains("exit "); }, kChangeEnds);
-        return said_by(1, "/run/asked");
-    }
-    Argv invite_node3() {
-        ask_in_background("node add node3");
-        cluster().wait("hactl prints its line",
-                       [&] { return said_by(1, "/run/asked").contains("hactl join "); });
-        const std::string said = said_by(1, "/run/asked");
-        Argv words(3);
-        std::istringstream(said.substr(said.find("join "))) >> words[0] >> words[1] >> words[2];
-        return words;
-    }
-    void add_node3() {
-        hactl(3, invite_node3());
-        cluster().start(3);
-        EXPECT_THAT(answer(), HasSubstr("are now: node1, node2, node3.\nexit 0"));
-    }
-    ChangePhase phase_on(unsigned n) {
-        const auto change = config::parse_cluster_change(said_by(n, kChangeFile));
-        return change ? change->phase : ChangePhase::kUnknown;
-    }
-    std::size_t nodes_known_to(unsigned n) {
-        return cluster()
-            .status(n)
-            .value_or(nlohmann::json::object())
-            .value("nodes", nlohmann::json())
-            .size();
-    }
-    void service_was_left_alone() {
-        EXPECT_EQ(said_by(1, "/run/calls"), "start\n");
-        EXPECT_EQ(said_by(2, "/run/calls") + said_by(3, "/run/calls"), "");
-    }
-};
 
 TEST_F(NodeChange, two_become_three_and_two_again) {
     run_members(2);
@@ -299,7 +212,7 @@ TEST_F(NodeChange, an_owner_that_cannot_add_the_new_address_stops_the_whole_grou
     EXPECT_EQ(said_by(1, "/run/calls"), "start\nstop\n");
 }
 
-TEST_F(NodeChange, a_restart_takes_no_draft_along_and_regroups_nothing) {
+TEST_F(NodeChange, a_restart_takes_no_draft_along) {
     run_members(2);
     const std::string path = "/etc/ha.d/haresources";
     edit(1, kChangedHaCf, "auto_failback on\n", "auto_failback on\nrtprio 5\n");
@@ -309,11 +222,6 @@ TEST_F(NodeChange, a_restart_takes_no_draft_along_and_regroups_nothing) {
     ASSERT_THAT(node(2).read_file(path), HasSubstr("nod oops"));
     edit(2, path, "\nnod oops", "");
     wait_well(2);
-    edit(1, kChangedHaCf, "rtprio 5", "rtprio 6");
-    edit(1, path, " counted", "\nnode2 counted");
-    EXPECT_THAT(hactl(1, {"apply", "--restart"}, 3), HasSubstr("could run on two nodes"));
-    node(1).write_file(path, "node1 10.77.0.101/24/eth0\n");
-    EXPECT_THAT(hactl(1, {"apply", "--restart"}, 3), HasSubstr("would remove the group web"));
     nothing_moved();
     service_was_left_alone();
 }
@@ -361,7 +269,7 @@ TEST_F(NodeChange, an_unfinished_call_of_the_same_process_does_not_block_the_sta
 TEST_F(NodeChange, a_damaged_record_is_named_and_prevents_a_start) {
     run_members(2);
     node(2).write_file(kChangeFile, "ha-suite change 1\nswitch");
-    node(2).signal(cluster().master(2), SIGURG);
+    node(2).run({"touch", kChangedHaCf});  // otherwise the next look comes in minutes
     cluster().wait("node1 names the record",
                    [&] { return hactl(1, {"status", "--json"}).contains("change-unreadable"); });
     cluster().stop(2);

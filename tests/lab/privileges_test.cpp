@@ -18,7 +18,7 @@ using skeleton::Role;
 
 // Each copy of sleep has a name of its own, by which its process is found.
 constexpr const char* kSleepers = R"(mkdir -m 755 /run/bin; cd /run/bin
-for name in of-check of-user-check of-notify of-hook of-agent of-fence; do cp /bin/sleep $name; done
+for name in of-check of-user-check of-notify of-hook of-agent of-fence of-driver; do cp /bin/sleep $name; done
 )";
 constexpr const char* kLingeringAgent = R"(#!/bin/sh
 case $1 in
@@ -128,9 +128,16 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
     ASSERT_EQ(cluster().stop(2), 0);
     cluster().start(2);
     cluster().wait_settled();
+    cluster().write_script("/etc/ha.d/replication.d/slow",
+                           "#!/bin/sh\nexec /run/bin/of-driver 600\n");
+    shell("echo 'node1 Replicated::slow::x' >>/etc/ha.d/haresources");
+    hactl(1, {"apply", "haresources"});
+    node(1).spawn({"flock", "/run/ha-suite/rehearsal.lock", "sh", "-c",
+                   "touch /run/ha-suite/rehearsal; pkill -URG -x hb-master; sleep 600"},
+                  "rehearsal");
     const auto fence_test = node(1).spawn({"/media/bin/hactl", "fence", "test", "node2"}, "hactl");
     for (const char* name : {"of-check", "of-user-check", "of-notify", "of-hook", "of-agent",
-                             "of-fence", "hb-web-file", "hb-message"})
+                             "of-fence", "of-driver", "hb-finish", "hb-web-file", "hb-message"})
         cluster().wait(fmt::format("{} runs", name),
                        [&] { return node(1).pid_of(name).has_value(); });
     cluster().wait("the page answers on a low port", [&] {
@@ -155,6 +162,8 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
                                                  {"hb-membership", Role::kMembership},
                                                  {"hb-resource", Role::kResource},
                                                  {"of-agent", Role::kAgent},
+                                                 {"of-driver", Role::kDriver},
+                                                 {"hb-finish", Role::kFinish},
                                                  {"hb-ipfail", Role::kIpfail},
                                                  {"hb-bgp", Role::kBgp},
                                                  {"hb-fence", Role::kFence},

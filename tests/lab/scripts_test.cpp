@@ -201,5 +201,24 @@ TEST_F(Scripts, come_to_the_end_that_the_manual_says) {
     EXPECT_EQ(lab().log().count("node", "is dead"), 0U);
 }
 
+// The deadtime is longer than any wait of the test.
+TEST_F(Scripts, a_service_that_runs_on_both_nodes_at_the_first_start_costs_no_deadtime) {
+    prepare_cluster({.keepalive = "2s",
+                     .deadtime = "100s",
+                     .initdead = "200s",
+                     .groups = {{.resources = "10.77.0.100/24/eth0 installed"}}});
+    cluster().write_script("/etc/ha.d/resource.d/installed", R"(#!/bin/sh
+case $1 in
+  start) rm -f /run/off ;;
+  stop) [ "`uname -n`" = node1 ] || sleep 3; touch /run/off ;;
+  status) [ -e /run/off ] && echo stopped || echo running ;;
+esac
+)");
+    start_cluster();
+    hactl(1, {"status", "--check", "--wait"});
+    EXPECT_FALSE(node(1).has_file("/run/off"));
+    EXPECT_TRUE(node(2).has_file("/run/off"));
+}
+
 }  // namespace
 }  // namespace hb::lab

@@ -55,7 +55,8 @@ TEST_F(StateDisk, that_hangs_holds_nothing_up) {
     const std::string before = node(2).read_file(std::string(kStateDir) + "/generations");
     const std::size_t mark = lab().log().mark();
     node2_returns();
-    cluster().wait_log(1, "a small write to /var/lib/ha-suite takes longer than 5 s", mark);
+    cluster().wait_log(1, "a small write to /var/lib/ha-suite/generations takes longer than 5 s",
+                       mark);
     // hb-master does all that it has to.
     for (const char* daemon : {"hb-comm", "hb-membership", "hb-resource"}) {
         const std::size_t killed = lab().log().mark();
@@ -91,8 +92,9 @@ TEST_F(StateDisk, that_is_full_is_said_and_refuses_a_start) {
     const std::string before = kept(1);
     const std::size_t mark = lab().log().mark();
     node2_returns();
-    cluster().wait_log(1, "cannot save the generation numbers of the other nodes to disk", mark);
+    cluster().wait_log(1, "cannot save /var/lib/ha-suite/generations", mark);
     EXPECT_EQ(kept(1), before);
+    wait_problem(2, "state-not-saved");
     cluster().wait_settled();
     EXPECT_FALSE(dog(1).expired());
 

@@ -179,6 +179,24 @@ TEST_F(BesideRelease, a_change_of_all_nodes_waits_for_the_upgrade) {
     nothing_moved();
 }
 
+TEST_F(BesideRelease, either_node_applies_a_setting_and_a_new_address) {
+    run_with_release(kFirstReleaseWithData, {2},
+                     {.groups = {{.resources = "web = 10.77.0.50/24/eth0 10.77.0.100/24/eth0"}}});
+    const std::string old_hactl = file_of(kFirstReleaseWithData, "/usr/bin/hactl");
+    for (const unsigned n : {1U, 2U}) {
+        in_node(n,
+                fmt::format(
+                    "cd /etc/ha.d; echo 'node2 10.77.0.6{0}/24/eth0' >>haresources; {1} apply; {1} "
+                    "status --check --wait; sed -i 's,0.5./,0.5{0}/,' haresources; {1} apply",
+                    n, n == 1 ? "/media/bin/hactl" : old_hactl));
+        cluster().wait_owner(1, fmt::format("10.77.0.5{}", n));
+        cluster().wait_owner(2, fmt::format("10.77.0.6{}", n));
+        hactl(3 - n, {"status", "--check", "--wait"});
+        EXPECT_FALSE(node(1).holds(fmt::format("10.77.0.5{}", n - 1)));
+    }
+    nothing_moved();
+}
+
 TEST_F(BesideRelease, files_travel_both_ways_and_no_new_key_does) {
     run_with_release(kFirstReleaseWithApply, {2});
     const std::string old_hactl = file_of(kFirstReleaseWithApply, "/usr/bin/hactl");

@@ -28,7 +28,7 @@ CALLS = [
     (0, 'move nginx node2'), (0, 'move nginx --back'), (0, 'failback'), (2, 'standby all --group nginx'),
     (0, 'maintenance on'), (0, 'maintenance off'), (0, 'key rotate'), (0, 'witness add 10.77.0.3'),
     (0, 'witness remove'), (0, 'apply'), (0, 'status --check --wait'),
-    (0, 'node add node3 --dry-run'), (0, 'node remove node2 --dry-run'), (124, 'events'),
+    (0, 'node add node3 --dry-run'), (0, 'node remove node2 --dry-run'), (0, 'edit'), (124, 'events'),
 ]
 
 
@@ -44,7 +44,8 @@ def play(node):
              if not any(line.split()[:len(words)] == words for _, line in CALLS)]
     node.write('/root/keepalived.conf', KEEPALIVED)
     for wanted, line in CALLS:
-        code, said = node.call('timeout', '1' if wanted == 124 else '120', 'hactl', *line.split())
+        code, said = node.call('env', 'VISUAL=sed -i 1i#edited', 'timeout', '1' if wanted == 124 else '120',
+                               'hactl', *line.split())
         if code != wanted:
             wrong.append(f'hactl {line} exits with {code} instead of {wanted}: {said}')
     check(not wrong, '\n'.join(wrong))

@@ -126,7 +126,10 @@ void FilesWatch::judge() noexcept {
         .program = program_file(program_),
         .death_signal = SIGKILL,
         .is_ordinary = true};
-    if (!is_open(suite_.prepared.change.phase)) spec.input = to_text(suite_.prepared.loaded.texts);
+    if (is_open(suite_.prepared.change.phase))
+        due_ = runtime::now() + kJudgeOften;  // an edit can be told only after the change
+    else
+        spec.input = to_text(suite_.prepared.loaded.texts);
     place_.clear();
     if (!options.node.empty()) spec.argv.insert(spec.argv.end(), {"--node", options.node});
     for (char** each = ::environ; *each != nullptr; ++each)  // it has a say in where agents are

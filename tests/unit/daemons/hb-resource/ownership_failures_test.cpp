@@ -1,6 +1,7 @@
 // T10, and moves that an admin asks for: what one core makes of failures and wishes.
 #include <gtest/gtest.h>
 
+#include "common/base/obstacle.hpp"
 #include "tests/unit/daemons/hb-resource/ownership_scene.hpp"
 
 namespace hb::resource {
@@ -166,8 +167,7 @@ TEST(OwnershipMoves, AMoveToANodeThatCannotHaveItIsRefused) {
     a.peer_reports(GroupState::kStopped, 1, peer_failed);
     a.tell(move_to(kB));
     EXPECT_FALSE(a.newest<ipc::AdminAnswer>().ok);
-    EXPECT_EQ(a.newest<ipc::AdminAnswer>().text,
-              "b cannot run the group: the group failed to start on that node earlier");
+    EXPECT_TRUE(a.newest<ipc::AdminAnswer>().text.contains(to_string(Obstacle::kStartFailed)));
     EXPECT_EQ(owner(a), kA);
 }
 

@@ -1,0 +1,100 @@
+// What a node remembers, and what it does if a file of the table of state is damaged.
+#include "common/base/state_table.hpp"
+#include "tests/lab/node_change.hpp"
+
+namespace hb::lab {
+namespace {
+
+class StoredState : public NodeChange {
+  protected:
+    void crash(unsigned n) {
+        node(n).signal(cluster().master(n), SIGKILL);
+        cluster().wait("the suite has ended", [&] { return !cluster().has_processes(n); });
+    }
+};
+
+TEST_F(StoredState, every_file_may_be_damaged_in_every_way) {
+    run_members(2);
+    append(1, kChangedHaCf, "rtprio 5\n");
+    hactl(1, {"apply", "--restart"});
+    wait_well(2);
+    for (const char* damage : {"head -c 20 $0 >/run/part; echo ha-s >>/run/part; cat /run/part >$0",
+                               "head -c 4096 /dev/zero >$0", "head -c 4096 /bin/sh >$0",
+                               "echo \"ha-suite ${0##*/} 99\" >$0", ": >$0", "rm -f $0"})
+        for (const StateRow& row : kStateTable) {
+            const std::string path = state_path(
+                row.survives == Survives::kPowerLoss ? "/var/lib/ha-suite" : "/run/ha-suite",
+                row.file);
+            SCOPED_TRACE(path + ": " + damage);
+            ASSERT_EQ(cluster().stop(2), 0);
+            node(2).run({"sh", "-c", std::string("rm -f $0.unusable; ") + damage, path});
+            const bool is_there = node(2).has_file(path);
+            cluster().start(2);
+            if (row.if_damaged == IfDamaged::kNoStart && is_there) {
+                cluster().wait("node2 refuses",
+                               [&] { return cluster().master(2).exit_code() == 6; });
+                node(2).remove_file(path);
+                cluster().start(2);
+            }
+            cluster().wait_settled();
+            EXPECT_EQ(node(2).has_file(path + ".unusable"),
+                      is_there && row.if_damaged == IfDamaged::kSetAside);
+        }
+    wait_well(1);
+    service_was_left_alone();
+    node(1).power_off();
+    cluster().wait_owner(2);
+}
+
+TEST_F(StoredState, a_failed_write_is_a_problem_until_it_succeeds) {
+    run_members(2);
+    for (const char* path : {"/run/ha-suite/maintenance", "/var/lib/ha-suite/file-history"}) {
+        node(2).run({"sh", "-c", "rm -f $0; mkdir -p $0/obstacle", path});
+        append(2, kChangedHaCf, "# another version\n");
+        hactl(2, {"reload"});
+        hactl(1, {"maintenance", "on"});
+        wait_problem(1, "state-not-saved");
+        node(2).run({"rm", "-r", path});
+        cluster().wait("it is saved", [&] { return !has_problem(1, "state-not-saved"); });
+        EXPECT_NE(said_by(2, path), "");
+    }
+}
+
+TEST_F(StoredState, standby_survives_a_crash_and_a_change_but_not_a_restart) {
+    run_members(2);
+    hactl(1, {"standby", "--stay"});
+    begin();
+    crash(1);
+    cluster().start(1);
+    wait_problem(1, "node-standby");
+    append(1, kChangedHaCf, "rtprio 5\n");
+    hactl(1, {"apply", "--restart"});
+    wait_problem(2, "node-standby");
+    EXPECT_TRUE(stays([&] { return node(2).holds(kVip); }));
+    nothing_moved();
+    restart(1);
+    wait_well(2);
+    hactl(1, {"standby", "--stay"});
+    hactl(1, {"active"});
+    crash(1);
+    cluster().start(1);
+    cluster().wait_answer(1);
+    wait_well(1);
+}
+
+TEST_F(StoredState, a_change_leaves_the_maintenance_that_an_admin_begins_meanwhile) {
+    run_members(2);
+    hactl(3, invite_node3());
+    cluster().wait("node2 waits for node3", [&] { return nodes_known_to(2) == 3; });
+    cluster().wait("maintenance is accepted",
+                   [&] { return cluster().hactl(2, {"maintenance", "on"}).exit_code == 0; });
+    cluster().start(3);
+    EXPECT_THAT(answer(), HasSubstr("exit 0"));
+    EXPECT_TRUE(stays([&] { return has_problem(1, "maintenance"); }));
+    hactl(3, {"maintenance", "off"});
+    wait_well(1);
+    service_was_left_alone();
+}
+
+}  // namespace
+}  // namespace hb::lab

@@ -1,5 +1,7 @@
 #include "common/net/kernel_messages.hpp"
 
+#include <net/if.h>
+// The kernel's header leaves out what the C library's has defined, but not the other way round.
 #include <linux/if.h>
 #include <linux/if_addr.h>
 #include <net/if_arp.h>

@@ -18,7 +18,9 @@ using skeleton::Role;
 
 // Each copy of sleep has a name of its own, by which its process is found.
 constexpr const char* kSleepers = R"(mkdir -m 755 /run/bin; cd /run/bin
-for name in of-check of-user-check of-notify of-hook of-agent of-fence of-driver; do cp /bin/sleep $name; done
+for name in of-check of-user-check of-notify of-hook of-agent of-fence of-driver; do
+    cp /bin/sleep $name
+done
 )";
 constexpr const char* kLingeringAgent = R"(#!/bin/sh
 case $1 in

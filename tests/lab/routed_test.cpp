@@ -53,11 +53,6 @@ class Routed : public ClusterTest, public testing::WithParamInterface<std::strin
         for (const unsigned n : {1U, 2U})
             hactl(n, {"status", "--check", "--wait", "--timeout", "25"});
     }
-    void wait_problem(unsigned n, const std::string& id) {
-        cluster().wait("the status names " + id, [&] {
-            return cluster().hactl(n, {"status", "--json"}).out.contains(R"("id": ")" + id);
-        });
-    }
     // The waits are far shorter than the hold time, after which any route would win.
     void expect_served_by(unsigned n) {
         for (const char* address : {kRoutedVip, kRoutedVipV6}) {

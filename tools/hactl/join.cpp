@@ -142,7 +142,7 @@ Result<void> note_change(const std::string& state_dir, std::uint64_t id, const s
 void stop_units_without_address(config::Settings settings, const HostFacts& here) {
     const auto is_absent = [&](const config::Resource& resource) {
         const auto spec = config::address_of(resource);
-        return spec && holder_of(spec->address, here) == nullptr;
+        return spec && config::holder_of(spec->address, here) == nullptr;
     };
     std::erase_if(settings.groups, [&](const config::Group& group) {
         return std::ranges::none_of(group.resources, is_absent);

@@ -23,7 +23,6 @@ namespace hb::hactl {
 
 namespace {
 
-using LocalInterface;
 
 constexpr Duration kBetweenQuestions = 300ms;
 constexpr unsigned kQuestions = 3;

@@ -1,7 +1,7 @@
 #include "daemons/hb-comm/media/udp_medium.hpp"
 
 #include <fmt/format.h>
-#include <linux/if.h>
+#include <net/if.h>
 #include <netinet/ip.h>
 #include <sys/socket.h>
 

@@ -6,7 +6,6 @@
 namespace hb::hactl {
 namespace {
 
-using LocalInterface;
 using testing::HasSubstr;
 
 LocalInterface interface(const std::string& name, const std::string& address,

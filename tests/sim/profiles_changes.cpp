@@ -23,7 +23,7 @@ class SwitchChecker final : public Checker {
 std::size_t nodes_in_phase(Cluster& cluster, bool (*is_meant)(ChangePhase)) {
     std::size_t count = 0;
     for (std::size_t r = 0; r < cluster.size(); ++r)
-        count += is_meant(cluster.node(r).disk().change.phase) ? 1 : 0;
+        count += is_meant(cluster.node(r).disk().change.phase) ? 1U : 0U;
     return count;
 }
 

@@ -49,7 +49,7 @@ TEST(Placement, ANodeWithoutHealthResultsComesLastExceptAtTheFirstStart) {
     PlacementInput in{.preferred = kA, .members = {sees(node(kA), unchecked), node(kB), node(kC)}};
     EXPECT_EQ(choose(in, {})->owner, kA);
     in.row = Row{.owner = kC};
-    in.members[2].standby = true;
+    in.members[2].obstacles = Obstacles(Obstacle::kStandby);
     EXPECT_EQ(choose(in, {})->owner, kB);
     in.members[1].connection = unchecked;
     EXPECT_EQ(choose(in, {})->owner, kA);

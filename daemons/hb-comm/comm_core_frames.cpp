@@ -149,14 +149,16 @@ void CommCore::Impl::take(const FrameArrived& arrived, MonoTime now, Out& out) {
         timer.at_once(now);
     }
     if (judgement.verdict == PeerOrder::Verdict::kLostDisk)
-        complain(node, "generation-fell",
-                 fmt::format(
-                     "the generation number of {0}{2} should grow at every start, but has gone "
-                     "down from {3} to {1}. Its heartbeats are still accepted. Check whether {0} "
-                     "has a new disk, had its clock set back, or shares its name with another host",
-                     name(node), arrived.header.generation, from_where(arrived),
-                     peer->order.highest_generation()),
-                 now, out);
+        complain(
+            node, "generation-fell",
+            fmt::format(
+                "the generation number of {0}{2} should grow at every start, but has gone "
+                "down from {3} to {1}. Its heartbeats are still accepted. Check whether {0} "
+                "has a new disk, had its clock set back, or shares its name with another host. "
+                "If it does not join the cluster, correct its clock and restart ha-suite there",
+                name(node), arrived.header.generation, from_where(arrived),
+                peer->order.highest_generation()),
+            now, out);
     good_frame(node, arrived, echo, now, out);
 }
 

@@ -32,3 +32,8 @@ endforeach
 
 # Cases that no story names.
 test('netns others', netns_test, args: '--gtest_filter=-' + ':'.join(netns_cases), suite: 'netns', protocol: 'gtest')
+
+# It hides /proc, which the sanitizers need.
+if not get_option('fuzz')
+  test('hb-drbd', find_program('python3'), args: [files('drbd_actions_test.py'), hb_drbd], suite: 'netns', timeout: 300)
+endif

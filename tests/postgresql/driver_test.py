@@ -586,6 +586,22 @@ def killed_promotions():
 
 
 @case
+def each_action_may_be_killed_and_repeated():
+    pair()
+    for host, *action in [(a, 'status'), (a, 'probe'), (a, 'demote', 'clean'), (a, 'follow'),
+                          (b, 'promote', 't2', 'none'), (a, 'stop'), (a, 'rejoin', b.address),
+                          (a, 'follow', b.address, 'a_t2'), (b, 'wait', 'a_t2'), (a, 'discard')]:
+        for seconds in 0.02, 0.06, 0.2:
+            end = time.monotonic() + seconds
+            kill_when(host.begin(*action), lambda: time.monotonic() > end)
+        host.do(*action)
+        host.do(*action)
+    b.sql('insert into t values (2)')
+    move(b, a, 't3')
+    same(a.sql(ROWS), '1 2')
+
+
+@case
 def killed_rejoins():
     pair()
     diverge()

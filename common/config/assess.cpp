@@ -56,8 +56,7 @@ std::vector<BadAddress> bad_new_addresses(const Subject& subject) {
         for (const Resource& resource : group.resources)
             if (const auto spec = address_of(resource); spec && !known.contains(spec->address))
                 for (AddressProblem& problem : address_problems(*spec, subject.host, floating))
-                    if (problem.kind != AddressProblem::Kind::kDoubtful)
-                        all.push_back({resource, std::move(problem)});
+                    all.push_back({resource, std::move(problem)});
     return all;
 }
 
@@ -76,7 +75,17 @@ void assess_links(const Subject& subject, Diagnostics& to) {
 
 void assess_addresses(const Subject& subject, Diagnostics& to) {
     for (const BadAddress& bad : bad_new_addresses(subject))
-        to.error(bad.resource.position, bad.problem.text);
+        if (bad.problem.kind != AddressProblem::Kind::kDoubtful)
+            to.error(bad.resource.position, bad.problem.text);
+}
+
+// `hactl apply` takes these only with --force. Before the first start, the software that the suite
+// replaces may still have the address.
+void assess_doubts(const Subject& subject, Diagnostics& to) {
+    if (subject.before.groups.empty()) return;
+    for (const BadAddress& bad : bad_new_addresses(subject))
+        if (bad.problem.kind == AddressProblem::Kind::kDoubtful)
+            to.error(bad.resource.position, bad.problem.text);
 }
 
 // A new group can wait for its interface, but one that runs would lose its address.
@@ -118,6 +127,7 @@ constexpr auto kCheckTable = [] {
         {assess_programs, {kRefuses, kRefuses, kRefuses, kRefuses}},
         {assess_links, {kWarns, kRefuses, kRefuses, kSkipped}},
         {assess_addresses, {kWarns, kRefuses, kRefuses, kSkipped}},
+        {assess_doubts, {kSkipped, kWarns, kWarns, kSkipped}},
         {assess_interfaces, {kWarns, kRefuses, kRefuses, kSkipped}},
         {assess_data, {kWarns, kRefuses, kRefuses, kSkipped}},
         {assess_by_probe, {kRefuses, kRefuses, kRefuses, kRefuses}},

@@ -214,7 +214,7 @@ void check_data_neighbours(const DataSpec& spec, const Resource& resource, const
                 fmt::format("the address {0} comes up before {1} is ready to accept writes. Move "
                             "the address so that it follows {1} on this line",
                             other.word, spec.name));
-        if (other.word == spec.row().service)
+        if (!spec.row().service.empty() && other.word == spec.row().service)
             diagnostics.warning(
                 other.position,
                 fmt::format(

@@ -42,7 +42,7 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
                                        node, about),
                            "run 'hactl check'");
         case kFilesRefused:
-            return problem("files-broken",
+            return problem("files-refused",
                            fmt::format("the configuration on {} has an error at {}", node, about),
                            "run 'hactl check'");
         case kEditNotApplied:

@@ -36,7 +36,7 @@ TEST_F(Edits, every_command_refuses_the_same_bad_files) {
     };
     for (const Bad& bad :
          {Bad{kChangedGroups, "counted", "counted\nnode2 10.77.0.1/24/eth0", "10.77.0.1"},
-          {kChangedGroups, "counted", "counted 192.168.9.9", "192.168.9.9"},
+          {kChangedGroups, "counted", "counted 10.77.0.255", "10.77.0.255"},
           {kChangedGroups, "counted", "counted uncounted", "uncounted"},
           {kChangedGroups, "100/24/eth0", "100/24/eth7", "eth7"},
           {kChangedGroups, "node1", "nodd1", "nodd1"},
@@ -55,12 +55,22 @@ TEST_F(Edits, every_command_refuses_the_same_bad_files) {
             EXPECT_NE(result.exit_code, 0) << join(command);
             EXPECT_THAT(result.out + result.err, HasSubstr(bad.named)) << join(command);
         }
-        wait_problem(2, "files-broken");
+        cluster().wait("the peer names the files", [&] {
+            return has_problem(2, "files-broken") || has_problem(2, "files-refused");
+        });
         node(1).write_file(bad.path, good);
         wait_well(2);
     }
     nothing_moved();
     service_was_left_alone();
+}
+
+TEST_F(Edits, check_warns_of_an_address_that_only_a_forced_apply_takes) {
+    run_members(2);
+    append(1, kChangedGroups, "node2 192.168.9.9\n");
+    EXPECT_THAT(hactl(1, {"check"}), HasSubstr("192.168.9.9"));
+    EXPECT_THAT(hactl(1, {"apply"}, 6), HasSubstr("192.168.9.9"));
+    hactl(1, {"apply", "--force", "--dry-run"});
 }
 
 TEST_F(Edits, a_start_leaves_the_address_of_the_host_alone) {
@@ -69,7 +79,7 @@ TEST_F(Edits, a_start_leaves_the_address_of_the_host_alone) {
     for (const bool boots : {false, false, true}) {
         if (boots) node(2).power_off();
         boots ? cluster().boot(2) : restart(2);
-        wait_problem(2, "files-broken");
+        wait_problem(2, "files-refused");
         EXPECT_TRUE(node(2).holds("10.77.0.2"));
     }
     node(1).power_off();

@@ -1,4 +1,6 @@
 // What a node remembers, and what it does if a file of the table of state is damaged.
+#include <ctime>
+
 #include "common/base/state_table.hpp"
 #include "tests/lab/node_change.hpp"
 
@@ -7,6 +9,11 @@ namespace {
 
 class StoredState : public NodeChange {
   protected:
+    // Quick restarts run ahead of the clock, from which a lost generation is taken.
+    void wait_for_clock(const std::string& generations) {
+        const std::time_t own = std::stoll(generations.substr(generations.find("own ") + 4));
+        cluster().wait("the clock has caught up", [=] { return std::time(nullptr) > own; });
+    }
     void crash(unsigned n) {
         node(n).signal(cluster().master(n), SIGKILL);
         cluster().wait("the suite has ended", [&] { return !cluster().has_processes(n); });
@@ -18,15 +25,17 @@ TEST_F(StoredState, every_file_may_be_damaged_in_every_way) {
     append(1, kChangedHaCf, "rtprio 5\n");
     hactl(1, {"apply", "--restart"});
     wait_well(2);
-    for (const char* damage : {"head -c 20 $0 >/run/part; echo ha-s >>/run/part; cat /run/part >$0",
-                               "head -c 4096 /dev/zero >$0", "head -c 4096 /bin/sh >$0",
-                               "echo \"ha-suite ${0##*/} 99\" >$0", ": >$0", "rm -f $0"})
-        for (const StateRow& row : kStateTable) {
+    for (const StateRow& row : kStateTable)
+        for (const char* damage :
+             {"head -c 20 $0 >/run/part; echo ha-s >>/run/part; cat /run/part >$0",
+              "head -c 4096 /dev/zero >$0", "head -c 4096 /bin/sh >$0",
+              "echo \"ha-suite ${0##*/} 99\" >$0", ": >$0", "rm -f $0"}) {
             const std::string path = state_path(
                 row.survives == Survives::kPowerLoss ? "/var/lib/ha-suite" : "/run/ha-suite",
                 row.file);
             SCOPED_TRACE(path + ": " + damage);
             ASSERT_EQ(cluster().stop(2), 0);
+            if (row.file == StateFile::kGenerations) wait_for_clock(said_by(2, path));
             node(2).run({"sh", "-c", std::string("rm -f $0.unusable; ") + damage, path});
             const bool is_there = node(2).has_file(path);
             cluster().start(2);
@@ -80,20 +89,6 @@ TEST_F(StoredState, standby_survives_a_crash_and_a_change_but_not_a_restart) {
     cluster().start(1);
     cluster().wait_answer(1);
     wait_well(1);
-}
-
-TEST_F(StoredState, a_change_leaves_the_maintenance_that_an_admin_begins_meanwhile) {
-    run_members(2);
-    hactl(3, invite_node3());
-    cluster().wait("node2 waits for node3", [&] { return nodes_known_to(2) == 3; });
-    cluster().wait("maintenance is accepted",
-                   [&] { return cluster().hactl(2, {"maintenance", "on"}).exit_code == 0; });
-    cluster().start(3);
-    EXPECT_THAT(answer(), HasSubstr("exit 0"));
-    EXPECT_TRUE(stays([&] { return has_problem(1, "maintenance"); }));
-    hactl(3, {"maintenance", "off"});
-    wait_well(1);
-    service_was_left_alone();
 }
 
 }  // namespace

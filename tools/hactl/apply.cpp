@@ -60,12 +60,12 @@ class Application {
     [[nodiscard]] control::Outcome<ReloadOutcome> run() {
         const ReloadOutcome trial = (is_edit() ? propose(/*dry_run=*/true) : client_.reload(true))
                                         .value_or(ReloadOutcome{});
+        if (const auto refusal = refuse_addresses(trial)) return *refusal;
         // A warning may be the only sign that an edit has no effect, such as a udpport below all
         // links.
         for (const ReloadFinding& finding : trial.findings)
             if (finding.severity == Severity::kWarning && !options_.json && !is_edit())
                 fmt::print(stderr, "{}: warning: {}\n", finding.at, finding.text);
-        if (const auto refusal = refuse_addresses(trial)) return *refusal;
         if (trial.ok || may_restart_for(trial, options_))
             if (const auto agreed = confirm(consequences(trial)); !agreed)
                 return std::unexpected(agreed.error());

@@ -302,6 +302,8 @@ class Random {
             if (coin()) fill(g.no_data[s.self]);
             if (g.cause.node) g.cause.node = known(*g.cause.node);
             if (g.decided_by) g.decided_by = known(*g.decided_by);
+            for (ObstacleOn& obstacle : g.obstacles)
+                obstacle.node = known(obstacle.node);
             for (GroupTroubleOn& trouble : g.troubles)
                 trouble.node = known(trouble.node);
             std::ranges::transform(g.unchecked, g.unchecked.begin(), known);

@@ -52,6 +52,24 @@ Scene running(OwnershipSettings s = settings(kA)) {
     return a;
 }
 
+ipc::AdminRequest of_change(ipc::AdminRequest request) {
+    request.is_of_change = true;
+    return request;
+}
+
+TEST(Maintenance, AChangeEndsOnlyItsOwn) {
+    for (const auto& requests :
+         {std::vector{of_change(on())}, {on(), of_change(on())}, {of_change(on()), on()}}) {
+        Scene a = running();
+        for (const ipc::AdminRequest& request : requests)
+            a.tell(request);
+        a.tell(of_change(off()));
+        EXPECT_EQ(a.mine().maintenance.on, requests.size() == 2);
+        a.tell(off());
+        EXPECT_FALSE(a.mine().maintenance.on);
+    }
+}
+
 TEST(Maintenance, AnAdminsWordIsPublishedWithItsKeeperAndRemembered) {
     Scene a = running();
     a.forget();

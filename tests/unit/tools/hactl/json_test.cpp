@@ -50,6 +50,7 @@ TEST(StatusJson, IsAContract) {
       "restart_due": null,
       "change": null,
       "rehearsed": null,
+      "unapplied_edit": false,
       "bgp": null
     },
     {
@@ -99,6 +100,7 @@ TEST(StatusJson, IsAContract) {
       "restart_due": null,
       "change": null,
       "rehearsed": null,
+      "unapplied_edit": false,
       "bgp": null
     }
   ],

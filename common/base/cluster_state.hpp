@@ -203,6 +203,7 @@ struct GroupReport {
     std::string no_data;       // why the node's copy of the group's data cannot become primary
     bool no_session = false;   // `no_carrier` is said because a routed address has no BGP session
     Duration longest_stop{};   // on this node (L12); 0: none is known
+    bool is_regrouped = false;  // a member runs one of its resources in another group (L9)
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(start_failed), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -211,7 +212,7 @@ struct GroupReport {
               HB_F(transition, OrNone{}), HB_F(ill, Shared{}), HB_F(unchecked),
               HB_F(gate_rule, Shared{}), HB_F(resources, Most{limits::kResourcesPerGroup}),
               HB_F(trouble_kind, OrUnknown{}), HB_F(last_failure, Shared{}), HB_F(no_arp),
-              HB_F(no_data, Shared{}), HB_F(no_session), HB_F(longest_stop))
+              HB_F(no_data, Shared{}), HB_F(no_session), HB_F(longest_stop), HB_F(is_regrouped))
 };
 
 // Topic `report`, by hb-resource.

@@ -27,8 +27,9 @@ enum class Obstacle : std::uint8_t {
     kIll,
     kUnchecked,
     kNotReported,
+    kRegrouped,
 };
-HB_VALUES(Obstacle, kUnknown, kNotReported)
+HB_VALUES(Obstacle, kUnknown, kRegrouped)
 
 // What an obstacle does to the placement (T3, T4). Each effect is stronger than the one before it.
 enum class Hindrance : std::uint8_t {

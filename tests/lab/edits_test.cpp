@@ -149,6 +149,24 @@ TEST_F(Edits, a_resource_stops_before_it_starts_in_another_group) {
     nothing_moved();
 }
 
+TEST_F(Edits, a_node_that_starts_with_a_moved_resource_does_not_run_it_twice) {
+    run_members(2);
+    edit(1, kChangedGroups, " counted", "\nnode2 10.77.0.101/24/eth0 counted");
+    hactl(1, {"apply"});
+    wait_well(1);
+    node(1).remove_file("/run/calls");
+    edit(1, kChangedGroups, " counted", "");
+    edit(1, kChangedGroups, "eth0", "eth0 counted");
+    restart(1);
+    wait_problem(1, "files-differ");
+    EXPECT_TRUE(stays([&] { return !node(1).has_file("/run/calls"); }));
+    cluster().wait_owner(2);
+    hactl(2, {"apply", "--force"});
+    cluster().wait_owner(1);
+    wait_well(1);
+    EXPECT_EQ(said_by(1, "/run/calls") + said_by(2, "/run/calls"), "start\n");
+}
+
 TEST_F(Edits, a_rollback_starts_again_what_the_change_has_stopped) {
     run_members(2);
     node(2).block_heartbeats(Direction::kBoth, 695);

@@ -100,12 +100,39 @@ bool Situation::has_no_owner_yet(const Group& g) const {
     return g.row()->pred == 0 || (view && g.gate.held_in != view->id);
 }
 
+// A resource that both groups have, here or there, is meant to run twice.
+bool Situation::is_regrouped(const Group& g) const {
+    if (g.state() != GroupState::kStopped) return false;
+    for (const auto& [id, p] : peers) {
+        if (!p.report || p.report->haresources == s.haresources || !in_view(id)) continue;
+        const auto same = p.report->groups.find(g.settings.name);
+        for (const auto& [name, there] : p.report->groups) {
+            const auto here = groups.find(name);
+            const auto is_moved = [&](std::uint64_t resource) {
+                return std::ranges::count(g.settings.resources, resource) > 0 &&
+                       (same == p.report->groups.end() ||
+                        std::ranges::count(same->second.resources, resource) == 0) &&
+                       (here == groups.end() ||
+                        std::ranges::count(here->second.settings.resources, resource) == 0);
+            };
+            // Of two nodes that are both told to start it, the later one in ha.cf gives way.
+            const bool is_due = id < s.self && here != groups.end() && here->second.row() &&
+                                here->second.row()->owner == id;
+            if ((there.state != GroupState::kStopped || is_due) &&
+                std::ranges::any_of(there.resources, is_moved))
+                return true;
+        }
+    }
+    return false;
+}
+
 GroupReport Situation::own_report(const Group& g) const {
     GroupReport r;
     r.bar = g.promise.bar();
     r.state = g.state();
     r.start_failed = g.starts.failed || !g.addresses.problem.empty();
     r.no_data = g.copies.no_data;
+    r.is_regrouped = is_regrouped(g);
     r.move_away = g.wishes.move_away;
     r.wanted = g.wishes.wanted;
     r.move_to = g.wishes.move_to;

@@ -85,6 +85,8 @@ struct Situation {
     // Whether this node would be the group's first owner in this view. A later row can name the
     // first owner too: after a reload has added the group, or if the first choice never started it.
     [[nodiscard]] bool has_no_owner_yet(const Group& g) const;
+    // L9: a member with another haresources runs a resource of this group in another group.
+    [[nodiscard]] bool is_regrouped(const Group& g) const;
     // Of a group of ours, what its report says for the coordinator.
     [[nodiscard]] GroupReport own_report(const Group& g) const;
     // L9: what was taken out of the group and is not gone yet; the group that it was taken from.

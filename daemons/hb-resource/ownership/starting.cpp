@@ -90,6 +90,7 @@ std::string Starting::start_forbidden(const Group& g, MonoTime now) const {
     if (!known_.s.dropped.l2_l3 && contact_.is_isolated())
         return fmt::format("{} is isolated (it cannot reach any peer or ping node)", self);
     if (!g.copies.no_data.empty()) return g.copies.no_data;
+    if (known_.is_regrouped(g)) return self + " " + to_string(Obstacle::kRegrouped);
     if (!claims_.can_claim(g))
         return "waiting until hb-comm is ready to announce the group's addresses to the other "
                "nodes";

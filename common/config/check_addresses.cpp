@@ -39,15 +39,21 @@ std::string no_interface(const AddressSpec& spec, const HostFacts& host) {
 }
 
 // Link-local addresses and those of groups do not lead to the host.
-bool is_last_address(const AddressSpec& spec, const LocalInterface& holder, const HostFacts& host,
-                     const std::set<IpAddress>& floating) {
+bool leads_to_host(const AddressSpec& spec, const LocalInterface& holder, const HostFacts& host,
+                   const std::set<IpAddress>& floating) {
     if (!spec.interface.empty() && interface_for(spec, host) != &holder) return false;
-    return std::ranges::none_of(holder.addresses, [&](const LocalAddress& other) {
-        // A label such as eth0:0 shows that IPaddr has added the address, perhaps for Heartbeat.
-        if (other.address == spec.address) return other.label.contains(':');
-        return other.address.family == spec.address.family && !is_link_local(other.address) &&
-               !floating.contains(other.address);
-    });
+    for (const LocalAddress& other : holder.addresses) {
+        if (other.address == spec.address) {
+            // A label such as eth0:0 shows that IPaddr has added the address, perhaps for
+            // Heartbeat.
+            if (other.label.contains(':')) return false;
+            if (other.address.is_v4()) break;  // the kernel lists the oldest first, except in IPv6
+        } else if (other.address.family == spec.address.family && !is_link_local(other.address) &&
+                   !floating.contains(other.address)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 }  // namespace
@@ -84,7 +90,7 @@ std::vector<AddressProblem> address_problems(const AddressSpec& spec, const Host
             {fmt::format("{0} is {1}'s own address (on {2}), and {1} would lose it. Choose a free "
                          "address for the group, or first remove this address from {2} by hand",
                          address, host.name, holder->name),
-             is_last_address(spec, *holder, host, floating) ? kReachesHost : kDoubtful}};
+             leads_to_host(spec, *holder, host, floating) ? kReachesHost : kDoubtful}};
     const LocalInterface* const interface = interface_for(spec, host);
     if (interface == nullptr) return {{no_interface(spec, host)}};
     if (interface->name == "lo")

@@ -75,6 +75,7 @@ TEST_F(Edits, check_warns_of_an_address_that_only_a_forced_apply_takes) {
 
 TEST_F(Edits, a_start_leaves_the_address_of_the_host_alone) {
     run_members(2);
+    node(2).network().ip("address add 192.168.9.2/24 dev eth0\n");
     append(2, kChangedGroups, "node1 10.77.0.2/24/eth0\n");
     for (const bool boots : {false, false, true}) {
         if (boots) node(2).power_off();

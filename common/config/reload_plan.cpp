@@ -214,6 +214,13 @@ class Planner {
                    fresh.resources.end();
     }
 
+    // `skipped`: so many of its first resources do not count.
+    void note_stops(const Group& old, const Group& fresh, std::size_t skipped) {
+        for (std::size_t i = skipped; i < old.resources.size(); ++i)
+            if (std::ranges::count(fresh.resources, old.resources[i].word, &Resource::word) == 0)
+                found_.back().stops = old.name;
+    }
+
     static std::vector<IpAddress> new_addresses(const Group& group, const Layout& before) {
         const std::vector<std::uint64_t> fingerprints = resource_fingerprints(group);
         std::vector<IpAddress> all;
@@ -264,6 +271,7 @@ class Planner {
                     found_.back().refused = fmt::format(
                         "{} would be stopped, and the nodes know the group by this resource",
                         former->resources.front().type);
+                    note_stops(*former, group, 0);
                     found_.back().gained = new_addresses(group, layout_before);
                     continue;
                 }
@@ -272,6 +280,7 @@ class Planner {
                 found_.back().refused =
                     "all nodes must switch to the group's new address at the same time. Run 'hactl "
                     "apply', which performs the restart for you";
+                note_stops(*former, group, 1);
                 found_.back().is_new_address = true;
                 found_.back().gained = new_addresses(group, layout_before);
                 continue;
@@ -298,6 +307,7 @@ class Planner {
                           "removed resources will be stopped, and new resources will be started; "
                           "the group's other resources keep running");
             found_.back().gained = new_addresses(group, layout_before);
+            if (old != before.groups.end()) note_stops(*old, group, 0);
             if (const auto moved = moved_into(group, layout_before, layout_after)) {
                 found_.back().refused = fmt::format(
                     "{} was in group {}, and may still run on another node. Run 'hactl apply', "

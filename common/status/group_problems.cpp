@@ -264,6 +264,11 @@ class GroupSearch {
                         "check whether the resource is really running on {}, and stop it if it is",
                         node));
             case TroubleKind::kCopyStays:
+                if (std::ranges::any_of(status_.nodes, [](const NodeSummary& each) {
+                        return each.config_differs.haresources;
+                    }))
+                    return warn("copy-runs", text,
+                                "run 'hactl apply' on the node that has the correct haresources");
                 return warn(
                     "copy-runs", text,
                     fmt::format("stop the resource by hand on {}: it may be running on two nodes",

@@ -11,8 +11,9 @@ class Edits : public NodeChange {
     CommandResult on_terminal(const std::string& words, const std::string& answer) {
         return node(1).run(
             {"sh", "-c",
-             fmt::format("echo {} | VISUAL=/run/editor script -qec '/media/bin/hactl {}' /dev/null",
-                         answer, words)},
+             fmt::format(
+                 "echo {} | VISUAL=/run/editor script -fqec '/media/bin/hactl {}' /run/screen",
+                 answer, words)},
             kChangeEnds);
     }
     void editor_does(const std::string& commands) {
@@ -182,8 +183,14 @@ TEST_F(Edits, a_rollback_starts_again_what_the_change_has_stopped) {
 
 TEST_F(Edits, on_a_terminal_apply_asks_before_it_stops_a_group) {
     run_members(2);
+    edit(1, kChangedGroups, " counted", "");
+    EXPECT_EQ(on_terminal("apply", "no").exit_code, 3);
     node(1).write_file(kChangedGroups, "node1 10.77.0.101/24/eth0\n");
     EXPECT_EQ(on_terminal("apply", "no").exit_code, 3);
+    const std::string after_another_edit =
+        "$(until grep -qs yes /run/screen; do sleep 0.1; done; echo >>/etc/ha.d/ha.cf; echo yes)";
+    node(1).remove_file("/run/screen");
+    EXPECT_EQ(on_terminal("apply", after_another_edit).exit_code, 3);
     service_was_left_alone();
     EXPECT_EQ(on_terminal("apply", "yes").exit_code, 0);
     cluster().wait_owner(1, "10.77.0.101");
@@ -204,10 +211,11 @@ TEST_F(Edits, hactl_edit_writes_no_live_file_until_all_nodes_accept) {
         EXPECT_EQ(result.exit_code, code) << commands << ": " << result.out;
         EXPECT_EQ(said_by(1, kChangedGroups) + said_by(2, kChangedGroups), before + before);
     }
-    EXPECT_THAT(said_by(1, "/etc/ha.d/haresources.not-applied"), HasSubstr("10.77.0.101"));
+    EXPECT_THAT(node(1).run({"sh", "-c", "cat /etc/ha.d/*.draft-*"}).out,
+                testing::AllOf(HasSubstr("unknown"), HasSubstr("10.77.0.101")));
     EXPECT_THAT(on_terminal("edit", "yes").out, HasSubstr("10.77.0.101"));
     cluster().wait_owner(2, "10.77.0.101");
-    editor_does("echo rtprio 5 >>$1");
+    editor_does("kill -INT $PPID; echo rtprio 5 >>$1");
     EXPECT_EQ(on_terminal("edit ha.cf", "yes").exit_code, 0);
     for (const unsigned n : {1U, 2U})
         EXPECT_THAT(said_by(n, kChangedHaCf), HasSubstr("rtprio 5"));

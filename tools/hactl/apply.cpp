@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "common/config/data_guards.hpp"
+#include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "tools/hactl/address_in_use.hpp"
 #include "tools/hactl/change_run.hpp"
@@ -107,14 +108,15 @@ class Application {
 
     // Returns the lines that the admin has to agree to.
     [[nodiscard]] std::string consequences(const ReloadOutcome& trial) const {
-        std::string text;
+        std::string text = older_checkers(trial);
         for (ReloadChange change : trial.changes) {
             change.refused.clear();
             if (is_edit()) text += in_words(change) + "\n";
             const auto group = std::ranges::find(status_.groups, change.stops, &GroupSummary::name);
             if (group != status_.groups.end() && group->state != GroupState::kStopped &&
                 sends_haresources(options_))
-                text += fmt::format("This will stop the running group {}.\n", group->shown());
+                text += fmt::format("This will stop {}the running group {}.\n",
+                                    change.after.empty() ? "" : "resources of ", group->shown());
         }
         if (is_edit() && !trial.ok)
             text += "ha-suite will restart on all nodes, which by itself stops no group.\n";
@@ -127,7 +129,35 @@ class Application {
             !has_terminal())
             return {};
         fmt::print(stderr, "{}", text);
-        return ask_admin(/*is_sure=*/false);
+        if (auto agreed = ask_admin(/*is_sure=*/false); !agreed) return agreed;
+        if (texts_on_disk() == texts_at_first_) return {};
+        return std::unexpected(control::Trouble{
+            ExitCode::kRefused,
+            "someone else has changed the files meanwhile, so nothing was changed"});
+    }
+
+    [[nodiscard]] std::string texts_on_disk() const {
+        std::string texts;
+        for (const char* name : {"/ha.cf", "/haresources"})
+            texts += runtime::read_state_file(options_.config_dir + name)
+                         .value_or(std::nullopt)
+                         .value_or("");
+        return texts;
+    }
+
+    // Such a node knows `on=owner`, but not that a new check has to pass once first.
+    [[nodiscard]] std::string older_checkers(const ReloadOutcome& trial) const {
+        std::string text;
+        if (std::ranges::count(trial.changes, "health", &ReloadChange::what) == 0 ||
+            std::ranges::none_of(fresh_.health, &config::HealthCheck::on_owner))
+            return text;
+        for (const NodeSummary& node : status_.nodes)
+            if (node.release.version == "0.2.0")
+                text += fmt::format(
+                    "{} runs ha-suite 0.2.0, which restarts a service also for an on=owner check "
+                    "that has never passed.\n",
+                    node.name);
+        return text;
     }
 
     [[nodiscard]] control::Outcome<ReloadOutcome> restart_all() const {
@@ -147,7 +177,7 @@ class Application {
         outcome->text = fmt::format(
             "the new configuration is in effect on all nodes; ha-suite was restarted, and the {} "
             "kept running",
-            all_stay ? "groups" : "other groups");
+            all_stay ? "groups" : "other resources");
         return outcome;
     }
 
@@ -205,6 +235,7 @@ class Application {
     const ApplyOptions& options_;
     config::FileSet proposal_;
     config::Settings fresh_;
+    std::string texts_at_first_ = texts_on_disk();
 };
 
 }  // namespace

@@ -105,10 +105,14 @@ control::Outcome<ClusterStatus> ChangeRun::wait() const {
     auto status = end_of_change(run_dir_, id());
     if (!status || status->nodes.at(rank(status->self)).record.change_phase == ChangePhase::kDone)
         return status;
-    return std::unexpected(Trouble{ExitCode::kRefused,
-                                   "the change was rolled back, because ha-suite did not start "
-                                   "with the new files on one of the nodes. The log shows which "
-                                   "node. The new files were saved with the suffix .not-applied"});
+    std::string why = "The log says why.";
+    for (const NodeSummary& node : status->nodes)
+        if (!node.leftover.empty())
+            why = fmt::format("{} could not stop {}.", node.name, node.leftover);
+    return std::unexpected(Trouble{
+        ExitCode::kRefused, fmt::format("the change was rolled back. {} Where a new file had to be "
+                                        "replaced again, it was saved with the suffix .not-applied",
+                                        why)});
 }
 
 control::Outcome<std::string> cancel_change(const std::string& run_dir, bool is_sure) {

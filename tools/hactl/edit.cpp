@@ -2,6 +2,8 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <csignal>
+
 #include "common/config/assess.hpp"
 #include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
@@ -9,7 +11,6 @@
 #include "daemons/control/client.hpp"
 #include "tools/hactl/commands.hpp"
 #include "tools/hactl/consent.hpp"
-#include "tools/hactl/private_directory.hpp"
 
 namespace hb::hactl {
 namespace {
@@ -20,10 +21,11 @@ ExitCode cannot_edit(const std::string& why, ExitCode code = ExitCode::kRefused)
 }
 
 Result<config::FileSet> texts_in(const std::string& directory,
-                                 const std::vector<std::string>& names) {
+                                 const std::vector<std::string>& names,
+                                 const std::string& suffix = {}) {
     config::FileSet texts;
     for (const std::string& name : names) {
-        const std::string path = fmt::format("{}/{}", directory, name);
+        const std::string path = fmt::format("{}/{}{}", directory, name, suffix);
         const auto text = runtime::read_state_file(path);
         if (!text) return std::unexpected(text.error());
         if (!*text) return failure(path + ": there is no such file");
@@ -32,14 +34,55 @@ Result<config::FileSet> texts_in(const std::string& directory,
     return texts;
 }
 
-// The variables may hold a command with options.
-bool run_editor(const std::string& directory, const std::vector<std::string>& names) {
-    std::vector<std::string> command = {
-        "sh", "-c", R"(eval "${VISUAL:-${EDITOR:-$(command -v editor || echo vi)}}" '"$@"')", "sh"};
-    for (const std::string& name : names)
-        command.push_back(fmt::format("{}/{}", directory, name));
-    return runtime::run_program(command) == 0;
-}
+// The copies lie beside the files, so that an interruption or a loss of power loses no work.
+class Drafts {
+  public:
+    explicit Drafts(const ApplyOptions& options)
+        : options_(options),
+          suffix_(fmt::format(".draft-{}-{}", runtime::wall_time().seconds, ::getpid())) {}
+
+    [[nodiscard]] Result<void> write(const config::FileSet& texts) const {
+        for (const config::SharedFile& file : texts.files)
+            if (auto written = runtime::replace_durably(path_of(file.name), file.text); !written)
+                return written;
+        return {};
+    }
+    [[nodiscard]] Result<config::FileSet> read() const {
+        return texts_in(options_.config_dir, options_.names, suffix_);
+    }
+    void remove() const {
+        for (const std::string& name : options_.names)
+            ::unlink(path_of(name).c_str());
+    }
+    void show_place() const {
+        for (const std::string& name : options_.names)
+            fmt::print(stderr,
+                       "Your edit is saved as {}. To use it after all, copy it to {}/{} before you "
+                       "run 'hactl apply'.\n",
+                       path_of(name), options_.config_dir, name);
+    }
+
+    // The variables may hold a command with options. Ctrl-C is the editor's business.
+    [[nodiscard]] bool run_editor() const {
+        std::vector<std::string> command = {
+            "sh", "-c",
+            R"(eval exec "${VISUAL:-${EDITOR:-$(command -v editor || echo vi)}}" '"$@"')", "sh"};
+        for (const std::string& name : options_.names)
+            command.push_back(path_of(name));
+        const auto before = std::signal(SIGINT, [](int) {});
+        const int code = runtime::run_program(command);
+        std::signal(SIGINT, before);
+        return code == 0;
+    }
+
+  private:
+    [[nodiscard]] std::string path_of(const std::string& name) const {
+        return fmt::format("{}/{}{}", options_.config_dir, name, suffix_);
+    }
+
+    const ApplyOptions& options_;
+    std::string suffix_;
+};
 
 ExitCode apply_edit(ApplyOptions options, const config::FileSet& edited) {
     const config::Loaded loaded = config::assess({.purpose = config::Purpose::kCheck,
@@ -57,17 +100,6 @@ ExitCode apply_edit(ApplyOptions options, const config::FileSet& edited) {
     return run_apply(options);
 }
 
-void keep_refused(const config::FileSet& edited, const std::string& config_dir) {
-    for (const config::SharedFile& file : edited.files) {
-        const std::string path = fmt::format("{}/{}.not-applied", config_dir, file.name);
-        if (const Result<void> kept = runtime::replace_durably(path, file.text))
-            fmt::print(stderr, "Your edit is saved as {}.\n", path);
-        else
-            fmt::print(stderr, "Your edit cannot be saved ({}). This is its text:\n{}",
-                       kept.error().text, file.text);
-    }
-}
-
 }  // namespace
 
 ExitCode run_edit(ApplyOptions options) {
@@ -77,30 +109,33 @@ ExitCode run_edit(ApplyOptions options) {
     if (options.names.empty()) options.names = {"haresources"};
     const auto original = texts_in(options.config_dir, options.names);
     if (!original) return cannot_edit(original.error().text);
-    const PrivateDirectory copies;
-    if (copies.path().empty()) return cannot_edit("cannot create a directory in /run");
-    for (const config::SharedFile& file : original->files)
-        if (auto copied = runtime::replace_durably(copies.path() + "/" + file.name, file.text);
-            !copied)
-            return cannot_edit(copied.error().text);
+    const Drafts drafts(options);
+    if (const auto copied = drafts.write(*original); !copied)
+        return cannot_edit(copied.error().text);
     const auto is_untouched = [&] {
         return texts_in(options.config_dir, options.names).value_or(config::FileSet{}) == *original;
     };
     for (;;) {
-        const bool has_ended_well = run_editor(copies.path(), options.names);
-        const auto edited = texts_in(copies.path(), options.names);
+        const bool has_ended_well = drafts.run_editor();
+        const auto edited = drafts.read();
         if (!edited) return cannot_edit(edited.error().text);
         if (has_ended_well && *edited == *original) {
+            drafts.remove();
             fmt::print("Nothing has changed.\n");
             return ExitCode::kDone;
         }
+        if (const auto synced = drafts.write(*edited); !synced)
+            return cannot_edit(synced.error().text);
         const ExitCode code =
             !has_ended_well ? cannot_edit("the editor has failed, so nothing was changed")
             : !is_untouched()
                 ? cannot_edit("someone else has changed the file meanwhile, so nothing was changed")
                 : apply_edit(options, *edited);
-        if (code == ExitCode::kDone || *edited == *original) return code;
-        keep_refused(*edited, options.config_dir);
+        if (code == ExitCode::kDone || *edited == *original) {
+            drafts.remove();
+            return code;
+        }
+        drafts.show_place();
         if (code != ExitCode::kBadConfig || options.is_sure || !has_terminal()) return code;
         fmt::print(stderr, "You can now correct it in the editor.\n");
         if (!ask_admin(/*is_sure=*/false)) return code;

@@ -41,7 +41,7 @@ TEST_F(Edits, every_command_refuses_the_same_bad_files) {
           {kChangedGroups, "counted", "counted uncounted", "uncounted"},
           {kChangedGroups, "100/24/eth0", "100/24/eth7", "eth7"},
           {kChangedGroups, "node1", "nodd1", "nodd1"},
-          {kChangedHaCf, "bcast eth1", "bcast eth8", "eth8"},
+          {kChangedHaCf, "bcast eth1", "bcast eth8", "ha.cf:6:"},
           {kChangedHaCf, "deadtime", "deadtimer", "deadtimer"}}) {
         SCOPED_TRACE(bad.to);
         const std::string good = said_by(1, bad.path);

@@ -6,6 +6,7 @@
 #include <cstdio>
 #include <iostream>
 
+#include "common/base/version.hpp"
 #include "common/config/check_addresses.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"

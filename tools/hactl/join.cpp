@@ -14,6 +14,7 @@
 #include <memory>
 
 #include "common/config/address_spec.hpp"
+#include "common/config/check_addresses.hpp"
 #include "common/config/cluster_change.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"

@@ -152,8 +152,11 @@ bool Stage::is_configured(unsigned n) {
 }
 
 unsigned Stage::members() {
-    const bool has_guest =
-        lab_.size() >= kGuest && node(1).read_file(kHaCfPath).contains(node(kGuest).name());
+    // One of the two may have been restored from a backup of a time without the guest.
+    const auto lists_guest = [this](unsigned n) {
+        return node(n).read_file(kHaCfPath).contains(node(kGuest).name());
+    };
+    const bool has_guest = lab_.size() >= kGuest && (lists_guest(1) || lists_guest(2));
     return has_guest ? lab_.size() : kGuest - 1;
 }
 

@@ -197,6 +197,20 @@ TEST_F(BesideRelease, either_node_applies_a_setting_and_a_new_address) {
     nothing_moved();
 }
 
+// The older node repeats the setting without saying that an admin has asked for it (N9).
+TEST_F(BesideRelease, maintenance_is_agreed_on_and_carries_a_group_through_the_upgrade) {
+    run_with_release(kFirstReleaseWithData, {1});
+    for (const unsigned n : {1U, 2U}) {
+        hactl(n, {"maintenance", "on"});
+        hactl(3 - n, {"maintenance", "off"});
+    }
+    hactl(2, {"maintenance", "on"});
+    upgrade(1);
+    hactl(1, {"maintenance", "off"});
+    hactl(2, {"status", "--check", "--wait"});
+    nothing_moved();
+}
+
 TEST_F(BesideRelease, files_travel_both_ways_and_no_new_key_does) {
     run_with_release(kFirstReleaseWithApply, {2});
     const std::string old_hactl = file_of(kFirstReleaseWithApply, "/usr/bin/hactl");

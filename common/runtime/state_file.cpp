@@ -17,6 +17,7 @@ namespace hb::runtime {
 namespace {
 
 constexpr std::size_t kMostBytes = 4 * 1024 * 1024;
+constexpr off_t kReservedBytes = off_t{32} * 1024;
 
 bool write_all(int fd, std::string_view text) {
     while (!text.empty()) {
@@ -27,16 +28,49 @@ bool write_all(int fd, std::string_view text) {
     return true;
 }
 
+std::string directory_of_file(const std::string& path) {
+    return path.substr(0, path.rfind('/') + 1);
+}
+
+std::string spare_of(const std::string& path) {
+    return directory_of_file(path) + kReserveDirectory + "/" + path.substr(path.rfind('/') + 1);
+}
+
+// A rename is on disk only when the directory is.
+Result<void> sync_directory_of(const std::string& path) {
+    const std::string directory = directory_of_file(path);
+    const UniqueFd folder(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (!folder || ::fsync(folder.get()) != 0) return errno_failure(directory);
+    return {};
+}
+
+// The old file becomes the next spare. Deleting a file to make room would not do, because the
+// program that has filled the disk would take that room first.
+bool write_into_spare(const std::string& path, std::string_view text, const FileAccess& access) {
+    const std::string spare = spare_of(path);
+    const UniqueFd fd(::open(spare.c_str(), O_WRONLY | O_NOFOLLOW | O_CLOEXEC));
+    if (!fd || !write_all(fd.get(), text) ||
+        ::ftruncate(fd.get(), static_cast<off_t>(text.size())) != 0 ||
+        !give_access(fd.get(), access) || ::fsync(fd.get()) != 0)
+        return false;
+    if (::renameat2(AT_FDCWD, spare.c_str(), AT_FDCWD, path.c_str(), RENAME_EXCHANGE) != 0 &&
+        ::rename(spare.c_str(), path.c_str()) != 0)
+        return false;
+    return sync_directory_of(path) && sync_directory_of(spare);
+}
+
 Result<void> write_durably(const std::string& path, std::string_view text,
                            const FileAccess& access) {
     const std::string fresh = path + ".new";
     // One that was left behind may be open to others, or held open by them.
     ::unlink(fresh.c_str());
     UniqueFd fd(::open(fresh.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, kClosedFile));
-    if (!fd) return errno_failure(fresh);
-    if (!write_all(fd.get(), text) || !give_access(fd.get(), access) || ::fsync(fd.get()) != 0) {
+    if (!fd || !write_all(fd.get(), text) || !give_access(fd.get(), access) ||
+        ::fsync(fd.get()) != 0) {
+        const bool is_full = errno == ENOSPC || errno == EDQUOT;
         const auto why = errno_failure(fresh);
-        ::unlink(fresh.c_str());
+        if (fd) ::unlink(fresh.c_str());
+        if (is_full && write_into_spare(path, text, access)) return {};
         return why;
     }
     fd.reset();
@@ -45,11 +79,7 @@ Result<void> write_durably(const std::string& path, std::string_view text,
         ::unlink(fresh.c_str());
         return why;
     }
-    // The rename is on disk only when the directory is.
-    const std::string directory = path.substr(0, path.rfind('/') + 1);
-    const UniqueFd folder(::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
-    if (!folder || ::fsync(folder.get()) != 0) return errno_failure(directory);
-    return {};
+    return sync_directory_of(path);
 }
 
 // The file that a name means, and who may read the one that takes its place.
@@ -114,6 +144,18 @@ Result<void> replace_durably(const std::string& path, std::string_view text, mod
 Result<void> replace_durably(const std::string& path, std::string_view text,
                              const FileAccess& access) {
     return write_durably(path, text, access);
+}
+
+bool reserve_room(const std::string& path) {
+    const std::string spare = spare_of(path);
+    if (::mkdir(directory_of_file(spare).c_str(), 0700) != 0 && errno != EEXIST) return false;
+    const UniqueFd fd(
+        ::open(spare.c_str(), O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, kClosedFile));
+    struct stat found{};
+    if (!fd || ::fstat(fd.get(), &found) != 0) return false;
+    // The size stays as it is, because a writer may be putting this very file in place.
+    return found.st_blocks * S_BLKSIZE >= kReservedBytes ||
+           ::fallocate(fd.get(), FALLOC_FL_KEEP_SIZE, 0, kReservedBytes) == 0;
 }
 
 Result<void> rewrite_file(const std::string& path, std::string_view text, mode_t mode) {

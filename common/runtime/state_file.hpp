@@ -21,6 +21,10 @@ namespace hb::runtime {
 // The same for what has to outlive a loss of power: returns when it is on disk.
 [[nodiscard]] Result<void> replace_durably(const std::string& path, std::string_view text,
                                            mode_t mode = 0600);
+// Sets room aside in the directory `reserve` beside the file. replace_durably() uses it when the
+// disk is full. Returns false, with errno, if there is no room.
+inline constexpr const char* kReserveDirectory = "reserve";
+bool reserve_room(const std::string& path);
 // With that owner from the moment in which it has its name.
 [[nodiscard]] Result<void> replace_durably(const std::string& path, std::string_view text,
                                            const FileAccess& access);

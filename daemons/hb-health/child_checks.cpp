@@ -119,8 +119,8 @@ class ChildChecks::Child final : public RunningCheck {
              .on_exit = [this](const runtime::ExitStatus& end) noexcept { exited(end); }});
         if (process)
             process_ = std::move(*process);
-        else  // a host that can start no program is no place for a group
-            made_({.problem = process.error().text});
+        else  // this says nothing about the service; the self-test reports the host (H4)
+            made_({.problem = process.error().text, .is_known = false});
     }
 
     void set_program(runtime::ChildSpec& start) {

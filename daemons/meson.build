@@ -42,6 +42,8 @@ core_sources += files(
   'hb-resource/groups/ocf_rules.cpp', 'hb-resource/groups/script_rules.cpp',
   'hb-resource/groups/unit_rules.cpp',
   'hb-resource/ownership/address_claims.cpp', 'hb-resource/ownership/address_questions.cpp',
+  'hb-resource/ownership/client_routes.cpp', 'hb-resource/ownership/service_ports.cpp',
+  'hb-resource/ownership/sickness.cpp',
   'hb-resource/ownership/admin_wishes.cpp', 'hb-resource/ownership/connectivity.cpp',
   'hb-resource/ownership/contact.cpp', 'hb-resource/ownership/failed_starts.cpp',
   'hb-resource/ownership/fencing.cpp', 'hb-resource/ownership/gate.cpp',
@@ -139,6 +141,8 @@ daemon_sources += files(
   'hb-finish/main.cpp', 'hb-finish/way_home.cpp',
   'hb-bgp/connection.cpp', 'hb-bgp/main.cpp', 'hb-resource/kinds/routed.cpp',
   'hb-resource/routed/bgp_watch.cpp', 'hb-resource/routed/kernel_routes.cpp',
+  'hb-resource/host/disk_test.cpp', 'hb-resource/host/host_tests.cpp', 'hb-resource/host/processes.cpp',
+  'hb-resource/host/tcp_ports.cpp', 'hb-selftest/main.cpp',
 )
 foreach file : hb_agent_files
   daemon_sources += files('hb-resource/agents/@0@.cpp'.format(file))

@@ -18,6 +18,7 @@ int message_main(int argc, char** argv);
 int role_main(int argc, char** argv);
 int finish_main(int argc, char** argv);
 int bgp_main(int argc, char** argv);
+int selftest_main(int argc, char** argv);
 int agent_main(int argc, char** argv);  // by the name of each of its agents, too
 
 }  // namespace hb

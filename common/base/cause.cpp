@@ -40,7 +40,9 @@ const char* to_string(CauseKind kind) {
                           {kAsking, "asking"},
                           {kUndecided, "undecided"},
                           {kMaintenance, "maintenance"},
-                          {kOwnerLacksData, "owner-lacks-data"}});
+                          {kOwnerLacksData, "owner-lacks-data"},
+                          {kOwnerSick, "owner-sick"},
+                          {kNoRoute, "no-route"}});
 }
 
 // A status shows the cause of a move for as long as the group stays, so a condition that may have
@@ -83,7 +85,9 @@ std::string describe(CauseKind kind, std::string_view owner, std::string_view no
          {kAsking, "a node is checking which of its resources are running"},
          {kUndecided, "the nodes have not yet decided where to run the group"},
          {kMaintenance, "a group is not started while it is in maintenance"},
-         {kOwnerLacksData, "the previous owner's copy of the data could not be used"}});
+         {kOwnerLacksData, "the previous owner's copy of the data could not be used"},
+         {kOwnerSick, "the previous owner's host was failing, so it stepped aside"},
+         {kNoRoute, "{node} had lost its default route"}});
     return fmt::format(fmt::runtime(sentence), fmt::arg("owner", owner), fmt::arg("node", node));
 }
 

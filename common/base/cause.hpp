@@ -49,8 +49,10 @@ enum class CauseKind : std::uint8_t {
     // The coordinator has decided so (D2).
     kOwnerLacksData,
     kNoSession,  // R4
+    kOwnerSick,  // H3
+    kNoRoute,    // H6
 };
-HB_VALUES(CauseKind, kUnknown, kNoSession)
+HB_VALUES(CauseKind, kUnknown, kNoRoute)
 
 struct Cause {
     CauseKind kind{};
@@ -67,16 +69,20 @@ struct Cause {
 // The kind of the sentence that a node adds to the state of a group.
 enum class TroubleKind : std::uint8_t {
     kUnknown,
-    kRestarting,    // a resource has failed, and is being restarted in place
-    kRestarted,     // that is over
-    kFailed,        // a resource has failed, and is left alone in maintenance
-    kNotMonitored,  // the status of a resource is of no use, or cannot be asked for
-    kCopyRuns,      // a resource runs where its group is stopped, and is left alone
-    kCopyStays,     // such a copy does not stop
-    kPartStays,     // a resource that a reload has removed does not stop
-    kConflict,      // another host announces an address of the group
-    kSlow,          // a start or stop takes long: the last line of its script
+    kRestarting,     // a resource has failed, and is being restarted in place
+    kRestarted,      // that is over
+    kFailed,         // a resource has failed, and is left alone in maintenance
+    kNotMonitored,   // the status of a resource is of no use, or cannot be asked for
+    kCopyRuns,       // a resource runs where its group is stopped, and is left alone
+    kCopyStays,      // such a copy does not stop
+    kPartStays,      // a resource that a reload has removed does not stop
+    kConflict,       // another host announces an address of the group
+    kSlow,           // a start or stop takes long: the last line of its script
+    kStalled,        // the service fails, and no restart is under way (H2, H4)
+    kNeedsPowerOff,  // the same, and only switching the host off helps (H5)
+    kPortClosed,     // H7
+    kPortBlocked,
 };
-HB_VALUES(TroubleKind, kUnknown, kSlow)
+HB_VALUES(TroubleKind, kUnknown, kPortBlocked)
 
 }  // namespace hb

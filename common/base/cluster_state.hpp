@@ -167,6 +167,17 @@ struct Keeper {
     HB_FIELDS(Keeper, HB_F(generation), HB_F(step), HB_F(released))
 };
 
+// H7: what the nodes have learned about the TCP ports of a group. Of two values, the one with more
+// resets counts; equal ones are merged.
+struct LearnedPorts {
+    static constexpr std::size_t kMost = 16;
+
+    std::uint32_t resets = 0;
+    std::set<std::uint32_t> listened;
+    std::set<std::uint32_t> reached;  // from a node that did not run the group
+    HB_FIELDS(LearnedPorts, HB_F(resets), HB_F(listened, Most{kMost}), HB_F(reached, Most{kMost}))
+};
+
 // What a node says of one group. `bar`: "never again shall I start this group under a row of this
 // view with version <= bar, nor under any row of an earlier view".
 struct GroupReport {
@@ -198,12 +209,18 @@ struct GroupReport {
     // Fingerprints of its resources (L9). They are sent only while a peer has another haresources.
     std::vector<std::uint64_t> resources;
     TroubleKind trouble_kind{};
-    std::string last_failure;  // of a start here, until one succeeds or an admin cleans up
-    bool no_arp = false;       // it has addresses, and no peer can ask the network for any of them
-    std::string no_data;       // why the node's copy of the group's data cannot become primary
-    bool no_session = false;   // `no_carrier` is said because a routed address has no BGP session
-    Duration longest_stop{};   // on this node (L12); 0: none is known
+    std::string last_failure;   // of a start here, until one succeeds or an admin cleans up
+    bool no_arp = false;        // it has addresses, and no peer can ask the network for any of them
+    std::string no_data;        // why the node's copy of the group's data cannot become primary
+    bool no_session = false;    // `no_carrier` is said because a routed address has no BGP session
+    Duration longest_stop{};    // on this node (L12); 0: none is known
     bool is_regrouped = false;  // a member runs one of its resources in another group (L9)
+    std::string sick;           // H1: how the host fails its self-test, for people
+    std::string full_disk;      // H1: a directory that has no room left
+    bool has_stepped_aside = false;  // H3
+    bool no_route = false;           // H6
+    bool is_unsteady = false;        // H8: the group does not fail back to this node yet
+    LearnedPorts ports;
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(start_failed), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -212,7 +229,9 @@ struct GroupReport {
               HB_F(transition, OrNone{}), HB_F(ill, Shared{}), HB_F(unchecked),
               HB_F(gate_rule, Shared{}), HB_F(resources, Most{limits::kResourcesPerGroup}),
               HB_F(trouble_kind, OrUnknown{}), HB_F(last_failure, Shared{}), HB_F(no_arp),
-              HB_F(no_data, Shared{}), HB_F(no_session), HB_F(longest_stop), HB_F(is_regrouped))
+              HB_F(no_data, Shared{}), HB_F(no_session), HB_F(longest_stop), HB_F(is_regrouped),
+              HB_F(sick, Shared{}), HB_F(full_disk, Shared{}), HB_F(has_stepped_aside),
+              HB_F(no_route), HB_F(is_unsteady), HB_F(ports, OrNone{}))
 };
 
 // Topic `report`, by hb-resource.
@@ -237,10 +256,13 @@ struct Report {
     bool no_ping_answers = false;  // so this node would take nothing over (G7)
     std::vector<DataReport> data;
     RoutingReport routing;
+    bool tests_itself = false;      // H1; the releases before 0.3.0 do not
+    std::uint32_t lost_routes = 0;  // H6: 1 stands for IPv4, and 2 for IPv6
     HB_FIELDS(Report, HB_F(incarnation), HB_F(view), HB_F(standby), HB_F(leaving), HB_F(isolated),
               HB_F(thaws), HB_F(quorum_ignored), HB_F(fence_trouble, Shared{}), HB_F(haresources),
               HB_F(macs, Most{limits::kMacs}), HB_F(is_removing), HB_F(leftover, Shared{}),
               HB_F(no_ping_answers), HB_F(data, Most{limits::kDataSets}), HB_F(routing, OrNone{}),
+              HB_F(tests_itself), HB_F(lost_routes),
               HB_F(groups, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 

@@ -286,6 +286,13 @@ class Story {
                 add_remark(summary, fmt::format("the group will move back to {0} when the switch "
                                                 "port of {0} starts forwarding packets",
                                                 word.node->name));
+            if (r.is_unsteady && summary.state == GroupState::kRunning && row_ != nullptr &&
+                !row_->pinned)
+                add_remark(
+                    summary,
+                    fmt::format(
+                        "the group will move back when {} has been steady for the failback_delay",
+                        word.node->name));
             if (r.state == GroupState::kStopped && !r.trouble.empty())
                 add_remark(summary, fmt::format("on {}, {}", word.node->name, r.trouble));
             const bool is_said =
@@ -636,7 +643,9 @@ bool is_served(const GroupSummary& group) {
     if (group.state != GroupState::kRunning || !group.owner || group.unreachable) return false;
     const auto has_failed = [&](const GroupTroubleOn& trouble) {
         return trouble.node == group.owner &&
-               (trouble.kind == TroubleKind::kRestarting || trouble.kind == TroubleKind::kFailed);
+               (trouble.kind == TroubleKind::kRestarting || trouble.kind == TroubleKind::kFailed ||
+                trouble.kind == TroubleKind::kStalled ||
+                trouble.kind == TroubleKind::kNeedsPowerOff);
     };
     return !group.ill.contains(*group.owner) && std::ranges::none_of(group.troubles, has_failed);
 }

@@ -202,6 +202,7 @@ struct DataReport {
     std::optional<DataHistory> history;        // D23: while it neither serves nor receives
     std::optional<bool> is_empty;              // of good data: it holds nothing of a user
     std::string caution;                       // what a start would destroy; an admin has to agree
+    bool is_stalled = false;                   // H2: a test write on this primary is overdue
     HB_FIELDS(DataReport, HB_F(entry), HB_F(role, OrUnknown{}), HB_F(state, OrUnknown{}),
               HB_F(lineage, NameOrNone{limits::kDataWordBytes}),
               HB_F(token, NameOrNone{limits::kDataWordBytes}),
@@ -212,7 +213,7 @@ struct DataReport {
               HB_F(weakness, Sentence{limits::kDataProblemBytes}), HB_F(acknowledged),
               HB_F(history), HB_F(is_empty, YesOrNo{}),
               HB_F(caution, Sentence{limits::kDataProblemBytes}), HB_F(ends, OrNone{}),
-              HB_F(has_weak_key))
+              HB_F(has_weak_key), HB_F(is_stalled))
 };
 [[nodiscard]] const DataReport* find_report(const std::vector<DataReport>& reports,
                                             const DataName& name);

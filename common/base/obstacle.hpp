@@ -28,8 +28,12 @@ enum class Obstacle : std::uint8_t {
     kUnchecked,
     kNotReported,
     kRegrouped,
+    kSteppedAside,
+    kSick,
+    kFullDisk,
+    kNoRoute,
 };
-HB_VALUES(Obstacle, kUnknown, kRegrouped)
+HB_VALUES(Obstacle, kUnknown, kNoRoute)
 
 // What an obstacle does to the placement (T3, T4). Each effect is stronger than the one before it.
 enum class Hindrance : std::uint8_t {

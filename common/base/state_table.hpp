@@ -29,6 +29,7 @@ enum class StateFile : std::uint8_t {
     kRestarts,
     kCalls,
     kRehearsal,
+    kRoutes,
     kStandby,
 };
 
@@ -82,6 +83,7 @@ inline constexpr auto kStateTable = [] {
         {kRestarts, "restarts", kRestart},
         {kCalls, "calls", kRestart},
         {kRehearsal, "rehearsal", kRestart},
+        {kRoutes, "routes", kRestart},
         {kStandby, "standby", kCrash},
     });
 }();

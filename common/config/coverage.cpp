@@ -61,4 +61,11 @@ bool is_harmed_by_late_stop(const Group& group) {
            std::ranges::none_of(group.resources, is_address_type, &Resource::type);
 }
 
+bool has_shared_disk(const Group& group) {
+    return std::ranges::any_of(group.resources, [](const Resource& resource) {
+        return mounts_something(resource) || resource.type == "LVM" || resource.type == "Raid1" ||
+               resource.type == "drbddisk";
+    });
+}
+
 }  // namespace hb::config

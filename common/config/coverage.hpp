@@ -27,4 +27,7 @@ enum class Uncovered : std::uint8_t {
 // Whether a late stop does harm although the addresses are removed in time (L11).
 [[nodiscard]] bool is_harmed_by_late_stop(const Group& group);
 
+// Whether the group has a disk that only an orderly stop or a power-off releases (H5).
+[[nodiscard]] bool has_shared_disk(const Group& group);
+
 }  // namespace hb::config

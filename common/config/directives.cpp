@@ -518,6 +518,28 @@ constexpr auto kInEffect = std::to_array<Directive>({
              "agent gets SIGTERM and then SIGKILL, and the action is treated as failed. If you "
              "list resources, the timeout applies only to those resources. This directive is new "
              "in ha-suite."},
+    {.name = "sick_timeout",
+     .syntax = "TIME",
+     .form = value<&Settings::sick_timeout>(),
+     .shortest = 3s,
+     .on_reload = takes_effect(),
+     .help = "How long a group must fail on a host that also fails its self-test, before that "
+             "node kills the group and leaves it to a fit node (docs/sick-hosts.md). This "
+             "directive is new in ha-suite."},
+    {.name = "learn_ports",
+     .syntax = "on|off",
+     .form = value<&Settings::learn_ports>(),
+     .on_reload = takes_effect(),
+     .help = "Whether the suite learns the TCP ports of each group, and reports a port that is "
+             "closed or blocked later. No group moves for this reason. This directive is new in "
+             "ha-suite."},
+    {.name = "failback_delay",
+     .syntax = "TIME",
+     .form = value<&Settings::failback_delay>(),
+     .on_reload = takes_effect(),
+     .help = "How long a node must be steady after a pause, a network cut or a failed self-test, "
+             "before groups fail back to it. There is no delay after a restart. This directive "
+             "is new in ha-suite."},
     {.name = "failback_window",
      .syntax = "HH:MM-HH:MM...",
      .form = lines(&HaCfParser::take_failback_window, print_failback_window),

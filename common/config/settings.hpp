@@ -342,13 +342,16 @@ struct Settings {
     // What a node rests on when another falls silent (G5, G7, L2, L4).
     std::optional<bool> quorum;      // as written; none: as the number of nodes says
     Duration handover{};             // T: takers wait this much longer
+    Duration sick_timeout{30s};      // H3
+    Duration failback_delay{60s};    // H8
+    bool learn_ports = true;         // H7
     std::string watchdog;            // the device of this node; empty: none
     bool watchdog_evidence = false;  // every node has one: it resets a node that could not let go
-    std::optional<WitnessHost> witness;   // of two nodes (Q1)
-    std::string bgp_socket;               // empty: the usual ones of BIRD and FRR
+    std::optional<WitnessHost> witness;      // of two nodes (Q1)
+    std::string bgp_socket;                  // empty: the usual ones of BIRD and FRR
     std::vector<std::string> bgp_neighbors;  // whose sessions count; empty: all
-    std::vector<MacAddress> gate_ignore;  // they answer for addresses of others: no holders (G8)
-    std::string logfile;                  // empty: none
+    std::vector<MacAddress> gate_ignore;     // they answer for addresses of others: no holders (G8)
+    std::string logfile;                     // empty: none
     std::string debugfile;
     std::string logfacility;         // empty: not given
     bool classic_log_lines = false;  // of log files; `syslogmsgfmt off`
@@ -377,7 +380,8 @@ struct Settings {
               HB_F(health, Most{limits::kHealthChecks}), HB_F(status_pages, Most{kFileLines}),
               HB_F(pings, Most{limits::kPingNodes}),
               HB_F_AS(isolation_stop, isolation_keep, Inverted{}), HB_F(quorum, YesOrNo{}),
-              HB_F(handover), HB_F(watchdog, Bytes{kWordBytes}), HB_F(watchdog_evidence),
+              HB_F(handover), HB_F(sick_timeout), HB_F(failback_delay), HB_F(learn_ports),
+              HB_F(watchdog, Bytes{kWordBytes}), HB_F(watchdog_evidence),
               HB_F(bgp_socket, Bytes{kWordBytes}),
               HB_F(bgp_neighbors, Most{kFileLines}, Bytes{kWordBytes}), HB_F(witness),
               HB_F(gate_ignore, Most{kFileLines}), HB_F(logfile, Bytes{kWordBytes}),

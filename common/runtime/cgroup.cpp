@@ -115,7 +115,7 @@ Result<std::shared_ptr<Cgroup>> Cgroup::make(const std::string& path) {
 Result<std::shared_ptr<Cgroup>> Cgroup::open(const std::string& path) {
     UniqueFd fd(::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
     if (!fd) return failure(path + ": " + std::strerror(errno));
-    struct statfs what {};
+    struct statfs what{};
     if (::fstatfs(fd.get(), &what) != 0) return failure(path + ": " + std::strerror(errno));
     if (what.f_type != CGROUP2_SUPER_MAGIC) return failure(path + ": not a cgroup2 file system");
     return std::shared_ptr<Cgroup>(new Cgroup(path, std::move(fd)));
@@ -136,6 +136,15 @@ std::string Cgroup::read(const char* file) const {
 
 bool Cgroup::is_empty() const {
     return read("cgroup.events").find("populated 1") == std::string::npos;
+}
+
+std::vector<pid_t> Cgroup::threads() const {
+    return numbers(read("cgroup.threads"));
+}
+
+std::uint64_t Cgroup::id() const {
+    struct stat found{};
+    return ::fstat(fd_.get(), &found) == 0 ? found.st_ino : 0;
 }
 
 void Cgroup::kill() const noexcept {

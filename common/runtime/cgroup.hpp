@@ -8,6 +8,7 @@
 
 #include <sys/types.h>
 
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -38,6 +39,10 @@ class Cgroup {
 
     // No process lives in it or below. True as well when it is gone.
     [[nodiscard]] bool is_empty() const;
+    // The threads in it, not those of the groups below.
+    [[nodiscard]] std::vector<pid_t> threads() const;
+    // The number by which the kernel names it to sockets.
+    [[nodiscard]] std::uint64_t id() const;
     // SIGKILL to all that is in it or below, born meanwhile included.
     void kill() const noexcept;
     [[nodiscard]] Result<void> add(pid_t pid) const;

@@ -20,6 +20,8 @@ class GroupSearch {
     void run() {
         for (const GroupTroubleOn& trouble : group_.troubles)
             look_at(trouble);
+        for (const ObstacleOn& obstacle : group_.obstacles)
+            look_at_host(obstacle);
         if (group_.maintenance || !runs_or_will()) return;
         if (group_.state == GroupState::kRunning) look_at_service();
         for (std::size_t r = 0; r < status_.nodes.size(); ++r)
@@ -278,11 +280,52 @@ class GroupSearch {
                     "not-monitored", text,
                     fmt::format("stop the resource by hand, then run 'hactl cleanup {1}' on {0}",
                                 node, shown_));
+            case TroubleKind::kStalled:
+                return outage(
+                    "group-stalled", text,
+                    fmt::format("on {}, look for the cause with 'dmesg' and in the service's log",
+                                node));
+            case TroubleKind::kNeedsPowerOff:
+                return outage(
+                    "group-stalled", text,
+                    fmt::format("switch {} off, so that another node can take over", node));
+            case TroubleKind::kPortClosed:
+                return warn("port-closed", text,
+                            fmt::format("repair the service on {}. If the port was given up on "
+                                        "purpose, run 'hactl cleanup {}'",
+                                        node, shown_));
+            case TroubleKind::kPortBlocked:
+                return warn("port-blocked", text,
+                            fmt::format("open the port in the firewall of {}. If it is closed only "
+                                        "to {}, run 'hactl cleanup {}'",
+                                        owner_name(), node, shown_));
             case TroubleKind::kConflict:
                 return outage("address-conflict", text,
                               "find the host with that MAC address, and remove the conflicting IP "
                               "address from it");
         }
+    }
+
+    // All groups of a node report these, and the node gets one finding of each kind.
+    void look_at_host(const ObstacleOn& obstacle) {
+        const std::string& node = name(obstacle.node);
+        const auto add = [&](const char* id, const char* advice) {
+            const auto is_same = [&](const Problem& p) { return p.id == id && p.about == node; };
+            if (std::ranges::any_of(out_, is_same)) return;
+            out_.push_back({id, node,
+                            fmt::format("{} {}{}{}", node, to_string(obstacle.kind),
+                                        obstacle.detail.empty() ? "" : ": ", obstacle.detail),
+                            fmt::format("on {}, {}", node, advice)});
+        };
+        if (obstacle.kind == Obstacle::kSick)
+            add("host-sick",
+                "look for the cause with 'dmesg'. The node recovers by itself once the host works "
+                "again");
+        if (obstacle.kind == Obstacle::kFullDisk) add("disk-full", "make room on that disk");
+        if (obstacle.kind == Obstacle::kNoRoute)
+            add("no-route",
+                "restore the route. If it was removed on purpose, run 'hactl cleanup' where it was "
+                "removed");
     }
 
     // ---- would this node take it over?

@@ -323,6 +323,7 @@ void CommCore::Impl::take(const ResourceHere&, MonoTime now, Out& out) {
 
 void CommCore::Impl::take(const ipc::Watch& watch, MonoTime now, Out& out) {
     std::vector<AddressAction> actions;
+    silent_until = watch.silent_until.value_or(kNever);
     addresses.watch(watch, now, actions);
     pass_on(actions, now, out);
 }

@@ -457,6 +457,7 @@ void CommCore::Impl::transmit(MonoTime now, Out& out) {
                                    timer.repeat_interval(), now);
     times.sent(frame.header.sequence, now);
     timer.sent(now, !frame.body.topics.empty());
+    if (now < silent_until) return;  // to every rule, this frame was lost on its way
     ++stats.sent;
     if (witness)
         out.emplace_back(SendToWitness{frame.header, witness->frame(settings.deadtime, now)});

@@ -175,6 +175,7 @@ struct CommCore::Impl {
     LinkFigures figures;
     LinkLosses losses;
     LinkSilence silence;
+    MonoTime silent_until = kNever;  // D25
     MonoTime measure_next{};
     AddressWatch addresses;
     IgnoredAnswers ignored;

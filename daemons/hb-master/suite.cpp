@@ -61,6 +61,7 @@ ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
                      .config_dir = prepared.options.config_dir,
                      .run_dir = prepared.options.run_dir,
                      .cgroup_tree = prepared.cgroup_tree,
+                     .state_dir = prepared.options.state_dir,
                      .lookers = prepared.lookers,
                      .suite_age = runtime::now() - began};
     memory.fill(setup, program);

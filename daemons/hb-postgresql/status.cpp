@@ -205,8 +205,12 @@ std::string acknowledged_line(const DataHistory& history, Lsn confirmed) {
 
 std::string volume_lines(const Instance& instance) {
     if (instance.data.empty()) return "";
-    return fmt::format("contract=2\nvolume={}\n",
-                       plain_text(mount_point_of(instance.data).string(), 1000));
+    auto text = fmt::format("contract=2\nvolume={}\n",
+                            plain_text(mount_point_of(instance.data).string(), 1000));
+    std::error_code missing;
+    if (const auto log = std::filesystem::canonical(instance.data / "pg_wal", missing); !missing)
+        text += fmt::format("log_volume={}\n", plain_text(mount_point_of(log).string(), 1000));
+    return text;
 }
 
 // The lines by which the suite tells this copy from an earlier one.

@@ -28,7 +28,8 @@ std::unique_ptr<skeleton::Daemon> make_daemon(skeleton::Process& process, const 
                                         .run_dir = setup.run_dir,
                                         .directories = config::agent_directories(setup.config_dir),
                                         .cgroup_tree = setup.cgroup_tree,
-                                        .retired = retired},
+                                        .retired = retired,
+                                        .state_dir = setup.state_dir},
                                        std::move(callbacks));
         if (!agents) throw std::runtime_error(agents.error().text);
         return std::move(*agents);

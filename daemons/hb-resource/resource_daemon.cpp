@@ -9,6 +9,7 @@
 #include "common/base/overloaded.hpp"
 #include "common/base/watchdog_times.hpp"
 #include "common/config/address_spec.hpp"
+#include "common/config/coverage.hpp"
 #include "common/config/regroup.hpp"
 
 namespace hb::resource {
@@ -31,7 +32,7 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
     for (const config::Group& group : settings.groups)
         result.groups.push_back({group.name, group.preferred, group.label,
                                  config::resource_fingerprints(group),
-                                 config::routed_addresses(group)});
+                                 config::routed_addresses(group), config::has_shared_disk(group)});
     for (const config::Group& group : retired)
         result.retired.push_back({group.name, group.preferred, group.label});
     result.haresources = config::groups_fingerprint(settings);
@@ -92,7 +93,11 @@ GroupAgents::Callbacks ResourceDaemon::callbacks() {
         .on_data_cancelled =
             [this](std::uint64_t id) noexcept { handle(DataOperationCancelled{id}); },
         .on_driver_done = [this](const DriverDone& done) noexcept { handle(done); },
-        .on_bgp = [this](const BgpState& state) noexcept { handle(state); }};
+        .on_bgp = [this](const BgpState& state) noexcept { handle(state); },
+        .on_finding =
+            [this](const HostFinding& finding) noexcept {
+                std::visit([this](const auto& m) { handle(m); }, finding);
+            }};
 }
 
 void ResourceDaemon::say_what_was_found() {
@@ -148,8 +153,13 @@ void ResourceDaemon::on_message(Program, ipc::Message message) noexcept {
 
 // The core comes first: a group that it stops is not restarted.
 void ResourceDaemon::from_health(const ipc::GroupsHealth& health) {
+    failed_checks_ = health.failed;
     handle(health);
-    for (const ipc::RunFailed& failure : health.failed)
+    pass_on_failed_checks();
+}
+
+void ResourceDaemon::pass_on_failed_checks() {
+    for (const ipc::RunFailed& failure : failed_checks_)
         agents_->check_failed(failure);
 }
 
@@ -277,6 +287,13 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](EndStart& m) { agents_->end_start(m.group); },
             [&](RemoveAddresses& m) { agents_->remove_addresses(m.group); },
             [&](AskGroup& m) { agents_->ask(m.group); },
+            [&](KillGroup& m) { agents_->kill(m.group); },
+            [&](HoldRestarts& m) {
+                agents_->hold_restarts(m.group, m.on);
+                if (!m.on) pass_on_failed_checks();
+            },
+            [&](TestPlan& m) { agents_->plan_tests(m); },
+            [&](RememberRoutes& m) { agents_->remember_routes(m.families); },
             [&](GroupReleased& m) {
                 agents_->release(m.group);
                 known_.released(m.group);

@@ -53,6 +53,7 @@ enum class Role : std::uint8_t {
     kBgp,
     kDriver,
     kFinish,
+    kSelfTest,
 };
 
 enum class RunsAs : std::uint8_t {
@@ -122,6 +123,8 @@ inline constexpr auto kProgramTable = [] {
         {Role::kBgp, "hb-bgp", kReader, 0, true, Filter::kChannels, kNone},
         {Role::kDriver, "drivers of replicated data", kRoot, kAll, false, kOpen, kAdmin},
         {Role::kFinish, "hb-finish", kRoot, kAll, false, kOpen, kAdmin},
+        {Role::kSelfTest, "hb-selftest", kRoot, capabilities({CAP_DAC_OVERRIDE}), true, kOpen,
+         kAdmin},
     });
 }();
 

@@ -27,9 +27,11 @@ struct Watch {
     // No address can be taken before: until shortly before it is enough to ask now and then.
     // Switches shut ports for more than some 15 ARP packets a second. kNever: at any moment.
     MonoTime decided_from = kNever;
+    // D25: until then, neither the peers nor the witness get a frame.
+    std::optional<MonoTime> silent_until = {};
     HB_MESSAGE(Watch, watch, HB_F(claims, Most{limits::kAddresses}),
                HB_F(probes, Most{limits::kAddresses}), HB_F(switched_off, Most{limits::kMacs}),
-               HB_F(decided_from, Undecided{}))
+               HB_F(decided_from, Undecided{}), HB_F(silent_until))
 };
 using ResourceToComm = std::variant<Watch>;
 

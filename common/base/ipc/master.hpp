@@ -54,6 +54,7 @@ struct Setup {
     std::string config_dir;  // /etc/ha.d
     std::string run_dir;
     std::string cgroup_tree;  // for resource operations; empty: none can be made
+    std::string state_dir;    // for the self-test; empty: there is none
     Lookers lookers;
     // hb-comm only: the highest generation seen of each peer, and the keys.
     std::map<NodeId, std::uint64_t> known_generations;
@@ -71,13 +72,14 @@ struct Setup {
     bool has_weak_key = false;             // the key from which that password comes
     bool is_changing = false;        // hb-resource only: every group begins in maintenance (N2)
     std::uint64_t route_serial = 0;  // hb-resource only: the highest that this host has known (R3)
-    std::map<GroupName, Duration> stop_times = {};  // hb-resource only (L12)
-    std::vector<DataMark> data_marks = {};          // hb-resource only
+    std::map<GroupName, Duration> stop_times = {};   // hb-resource only (L12)
+    std::vector<DataMark> data_marks = {};           // hb-resource only
     std::vector<std::uint64_t> untried_checks = {};  // hb-health only: these have never passed
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
-              HB_F(cgroup_tree, NameOrNone{kPathBytes}), HB_F(lookers, Spread{}),
+              HB_F(cgroup_tree, NameOrNone{kPathBytes}), HB_F(state_dir, NameOrNone{kPathBytes}),
+              HB_F(lookers, Spread{}),
               HB_F(known_generations, Most{limits::kNodes}, Given{}, Given{}), HB_F(keys),
               HB_F(pings_known), HB_F(witness_word, Spread{}), HB_F(files, OrNone{}),
               HB_F(suite_age), HB_F(digests, Spread{}), HB_F(witness_address),

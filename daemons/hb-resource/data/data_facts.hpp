@@ -10,6 +10,7 @@
 
 #include "common/base/data_record.hpp"
 #include "common/config/data_spec.hpp"
+#include "daemons/hb-resource/host/findings.hpp"
 
 namespace hb::resource {
 
@@ -49,6 +50,9 @@ struct DataFacts {
     bool is_cut_off = false;  // this node has lost its majority, or is isolated
     bool witness_counts = false;
     MonoTime address_answered = kNever;  // by another host, for an address of the group
+    TestPace pace{};
+    bool host_is_doubted = false;    // H1
+    bool has_stepped_aside = false;  // H3, and no process of the group can run any more
 
     [[nodiscard]] const DataRecord& record() const { return entry.record; }
     [[nodiscard]] bool is_member() const { return entry.is_member(self); }

@@ -8,6 +8,7 @@
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "common/base/ipc/data.hpp"
@@ -48,6 +49,11 @@ class DataSet {
     }
     // D19: a mirror can do without a record for a while.
     [[nodiscard]] virtual bool goes_by_record(const DataFacts& /*facts*/) const { return true; }
+    // H2: a test write is due, and has not passed.
+    [[nodiscard]] virtual bool commits_wait() const { return false; }
+    // H1: the mount points of the copy. They are worth a test while it `is_struggling`.
+    [[nodiscard]] virtual std::set<std::string> volumes() const { return {}; }
+    [[nodiscard]] virtual bool is_struggling() const { return false; }
     [[nodiscard]] virtual bool knows_copy() const = 0;
     [[nodiscard]] virtual bool is_owner() const = 0;
     // This node is leaving, and has done what it can for the data before it goes.

@@ -55,6 +55,7 @@ void DatabaseSet::take(const DriverDone& done, const DataFacts& facts, DataOutpu
     if (verb == Verb::kStatus) return take_status(*ended, facts, out);
     if (primary_) primary_->ended(*ended, facts.now);
     replica_.ended(*ended, facts.now);
+    if (verb == Verb::kProbe && ended->ok()) commits_.test_passed(facts.pace, facts.now);
     if (ended->was_cancelled) return;
     if (verb == Verb::kDiscard) has_discarded_ = true;
     if (verb == Verb::kRejoin && ended->ok()) check_.forget_volume();
@@ -83,6 +84,10 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
         primary_.emplace(status.token);
     }
     check_.see_status(facts);
+    if (status.data == CopyState::kGood) {
+        volumes_ = {status.volume, status.log_volume};
+        std::erase_if(volumes_, [](const std::string& path) { return !path.starts_with('/'); });
+    }
     replica_.see(status, facts.spec.patience, facts.now);
     if (serves()) {
         if (primary_->was_overridden(status))
@@ -93,6 +98,7 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
                             facts.spec.name),
                 out);
         primary_->see(status, facts.now);
+        commits_.see(status.acknowledged, facts.pace, facts.now);
         return operations_.answer(Operation::kStatus, kRunning, "", out);
     }
     if (!is_owner_) return;
@@ -112,6 +118,18 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
 bool DatabaseSet::serves() const {
     return primary_ && copy_.status().role == DataRole::kPrimary &&
            copy_.status().token == primary_->token();
+}
+
+// A test write that has failed is repeated, because its failure stays in the status until then.
+bool DatabaseSet::wants_probe(const DataFacts& facts) const {
+    return serves() && !facts.in_maintenance && !facts.is_leaving && !facts.is_stopping &&
+           (facts.now >= commits_.test_due() || copy_.has_failed(Verb::kProbe));
+}
+
+bool DatabaseSet::is_struggling() const {
+    return commits_.waits_since() || !operations_.is_empty() || copy_.has_failed_status() ||
+           copy_.has_failed(Verb::kPromote) || copy_.has_failed(Verb::kDemote) ||
+           (is_owner_ && !serves());
 }
 
 // A database that no record is about is not touched, and neither is one that would lose by it.
@@ -175,8 +193,11 @@ OwnStanding DatabaseSet::standing(const DataFacts& facts) const {
     return {.state = state,
             .lineage = copy_.status().lineage,
             .is_owner = is_owner_,
-            .is_primary = is_owner_ ? serves() : copy_.may_be_primary() && is_ours(facts),
-            .wants_drop = serves() && primary_->wants_drop(facts),
+            .is_primary =
+                is_owner_ ? serves()
+                          : copy_.may_be_primary() && is_ours(facts) && !facts.has_stepped_aside,
+            // D25: the fault may be this node's own, and the replica's promise would bind it.
+            .wants_drop = serves() && primary_->wants_drop(facts) && !facts.host_is_doubted,
             .wants_new_copy = !is_owner_ && !facts.is_leaving && !facts.in_maintenance &&
                               replica_.wants_new_copy(facts, copy_),
             .candidate = serves() ? primary_->confirmed_candidate() : std::nullopt,
@@ -244,8 +265,10 @@ std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) con
             return action;
         // The copy may have been promoted before it could discard as a replica.
         const bool has_two_copies = facts.record().set.size() == 2 && !primary_->is_blocked(facts);
-        return has_two_copies && !has_discarded_ && !facts.is_leaving
-                   ? std::optional(DriverAction{Verb::kDiscard})
+        if (has_two_copies && !has_discarded_ && !facts.is_leaving)
+            return DriverAction{Verb::kDiscard};
+        return wants_probe(facts) && !primary_->is_blocked(facts)
+                   ? std::optional(DriverAction{Verb::kProbe})
                    : std::nullopt;
     }
     if (is_owner_) {
@@ -259,6 +282,7 @@ std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) con
                             .name = *name,
                             .admission = peer_ends_.admission(facts)};
     }
+    if (facts.has_stepped_aside && !facts.is_leaving) return std::nullopt;
     if (facts.in_maintenance && !facts.is_dismissed) return action_in_maintenance(facts);
     if (facts.is_leaving)
         return may_stop_replica(facts) && !has_left(facts)
@@ -379,6 +403,11 @@ void DatabaseSet::act(const DataFacts& facts, DataOutput& out) {
                out);
     answer_start(facts, out);
     answer_the_rest(facts, out);
+    // The wait counts also if another call hangs in front of the test write. Discarding a large
+    // copy is the only call that may take long.
+    if (!serves() || facts.in_maintenance) commits_ = {};
+    if (wants_probe(facts) && facts.now >= commits_.test_due() && !copy_.runs(Verb::kDiscard))
+        commits_.test_begins(facts.now);
     if (const DriverAction* const running = copy_.running()) {
         if (must_cancel(*running, facts)) copy_.cancel(out);
     } else if (const std::optional<DriverAction> action = next_action(facts)) {
@@ -427,15 +456,20 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
         report.host = copy_.host();
         report.is_blocked = facts.has_view && primary_->is_blocked(facts);
         report.lags = primary_->lags(facts);
+        report.is_stalled =
+            commits_.waits_since().value_or(kForever) <= facts.now - facts.pace.interval;
     } else if (own.state == CopyState::kAhead) {
         if (const DataPeer* const primary = facts.primary()) report.token = primary->report->token;
     } else {
         report.token = replica_.followed_token();
     }
+    // The driver may hang with its disk, and then its last word is out of date.
+    if (facts.has_stepped_aside && report.role == DataRole::kPrimary)
+        report.role = DataRole::kStopped;
     const bool is_usable = own.state == CopyState::kGood || own.state == CopyState::kUnknown;
     const bool is_resting = facts.in_maintenance && status.role == DataRole::kStopped;
     report.is_down =
-        facts.is_leaving ||
+        facts.is_leaving || facts.has_stepped_aside ||
         (!is_owner_ && (!is_usable || is_resting || own.is_held || replica_.has_failed(facts) ||
                         (facts.record().names(self_) && !facts.is_member())));
     return report;
@@ -447,6 +481,7 @@ MonoTime DatabaseSet::next_deadline(const config::DataSpec& spec, MonoTime from)
     if (primary_) next.at(primary_->next_deadline(spec, from));
     if (leaves_until_) next.at(*leaves_until_);
     next.at(operations_.next_deadline(from));
+    next.at(commits_.test_due());
     return next.get();
 }
 

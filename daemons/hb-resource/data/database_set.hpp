@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "daemons/hb-resource/data/commit_watch.hpp"
 #include "daemons/hb-resource/data/data_set.hpp"
 #include "daemons/hb-resource/data/local_copy.hpp"
 #include "daemons/hb-resource/data/peer_ends.hpp"
@@ -36,6 +37,9 @@ class DatabaseSet final : public DataSet {
     [[nodiscard]] std::string unfit(const DataFacts& facts) const override;
     [[nodiscard]] std::string start_waits(const DataFacts& facts) const override;
     [[nodiscard]] std::optional<Kinship> beside_partner(const DataFacts& facts) const override;
+    [[nodiscard]] bool commits_wait() const override { return commits_.waits_since().has_value(); }
+    [[nodiscard]] std::set<std::string> volumes() const override { return volumes_; }
+    [[nodiscard]] bool is_struggling() const override;
     [[nodiscard]] bool knows_copy() const override { return copy_.is_known(); }
     [[nodiscard]] bool is_owner() const override { return is_owner_; }
     [[nodiscard]] bool has_left(const DataFacts& facts) const override;
@@ -48,6 +52,7 @@ class DatabaseSet final : public DataSet {
   private:
     [[nodiscard]] OwnStanding standing(const DataFacts& facts) const;
     [[nodiscard]] bool serves() const;
+    [[nodiscard]] bool wants_probe(const DataFacts& facts) const;
     [[nodiscard]] bool is_ours(const DataFacts& facts) const;
     [[nodiscard]] bool must_demote(const DataFacts& facts) const;
     [[nodiscard]] bool may_stop_replica(const DataFacts& facts) const;
@@ -66,6 +71,8 @@ class DatabaseSet final : public DataSet {
     std::optional<PrimarySide> primary_;  // from before a promotion until the demotion
     ReplicaSide replica_{check_};
     PeerEnds peer_ends_;
+    CommitWatch commits_;
+    std::set<std::string> volumes_;  // as last known: a failing disk may hide them
     DataOperations operations_;
     bool is_owner_ = false;
     bool has_looked_ = false;     // a primary that an earlier life has left was taken over

@@ -71,6 +71,7 @@ void read_copy_line(std::string_view key, std::string_view value,
     if (key == "end" && number && !timelines.empty()) status.history = {timelines, *number};
     if (key == "acknowledged") status.acknowledged = parse_data_position(value);
     if (key == "volume") status.volume = plain_text(value, DataMark::kVolumeBytes);
+    if (key == "log_volume") status.log_volume = plain_text(value, DataMark::kVolumeBytes);
     if (key == "hold") status.is_held = value == "yes";
     if (key == "caution") status.caution = plain_text(value, limits::kDataProblemBytes);
 }

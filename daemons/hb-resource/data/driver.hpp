@@ -117,6 +117,7 @@ struct DriverStatus {
     std::optional<DataHistory> history;  // has a timeline
     std::optional<DataPosition> acknowledged;
     std::string volume;
+    std::string log_volume;
     bool is_held = false;
     std::string caution;
     // Only a mirror has these.

@@ -18,6 +18,7 @@ namespace {
 // Names that are taken are of a predecessor: services that it had not moved yet.
 constexpr int kMostTries = 1000;
 constexpr int kMostMoves = 10;
+constexpr std::size_t kMostOrigins = 32;
 
 }  // namespace
 
@@ -50,12 +51,19 @@ CallCgroups::Place CallCgroups::make() {
     return {};
 }
 
+// Every user can list the control groups.
+std::string CallCgroups::path_of(std::string_view group) const {
+    return tree_.empty() ? "" : runtime::group_cgroup(tree_, log::without_secret_values(group));
+}
+
+std::deque<std::uint64_t> CallCgroups::origins_of(std::string_view group) const {
+    const auto found = origins_.find(path_of(group));
+    return found == origins_.end() ? std::deque<std::uint64_t>() : found->second;
+}
+
 // A process that is just exiting can be neither moved nor left behind, so it gets more chances.
 void CallCgroups::settle(const Place& place, std::string_view group) {
-    // Every user can list the control groups.
-    if (place.cgroup)
-        unsettled_.push_back(
-            {place.cgroup, runtime::group_cgroup(tree_, log::without_secret_values(group))});
+    if (place.cgroup) unsettled_.push_back({place.cgroup, path_of(group)});
     std::erase_if(unsettled_, [this](Unsettled& call) {
         const bool is_moved = move_to_group(call);
         if (!is_moved && ++call.tries < kMostMoves) return false;
@@ -70,6 +78,9 @@ void CallCgroups::settle(const Place& place, std::string_view group) {
 
 bool CallCgroups::move_to_group(const Unsettled& call) {
     if (call.from->is_empty()) return true;
+    std::deque<std::uint64_t>& origins = origins_[call.to];
+    origins.push_back(call.from->id());
+    if (origins.size() > kMostOrigins) origins.pop_front();
     auto own = runtime::Cgroup::make(call.to);
     if (!own) own = runtime::Cgroup::open(call.to);
     if (!own) complain(own.error().text);

@@ -6,7 +6,9 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <functional>
+#include <map>
 #include <memory>
 #include <string>
 #include <string_view>
@@ -31,6 +33,12 @@ class CallCgroups {
     // The call has finished: what it left running moves to the group's own, and what is empty goes.
     void settle(const Place& place, std::string_view group);
 
+    // Of the group's own control group; empty if there is no tree.
+    [[nodiscard]] std::string path_of(std::string_view group) const;
+    // A socket keeps the id of the control group in which it was made. These are the ids of the
+    // group's latest calls that have left processes behind.
+    [[nodiscard]] std::deque<std::uint64_t> origins_of(std::string_view group) const;
+
   private:
     struct Unsettled {
         std::shared_ptr<runtime::Cgroup> from;
@@ -44,6 +52,7 @@ class CallCgroups {
     std::string tree_;
     OnEvent on_event_;
     std::vector<Unsettled> unsettled_;
+    std::map<std::string, std::deque<std::uint64_t>> origins_;  // by path_of()
     std::uint32_t last_ = 0;
     bool has_complained_ = false;
 };

@@ -90,6 +90,35 @@ void GroupAgents::remove_addresses(const GroupName& group) {
     carry_out(actions);
 }
 
+void GroupAgents::kill(const GroupName& group) {
+    Group& known = groups_.at(group);
+    if (known.runner->is_stopped()) return;
+    known.is_killed = true;
+    if (known.runner->idle()) return stop(group);  // an earlier stop has failed
+    for (const auto& [id, caller] : std::map(callers_))
+        if (caller.group == group) overtake(id);
+}
+
+void GroupAgents::overtake(std::uint64_t id) {
+    Caller caller = callers_.at(id);
+    if (caller.of_copy || caller.is_kill || !can_kill(caller.group, caller.resource)) return;
+    callers_.erase(id);
+    if (waiting_.erase(id) == 0) unheeded_.emplace(id, caller.group);
+    caller.is_kill = true;
+    const std::uint64_t instead = next_id_++;
+    callers_.emplace(instead, caller);
+    if (caller.operation == Operation::kStop)
+        return kill_processes(instead, caller.group, caller.resource);
+    cancel(id);
+    answer({instead, OperationDone::Outcome::kUnknown, "the operation was cancelled"});
+}
+
+void GroupAgents::hold_restarts(const GroupName& group, bool on) {
+    std::vector<RunnerAction> actions;
+    groups_.at(group).runner->hold_restarts(on, clock_.now(), actions);
+    carry_out(actions);
+}
+
 void GroupAgents::ask(const GroupName& group) {
     suspend_copies(group);
     std::vector<RunnerAction> actions;
@@ -309,6 +338,7 @@ void GroupAgents::carry_out(std::vector<RunnerAction>& actions, bool of_copies) 
         } else if (const auto* done = std::get_if<GroupDone>(&action)) {
             const GroupRunner& runner = *groups_.at(done->group).runner;
             copies_.stands(done->group, runner.is_stopped(), clock_.now());
+            groups_.at(done->group).is_killed = false;
             // Found running or started: from now on it is kept so. Here and not later: the next
             // word may be a stop.
             if (done->answer == GroupAnswer::kRunning && !runner.left_alone())
@@ -331,9 +361,9 @@ void GroupAgents::carry_out(std::vector<RunnerAction>& actions, bool of_copies) 
 void GroupAgents::call(const RunOperation& operation) {
     const std::uint64_t id = next_id_++;
     const RunnerSettings& settings = groups_.at(operation.group).runner->settings();
-    callers_.emplace(id,
-                     Caller{operation.group, operation.id, operation.of_copy, operation.operation,
-                            settings.resources.at(operation.resource).identity});
+    callers_.emplace(
+        id, Caller{operation.group, operation.id, operation.of_copy, operation.operation,
+                   settings.resources.at(operation.resource).identity, operation.resource});
     if (operation.operation == Operation::kStart)
         copies_.starts(operation.group, operation.resource);
     const RunnerResource& resource = settings.resources[operation.resource];
@@ -344,6 +374,7 @@ void GroupAgents::call(const RunOperation& operation) {
         waiting_.emplace(id, operation);
     else
         run(id, operation);
+    if (groups_.at(operation.group).is_killed && callers_.contains(id)) overtake(id);
 }
 
 bool GroupAgents::another_needs(const GroupName& group, const std::string& identity) const {
@@ -359,6 +390,9 @@ bool GroupAgents::another_needs(const GroupName& group, const std::string& ident
 // C3: else the stop of a copy would hit what the group has just started.
 bool GroupAgents::has_to_wait(std::uint64_t id) const {
     const Caller& caller = callers_.at(id);
+    const auto is_of_group = [&](const auto& call) { return call.second == caller.group; };
+    if (caller.operation == Operation::kStart && std::ranges::any_of(unheeded_, is_of_group))
+        return true;
     return !caller.of_copy && !dropped_.c3_waits &&
            copies_.is_stopping(caller.group, caller.identity);
 }
@@ -380,6 +414,7 @@ void GroupAgents::answer(OperationDone done) {
 
 void GroupAgents::hand_over(OperationDone done) {
     using Outcome = OperationDone::Outcome;
+    if (unheeded_.erase(done.id) > 0) return;
     const auto caller = callers_.extract(done.id);
     HB_ASSERT(!caller.empty());
     const Caller& who = caller.mapped();

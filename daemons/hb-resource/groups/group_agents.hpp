@@ -58,6 +58,8 @@ class GroupAgents {
         std::move_only_function<void(const DriverDone&) noexcept> on_driver_done;
         // While there are routed addresses: at the first answer and at every change. May be empty.
         std::move_only_function<void(const BgpState&) noexcept> on_bgp;
+        // What the tests of the host have found. Empty where there is no core.
+        std::move_only_function<void(const HostFinding&) noexcept> on_finding;
     };
     virtual ~GroupAgents() = default;
     GroupAgents(const GroupAgents&) = delete;
@@ -82,6 +84,12 @@ class GroupAgents {
     void end_start(const GroupName& group);
     // L11: its addresses do not wait for the resources that stop before them.
     void remove_addresses(const GroupName& group);
+    // H3: a resource that consists of processes counts as stopped once they are killed. Its
+    // ordinary stop goes on unheeded, and the next start waits for that.
+    void kill(const GroupName& group);
+    void hold_restarts(const GroupName& group, bool on);
+    virtual void plan_tests(const TestPlan& /*plan*/) {}
+    virtual void remember_routes(std::uint32_t /*families*/) {}
     void ask(const GroupName& group);
     virtual void announce(const GroupName& group) = 0;
     virtual void keep_announcing(bool /*on*/) {}
@@ -116,6 +124,12 @@ class GroupAgents {
     virtual void run(std::uint64_t id, const RunOperation& operation) = 0;
     // Ends a status or start call as soon as possible. The call is still answered.
     virtual void cancel(std::uint64_t id) = 0;
+    [[nodiscard]] virtual bool can_kill(const GroupName& /*group*/, std::size_t /*resource*/) {
+        return false;
+    }
+    // answer() follows, with this id, when none of the resource's processes can run again.
+    virtual void kill_processes(std::uint64_t /*id*/, const GroupName& /*group*/,
+                                std::size_t /*resource*/) {}
     // The group runs: from now on, notice when another program removes one of its resources.
     virtual void keep_running(const GroupName& /*group*/) {}
 
@@ -143,6 +157,7 @@ class GroupAgents {
         std::unique_ptr<GroupRunner> runner;
         std::vector<std::string> words;  // of its resources
         bool released = false;           // it is retired, and gone
+        bool is_killed = false;          // until its stop has ended
     };
     using News = std::variant<GroupDone, GroupTrouble>;
     struct Caller {  // of an operation under way
@@ -151,6 +166,8 @@ class GroupAgents {
         bool of_copy = false;
         Operation operation{};
         std::string identity;
+        std::size_t resource = 0;
+        bool is_kill = false;
     };
     void add(const config::Settings& settings, const config::Group& group);
     void change(const config::Settings& settings, const config::Group& to);
@@ -158,6 +175,7 @@ class GroupAgents {
     void suspend_copies(const GroupName& group);
     void carry_out(std::vector<RunnerAction>& actions, bool of_copies = false);
     void call(const RunOperation& operation);
+    void overtake(std::uint64_t id);
     void call_off(const CancelOperation& cancelled, bool of_copy);
     [[nodiscard]] bool another_needs(const GroupName& group, const std::string& identity) const;
     [[nodiscard]] bool has_to_wait(std::uint64_t id) const;
@@ -174,6 +192,7 @@ class GroupAgents {
     std::map<GroupName, Group> groups_;
     std::map<std::uint64_t, Caller> callers_;
     CopyWatch copies_;
+    std::map<std::uint64_t, GroupName> unheeded_;    // calls that a kill has overtaken
     std::map<std::uint64_t, RunOperation> waiting_;  // for the stop of a copy (C3), by our ids
     std::uint64_t next_id_ = 1;
     std::vector<OperationDone> answers_;  // with our ids, not given to runners yet

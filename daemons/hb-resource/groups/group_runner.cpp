@@ -360,7 +360,7 @@ void GroupRunner::stop_wave_ended(MonoTime now, std::vector<RunnerAction>& out) 
         step_.wave--;
         return call_wave(Operation::kStop, out);
     }
-    if (++step_.tries > settings_.stop_retries) {
+    if (!holds_restarts_ && ++step_.tries > settings_.stop_retries) {
         for (std::size_t resource : step_.failed)
             out.emplace_back(
                 Event{"resource-stop-failed",
@@ -445,11 +445,11 @@ void GroupRunner::health(std::size_t resource, const OperationDone& done, MonoTi
         case GroupMonitor::Verdict::kFailed:
             if (!left_alone_ && settings_.resources[resource].is_guarded)
                 return put_back(resource, now, out);
-            return left_alone_ ? only_say(resource, problem, now, out)
-                               : failed(resource, problem, now, out);
+            return left_alone_ || holds_restarts_ ? only_say(resource, problem, now, out)
+                                                  : failed(resource, problem, now, out);
         case GroupMonitor::Verdict::kStartFailed:
-            return left_alone_ ? only_say(resource, problem, now, out)
-                               : did_not_come_up(resource, problem, now, out);
+            return left_alone_ || holds_restarts_ ? only_say(resource, problem, now, out)
+                                                  : did_not_come_up(resource, problem, now, out);
     }
 }
 
@@ -542,7 +542,7 @@ bool GroupRunner::is_undecided() const {
 void GroupRunner::check_failed(MonoTime run, const std::string& why, MonoTime now,
                                std::vector<RunnerAction>& out) {
     const std::optional<Run> present = checked_run();
-    if (!present || present->began != run || settings_.resources.empty()) return;
+    if (!present || present->began != run || settings_.resources.empty() || holds_restarts_) return;
     if (phase_ == Phase::kPuttingBack)
         guard_.failed_check = why;
     else
@@ -613,7 +613,16 @@ bool GroupRunner::may_need(std::size_t resource) const {
 
 void GroupRunner::leave_alone(bool on, MonoTime now, std::vector<RunnerAction>& out) {
     left_alone_ = on;
-    if (on || ill_.empty()) return;
+    if (!on) judge_again(now, out);
+}
+
+void GroupRunner::hold_restarts(bool on, MonoTime now, std::vector<RunnerAction>& out) {
+    holds_restarts_ = on;
+    if (!on && std::exchange(has_held_restart_, false)) judge_again(now, out);
+}
+
+void GroupRunner::judge_again(MonoTime now, std::vector<RunnerAction>& out) {
+    if (ill_.empty()) return;
     for (const auto& [resource, how] : std::exchange(ill_, {}))
         if (monitor_.active()) monitor_.look_again(resource, now);
     out.emplace_back(GroupTrouble{settings_.group, ""});
@@ -625,12 +634,15 @@ void GroupRunner::only_say(std::size_t resource, const std::string& problem, Mon
     const std::string how = fmt::format("{} has failed ({})", word(resource), problem);
     if (const auto it = ill_.find(resource); it != ill_.end() && it->second == how) return;
     ill_[resource] = how;
+    has_held_restart_ = holds_restarts_;
     out.emplace_back(Event{
         "resource-failed",
         Level::kError,
-        how + " but will not be restarted, because its group is in maintenance",
+        how + (left_alone_ ? " but will not be restarted, because its group is in maintenance"
+                           : " and will be restarted when this host passes its self-test"),
         {{"HB_GROUP", settings_.group}, {"HB_RESOURCE", word(resource)}, {"HB_REASON", problem}}});
-    out.emplace_back(GroupTrouble{settings_.group, how, TroubleKind::kFailed});
+    out.emplace_back(GroupTrouble{settings_.group, how,
+                                  left_alone_ ? TroubleKind::kFailed : TroubleKind::kStalled});
 }
 
 void GroupRunner::well_again(std::size_t resource, std::vector<RunnerAction>& out) {

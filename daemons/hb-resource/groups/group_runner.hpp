@@ -166,6 +166,9 @@ class GroupRunner {
     // What is under way goes to its end.
     void leave_alone(bool on, MonoTime now, std::vector<RunnerAction>& out);
     [[nodiscard]] bool left_alone() const { return left_alone_; }
+    // H4: while the host is in doubt, a failed resource is only reported, and a failed stop is
+    // repeated without counting.
+    void hold_restarts(bool on, MonoTime now, std::vector<RunnerAction>& out);
     // Other times and counts of the same resources; what is under way keeps its own.
     void configure(RunnerSettings settings, MonoTime now, std::vector<RunnerAction>& out);
     // Other resources, while nothing is under way and nothing is left alone. `fresh`, by resource:
@@ -238,6 +241,7 @@ class GroupRunner {
                        std::vector<RunnerAction>& out);
     void only_say(std::size_t resource, const std::string& problem, MonoTime now,
                   std::vector<RunnerAction>& out);
+    void judge_again(MonoTime now, std::vector<RunnerAction>& out);
     void well_again(std::size_t resource, std::vector<RunnerAction>& out);
     void put_back(std::size_t resource, MonoTime now, std::vector<RunnerAction>& out);
     void put_back_ended(MonoTime now, std::vector<RunnerAction>& out);
@@ -311,6 +315,8 @@ class GroupRunner {
     bool ended_stopped_ = false;
     bool in_part_ = false;  // found so: what is right of the present wave may be up, too
     bool left_alone_ = false;
+    bool holds_restarts_ = false;
+    bool has_held_restart_ = false;
     std::map<std::size_t, std::string> ill_;  // what is wrong with resources that are not touched
     std::string problem_;       // the first thing that went wrong in a start or an ask
     std::string stop_problem_;  // in the latest try of a stop

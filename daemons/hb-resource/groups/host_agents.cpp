@@ -3,9 +3,14 @@
 #include <algorithm>
 #include <utility>
 
+#include "common/base/text.hpp"
+#include "common/config/data_spec.hpp"
 #include "common/config/script_environment.hpp"
+#include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/hb-resource/groups/restarts_file.hpp"
+#include "daemons/hb-resource/groups/run_files.hpp"
+#include "daemons/hb-resource/host/processes.hpp"
 
 namespace hb::resource {
 
@@ -13,6 +18,8 @@ namespace {
 
 // After a change of links or routes: they come in bursts.
 constexpr Duration kPlacesPause = 50ms;
+// In this time systemd gets the order to stop, so that it does not restart what is killed.
+constexpr Duration kBeforeKill = 250ms;
 
 GroupPlaces places_of(const GroupName& name,
                       const std::vector<std::shared_ptr<ResourceKind>>& resources) {
@@ -48,10 +55,20 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
              .on_change = [this](const HostChange& change) noexcept { notice(change); }}),
       ping_ways_(settings.pings),
       places_timer_(loop, [this]() noexcept { look_at_places(); }),
-      bgp_(loop, std::move(callbacks_.on_bgp)) {
+      bgp_(loop, std::move(callbacks_.on_bgp)),
+      kill_timer_(loop, [this]() noexcept { go_on_killing(); }) {
     bgp_.configure(settings);
     begin(settings, spec.retired);
     if (!spec.run_dir.empty()) recall_restarts(read_restarts(spec.run_dir));
+    const auto found = [this](const HostFinding& finding) {
+        if (const auto* tested = std::get_if<HostTested>(&finding))
+            host_.distrust_disk(tested->state.ailment >= Ailment::kLate);
+        callbacks_.on_finding(finding);
+    };
+    if (!spec.state_dir.empty())
+        tests_.emplace(loop, spec.state_dir,
+                       HostTests::Callbacks{
+                           found, [this](const GroupName& name) { return cgroups_of(name); }});
 }
 
 Result<std::unique_ptr<HostAgents>> HostAgents::open(runtime::EventLoop& loop,
@@ -85,6 +102,7 @@ void HostAgents::has_resources(const config::Group& group, const GroupName& whol
         if (same != known.end()) known.erase(same);
     }
     made.told_places.reset();
+    made.cgroups.clear();
 }
 
 RunnerSettings HostAgents::runner_settings(const config::Settings& settings,
@@ -135,6 +153,7 @@ void HostAgents::leave_alone(const GroupName& group, bool on) {
 }
 
 void HostAgents::keep_running(const GroupName& group) {
+    find_processes(group);
     const auto& resources = groups_.at(group).resources;
     for (std::size_t i = 0; i < resources.size(); i++)
         follow(resources[i]->keep_running(), group, i);
@@ -142,6 +161,60 @@ void HostAgents::keep_running(const GroupName& group) {
 
 void HostAgents::keep_restarts(const Restarts& all) {
     if (!spec_.run_dir.empty()) write_restarts(spec_.run_dir, all);
+}
+
+// ---- the processes of groups
+
+void HostAgents::plan_tests(const TestPlan& plan) {
+    if (tests_) tests_->plan(plan);
+}
+
+// Nothing tells which of two scripts a process belongs to. The other one may have done something
+// that no kill undoes. For a database it does not matter, because its replica can shut it out.
+void HostAgents::find_processes(const GroupName& name) {
+    Group& group = groups_.at(name);
+    std::vector<std::string> paths;
+    for (const auto& resource : group.resources)
+        paths.push_back(resource->cgroup(name));
+    for (std::size_t i = 0; i < paths.size(); i++)
+        if (!paths[i].empty() &&
+            (config::is_replicated(group.resources[i]->written()) ||
+             std::ranges::count(paths, paths[i]) == 1) &&
+            holds_whole_service(paths[i]))
+            group.cgroups[i] = paths[i];
+}
+
+GroupCgroups HostAgents::cgroups_of(const GroupName& name) {
+    const auto origins = host_.scripts().cgroups().origins_of(name);
+    GroupCgroups found{.of_services = {}, .of_sockets = {origins.begin(), origins.end()}};
+    std::string of_database;
+    for (const auto& resource : groups_.at(name).resources) {
+        const std::string path = resource->cgroup(name);
+        if (config::is_replicated(resource->written()) && !path.empty()) of_database = path;
+        if (!path.empty() && found.of_services.insert(path).second)
+            found.of_sockets.merge(cgroup_ids(path));
+    }
+    found.of_services.erase(of_database);
+    return found;
+}
+
+bool HostAgents::can_kill(const GroupName& group, std::size_t resource) {
+    find_processes(group);
+    return groups_.at(group).cgroups.contains(resource);
+}
+
+void HostAgents::kill_processes(std::uint64_t id, const GroupName& group, std::size_t resource) {
+    kills_[id] = groups_.at(group).cgroups.at(resource);
+    kill_timer_.arm(runtime::now() + kBeforeKill);
+}
+
+void HostAgents::go_on_killing() noexcept {
+    std::erase_if(kills_, [this](const auto& call) {
+        const bool is_done = kill_for_good(call.second);
+        if (is_done) answer({call.first, OperationDone::Outcome::kOk, ""});
+        return is_done;
+    });
+    if (!kills_.empty()) kill_timer_.arm(runtime::now() + kBeforeKill);
 }
 
 // ---- changes of the host
@@ -203,6 +276,8 @@ void HostAgents::look_at_places() noexcept {
 }
 
 void HostAgents::look_at_carrier() {
+    look_at_routes();  // first, because a route that goes during a stop is taken for the group's
+                       // own
     if (!callbacks_.on_no_carrier) return;
     const KernelTable& kernel = host_.addresses().kernel();
     links_seen_ = kernel.links_version();
@@ -216,6 +291,27 @@ void HostAgents::look_at_carrier() {
     if (missing == no_carrier_) return;
     no_carrier_ = missing;
     callbacks_.on_no_carrier(NoCarrier{std::move(missing)});
+}
+
+// VPN clients replace the default route with two halves.
+void HostAgents::look_at_routes() {
+    if (!tests_) return;
+    DefaultRoutes routes;
+    host_.addresses().kernel().for_each_route([&](const KernelRoute& route) {
+        if (route.prefix <= 1) routes.present |= family_bit(route.destination);
+    });
+    if (!default_routes_) {
+        const auto text = runtime::read_state_file(state_path(spec_.run_dir, StateFile::kRoutes));
+        routes.remembered =
+            whole_number<std::uint32_t>(text.value_or("").value_or("")).value_or(0) & 3U;
+    }
+    if (std::exchange(default_routes_, routes.present) != routes.present)
+        callbacks_.on_finding(routes);
+}
+
+void HostAgents::remember_routes(std::uint32_t families) {
+    std::ignore = write_run_file(spec_.run_dir, StateFile::kRoutes,
+                                 families == 0 ? "" : std::to_string(families));
 }
 
 }  // namespace hb::resource

@@ -15,6 +15,7 @@
 #include "common/config/find_agent.hpp"
 #include "common/runtime/event_loop.hpp"
 #include "daemons/hb-resource/groups/group_agents.hpp"
+#include "daemons/hb-resource/host/host_tests.hpp"
 #include "daemons/hb-resource/kinds/resource_kind.hpp"
 #include "daemons/hb-resource/ownership/ping_ways.hpp"
 #include "daemons/hb-resource/routed/bgp_watch.hpp"
@@ -31,6 +32,7 @@ class HostAgents final : public GroupAgents {
         std::string cgroup_tree;             // empty: none
         std::vector<config::Group> retired;  // besides those of the settings
         RunnerSettings limits;               // its deadlines and retries, for every group
+        std::string state_dir = {};          // empty: the host is not tested
     };
     [[nodiscard]] static Result<std::unique_ptr<HostAgents>> open(runtime::EventLoop& loop,
                                                                   const config::Settings& settings,
@@ -47,6 +49,8 @@ class HostAgents final : public GroupAgents {
     void keep_announcing(bool on) override { host_.addresses().keep_announcing(on); }
     void use_route_metric(std::uint32_t metric) override { host_.use_route_metric(metric); }
     void leave_alone(const GroupName& group, bool on) override;
+    void plan_tests(const TestPlan& plan) override;
+    void remember_routes(std::uint32_t families) override;
 
   private:
     struct Group {
@@ -55,6 +59,8 @@ class HostAgents final : public GroupAgents {
         GroupName line;  // the group itself, or the one that a removed part belonged to
         std::optional<GroupPlaces> told_places;
         std::set<std::string> lives_on;  // interfaces; of an address without a place the last known
+        // By resource, the control groups in which it was seen with all its processes.
+        std::map<std::size_t, std::string> cgroups;
     };
 
     HostAgents(runtime::EventLoop& loop, const config::Settings& settings, const Spec& spec,
@@ -66,12 +72,19 @@ class HostAgents final : public GroupAgents {
     void run(std::uint64_t id, const RunOperation& operation) override;
     void cancel(std::uint64_t id) override { host_.cancel(id); }
     void keep_restarts(const Restarts& all) override;
+    [[nodiscard]] bool can_kill(const GroupName& group, std::size_t resource) override;
+    void kill_processes(std::uint64_t id, const GroupName& group, std::size_t resource) override;
+
+    void find_processes(const GroupName& name);
+    [[nodiscard]] GroupCgroups cgroups_of(const GroupName& name);
+    void go_on_killing() noexcept;
     [[nodiscard]] Result<void> watch_host();
     void notice(const HostChange& change) noexcept;
     void follow(ResourceKind::Concern concern, const GroupName& group, std::size_t resource);
     void kernel_changed() noexcept;
     void look_at_places() noexcept;
     void look_at_carrier();
+    void look_at_routes();
 
     Spec spec_;
     HostServices host_;
@@ -81,6 +94,10 @@ class HostAgents final : public GroupAgents {
     PingWays ping_ways_;
     runtime::Timer places_timer_;
     BgpWatch bgp_;
+    std::optional<HostTests> tests_;
+    std::optional<std::uint32_t> default_routes_;  // as told
+    std::map<std::uint64_t, std::string> kills_;   // by call, the control group
+    runtime::Timer kill_timer_;
 };
 
 }  // namespace hb::resource

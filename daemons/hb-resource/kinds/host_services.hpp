@@ -69,6 +69,9 @@ class HostServices {
     [[nodiscard]] const config::Settings& settings() const { return settings_; }
     void configure(const config::Settings& settings) { settings_ = settings; }
     [[nodiscard]] bool knows_kernel() const { return addresses_ && addresses_->synced(); }
+    // While the self-test is in doubt, looking at a file might stop this whole process.
+    [[nodiscard]] bool distrusts_disk() const { return distrusts_disk_; }
+    void distrust_disk(bool on) { distrusts_disk_ = on; }
     [[nodiscard]] AddressService& addresses() { return *addresses_; }
     [[nodiscard]] ScriptAgent& scripts() { return scripts_; }
     [[nodiscard]] UnitAgent& units() { return units_; }
@@ -113,6 +116,7 @@ class HostServices {
     std::map<std::uint64_t, NextStep> next_steps_;
     KernelRoutes routes_;
     std::uint32_t route_metric_ = kWorstMetric;
+    bool distrusts_disk_ = false;
     StartedHere started_;
     ScriptAgent scripts_;
     DriverRunner drivers_;

@@ -30,6 +30,9 @@ class Replicated final : public ResourceKind {
     [[nodiscard]] std::optional<Evidence> evidence() const override { return std::nullopt; }
     // The core knows whether the copy is fit, and reports that by itself.
     [[nodiscard]] Result<void> fitness() const override { return {}; }
+    [[nodiscard]] std::string cgroup(const GroupName& group) const override {
+        return spec_.is_mirror() ? "" : host_.scripts().cgroups().path_of(group);
+    }
 
   private:
     config::DataSpec spec_;

@@ -48,6 +48,9 @@ class ResourceKind {
     [[nodiscard]] virtual std::optional<Evidence> evidence() const = 0;
     // The error says why the resource cannot start on this node.
     [[nodiscard]] virtual Result<void> fitness() const = 0;
+    // The control group of its processes; empty if it has none. Resources that scripts or drivers
+    // start share that of their group.
+    [[nodiscard]] virtual std::string cgroup(const GroupName& /*group*/) const { return {}; }
 
     // The rest is for kinds that learn of a failure sooner than their monitor does.
     virtual void add_watches(HostWatches& /*wanted*/) const {}

@@ -6,16 +6,16 @@
 #include "common/config/script_facts.hpp"
 #include "daemons/hb-resource/groups/call_settings.hpp"
 #include "daemons/hb-resource/groups/script_rules.hpp"
+#include "daemons/hb-resource/host/processes.hpp"
 
 namespace hb::resource {
 
 using config::AgentKind;
 
 Service::Service(HostServices& host, const config::Resource& written)
-    : ResourceKind(host, written) {
-    const auto agent = config::find_agent(written, host.directories());
-    if (!agent || agent->kind != AgentKind::kScript) return;
-    const std::string text = config::script_text(agent->path);
+    : ResourceKind(host, written), agent_(config::find_agent(written, host.directories())) {
+    if (!agent_ || agent_->kind != AgentKind::kScript) return;
+    const std::string text = config::script_text(agent_->path);
     has_status_ = config::knows_status(text);
     has_word_for_running_ = has_word_for_running(text);
 }
@@ -44,11 +44,31 @@ RunnerResource Service::describe(const config::Settings& settings, const GroupNa
     return result;
 }
 
+Result<config::FoundAgent> Service::present_agent() const {
+    if (!host_.distrusts_disk()) return config::find_agent(written_, host_.directories());
+    // Such a script would only call systemctl, and both would have to be read from the disk.
+    if (agent_ && config::is_init_script(*agent_, host_.directories()) &&
+        !cgroup_of_unit(written_.type + ".service").empty())
+        return config::FoundAgent{.kind = AgentKind::kUnit, .unit = written_.type + ".service"};
+    return agent_;
+}
+
+std::string Service::cgroup(const GroupName& group) const {
+    if (!agent_ || agent_->kind == AgentKind::kBuiltIn ||
+        agent_->path == host_.directories().hb_agent)
+        return {};
+    if (agent_->kind == AgentKind::kUnit) return cgroup_of_unit(agent_->unit);
+    if (config::is_init_script(*agent_, host_.directories()))
+        if (std::string path = cgroup_of_unit(written_.type + ".service"); !path.empty())
+            return path;
+    return host_.scripts().cgroups().path_of(group);
+}
+
 void Service::run(std::uint64_t id, const RunOperation& operation, const GroupName& line) {
     const std::string& word = written_.word;
     // A copy does not change what the suite has started here, and its errors are no news.
     if (!operation.of_copy) host_.judge_answer(id, word, operation);
-    const auto agent = config::find_agent(written_, host_.directories());
+    const auto agent = agent_ = present_agent();
     if (!agent) {
         if (!operation.of_copy)
             host_.say({"script-missing",
@@ -104,7 +124,7 @@ void Service::run_script(std::uint64_t id, const RunOperation& operation, const 
 }
 
 Result<void> Service::fitness() const {
-    const auto agent = config::find_agent(written_, host_.directories());
+    const auto agent = present_agent();
     if (!agent) return std::unexpected(agent.error());
     return {};
 }

@@ -238,9 +238,11 @@ ipc::Watch AddressClaims::make_watch(MonoTime now) const {
     return w;
 }
 
-void AddressClaims::tell_comm(MonoTime now, std::vector<OwnershipAction>& out) {
+void AddressClaims::tell_comm(MonoTime now, std::optional<MonoTime> silent_until,
+                              std::vector<OwnershipAction>& out) {
     if (!are_known(now)) return;
     ipc::Watch w = make_watch(now);
+    w.silent_until = silent_until;
     questions_.ask_for(w.probes, /*by_another=*/resend_, now);
     if (last_ == w && !resend_) return;
     out.emplace_back(w);

@@ -57,7 +57,8 @@ class AddressClaims {
     [[nodiscard]] bool can_claim(const Group& g) const {
         return comm_there_ || g.addresses.places.empty() || known_.s.dropped.claim_unheard;
     }
-    void tell_comm(MonoTime now, std::vector<OwnershipAction>& out);
+    void tell_comm(MonoTime now, std::optional<MonoTime> silent_until,
+                   std::vector<OwnershipAction>& out);
     [[nodiscard]] const AddressQuestions& questions() const { return questions_; }
     [[nodiscard]] MonoTime next_deadline(MonoTime from) const;  // of what is asked for
     [[nodiscard]] MonoTime conflicts_deadline(MonoTime from) const;

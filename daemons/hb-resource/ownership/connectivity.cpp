@@ -38,7 +38,20 @@ void Connectivity::describe(const Group& g, GroupReport& r) const {
             return no_carrier_.contains(on);
         });
     if (const auto ill = ill_.find(g.settings.name); ill != ill_.end()) r.ill = ill->second;
+    r.no_route = routes_.lacks_route(g);
+    if (g.sickness.is_sick()) r.sick = g.sickness.finding.text;
+    r.full_disk = g.sickness.full_disk;
     r.unchecked = unchecked_.contains(g.settings.name) || (!bgp_ && !g.settings.routed.empty());
+}
+
+bool Connectivity::is_unsteady(NodeId n, const Group& g, MonoTime now) const {
+    if (n != known_.s.self) {
+        const GroupReport* const said = known_.said_by(n, g.settings.name);
+        return said != nullptr && said->is_unsteady;
+    }
+    return disturbed_at_ && now < *disturbed_at_ + known_.s.config.failback_delay &&
+           known_.s.auto_failback() && g.settings.preferred == n && !g.is_ours() &&
+           !known_.s.dropped.h8_steady;
 }
 
 // A node reports it only of groups that would come back to it by failback.
@@ -111,7 +124,9 @@ Connection Connectivity::connection(NodeId n, const Group& g) const {
     if (known_.s.dropped.t4_health)
         c.obstacles = c.obstacles.without(Obstacle::kIll).without(Obstacle::kUnchecked);
     const bool can_tell = has_ping_nodes(g) && (contact_.pings_count() || pings_answer_a_node_);
-    c.blind = c.obstacles.first(Hindrance::kRanksLast) != nullptr ||
+    c.blind = c.obstacles.without(Obstacle::kSick)
+                      .without(Obstacle::kFullDisk)
+                      .first(Hindrance::kRanksLast) != nullptr ||
               (can_tell && c.opinion && c.reached == 0);
     return c;
 }
@@ -160,8 +175,8 @@ void Connectivity::compare(PlacementInput& in, const Group& g, MonoTime now) con
         if (c.node != in.preferred) continue;
         const bool awaited = opinion_is_awaited(c.connection, has, now);
         const bool lately = g.reach.preferred_was_worse(now, shortest_hold());
-        c.no_worse_reach =
-            !awaited && !lately && !port_is_silent(c.node, g, now) && !worse(c.connection, has);
+        c.no_worse_reach = !awaited && !lately && !is_unsteady(c.node, g, now) &&
+                           !port_is_silent(c.node, g, now) && !worse(c.connection, has);
     }
 }
 
@@ -373,6 +388,7 @@ MonoTime Connectivity::next_deadline(MonoTime from) const {
     for (const auto& [name, g] : known_.groups)
         next.at(g.reach.next_deadline(from, shortest_hold(), carrier_settles(g)));
     if (known_.i_coordinate()) next.at(opinions_due());
+    if (disturbed_at_) next.at(*disturbed_at_ + known_.s.config.failback_delay);
     if (known_.s.auto_failback()) next.at(ports_.next_deadline(from));
     return next.get();
 }

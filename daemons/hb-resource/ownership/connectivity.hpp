@@ -27,6 +27,7 @@
 #include <string>
 #include <vector>
 
+#include "daemons/hb-resource/ownership/client_routes.hpp"
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
 #include "daemons/hb-resource/ownership/per_group.hpp"
@@ -38,10 +39,12 @@ namespace hb::resource {
 
 class Connectivity {
   public:
-    Connectivity(const Situation& known, Outbox& outbox, const Contact& contact)
+    Connectivity(const Situation& known, Outbox& outbox, const Contact& contact,
+                 const ClientRoutes& routes)
         : known_(known),
           outbox_(outbox),
           contact_(contact),
+          routes_(routes),
           unchecked_(known.s.checked),
           ports_(known.born) {}
 
@@ -51,6 +54,8 @@ class Connectivity {
     void ping_nodes_are(const PingPlaces& m) { ping_places_ = m; }
     void health_is(const ipc::GroupsHealth& m);
     void bgp_is(const BgpState& m);
+    // H8: this node was paused, cut off or sick until now.
+    void was_disturbed(MonoTime now) { disturbed_at_ = now; }
     void port_answered(const std::string& interface, MonoTime when) {
         ports_.heard(interface, when);
     }
@@ -61,6 +66,8 @@ class Connectivity {
     // ---- of this node, for its report
     // Sets the fields of the obstacles that this class knows of.
     void describe(const Group& g, GroupReport& r) const;
+    [[nodiscard]] std::uint32_t lost_routes() const { return routes_.lost(); }
+    [[nodiscard]] bool is_unsteady(NodeId n, const Group& g, MonoTime now) const;
     [[nodiscard]] const std::optional<BgpState>& bgp() const { return bgp_; }
     // Only of groups that would come back to this node by failback.
     [[nodiscard]] bool port_is_silent(const Group& g, MonoTime now) const;
@@ -110,6 +117,7 @@ class Connectivity {
     const Situation& known_;
     Outbox& outbox_;
     const Contact& contact_;
+    const ClientRoutes& routes_;
     PerGroup<GroupReach> reach_;
     std::optional<PingReport> own_ping_;  // by this node's hb-ipfail
     bool pings_answer_a_node_ = false;    // by what any hb-ipfail says
@@ -119,6 +127,7 @@ class Connectivity {
     std::optional<PingPlaces> ping_places_;
     std::optional<BgpState> bgp_;
     PortWatch ports_;
+    std::optional<MonoTime> disturbed_at_;
 };
 
 }  // namespace hb::resource

@@ -74,6 +74,10 @@ std::string Fencing::failed_stop_of(NodeId peer) const {
         members, [&](const Member& m) { return m.node != peer && covers(peer, m.node); });
     if (first_that_can != members.end() && first_that_can->node != known_.s.self) return {};
     for (const auto& [name, r] : report->groups) {
+        // H5: that node has made sure that another one is fit.
+        if (r.trouble_kind == TroubleKind::kNeedsPowerOff)
+            return fmt::format("the host {} is failing, and cannot let go by itself",
+                               known_.name_of(peer));
         const auto ours = known_.groups.find(name);
         if (r.state != GroupState::kFailed || ours == known_.groups.end()) continue;
         const Group& g = ours->second;

@@ -39,6 +39,7 @@ class Fencing {
 
     // Has this node a device for it?
     [[nodiscard]] bool covers(NodeId peer) const { return covers(peer, known_.s.self); }
+    [[nodiscard]] bool covers(NodeId peer, NodeId by) const;
     // The generation of it that is confirmed to be off.
     [[nodiscard]] std::optional<std::uint64_t> confirmed(NodeId peer) const {
         return peers_.at(peer).confirmed;
@@ -66,7 +67,6 @@ class Fencing {
         std::optional<std::uint64_t> groups_confirmed;
     };
 
-    [[nodiscard]] bool covers(NodeId peer, NodeId by) const;
     [[nodiscard]] bool is_fenced(NodeId peer) const {
         return peers_.at(peer).confirmed == known_.peers.at(peer).known_generation;
     }

@@ -57,7 +57,7 @@ void Group::note_cause(GroupState to, StateCause why, const std::string& detail)
             reason = detail;
             return;
         case StateCause::kCleanup:
-            reason = "checking which resources are running, after 'hactl cleanup'";
+            reason = "checking which resources are running, after a failed stop";
             return;
         case StateCause::kGainsResources:
             reason = "not checked yet";

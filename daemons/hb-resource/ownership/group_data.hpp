@@ -12,6 +12,7 @@
 #include "common/base/cluster_state.hpp"
 #include "common/base/ip_address.hpp"
 #include "common/base/time.hpp"
+#include "daemons/hb-resource/host/findings.hpp"
 #include "daemons/hb-resource/ownership/group_reach.hpp"
 #include "daemons/hb-resource/ownership/ownership_core.hpp"
 #include "daemons/hb-resource/ownership/promise.hpp"
@@ -73,6 +74,10 @@ struct GroupGate {
     std::optional<ViewId> held_in;   // the last view in which a member had the group
 };
 
+// D25: how the other copy could go on without a promise from this node. Each way costs more than
+// the one before it.
+enum class Proof : std::uint8_t { kAtHand, kVote, kFencing, kNone };
+
 // The conditions that replicated data sets for a group. They are empty if it has no such data.
 struct GroupCopies {
     std::string no_data = {};     // D2: why this node is not eligible
@@ -81,6 +86,34 @@ struct GroupCopies {
     NodeSet outdated = {};        // nodes that the newest known record does not name
     bool keeps_asking = false;    // the gate has to be open at the moment when `waits` ends
     bool holds_failback = false;  // the preferred node does not follow the owner's primary
+    // ---- for Sickness
+    bool commits_wait = false;  // H2: a test write is due, and has not passed
+    bool waits_for_replica = false;
+    std::set<std::string> doubted_volumes = {};
+    std::optional<NodeSet> successors = {};  // the nodes whose copies could all serve
+    bool has_mirror = false;
+    bool owes_promise = false;  // the other copy is waiting for it
+    Proof proof{};
+};
+
+// What the self-test means for the group (H1 to H5).
+struct GroupSickness {
+    Finding finding;  // the worst of the disks that the group needs
+    Ailment worst{};  // since the last recovery
+    std::string full_disk;
+    bool has_stepped_aside = false;
+    std::string stall;  // how the group fails, for people
+    bool needs_power_off = false;
+
+    [[nodiscard]] bool is_doubted() const { return finding.ailment >= Ailment::kLate; }
+    [[nodiscard]] bool is_sick() const { return finding.ailment > Ailment::kLate; }
+    [[nodiscard]] bool has_ailed() const { return worst != Ailment::kNone; }
+};
+
+// H7
+struct GroupPorts {
+    LearnedPorts learned;
+    Ports failing;  // closed if the group runs here, and otherwise not reached from here
 };
 
 // The group's maintenance, as the nodes know it (M1 to M5).
@@ -112,6 +145,8 @@ struct GroupData {
     const GroupGate& gate;
     const GroupReach& reach;
     const GroupCopies& copies;
+    const GroupSickness& sickness;
+    const GroupPorts& ports;
 };
 
 }  // namespace hb::resource

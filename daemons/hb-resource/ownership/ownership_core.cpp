@@ -31,7 +31,7 @@ MonoTime OwnershipCore::next_deadline() const {
     return impl_->next_deadline();
 }
 bool OwnershipCore::may_feed_watchdog(MonoTime now) const {
-    return impl_->watchdog.may_feed(now);
+    return impl_->watchdog.may_feed(now) && !impl_->sickness.wants_reset();
 }
 TransitionId OwnershipCore::transition(const GroupName& group) const {
     const auto it = impl_->known.groups.find(group);
@@ -71,7 +71,9 @@ GroupData Impl::make_data(GroupSlot slot) {
             .addresses = claims.add_group(slot),
             .gate = starting.add_group(slot),
             .reach = connectivity.add_group(slot),
-            .copies = replicas.add_group(slot)};
+            .copies = replicas.add_group(slot),
+            .sickness = sickness.add_group(slot),
+            .ports = ports.add_group(slot)};
 }
 
 // Acknowledgements come with every frame of every peer. When nothing waits for them they are only
@@ -115,6 +117,15 @@ void Impl::tell_agents() {
     }
 }
 
+void Impl::plan_tests() {
+    TestPlan plan{.pace = TestPace(known.s.config.sick_timeout)};
+    sickness.add_to(plan);
+    ports.add_to(plan);
+    if (plan == planned_tests) return;
+    planned_tests = plan;
+    outbox.after_publish(std::move(plan));
+}
+
 // Each round can only move groups forward through a bounded number of states. Returns what this
 // node reports then.
 Report Impl::conclude(MonoTime now) {
@@ -123,6 +134,7 @@ Report Impl::conclude(MonoTime now) {
         const std::uint64_t written_before = table.times_written();
         table.accept_rows();
         replicas.judge(now);
+        sickness.decide(now);
         wishes.drop_what_is_over(now);
         stopping.stop_what_must(now);
         // Every row is published before there is another that follows it.
@@ -136,6 +148,8 @@ Report Impl::conclude(MonoTime now) {
         replicas.act(now);
         leaving.go_on(now);
         maintenance.note_keeping();
+        ports.judge();
+        routes.judge(now);
         Report after = publication.make(now);
         const bool is_at_rest = after == report && table.times_written() == written_before;
         report = std::move(after);
@@ -152,6 +166,8 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     regrouping.block_what_waits();
     watchdog.note_losses(now);
     connectivity.tell_of_silent_ports(now);
+    for (const Group* excused : sickness.examine(now))
+        forget_failures(*excused);
     failed_starts.retry(now);
     tell_agents();
     Report report = conclude(now);
@@ -160,20 +176,21 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     fencing.decide(now);
     starting.name_strangers();
     serials.tell();
+    plan_tests();
     claims.announce_while_a_node_is_missing();
 
     outbox.release_before(out);
     if (std::optional<Memory> memory = maintenance.news())
         out.emplace_back(Remember{std::move(*memory)});
     const bool rows_may_follow = publication.publish(std::move(report), out);
-    claims.tell_comm(now, out);
+    claims.tell_comm(now, sickness.silent_until(), out);
     outbox.release_after(out);
 
     waiting = known.departure.is_said() || contact.is_lost() || starting.is_waiting();
     settled_at = now;
     groups_due = std::min({connectivity.next_deadline(now), claims.conflicts_deadline(now),
                            failed_starts.next_deadline(now), wishes.next_deadline(now),
-                           starting.next_deadline(now)});
+                           starting.next_deadline(now), sickness.next_deadline(now)});
     const bool stops_wait = stopping.take_waits();
     if (rows_may_follow || stops_wait || claims.has_unread()) judge_at = now;
 }
@@ -193,6 +210,7 @@ MonoTime Impl::next_deadline() const {
     next.at(watchdog.next_deadline(settled_at));
     next.at(replicas.next_deadline(settled_at));
     next.at(groups_due);
+    next.at(routes.next_deadline());
     return next.get();
 }
 

@@ -32,6 +32,7 @@
 #include "common/config/settings.hpp"
 #include "daemons/hb-resource/data/data_set.hpp"
 #include "daemons/hb-resource/groups/group_result.hpp"
+#include "daemons/hb-resource/host/findings.hpp"
 #include "daemons/hb-resource/ownership/rules.hpp"
 
 namespace hb::resource {
@@ -42,6 +43,7 @@ struct GroupSettings {
     std::string label = {};                     // of haresources, for people; may be empty
     std::vector<std::uint64_t> resources = {};  // their fingerprints, for peers (L9)
     std::vector<IpAddress> routed = {};
+    bool has_shared_disk = false;
     [[nodiscard]] const std::string& shown() const { return label.empty() ? name : label; }
 };
 
@@ -160,7 +162,8 @@ using OwnershipInput =
                  GroupTrouble, FailbackAllowed, GroupPlaces, NoCarrier, PingPlaces, NewSettings,
                  StopRequested, MasterGone, ipc::GroupsHealth, FenceHere, FenceGone,
                  ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer, ipc::DataStanding,
-                 DataOperation, DataOperationCancelled, DriverDone, BgpState>;
+                 DataOperation, DataOperationCancelled, DriverDone, BgpState, HostTested,
+                 GroupsStuck, PortsSeen, DefaultRoutes>;
 
 // ---- actions
 
@@ -175,6 +178,16 @@ struct EndStart {  // after StopGroup: there is no time to wait for such a call 
 };
 struct RemoveAddresses {  // now, whatever else of the group is still running (L11)
     GroupName group;
+};
+struct KillGroup {  // after StopGroup: what does not stop is killed (H3)
+    GroupName group;
+};
+struct HoldRestarts {  // H4
+    GroupName group;
+    bool on = false;
+};
+struct RememberRoutes {  // H6
+    std::uint32_t families = 0;
 };
 struct AskGroup {  // what is here? (after a respawn; after cleanup)
     GroupName group;
@@ -219,7 +232,8 @@ using OwnershipAction =
                  CompleteGroup, ForgetRestarts, LeaveAlone, Remember, RememberStandby,
                  AnnounceGroup, KeepAnnouncing, LeaveDone, ipc::DataWishes, DriverCall,
                  EndDriverCall, DataAnswer, PrimaryLost, UseRouteMetric, ipc::RememberRouteSerial,
-                 ipc::RememberDataMark, RemoveAddresses, ipc::RememberStopTime, Event>;
+                 ipc::RememberDataMark, RemoveAddresses, ipc::RememberStopTime, KillGroup,
+                 HoldRestarts, RememberRoutes, TestPlan, Event>;
 
 class OwnershipCore {
   public:
@@ -232,7 +246,7 @@ class OwnershipCore {
     // When everything that waited to be read was handed in.
     void on_deadline(MonoTime now, std::vector<OwnershipAction>& out);
     [[nodiscard]] MonoTime next_deadline() const;  // kForever: none
-    // False: this node lost its majority and could not let go in time, its watchdog is to reset it.
+    // False: this node has to let go of a group and cannot, so its watchdog is to reset it.
     [[nodiscard]] bool may_feed_watchdog(MonoTime now) const;
     // The transition that brought the group into its state here, for events of its agents; none
     // known: an empty one.

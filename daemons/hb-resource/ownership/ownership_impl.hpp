@@ -24,6 +24,8 @@
 #include "daemons/hb-resource/ownership/publication.hpp"
 #include "daemons/hb-resource/ownership/regrouping.hpp"
 #include "daemons/hb-resource/ownership/replicas.hpp"
+#include "daemons/hb-resource/ownership/service_ports.hpp"
+#include "daemons/hb-resource/ownership/sickness.hpp"
 #include "daemons/hb-resource/ownership/situation.hpp"
 #include "daemons/hb-resource/ownership/soonest.hpp"
 #include "daemons/hb-resource/ownership/starting.hpp"
@@ -77,7 +79,14 @@ struct OwnershipCore::Impl {
     void on(const DriverDone& m, MonoTime now) { replicas.take(m, now); }
     void on(const GroupPlaces& m, MonoTime) { claims.places_are(m); }
     void on(const NoCarrier& m, MonoTime now) { connectivity.carriers_are(m, now); }
-    void on(const ipc::GroupsHealth& m, MonoTime) { connectivity.health_is(m); }
+    void on(const ipc::GroupsHealth& m, MonoTime) {
+        connectivity.health_is(m);
+        sickness.heard(m);
+    }
+    void on(const HostTested& m, MonoTime) { sickness.heard(m); }
+    void on(const GroupsStuck& m, MonoTime) { sickness.heard(m); }
+    void on(const PortsSeen& m, MonoTime) { ports.heard(m); }
+    void on(const DefaultRoutes& m, MonoTime now) { routes.routes_are(m, now); }
     void on(const BgpState& m, MonoTime) { connectivity.bgp_is(m); }
     void on(const PingPlaces& m, MonoTime) { connectivity.ping_nodes_are(m); }
     void on(const FailbackAllowed& m, MonoTime) { table.allow_failback(m.now); }
@@ -92,6 +101,7 @@ struct OwnershipCore::Impl {
     void stand_by(const ipc::AdminRequest& r);
     void end_standby(const ipc::AdminRequest& r);
     void clean_up(const ipc::AdminRequest& r);
+    std::size_t forget_failures(const Group& g);
     void ignore_quorum(const ipc::AdminRequest& r);
 
     [[nodiscard]] bool can_wait(const OwnershipInput& input) const;
@@ -100,6 +110,7 @@ struct OwnershipCore::Impl {
     [[nodiscard]] Report conclude(MonoTime now);
     void greet();
     void tell_agents();
+    void plan_tests();
     [[nodiscard]] GroupData make_data(GroupSlot slot);
     [[nodiscard]] MonoTime next_deadline() const;
 
@@ -107,7 +118,8 @@ struct OwnershipCore::Impl {
     Situation known;
     Outbox outbox{known};
     Contact contact{known, outbox};
-    Connectivity connectivity{known, outbox, contact};
+    ClientRoutes routes{known, outbox};
+    Connectivity connectivity{known, outbox, contact, routes};
     AdminWishes wishes{known, outbox, contact, connectivity};
     MaintenanceRules maintenance{known, outbox, wishes};
     Fencing fencing{known, outbox, contact, maintenance};
@@ -118,6 +130,8 @@ struct OwnershipCore::Impl {
     FailedStarts failed_starts{known, outbox};
     Stopping stopping{known, groups, outbox, contact, maintenance, table};
     StopTimes stop_times{known, outbox, contact};
+    Sickness sickness{known, outbox, connectivity, stopping};
+    ServicePorts ports{known, connectivity};
     RouteSerials serials{known, outbox};
     Starting starting{known, groups, outbox, contact, fencing, claims, watchdog, serials};
     Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
@@ -128,6 +142,7 @@ struct OwnershipCore::Impl {
     bool greeted = false;  // the first actions of this process were emitted
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;
+    TestPlan planned_tests;
     // The deadlines that take a walk over all groups. No input that can wait changes them.
     MonoTime groups_due = kForever;
     std::optional<MonoTime> judge_at;  // facts of peers wait, or what follows from a publication

@@ -1,5 +1,6 @@
 // OwnershipCore: what the inputs change that concern several of its parts.
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <utility>
@@ -23,6 +24,7 @@ void Impl::on(const ipc::MembershipReady& m, MonoTime now) {
         fresh.status.peer = id;
         fresh.status.last_heard = kNever;
         fresh.known_generation = p.known_generation;
+        fresh.met_generation = p.met_generation;
         fresh.old_heartbeat = p.old_heartbeat;  // by hb-comm
         p = std::move(fresh);
     }
@@ -40,6 +42,7 @@ void Impl::adopt(const Report& old, MonoTime now) {
     known.standby = known.standby || (old.standby && !old.leaving);
     contact.ignore_quorum(old.quorum_ignored);
     serials.adopt(old.routing);
+    ports.learn(old);
     if (old.leaving) leaving.resume(now);
     if (old.view) known.remembered_view = old.view;  // the same view told again keeps the bars (T1)
     for (const auto& [name, g] : known.groups) {
@@ -53,6 +56,7 @@ void Impl::adopt(const Report& old, MonoTime now) {
         wishes.adopt(g, r);
         failed_starts.adopt(g, r);
         maintenance.adopt(g, r);
+        sickness.adopt(g, r, now);
         groups.edit(g).adopt(r);
     }
 }
@@ -61,7 +65,8 @@ namespace {
 // The agents say when these have ended.
 bool outlasts_cleanup(TroubleKind kind) {
     using enum TroubleKind;
-    return kind == kNotMonitored || kind == kCopyRuns || kind == kCopyStays || kind == kRestarting;
+    return kind == kNotMonitored || kind == kCopyRuns || kind == kCopyStays ||
+           kind == kRestarting || kind == kStalled;
 }
 
 // A node that joins, or was in another view since ours, may have owned a group of ours there.
@@ -91,6 +96,20 @@ void Impl::on(const ipc::ViewChanged& m, MonoTime now) {
         known.view_since = now;
         known.view_merges = !known.view || may_merge(*known.view, m.view);
     }
+    // H8: a node that meets a peer again, when neither has restarted, was paused or cut off.
+    const bool was_outnumbered =
+        known.view && 2 * known.view->members.size() <= m.view.members.size();
+    for (const Member& member : m.view.members) {
+        if (member.node == known.s.self) continue;
+        const std::uint64_t generation = member.incarnation.generation;
+        const bool has_met =
+            std::exchange(known.peers.at(member.node).met_generation, generation) == generation;
+        // After a short pause, this node has not even seen the view that its peers had without it.
+        const bool was_left_out = known.view && m.view.id.number > known.view->id.number + 1 &&
+                                  m.view.members == known.view->members;
+        if (has_met && (was_left_out || (was_outnumbered && !known.in_view(member.node))))
+            connectivity.was_disturbed(now);
+    }
     known.view = m.view;
     known.view_told = true;
     known.remembered_view.reset();
@@ -113,6 +132,7 @@ void Impl::on(const ipc::PeerReport& m, MonoTime) {
     it->second.report = m.report;
     maintenance.learn(m.peer, m.report);
     serials.learn(m.report.routing);
+    ports.learn(m.report);
 }
 
 void Impl::on(const ipc::PeerTable& m, MonoTime now) {
@@ -162,6 +182,7 @@ void Impl::on(const ipc::CommStoodStill& m, MonoTime now) {
     claims.forget_silence();
     stopping.after_pause(m.gap, /*all_held=*/contact.comm_paused(m, now));
     publication.comm_paused(m.noticed);
+    connectivity.was_disturbed(now);
     claims.comm_is_there();
 }
 
@@ -193,7 +214,7 @@ void Impl::answered(Group& g, const GroupDone& m, MonoTime now) {
             g.enter(GroupState::kRunning, StateCause::kAnswer);
             break;
         case GroupAnswer::kStopped:
-            stop_times.note(g, m.stop_took, now);
+            if (!g.sickness.has_ailed()) stop_times.note(g, m.stop_took, now);
             if (was != GroupState::kUnknown && was != GroupState::kStopped) table.release(g);
             if (m.after_start && (was == GroupState::kStarting || was == GroupState::kRunning))
                 g.enter(GroupState::kStopped, StateCause::kStartFailed,
@@ -244,6 +265,8 @@ void Impl::on(const NewSettings& m, MonoTime now) {
         contact.deadtime_changes(m.to.config.deadtime);
     }
     regrouping.take_groups(m.changed);
+    for (const auto& [name, change] : m.changed)
+        ports.forget(known.groups.at(name));
     replicas.take_settings(m.other_data_password);
     // Of a group that comes back: what others said of it meanwhile, and in the same view its row.
     for (const auto& [id, p] : known.peers)
@@ -312,8 +335,26 @@ void Impl::end_standby(const ipc::AdminRequest& r) {
     outbox.answer(r, true, was ? "no longer on standby" : "this node is active already");
 }
 
+// Returns how many failures there were.
+std::size_t Impl::forget_failures(const Group& g) {
+    std::size_t count = 0;
+    if (g.starts.failed || !g.starts.last_failure.empty()) {
+        failed_starts.forget(g);
+        count++;
+    }
+    if (g.state() == GroupState::kFailed) {
+        groups.edit(g).enter(GroupState::kUnknown, StateCause::kCleanup);
+        outbox.after_publish(AskGroup{g.settings.name});
+        count++;
+    }
+    return count;
+}
+
 // T13: an admin says that the cause is gone. The agents are asked what is here.
 void Impl::clean_up(const ipc::AdminRequest& r) {
+    std::vector<std::string> forgotten;
+    if (r.scope != ipc::Scope::kGroup && routes.forget())
+        forgotten.emplace_back("the default route that this node had");
     std::size_t cleared = 0;
     for (const auto& [name, g] : known.groups) {
         if (!known.in_scope(g, r)) continue;
@@ -323,15 +364,8 @@ void Impl::clean_up(const ipc::AdminRequest& r) {
             outbox.after_publish(ForgetRestarts{name});
             cleared++;
         }
-        if (g.starts.failed || !g.starts.last_failure.empty()) {
-            failed_starts.forget(g);
-            cleared++;
-        }
-        if (g.state() == GroupState::kFailed) {
-            groups.edit(g).enter(GroupState::kUnknown, StateCause::kCleanup);
-            outbox.after_publish(AskGroup{name});
-            cleared++;
-        }
+        cleared += forget_failures(g);
+        if (ports.forget(g)) forgotten.push_back("the TCP ports of " + g.settings.shown());
         if (stop_times.forget(g) && cleared == before) cleared++;
     }
     for (const auto& [name, old] : known.retired) {
@@ -343,10 +377,12 @@ void Impl::clean_up(const ipc::AdminRequest& r) {
         outbox.after_publish(AskGroup{name});
         cleared++;
     }
-    outbox.answer(r, true,
-                  cleared == 0
-                      ? "nothing to clean up"
-                      : fmt::format("cleaned up {} group{}", cleared, cleared == 1 ? "" : "s"));
+    std::string text =
+        cleared == 0 ? "" : fmt::format("cleaned up {} group{}", cleared, cleared == 1 ? "" : "s");
+    if (!forgotten.empty())
+        text +=
+            fmt::format("{}forgot {}", text.empty() ? "" : ", and ", fmt::join(forgotten, " and "));
+    outbox.answer(r, true, text.empty() ? "nothing to clean up" : text);
 }
 
 void Impl::ignore_quorum(const ipc::AdminRequest& r) {

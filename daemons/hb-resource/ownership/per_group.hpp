@@ -22,6 +22,10 @@ class PerGroup {
         return entries_.at(std::to_underlying(g.slot()));
     }
 
+    [[nodiscard]] const T& operator[](const Group& g) const {
+        return entries_.at(std::to_underlying(g.slot()));
+    }
+
   private:
     std::deque<T> entries_;
 };

@@ -6,7 +6,8 @@ namespace hb::resource {
 
 bool better_connected(const Connection& a, const Connection& owner) {
     if (a.blind) return false;
-    return owner.is_cut() || (a.opinion && owner.opinion && a.sure > owner.reached);
+    // A host that ails is still better than one that no client reaches.
+    return owner.is_cut() || (!a.ails() && a.opinion && owner.opinion && a.sure > owner.reached);
 }
 
 namespace {
@@ -39,10 +40,11 @@ const Candidate* pick_free(const PlacementInput& in) {
         const bool comes_last =
             c.connection.obstacles.without(Hindrance::kRepels).first(Hindrance::kRanksLast) !=
                 nullptr &&
-            (in.row || c.node != in.preferred);
+            (in.row || c.node != in.preferred || c.connection.ails());
         return can_get(c) && std::ranges::none_of(in.members, [&](const Candidate& other) {
-                   return can_get(other) && (better_connected(other.connection, c.connection) ||
-                                             (comes_last && !other.connection.blind));
+                   return can_get(other) &&
+                          (better_connected(other.connection, c.connection) ||
+                           (comes_last && !other.connection.blind && !other.connection.ails()));
                });
     };
     if (const Candidate* p = find(in, in.preferred); p != nullptr && may(*p)) return p;

@@ -23,6 +23,9 @@ struct Connection {
     std::size_t sure = 0;     // ... without them
     // Clients are not served there.
     [[nodiscard]] bool is_cut() const { return obstacles.first(Hindrance::kRepels) != nullptr; }
+    [[nodiscard]] bool ails() const {
+        return obstacles.has(Obstacle::kSick) || obstacles.has(Obstacle::kFullDisk);
+    }
     bool operator==(const Connection&) const = default;
 };
 // A node that could get the group is judged by what it surely reaches, the owner by all.

@@ -1,6 +1,7 @@
 #include "daemons/hb-resource/ownership/publication.hpp"
 
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
 #include <string>
@@ -27,10 +28,21 @@ void put_trouble(const Group& g, GroupReport& r) {
     };
     const bool is_changing =
         g.state() == GroupState::kStarting || g.state() == GroupState::kStopping;
-    if (!g.addresses.conflict.empty())
+    if (!g.sickness.stall.empty())
+        put(g.sickness.needs_power_off ? TroubleKind::kNeedsPowerOff : TroubleKind::kStalled,
+            g.sickness.stall);
+    else if (!g.addresses.conflict.empty())
         put(TroubleKind::kConflict, g.addresses.conflict);
     else if (is_changing && !g.status().last_line.empty())
         put(TroubleKind::kSlow, g.status().last_line);
+    else if (!g.ports.failing.empty() && g.is_active())
+        put(TroubleKind::kPortClosed,
+            fmt::format("nothing accepts connections on TCP port {} any more",
+                        fmt::join(g.ports.failing, ", ")));
+    else if (!g.ports.failing.empty() && g.status().trouble.empty())
+        put(TroubleKind::kPortBlocked,
+            fmt::format("the group's TCP port {} can no longer be reached over the network",
+                        fmt::join(g.ports.failing, ", ")));
     else if (!g.status().trouble.empty())
         put(g.status().trouble_kind, g.status().trouble);
 }
@@ -93,6 +105,8 @@ Report Publication::make(MonoTime now) const {
     r.no_ping_answers = contact_.no_ping_answers(now);
     r.data = replicas_.reports(now);
     r.routing = serials_.report();
+    r.tests_itself = true;
+    r.lost_routes = connectivity_.lost_routes();
     if (r.routing.serial != 0) r.routing.bgp = connectivity_.bgp();
     r.groups.reserve(known_.groups.size());
     const bool with_resources = names_resources();
@@ -130,6 +144,10 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.keepers = g.keeping.keepers;
     connectivity_.describe(g, r);
     r.ill = cut(r.ill);
+    r.sick = cut(r.sick);
+    r.full_disk = cut(r.full_disk);
+    r.is_unsteady = connectivity_.is_unsteady(known_.s.self, g, now);
+    r.ports = g.ports.learned;
     r.port_silent = connectivity_.port_is_silent(g, now);
     r.transition = g.transition;
     r.longest_stop = stop_times_.longest(g);

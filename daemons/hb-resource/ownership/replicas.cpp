@@ -169,6 +169,9 @@ DataFacts Replicas::facts_of(const Set& set, MonoTime now) const {
     facts.in_maintenance = g->maintenance.on;
     facts.is_stopping = g->state() == GroupState::kStopping;
     facts.must_hurry = g->is_hurried();
+    facts.pace = TestPace(s.config.sick_timeout);
+    facts.host_is_doubted = g->sickness.is_doubted();
+    facts.has_stepped_aside = g->sickness.has_stepped_aside && !g->is_active();
     for (const PlacedAddress& place : g->addresses.places)
         facts.address_answered =
             std::max(facts.address_answered, questions_.answered(place).value_or(kNever));
@@ -272,6 +275,53 @@ std::string Replicas::why_let_go(MonoTime now) const {
     return why;
 }
 
+// D25: which of the proofs of D5 the other copy could get.
+Proof Replicas::proof_against_self(const DataFacts& facts) const {
+    const DataPeer* const other = facts.partner();
+    if (other == nullptr) return facts.is_member() ? Proof::kNone : Proof::kAtHand;
+    // Its promise may have been made after this node's disk stopped taking records.
+    const DataReport* const said = facts.agreeing(*other);
+    if (said == nullptr || said->entry.record.yielded.contains(other->node)) return Proof::kNone;
+    const auto can_speak_for_us = [&](const DataPeer& third) {
+        const DataReport* const report = facts.agreeing(third);
+        return &third != other && report != nullptr && !report->entry.is_relearned &&
+               report->entry.record.yielded.empty() &&
+               !known_.obstacles_of(third.node, facts.spec.group).has(Obstacle::kSick);
+    };
+    if (said->entry.record.yielded.contains(facts.self) ||
+        std::ranges::any_of(facts.peers, can_speak_for_us))
+        return Proof::kAtHand;
+    if (facts.witness_counts)
+        return facts.now < contact_.witness().supported_until() ? Proof::kVote : Proof::kNone;
+    return known_.s.config.nodes.size() == 2 && fencing_.covers(facts.self, other->node)
+               ? Proof::kFencing
+               : Proof::kNone;
+}
+
+void Replicas::judge_succession(const DataSet& data, const DataFacts& facts, const Group& g) {
+    GroupCopies& copies = copies_[g];
+    const DataPeer* const other = facts.partner();
+    const DataReport* const said = other == nullptr ? nullptr : facts.agreeing(*other);
+    const bool is_asked = said != nullptr && said->asks_yield && facts.record().yielded.empty();
+    copies.owes_promise = copies.owes_promise || is_asked;
+    copies.has_mirror = copies.has_mirror || facts.spec.is_mirror();
+    // The replica tests its volume too, because both may be on the same storage.
+    if (data.is_struggling() || g.sickness.is_doubted() || g.sickness.has_ailed() ||
+        (said != nullptr && said->is_stalled))
+        copies.doubted_volumes.merge(data.volumes());
+    const bool is_blocked = data.commits_wait() && data.report(facts).is_blocked;
+    if (data.commits_wait()) copies.commits_wait = true;
+    copies.waits_for_replica = copies.waits_for_replica || is_blocked;
+
+    // A replica that calls itself well, and confirms nothing, is the one that holds commits up.
+    const bool can_serve = said != nullptr && said->state == CopyState::kGood &&
+                           said->role != DataRole::kStopped && said->entry.is_member(other->node) &&
+                           !facts.spec.needs_two && (!is_blocked || said->is_down) &&
+                           (!copies.successors || copies.successors->contains(other->node));
+    copies.successors = can_serve ? NodeSet{other->node} : NodeSet{};
+    if (g.sickness.is_sick()) copies.proof = std::max(copies.proof, proof_against_self(facts));
+}
+
 void Replicas::judge(MonoTime now) {
     if (specs_.empty() && !has_judged_) return;
     has_judged_ = true;
@@ -293,6 +343,7 @@ void Replicas::judge(MonoTime now) {
             continue;
         }
         const DataFacts facts = facts_of(set->second, now);
+        judge_succession(data, facts, g->second);
         // A driver that has not answered yet is no reason to take a group from its owner.
         const bool can_judge = data.knows_copy() || g->second.state() == GroupState::kStopped;
         if (copies.no_data.empty() && can_judge) copies.no_data = data.unfit(facts);

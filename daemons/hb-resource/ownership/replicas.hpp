@@ -58,6 +58,8 @@ class Replicas {
     [[nodiscard]] DataFacts facts_of(const Set& set, MonoTime now) const;
     [[nodiscard]] bool is_older(NodeId peer, const config::DataSpec& spec) const;
     void judge_peers(const config::DataSpec& spec, const Group& g, MonoTime now);
+    [[nodiscard]] Proof proof_against_self(const DataFacts& facts) const;
+    void judge_succession(const DataSet& data, const DataFacts& facts, const Group& g);
     [[nodiscard]] std::string why_other_starts(const Group& g, MonoTime now) const;
     void exclude_outdated(const config::DataSpec& spec, GroupCopies& copies) const;
     [[nodiscard]] bool is_followed(const config::DataSpec& spec, const Group& g,

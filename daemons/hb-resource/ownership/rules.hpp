@@ -73,6 +73,15 @@ struct TestOnlyRulesDropped {
     bool r2_confirmed = false;  // ... and waits until the members know it
     bool r3_disk = false;       // the serial outlasts a boot
     bool r4_session = false;    // a node without a BGP session is unfit
+    bool h3_aside = false;      // a sick owner keeps its group
+    bool h3_fails = false;      // ... or leaves it although the group works
+    bool h3_fit = false;        // ... or although no other node is fit
+    bool h4_recovers = false;   // failures outlast the sickness that caused them
+    bool h5_off = false;        // a host that cannot let go is not switched off
+    bool h6_route = false;      // a node without its route keeps the group
+    bool h8_steady = false;     // a group fails back right after a pause
+    bool d25_proof = false;     // a primary is killed although its replica cannot go on alone
+    bool d25_silence = false;   // a node that cannot store its promise goes on sending
     DataRulesDropped data;
 };
 

@@ -133,6 +133,7 @@ GroupReport Situation::own_report(const Group& g) const {
     r.start_failed = g.starts.failed || !g.addresses.problem.empty();
     r.no_data = g.copies.no_data;
     r.is_regrouped = is_regrouped(g);
+    r.has_stepped_aside = g.sickness.has_stepped_aside;
     r.move_away = g.wishes.move_away;
     r.wanted = g.wishes.wanted;
     r.move_to = g.wishes.move_to;

@@ -32,6 +32,7 @@ struct PeerFacts {
     std::optional<Table> table;
     std::optional<PingReport> ping;
     std::uint64_t known_generation = 0;  // newest ever heard, whichever hb-membership heard it
+    std::uint64_t met_generation = 0;    // in which it last shared a view with this node
     OldHeartbeatFacts old_heartbeat;
 
     [[nodiscard]] bool is_heard() const { return status.hearing == ipc::Hearing::kHeard; }

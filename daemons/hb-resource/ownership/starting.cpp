@@ -29,8 +29,9 @@ void Starting::note_holders(const Group& g) {
 bool Starting::wants_to_start(const Group& g) const {
     return known_.membership_there && known_.view_told && known_.view &&
            g.promise.allows_start(known_.s.self) && g.state() == GroupState::kStopped &&
-           !g.starts.failed && g.addresses.problem.empty() && g.addresses.known &&
-           !known_.departure.is_asked() && (!g.maintenance.on || known_.s.dropped.m1_no_start);
+           !g.starts.failed && !g.sickness.has_stepped_aside && g.addresses.problem.empty() &&
+           g.addresses.known && !known_.departure.is_asked() &&
+           (!g.maintenance.on || known_.s.dropped.m1_no_start);
 }
 
 bool Starting::is_waiting() const {

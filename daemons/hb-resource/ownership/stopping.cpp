@@ -50,6 +50,13 @@ void Stopping::stop(const Group& g, StateCause why, const std::string& reason) {
     waits_ = true;
 }
 
+void Stopping::kill(const Group& g, const std::string& reason) {
+    if (g.is_ours()) stop(g, StateCause::kMustStop, reason);
+    end_start(g);
+    remove_addresses(g);
+    if (!g.status().stop_waits) outbox_.after_publish(KillGroup{g.settings.name});
+}
+
 // L10. Peers do not wait for the report of this node, only for a time. The stop may have been asked
 // for earlier, for a move; and a group that runs may be restarting a resource.
 void Stopping::end_start(const Group& g) {

@@ -29,6 +29,8 @@ class Stopping {
     void after_pause(Duration gap, bool all_held);
     void stop_what_must(MonoTime now);
     void stop(const Group& g, StateCause why, const std::string& reason);
+    // H3: also of a group whose stop is under way, or has failed.
+    void kill(const Group& g, const std::string& reason);
     // May a group that was found running after a respawn go on?
     [[nodiscard]] bool may_go_on(const Group& g) const;
     // A stop waits for a part of its group: to be judged again once that was published.

@@ -1,0 +1,113 @@
+#include "daemons/hb-resource/host/host_tests.hpp"
+
+#include <algorithm>
+#include <ranges>
+#include <utility>
+
+#include "daemons/hb-resource/host/processes.hpp"
+
+namespace hb::resource {
+namespace {
+
+constexpr int kIntervalsPerPortLook = 2;
+constexpr int kKnockedAddresses = 2;      // of a group
+constexpr std::size_t kMostKnocks = 256;  // each takes a file descriptor
+
+}  // namespace
+
+HostTests::HostTests(runtime::EventLoop& loop, const std::string& state_dir, Callbacks callbacks)
+    : loop_(loop),
+      callbacks_(std::move(callbacks)),
+      tell_(loop, [this]() noexcept { tell(); }),
+      state_(loop, plan_, state_dir, /*is_volume=*/false, [this] { tell_.schedule(); }),
+      suspects_timer_(loop, [this]() noexcept { look_at_suspects(); }),
+      ports_timer_(loop, [this]() noexcept { look_at_ports(); }) {}
+
+void HostTests::plan(const TestPlan& plan) {
+    if (plan.suspects != plan_.suspects) suspects_timer_.arm(runtime::now());
+    if (plan_.services.empty() && !plan.services.empty())
+        ports_timer_.arm(runtime::now() + plan.pace.interval / 3);
+    plan_ = plan;
+
+    std::erase_if(volumes_, [&](const auto& one) { return !plan.volumes.contains(one.first); });
+    for (const std::string& path : plan.volumes)
+        volumes_.try_emplace(path, loop_, plan_, path, /*is_volume=*/true,
+                             [this] { tell_.schedule(); });
+    std::erase_if(services_, [&](const auto& one) {
+        const auto planned = plan.services.find(one.first);
+        return planned == plan.services.end() || planned->second.run != one.second.told.run;
+    });
+    for (const auto& [group, service] : plan.services)
+        services_.try_emplace(group, Service{.told = {group, service.run}});
+    tell_.schedule();
+}
+
+// Each finding may be answered with another plan, so all are collected first.
+void HostTests::tell() noexcept {
+    std::vector<HostFinding> news;
+    HostTested tested{state_.finding()};
+    for (const auto& [path, test] : volumes_)
+        if (test.finding().ailment != Ailment::kNone) tested.volumes[path] = test.finding();
+    if (std::exchange(told_, tested) != tested) news.emplace_back(tested);
+    for (auto& [group, service] : services_) {
+        const PortsSeen seen{group, service.told.run, service.record.good(), service.record.bad()};
+        if (std::exchange(service.told, seen) != seen) news.emplace_back(seen);
+    }
+    for (const HostFinding& finding : news)
+        callbacks_.on_finding(finding);
+}
+
+void HostTests::look_at_suspects() noexcept {
+    if (!plan_.suspects.empty()) suspects_timer_.arm(runtime::now() + plan_.pace.interval / 3);
+    std::set<GroupName> stuck;
+    for (const GroupName& group : plan_.suspects)
+        for (const std::string& path : callbacks_.cgroups_of(group).of_services)
+            if (has_thread_in(path, "D")) stuck.insert(group);
+    if (std::exchange(stuck_, stuck) != stuck) callbacks_.on_finding(GroupsStuck{stuck});
+}
+
+void HostTests::look_at_ports() noexcept {
+    if (services_.empty()) return;
+    ports_timer_.arm(runtime::now() + kIntervalsPerPortLook * plan_.pace.interval);
+    std::optional<std::vector<TcpListener>> listeners;
+    std::size_t knocks = 0;
+    for (auto& [group, service] : services_) {
+        const ServicePlan& plan = plan_.services.at(group);
+        PortRecord& record = service.record;
+        service.knocks.clear();
+        if (plan.runs_here && record.is_worth_a_look(plan)) {
+            if (!listeners) listeners = tcp_listeners();
+            if (listeners) look_at_listeners(plan, *listeners, service);
+        }
+        if (plan.runs_here || knocks >= kMostKnocks) continue;
+        for (const std::uint32_t port : record.next_tries(plan))
+            for (const IpAddress& address : plan.addresses | std::views::take(kKnockedAddresses))
+                service.knocks.emplace_back(loop_, address, port, [this, &record, port] {
+                    record.works(port);
+                    tell_.schedule();
+                });
+        knocks += service.knocks.size();
+    }
+    tell();
+}
+
+void HostTests::look_at_listeners(const ServicePlan& plan,
+                                  const std::vector<TcpListener>& listeners,
+                                  Service& service) const {
+    const GroupCgroups cgroups = callbacks_.cgroups_of(service.told.group);
+    const auto is_suspended = [](const std::string& path) { return has_thread_in(path, "T"); };
+    Ports own;
+    Ports open;
+    for (const TcpListener& one : listeners) {
+        if (one.address && std::ranges::count(plan.addresses, *one.address) == 0) continue;
+        // The kernel completes connections for a process that has got SIGSTOP.
+        if (one.has_queue && plan.ports.contains(one.port) &&
+            std::ranges::any_of(cgroups.of_services, is_suspended))
+            continue;
+        open.insert(one.port);
+        if (cgroups.of_sockets.contains(one.cgroup)) own.insert(one.port);
+    }
+    service.record.see(plan, std::move(own), open);
+}
+
+}  // namespace hb::resource

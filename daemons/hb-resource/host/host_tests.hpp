@@ -1,0 +1,62 @@
+// HostTests: carries a TestPlan out on a real host, and tells each finding when it changes. Nothing
+// is told inside plan().
+#pragma once
+
+#include <functional>
+#include <list>
+#include <map>
+#include <optional>
+#include <set>
+#include <string>
+
+#include "daemons/hb-resource/host/disk_test.hpp"
+#include "daemons/hb-resource/host/findings.hpp"
+#include "daemons/hb-resource/host/port_record.hpp"
+#include "daemons/hb-resource/host/tcp_ports.hpp"
+
+namespace hb::resource {
+
+// Where the processes of a group are.
+struct GroupCgroups {
+    std::set<std::string> of_services;  // a database is judged by its commits instead
+    std::set<std::uint64_t> of_sockets;
+};
+
+class HostTests {
+  public:
+    struct Callbacks {
+        std::function<void(const HostFinding&)> on_finding;
+        std::function<GroupCgroups(const GroupName&)> cgroups_of;
+    };
+
+    HostTests(runtime::EventLoop& loop, const std::string& state_dir, Callbacks callbacks);
+
+    void plan(const TestPlan& plan);
+
+  private:
+    struct Service {
+        PortsSeen told;
+        PortRecord record = {};
+        std::list<Knock> knocks = {};
+    };
+
+    void tell() noexcept;
+    void look_at_suspects() noexcept;
+    void look_at_ports() noexcept;
+    void look_at_listeners(const ServicePlan& plan, const std::vector<TcpListener>& listeners,
+                           Service& service) const;
+
+    runtime::EventLoop& loop_;
+    Callbacks callbacks_;
+    TestPlan plan_;
+    runtime::Defer tell_;
+    DiskTest state_;
+    std::map<std::string, DiskTest> volumes_;
+    std::map<GroupName, Service> services_;
+    HostTested told_;
+    std::set<GroupName> stuck_;
+    runtime::Timer suspects_timer_;
+    runtime::Timer ports_timer_;
+};
+
+}  // namespace hb::resource

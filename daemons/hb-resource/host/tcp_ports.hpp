@@ -1,0 +1,40 @@
+// The TCP ports that are open on this host, and a way to try those of another host (H7).
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <vector>
+
+#include "common/base/ip_address.hpp"
+#include "common/runtime/events.hpp"
+#include "common/runtime/unique_fd.hpp"
+
+namespace hb::resource {
+
+struct TcpListener {
+    std::optional<IpAddress> address;  // none: all addresses
+    std::uint32_t port = 0;
+    std::uint64_t cgroup = 0;  // in which the socket was made; 0 before Linux 5.8
+    bool has_queue = false;    // clients are waiting to be accepted
+};
+
+// Returns nothing if the kernel does not tell.
+[[nodiscard]] std::optional<std::vector<TcpListener>> tcp_listeners();
+
+// Begins a connection, and resets it in place of the handshake's last packet. The service is never
+// handed that connection, so it logs nothing and blocks nobody. No byte is read.
+class Knock {
+  public:
+    Knock(runtime::EventLoop& loop, const IpAddress& address, std::uint32_t port,
+          std::function<void()> on_open);
+
+  private:
+    void answered() noexcept;
+
+    std::function<void()> on_open_;
+    runtime::UniqueFd socket_;
+    runtime::FdEvent writable_;
+};
+
+}  // namespace hb::resource

@@ -1,0 +1,112 @@
+#include "daemons/hb-resource/ownership/service_ports.hpp"
+
+#include <algorithm>
+#include <limits>
+
+namespace hb::resource {
+namespace {
+
+// All nodes keep the lowest ports, so they agree also when there are too many.
+void add_ports(Ports& all, const Ports& more) {
+    all.insert(more.begin(), more.upper_bound(std::numeric_limits<std::uint16_t>::max()));
+    while (all.size() > LearnedPorts::kMost)
+        all.erase(std::prev(all.end()));
+}
+
+// A service with one of these troubles is known not to answer.
+bool explains_silence(TroubleKind kind) {
+    using enum TroubleKind;
+    return kind == kRestarting || kind == kStalled || kind == kNeedsPowerOff || kind == kPortClosed;
+}
+
+}  // namespace
+
+void ServicePorts::begin_run(Watch& watch) {
+    watch.run = ++runs_;
+    watch.failing.clear();
+}
+
+void ServicePorts::heard(const PortsSeen& seen) {
+    const auto found = known_.groups.find(seen.group);
+    if (found == known_.groups.end() || watches_[found->second].run != seen.run) return;
+    Watch& watch = watches_[found->second];
+    watch.failing = seen.bad;
+    if (watch.server == known_.s.self) return add_ports(watch.learned.listened, seen.good);
+    add_ports(watch.learned.reached, seen.good);
+    std::erase_if(watch.failing,
+                  [&](std::uint32_t port) { return !watch.learned.reached.contains(port); });
+}
+
+void ServicePorts::learn(const Report& report) {
+    for (const auto& [name, said] : report.groups) {
+        if (said.ports.resets == 0 && said.ports.listened.empty()) continue;
+        const auto found = known_.groups.find(name);
+        if (found == known_.groups.end()) continue;
+        Watch& watch = watches_[found->second];
+        if (said.ports.resets < watch.learned.resets) continue;
+        if (said.ports.resets > watch.learned.resets) {
+            watch.learned = {.resets = said.ports.resets};
+            begin_run(watch);
+        }
+        add_ports(watch.learned.listened, said.ports.listened);
+        add_ports(watch.learned.reached, said.ports.reached);
+    }
+}
+
+bool ServicePorts::forget(const Group& g) {
+    Watch& watch = watches_[g];
+    if (watch.learned.listened.empty()) return false;
+    const bool was_failing =
+        !watch.failing.empty() || std::ranges::any_of(known_.peers, [&](const auto& peer) {
+            const GroupReport* const said = known_.said_by(peer.first, g.settings.name);
+            return said != nullptr && (said->trouble_kind == TroubleKind::kPortClosed ||
+                                       said->trouble_kind == TroubleKind::kPortBlocked);
+        });
+    watch.learned = {.resets = watch.learned.resets + 1};
+    begin_run(watch);
+    return was_failing;
+}
+
+std::optional<NodeId> ServicePorts::server_of(const Group& g) const {
+    if (g.maintenance.on || !known_.s.config.learn_ports) return std::nullopt;
+    if (g.state() == GroupState::kRunning) {
+        const bool is_silent =
+            !g.status().trouble.empty() && explains_silence(g.status().trouble_kind);
+        return is_silent ? std::nullopt : std::optional(known_.s.self);
+    }
+    const std::optional<Row>& row = g.row();
+    if (g.is_active() || g.ports.learned.listened.empty() || !row || row->owner == known_.s.self)
+        return std::nullopt;
+    const GroupReport* const said = known_.said_by(row->owner, g.settings.name);
+    GroupReport own;
+    connectivity_.describe(g, own);
+    const bool should_answer = said != nullptr && said->state == GroupState::kRunning &&
+                               !said->no_carrier && !own.no_carrier &&
+                               !explains_silence(said->trouble_kind);
+    return should_answer ? std::optional(row->owner) : std::nullopt;
+}
+
+void ServicePorts::judge() {
+    for (const auto& [name, g] : known_.groups) {
+        if (!known_.s.config.learn_ports) forget(g);
+        const std::optional<NodeId> server = server_of(g);
+        if (std::exchange(watches_[g].server, server) != server) begin_run(watches_[g]);
+    }
+}
+
+void ServicePorts::add_to(TestPlan& plan) const {
+    for (const auto& [name, g] : known_.groups) {
+        const Watch& watch = watches_[g];
+        const std::size_t addresses = g.addresses.places.size() + g.settings.routed.size();
+        if (!watch.server || g.settings.resources.size() <= addresses) continue;
+        ServicePlan& service = plan.services[name] = {.addresses = g.settings.routed,
+                                                      .runs_here = watch.server == known_.s.self,
+                                                      .ports = watch.learned.listened,
+                                                      .reached = watch.learned.reached,
+                                                      .run = watch.run};
+        for (const PlacedAddress& place : g.addresses.places)
+            service.addresses.push_back(place.address);
+    }
+}
+
+}  // namespace hb::resource

@@ -1,0 +1,44 @@
+// ServicePorts: learns the TCP ports of each group, and finds those that have stopped working (H7).
+// The owner looks at its sockets, and the other nodes connect. Nothing is decided by this.
+#pragma once
+
+#include <optional>
+
+#include "daemons/hb-resource/ownership/connectivity.hpp"
+#include "daemons/hb-resource/ownership/per_group.hpp"
+#include "daemons/hb-resource/ownership/situation.hpp"
+
+namespace hb::resource {
+
+class ServicePorts {
+  public:
+    ServicePorts(const Situation& known, const Connectivity& connectivity)
+        : known_(known), connectivity_(connectivity) {}
+
+    void heard(const PortsSeen& seen);
+    // From a peer, or from an earlier life of this process.
+    void learn(const Report& report);
+    // All nodes begin anew. Returns whether a port was failing.
+    bool forget(const Group& g);
+    // Notes where each group runs.
+    void judge();
+    void add_to(TestPlan& plan) const;
+
+    const GroupPorts& add_group(GroupSlot slot) { return watches_.add(slot); }
+
+  private:
+    struct Watch : GroupPorts {
+        std::optional<NodeId> server;
+        std::uint64_t run = 0;
+    };
+
+    [[nodiscard]] std::optional<NodeId> server_of(const Group& g) const;
+    void begin_run(Watch& watch);
+
+    const Situation& known_;
+    const Connectivity& connectivity_;
+    PerGroup<Watch> watches_;
+    std::uint64_t runs_ = 0;
+};
+
+}  // namespace hb::resource

@@ -1,0 +1,251 @@
+#include "daemons/hb-resource/ownership/sickness.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "daemons/hb-resource/ownership/soonest.hpp"
+
+namespace hb::resource {
+namespace {
+
+// A service may meet a fault of its disk this long before the self-test writes there.
+constexpr Duration kLongestUnnoticed = 90s;
+// The witness and the peer each write once to their disks before the vote counts.
+constexpr Duration kTimeToVote = 2s;
+
+// Killing processes does not end the writes of a mounted disk.
+bool holds_disk(const Group& g) {
+    return g.is_active() && (g.settings.has_shared_disk || g.copies.has_mirror);
+}
+
+}  // namespace
+
+void Sickness::heard(const HostTested& tested) {
+    tested_ = tested;
+    Finding worst = tested.state;
+    for (const auto& [path, finding] : tested.volumes)
+        if (finding.ailment > worst.ailment) worst = finding;
+    if (worst.ailment == Ailment::kLate || std::exchange(logged_, worst.text) == worst.text) return;
+    if (worst.ailment == Ailment::kNone)
+        outbox_.say(Level::kNotice, "host-well", "this host passes its self-test again");
+    else
+        outbox_.say(Level::kError, "host-sick", "this host fails its self-test: " + worst.text);
+}
+
+void Sickness::heard(const ipc::GroupsHealth& health) {
+    failing_checks_.clear();
+    for (const ipc::RunFailed& failure : health.failed)
+        failing_checks_.insert(failure.group);
+}
+
+void Sickness::adopt(const Group& g, const GroupReport& published, MonoTime now) {
+    if (published.is_unsteady) connectivity_.was_disturbed(now);
+    cases_[g].has_stepped_aside = published.has_stepped_aside;
+    if (published.has_stepped_aside || !published.sick.empty()) cases_[g].worst = Ailment::kHangs;
+}
+
+// ---- H1, H4
+
+std::vector<const Group*> Sickness::examine(MonoTime now) {
+    std::vector<const Group*> excused;
+    for (const auto& [name, g] : known_.groups) {
+        Case& c = cases_[g];
+        c.finding = tested_.state;
+        for (const auto& [path, finding] : tested_.volumes)
+            if (finding.ailment > c.finding.ailment && g.copies.doubted_volumes.contains(path))
+                c.finding = finding;
+        if (!c.is_doubted()) c.full_disk = c.finding.text;
+        c.given_up.note(g.state() == GroupState::kFailed || !g.starts.last_failure.empty(), now);
+        if (has_recovered(g, now) && c.given_up.since &&
+            c.given_up.after(kLongestUnnoticed) >= c.ailing.after({}) &&
+            !known_.s.dropped.h4_recovers)
+            excused.push_back(&g);
+        c.ailing.note(c.worst != Ailment::kNone, now);
+    }
+    return excused;
+}
+
+bool Sickness::has_recovered(const Group& g, MonoTime now) {
+    Case& c = cases_[g];
+    const Ailment ailment = c.finding.ailment;
+    if (ailment != Ailment::kLate) c.worst = std::max(c.worst, ailment);
+    if (c.worst > Ailment::kLate) connectivity_.was_disturbed(now);
+    // A slow disk is late again and again, and works all the same.
+    c.mended.note(!c.is_sick() &&
+                      (ailment == Ailment::kLate ? c.mended.since.has_value() : ailment < c.worst),
+                  now);
+    if (c.is_doubted() || now < c.mended.after(lasting())) return false;
+    c.worst = ailment;
+    c.mended = {};
+    c.has_stepped_aside = false;
+    return true;
+}
+
+// ---- H2, H3
+
+// Returns the empty text if nothing shows that clients suffer.
+std::string Sickness::symptom(const Group& g) const {
+    const Case& c = cases_[g];
+    if (g.maintenance.on) return {};
+    if (g.copies.owes_promise && cannot_store() && !g.is_active())
+        return "the primary is waiting for a record that this node cannot store";
+    if (!g.is_active()) return {};
+    // Without a process, the test write has not even begun.
+    if (g.copies.commits_wait && c.finding.ailment != Ailment::kNoProcesses &&
+        (c.is_doubted() || !g.copies.waits_for_replica))
+        return "the database does not commit a test write";
+    if (!c.is_doubted()) return {};
+    if (g.state() == GroupState::kStarting) return "the group does not start";
+    if (g.state() != GroupState::kRunning) return "the group does not stop";
+    const TroubleKind kind = g.status().trouble_kind;
+    if (!g.status().trouble.empty() &&
+        (kind == TroubleKind::kStalled || kind == TroubleKind::kRestarting))
+        return "a resource has failed";
+    if (failing_checks_.contains(g.settings.name)) return "the health check fails";
+    if (stuck_.contains(g.settings.name) || known_.s.dropped.h3_fails)
+        return "the service is stuck waiting for a disk";
+    return {};
+}
+
+bool Sickness::another_is_fit(const Group& g) const {
+    if (!known_.view) return false;
+    bool is_any_fit = known_.s.dropped.h3_fit;
+    for (const Member& m : known_.view->members) {
+        if (m.node == known_.s.self) continue;
+        const Report* const report = known_.report_of(m.node);
+        // An earlier release may be just as sick. As the coordinator, it would not move the group.
+        if (report == nullptr || !report->tests_itself) return false;
+        // A replica that has lost its hanging primary is eligible again once that is gone.
+        const Obstacles found =
+            known_.obstacles_of(m.node, g.settings.name).without(Obstacle::kNoData);
+        if (found.first(Hindrance::kRepels) == nullptr && !found.has(Obstacle::kSick) &&
+            !found.has(Obstacle::kNotReported) &&
+            (!g.copies.successors || g.copies.successors->contains(m.node)))
+            is_any_fit = true;
+    }
+    return is_any_fit;
+}
+
+void Sickness::observe(const Group& g, MonoTime now) {
+    Case& c = cases_[g];
+    const std::string how = symptom(g);
+    c.failing.note(!how.empty(), now);
+    c.has_spare.note((c.is_doubted() || c.failing.since) && another_is_fit(g), now);
+    if (!g.is_active() || !c.has_stepped_aside) c.killed = {};
+    c.stall = now >= c.failing.after(lasting()) ? how : std::string();
+    c.needs_power_off = false;
+
+    // Where a disk only returns errors and the group has nowhere to go, a restart is its one
+    // chance.
+    const bool holds = c.is_doubted() && g.is_active() && !known_.departure.is_asked() &&
+                       (c.finding.ailment != Ailment::kFails || c.has_spare.since);
+    if (std::exchange(c.holds_restarts, holds) != holds)
+        outbox_.after_publish(HoldRestarts{g.settings.name, holds});
+}
+
+void Sickness::decide(MonoTime now) {
+    for (const auto& [name, g] : known_.groups)
+        observe(g, now);
+    for (const auto& [name, g] : known_.groups)
+        if (g.sickness.is_sick() && !known_.s.dropped.h3_aside) act(g, now);
+}
+
+void Sickness::act(const Group& g, MonoTime now) {
+    Case& c = cases_[g];
+    const Proof proof =
+        cannot_store() && !known_.s.dropped.d25_proof ? g.copies.proof : Proof::kAtHand;
+    // This costs a node that runs nothing no more than a moment's absence, so it need not wait.
+    if (g.copies.owes_promise && proof == Proof::kVote && c.has_spare.since &&
+        !known_.holds_anything())
+        return fall_silent(now);
+    // Hosts on the same storage do not recover in the same instant.
+    if (now < c.failing.after(known_.s.config.sick_timeout) || now < c.has_spare.after(lasting()))
+        return;
+
+    if (proof == Proof::kNone)
+        c.stall += ", and without a witness or fencing the other copy may not go on alone";
+    else if (holds_disk(g) || proof == Proof::kFencing || now >= c.killed.after(lasting()) ||
+             (proof == Proof::kVote && !step_aside_from_all(now)))
+        ask_for_power_off(g);
+    else
+        step_aside(g, now);
+}
+
+void Sickness::step_aside(const Group& g, MonoTime now) {
+    Case& c = cases_[g];
+    c.has_stepped_aside = true;
+    if (!g.is_active() || c.killed.since) return;
+    c.killed.since = now;
+    outbox_.say_group(Level::kError, "stepping-aside", g,
+                      fmt::format("leaving {} to another node, and killing what does not stop: {}",
+                                  g.settings.shown(), c.finding.text));
+    stopping_.kill(g, "this host fails its self-test");
+}
+
+// ---- H5
+
+void Sickness::ask_for_power_off(const Group& g) {
+    const auto has_to_stay = [this](const auto& each) {
+        const Group& other = each.second;
+        return other.is_active() && (other.maintenance.on || !another_is_fit(other));
+    };
+    cases_[g].needs_power_off =
+        !known_.s.dropped.h5_off && std::ranges::none_of(known_.groups, has_to_stay);
+}
+
+// The other copy could not go on after a reset if it needed this node's promise.
+bool Sickness::wants_reset() const {
+    return std::ranges::any_of(known_.groups, [](const auto& g) {
+        return g.second.sickness.needs_power_off && g.second.copies.proof != Proof::kNone;
+    });
+}
+
+// ---- D25
+
+// A silent node loses all its groups, so it first has to be sure that none of them runs.
+bool Sickness::step_aside_from_all(MonoTime now) {
+    for (const auto& [name, g] : known_.groups)
+        if (g.is_active() && (g.maintenance.on || holds_disk(g) || g.copies.proof == Proof::kNone ||
+                              now < cases_[g].has_spare.after({})))
+            return false;
+    for (const auto& [name, g] : known_.groups)
+        step_aside(g, now);
+    return true;
+}
+
+void Sickness::fall_silent(MonoTime now) {
+    if (now < next_silence_ || known_.s.dropped.d25_silence || !step_aside_from_all(now)) return;
+    const Duration length = 2 * known_.long_deadtime(now) + kTimeToVote;
+    silent_until_ = now + length;
+    next_silence_ = now + 2 * length;
+    outbox_.say(Level::kWarn, "falling-silent",
+                fmt::format("this node cannot store its promise to stay a replica. It sends no "
+                            "heartbeats for {}, so that the witness votes for its peer",
+                            hb::to_string(length)));
+}
+
+void Sickness::add_to(TestPlan& plan) const {
+    for (const auto& [name, g] : known_.groups) {
+        plan.volumes.insert(g.copies.doubted_volumes.begin(), g.copies.doubted_volumes.end());
+        plan.must_write = plan.must_write || g.copies.owes_promise || !g.sickness.stall.empty();
+        const Ailment ailment = g.sickness.finding.ailment;
+        if (g.is_active() && (ailment == Ailment::kLate || ailment == Ailment::kHangs))
+            plan.suspects.insert(name);
+    }
+}
+
+MonoTime Sickness::next_deadline(MonoTime from) const {
+    Soonest next(from);
+    next.at(next_silence_);
+    for (const auto& [name, g] : known_.groups) {
+        const Case& c = cases_[g];
+        for (const Spell* spell : {&c.mended, &c.failing, &c.has_spare, &c.killed})
+            if (spell->since) next.at(spell->after(lasting()));
+        next.at(c.failing.after(known_.s.config.sick_timeout));
+    }
+    return next.get();
+}
+
+}  // namespace hb::resource

@@ -46,6 +46,8 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
     }
     s.auto_failback = c.auto_failback ? config::AutoFailback::kOn : config::AutoFailback::kOff;
     s.handover = c.handover;
+    s.sick_timeout = c.sick_timeout.value_or(s.sick_timeout);
+    s.failback_delay = c.failback_delay;
     if (c.ping_nodes) s.respawn.push_back({.is_ipfail = true});
     if (c.health)
         s.health.push_back({.kind = config::CheckKind::kTcp,

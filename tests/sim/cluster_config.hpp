@@ -117,9 +117,12 @@ struct ClusterConfig {
     bool data_offers_one_link = false;     // drops a part of D8
     bool forces_behind_cuts = false;  // an admin or `failover=risky` overrules a living primary
     bool fencing = false;
-    std::optional<Duration> watchdog;     // of every node; its timeout
-    bool watchdog_evidence = true;        // it is declared as evidence (G5)
-    Duration handover{};                  // T of L4
+    std::optional<Duration> watchdog;      // of every node; its timeout
+    bool watchdog_evidence = true;         // it is declared as evidence (G5)
+    Duration handover{};                   // T of L4
+    std::optional<Duration> sick_timeout;  // none: the hosts are not tested
+    bool services_can_be_killed = true;
+    Duration failback_delay{};
     Delay channel{20us, 200us, 3ms, 20};  // one message between two processes of one node
     Delay respawn{2ms, 30ms, 0ns, 0};     // from the death of a daemon until its successor can run
     Delay fence{50ms, 400ms, 0ns, 0};     // one call of an agent

@@ -36,8 +36,8 @@ Weights all_weights() {
          {FaultKind::kWitnessOff, FaultKind::kWitnessCut, FaultKind::kWitnessFrozen,
           FaultKind::kWitnessDisk, FaultKind::kWitnessLine, FaultKind::kIll, FaultKind::kApply,
           FaultKind::kDataCrash, FaultKind::kDataCut, FaultKind::kDataSlow, FaultKind::kDataFails,
-          FaultKind::kDataLost, FaultKind::kDataRebuild, FaultKind::kStateDisk, FaultKind::kOldData,
-          FaultKind::kByHand, FaultKind::kNoVolume})
+          FaultKind::kDataLost, FaultKind::kDataRebuild, FaultKind::kStateDisk,
+          FaultKind::kSickHost, FaultKind::kOldData, FaultKind::kByHand, FaultKind::kNoVolume})
         set(kind, 0);
     return w;
 }
@@ -170,6 +170,7 @@ void Faults::inject(FaultKind kind) {
         case FaultKind::kDataLost:
         case FaultKind::kDataRebuild:
         case FaultKind::kStateDisk:
+        case FaultKind::kSickHost:
             return data(kind);
         case FaultKind::kIll:
             return illness();

@@ -85,8 +85,9 @@ enum class FaultKind : std::uint8_t {
     kByHand,       // ... with a copy that an admin has promoted,
     kNoVolume,     // ... or, once, without its volume
     kStateDisk,    // the disk of one node's records is slow or full
+    kSickHost,     // disks of one node hang
 };
-inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kStateDisk) + 1;
+inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kSickHost) + 1;
 
 using Weights = std::array<unsigned, kFaultKinds>;
 [[nodiscard]] Weights weights(std::initializer_list<std::pair<FaultKind, unsigned>> chosen);

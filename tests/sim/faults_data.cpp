@@ -70,6 +70,9 @@ void Faults::data(FaultKind kind) {
     } else if (kind == FaultKind::kDataRebuild) {
         cluster_.wish(node.id(), ipc::RequestKind::kDataRebuild, ipc::Scope::kGroup,
                       cluster_.config().groups[data.group()].name);
+    } else if (kind == FaultKind::kSickHost) {
+        node.set_illness(static_cast<Illness>(1 + world.prng().index(3)));
+        undo(lasts * 4, [&node] { node.set_illness(Illness::kNone); });
     } else if (kind == FaultKind::kStateDisk) {
         const bool is_full = world.prng().chance(300);
         world.say(node.name(), "its disk is {}", is_full ? "FULL" : "SLOW");

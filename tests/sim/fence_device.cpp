@@ -34,6 +34,8 @@ void FenceDevice::check_asker(NodeId by, NodeId victim) {
                    for_long(cluster_.network().changed_at()) && sick.all_work();
     for (Kind k : kKinds)
         healthy = healthy && for_long(sick.works_since(k));
+    healthy = healthy && !sick.kernel().state_hangs() && !sick.kernel().volume_hangs() &&
+              for_long(sick.ill_until());
     if (!healthy) return;
     if (sick.resource() != nullptr && sick.resource()->published())
         for (const auto& [name, g] : sick.resource()->published()->groups)

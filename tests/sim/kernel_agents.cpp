@@ -12,7 +12,9 @@ namespace hb::sim {
 
 KernelAgents::KernelAgents(Node& node, runtime::Clock& clock, const config::Settings& settings,
                            const std::vector<config::Group>& retired, Callbacks callbacks)
-    : GroupAgents(clock, std::move(callbacks)), node_(node) {
+    : GroupAgents(clock, std::move(callbacks)),
+      node_(node),
+      tests_(clock, [this]() noexcept { test_host(); }) {
     for (const GroupSpec& g : node.cluster().config().groups)
         for (std::size_t r = 0; r < g.resources; r++)
             in_kernel_[g.word(r)] = {g.name, r};
@@ -21,6 +23,7 @@ KernelAgents::KernelAgents(Node& node, runtime::Clock& clock, const config::Sett
         data_.emplace("Replicated::" + spec.name, std::move(spec));
     dropped_ = node.cluster().config().drop_resource;
     begin(settings, retired);
+    if (node.cluster().config().sick_timeout) tests_.arm(clock.now());
 }
 
 bool KernelAgents::acts() const {
@@ -156,6 +159,52 @@ void KernelAgents::end_driver_call(std::uint64_t id) {
     if (!acts()) return;
     for (SimStore* const store : node_.cluster().stores())
         store->end_call(node_.id(), id);
+}
+
+// ---- sick hosts
+
+bool KernelAgents::can_kill(const GroupName& group, std::size_t resource) {
+    const ClusterConfig& config = node_.cluster().config();
+    const std::string& word = words_.at(group).at(resource);
+    if (data_.contains(word)) return !config.has_mirrors;
+    const auto& [name, index] = in_kernel_.at(word);
+    return config.services_can_be_killed &&
+           index >= config.groups[config.group_index(name)].first_service();
+}
+
+void KernelAgents::kill_processes(std::uint64_t id, const GroupName& group, std::size_t resource) {
+    if (!acts()) return;
+    const std::string& word = words_.at(group).at(resource);
+    if (const auto data = data_.find(word); data != data_.end()) {
+        (*std::ranges::find(node_.cluster().stores(), data->second.name, &SimStore::name))
+            ->clean_up(node_.id());
+    } else {
+        const auto& [name, index] = in_kernel_.at(word);
+        node_.kernel().kill_service(node_.cluster().config().group_index(name), index);
+    }
+    answer({id, resource::OperationDone::Outcome::kOk, ""});
+}
+
+void KernelAgents::test_host() noexcept {
+    using enum resource::Ailment;
+    const MonoTime now = clock_.now();
+    const SimKernel& kernel = node_.kernel();
+    tests_.arm(now + plan_.pace.interval / 2);
+    const auto before = std::exchange(hanging_since_, {});
+    const auto test = [&](const std::string& directory, bool hangs) -> resource::Finding {
+        if (!hangs) return {};
+        const MonoTime since = hanging_since_[directory] =
+            before.contains(directory) ? before.at(directory) : now;
+        return {now - since < plan_.pace.lasting ? kLate : kHangs, "a disk hangs"};
+    };
+    resource::HostTested tested{test("state", kernel.state_hangs())};
+    for (const std::string& volume : plan_.volumes)
+        tested.volumes[volume] = test(volume, kernel.volume_hangs());
+    callbacks_.on_finding(tested);
+    callbacks_.on_finding(kernel.illness() == Illness::kAllDisks
+                              ? resource::GroupsStuck{plan_.suspects}
+                              : resource::GroupsStuck{});
+    callbacks_.on_finding(resource::DefaultRoutes{kernel.illness() == Illness::kNoRoute ? 0U : 1U});
 }
 
 // ---- places

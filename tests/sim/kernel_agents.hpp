@@ -26,6 +26,7 @@ class KernelAgents final : public resource::GroupAgents {
     void forget_restarts(const GroupName& group) override;
     void call_driver(const resource::DriverCall& call, const std::string& password) override;
     void end_driver_call(std::uint64_t id) override;
+    void plan_tests(const resource::TestPlan& plan) override { plan_ = plan; }
 
     // The kernel has said where everything is.
     void look_at_places();
@@ -37,6 +38,9 @@ class KernelAgents final : public resource::GroupAgents {
     void has_resources(const config::Group& group, const GroupName& whole) override;
     void run(std::uint64_t id, const resource::RunOperation& operation) override;
     void cancel(std::uint64_t id) override;
+    [[nodiscard]] bool can_kill(const GroupName& group, std::size_t resource) override;
+    void kill_processes(std::uint64_t id, const GroupName& group, std::size_t resource) override;
+    void test_host() noexcept;
     [[nodiscard]] bool acts() const;
     void look_at_bgp();
 
@@ -46,6 +50,9 @@ class KernelAgents final : public resource::GroupAgents {
     std::map<std::string, config::DataSpec> data_;                        // by word
     std::uint32_t metric_ = kWorstMetric;
     bool looked_ = false;
+    resource::TestPlan plan_;
+    std::map<std::string, MonoTime> hanging_since_;  // by directory
+    runtime::Timer tests_;
 };
 
 }  // namespace hb::sim

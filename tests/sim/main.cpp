@@ -19,6 +19,7 @@
 #include "tests/sim/profiles_data.hpp"
 #include "tests/sim/profiles_rollback.hpp"
 #include "tests/sim/profiles_routed.hpp"
+#include "tests/sim/profiles_sick.hpp"
 #include "tests/sim/rules.hpp"
 #include "tests/sim/scenario.hpp"
 
@@ -52,6 +53,7 @@ constexpr std::pair<const char*, Profile (*)()> kProfiles[] = {
     {"applies", profiles::applies},
     {"many-groups", profiles::many_groups},
     {"routed", profiles::routed},
+    {"sick", profiles::sick},
     {"changes", profiles::changes},
     {"data", profiles::data},
     {"data-pair", profiles::data_of_a_pair},

@@ -2,7 +2,7 @@
 sim_lib = static_library(
   'hb_sim',
   'checkers/data_checker.cpp', 'faults_data.cpp', 'profiles_data.cpp', 'sim_data.cpp', 'sim_mirror.cpp',
-  'sim_store.cpp', 'checkers/route_checker.cpp', 'profiles_changes.cpp', 'profiles_routed.cpp', 'data_scripts.cpp', 'profiles_rollback.cpp',
+  'sim_store.cpp', 'checkers/route_checker.cpp', 'profiles_changes.cpp', 'profiles_routed.cpp', 'profiles_sick.cpp', 'data_scripts.cpp', 'profiles_rollback.cpp',
   'checkers/failure_checker.cpp', 'checkers/files_checker.cpp', 'checkers/leave_checker.cpp', 'checkers/maintenance_checker.cpp', 'checkers/order_checker.cpp', 'checkers/owner_checker.cpp', 'checkers/promise.cpp', 'checkers/reach_checker.cpp', 'checkers/rest_checker.cpp',
   'checkers/start_checker.cpp', 'checkers/transition_checker.cpp', 'checkers/truth_checker.cpp', 'checkers/view_checker.cpp', 'checkers/verdict_trial.cpp',
   'cluster.cpp', 'cluster_config.cpp', 'comm_process.cpp', 'faults.cpp', 'faults_backups.cpp', 'faults_cables.cpp', 'fence_agents.cpp', 'fence_device.cpp', 'health_checks.cpp', 'kernel_agents.cpp', 'master_files.cpp', 'master_process.cpp', 'matrix.cpp', 'membership_process.cpp',

@@ -75,6 +75,14 @@ void Node::power_off() {
     cluster_.tell([&](Checker& c) { c.powered(id_, false); });
 }
 
+void Node::set_illness(Illness illness) {
+    world_.say(name_, "its ILLNESS is number {}", static_cast<int>(illness));
+    if (kernel().illness() != Illness::kNone) machine_.ill_until = world_.now();
+    kernel().set_illness(illness);
+    disk_.full = kernel().state_hangs();
+    cluster_.disturbed();
+}
+
 void Node::boot(bool lose_disk) {
     if (machine_.powered) return;
     if (lose_disk) {

@@ -139,6 +139,8 @@ class Node {
     // The disk of the state directory: a write takes so long, or there is no room for it.
     void set_disk(Duration takes) { disk_.takes = takes; }
     void fill_disk(bool full) { disk_.full = full; }
+    void set_illness(Illness illness);
+    [[nodiscard]] WorldTime ill_until() const { return machine_.ill_until; }
 
     // ---- the suite
     void start_suite();
@@ -263,6 +265,7 @@ class Node {
         bool carrier = true;  // of the service interface
         WorldTime thawed_at = -std::chrono::hours(1);
         WorldTime killed_at = -std::chrono::hours(1);
+        WorldTime ill_until = -std::chrono::hours(1);
     };
     struct Watchdog {
         bool armed = false;

@@ -8,6 +8,7 @@
 #include "tests/sim/profiles_data.hpp"
 #include "tests/sim/profiles_rollback.hpp"
 #include "tests/sim/profiles_routed.hpp"
+#include "tests/sim/profiles_sick.hpp"
 
 namespace hb::sim {
 
@@ -148,6 +149,41 @@ const std::vector<Rule>& start_rules() {
          p::starts_fail_and_kills},
         {"t10-shows", "a service dies before its first status: its group runs without it, for ever",
          "rest", [](C& c) { c.drop_world.t10_shows = true; }, p::service_ends_at_once},
+    };
+    return all;
+}
+
+const std::vector<Rule>& sickness_rules() {
+    static const std::vector<Rule> all = {
+        {"h3", "a service hangs with its disk, beside a fit node", "H the fit node serves",
+         [](C& c) { c.drop_resource.h3_aside = true; }, p::sick_owner},
+        {"h3-primary", "no commit passes, beside a fit replica", "D writes go on",
+         [](C& c) { c.drop_resource.h3_aside = true; }, p::sick_primary},
+        {"h3-volume", "no commit passes, although the primary could store its promise",
+         "D writes go on", [](C& c) { c.drop_resource.h3_aside = true; }, p::sick_volume},
+        {"h3-fails", "a service is killed that does not need the disk",
+         "H no stop for a weak reason", [](C& c) { c.drop_resource.h3_fails = true; },
+         p::sick_owner_that_serves},
+        {"h3-fit", "a group is killed when storage hangs for all nodes",
+         "H no stop for a weak reason", [](C& c) { c.drop_resource.h3_fit = true; },
+         p::sick_everywhere},
+        {"h4", "a host that has recovered waits for an admin", "H the fit node serves",
+         [](C& c) { c.drop_resource.h4_recovers = true; }, p::sick_during_a_start},
+        {"h5", "a group that cannot be killed stays down, in spite of fencing",
+         "H the fit node serves", [](C& c) { c.drop_resource.h5_off = true; },
+         p::sick_owner_that_cannot_kill},
+        {"h6", "a node keeps the group without a route to its clients", "H the fit node serves",
+         [](C& c) { c.drop_resource.h6_route = true; }, p::owner_loses_its_route},
+        {"h8", "one pause costs two moves", "H no stop for a weak reason",
+         [](C& c) { c.drop_resource.h8_steady = true; }, p::owner_pauses},
+        {"d25-proof", "a primary is killed, and its replica may not replace it",
+         "H no stop for a weak reason", [](C& c) { c.drop_resource.d25_proof = true; },
+         p::sick_primary_without_arbiter},
+        {"d25-primary", "the new primary waits for a promise that is never stored",
+         "D writes go on", [](C& c) { c.drop_resource.d25_silence = true; },
+         p::sick_primary_with_witness},
+        {"d25-replica", "all commits wait for the replica's hanging disk", "D writes go on",
+         [](C& c) { c.drop_resource.h3_aside = true; }, p::sick_replica},
     };
     return all;
 }
@@ -495,8 +531,8 @@ const std::vector<Rule>& rules() {
     static const std::vector<Rule> all = [] {
         std::vector<Rule> joined;
         for (const auto* part : {&view_rules(), &table_rules(), &start_rules(), &gate_rules(),
-                                 &let_go_rules(), &maintenance_rules(), &witness_rules(),
-                                 &verdict_rules(), &data_rules(), &route_rules()})
+                                 &sickness_rules(), &let_go_rules(), &maintenance_rules(),
+                                 &witness_rules(), &verdict_rules(), &data_rules(), &route_rules()})
             joined.insert(joined.end(), part->begin(), part->end());
         return joined;
     }();

@@ -92,6 +92,10 @@ void SimKernel::run(const resource::RunOperation& operation, Done done) {
         call.effective = false;
         if (faults.status_fails) call.result.outcome = OperationDone::Outcome::kFailed;
         if (faults.status_hangs) end = operation.timeout + 1ms;
+    } else if (illness_ == Illness::kAllDisks &&
+               operation.resource >= config_.groups[group].first_service()) {
+        call.effective = false;
+        end = operation.timeout + 1ms;
     } else if (faults.hangs) {
         call.effective = prng.chance(300);
         end = operation.timeout + 1ms;
@@ -233,6 +237,15 @@ void SimKernel::hang_service(std::size_t group) {
     if (frozen_ || !up_.at(group).at(service)) return;
     hanging_.insert(group);
     dies(group, service);
+}
+
+void SimKernel::kill_service(std::size_t group, std::size_t resource) {
+    for (Call& call : calls_) {
+        if (call.group != group || call.resource != resource) continue;
+        call.effective = false;
+        call.is_early = true;
+    }
+    set(group, resource, false);
 }
 
 void SimKernel::start_copy(std::size_t group, std::size_t resource) {

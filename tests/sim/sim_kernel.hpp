@@ -35,6 +35,14 @@ struct AgentFaults {
     }
 };
 
+enum class Illness : std::uint8_t {
+    kNone,
+    kAllDisks,   // they hang, and so do services and drivers
+    kStateDisk,  // no service needs it
+    kVolume,     // of the replicated data
+    kNoRoute,
+};
+
 class SimKernel {
   public:
     using Done = std::function<void(const resource::OperationDone&)>;
@@ -94,6 +102,16 @@ class SimKernel {
     void dies(std::size_t group, std::size_t resource);
     // The first service stops serving, and its status says that it runs until it is stopped.
     void hang_service(std::size_t group);
+    void set_illness(Illness illness) { illness_ = illness; }
+    [[nodiscard]] Illness illness() const { return illness_; }
+    [[nodiscard]] bool state_hangs() const {
+        return illness_ == Illness::kAllDisks || illness_ == Illness::kStateDisk;
+    }
+    [[nodiscard]] bool volume_hangs() const {
+        return illness_ == Illness::kAllDisks || illness_ == Illness::kVolume;
+    }
+    // H3: its calls go on, but change nothing any more.
+    void kill_service(std::size_t group, std::size_t resource);
     [[nodiscard]] bool service_hangs(std::size_t group) const { return hanging_.contains(group); }
     // Another program starts it where the suite has nothing of the group. That is not the suite's
     // doing, so up() and holds() do not count it until a start has taken it over.
@@ -161,6 +179,7 @@ class SimKernel {
     std::uint64_t boot_ = 0;  // of the machine: what was planned before a power-off never happens
     std::uint64_t clean_ups_ = 0;
     bool frozen_ = false;
+    Illness illness_{};
     std::vector<std::function<void()>> when_thawed_;
 };
 

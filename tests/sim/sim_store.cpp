@@ -27,8 +27,8 @@ IpAddress SimStore::source_of(NodeId node) {
 }
 
 bool SimStore::is_awake(NodeId node) const {
-    const Node& host = cluster_.node(node);
-    return host.powered() && host.freeze_state() == Freeze::kNone;
+    Node& host = cluster_.node(node);
+    return host.powered() && host.freeze_state() == Freeze::kNone && !host.kernel().volume_hangs();
 }
 
 bool SimStore::has_cable(NodeId from, NodeId to) const {

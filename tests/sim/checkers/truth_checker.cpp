@@ -133,7 +133,7 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
         const auto g = r->groups.find(group);
         if (g == r->groups.end()) continue;  // its haresources does not have it: it has no say
         const bool eligible = !r->standby && !r->leaving && !r->isolated && !g->second.move_away &&
-                              !g->second.start_failed;
+                              !g->second.has_stepped_aside && !g->second.start_failed;
         words[m.node] = {r, &g->second, eligible};
         heard.push_back(r);
     }
@@ -233,6 +233,10 @@ std::string TruthChecker::unjustified(const ResourceProcess& author, NodeId self
         cluster_.node(self).thawed_at() < lately)
         return "its services have worked there all the time";
     if (by_carrier && !loser.group->no_carrier) return "its owner has a carrier";
+    if (row.cause.kind == CauseKind::kNoRoute)
+        return loser.group->no_route && !owner.group->no_route
+                   ? ""
+                   : "its owner is no worse off for a route";
     if (by_reach) return {};
     return "nobody asked for it, and the owner is eligible";
 }

@@ -33,6 +33,7 @@ class ClusterTest : public ::testing::Test {
     }
     // Boots the nodes, and starts nothing.
     void prepare_cluster(ClusterConfig config = {}) {
+        if (fails_back_at_once_) config.more.emplace_back("failback_delay 0");
         lab_ = std::make_unique<Lab>(LabOptions{.nodes = config.nodes, .cgroups = config.cgroups});
         cluster_ = std::make_unique<Cluster>(*lab_, std::move(config));
         arp_ = std::make_unique<ArpWatch>(lab_->client(), cluster_->addresses(), kArpPeriod);
@@ -122,6 +123,8 @@ class ClusterTest : public ::testing::Test {
 
     std::size_t log_ = 0;
     std::size_t addresses_ = 0;
+    // Otherwise each story would wait a minute after each cut. No release knows the directive.
+    bool fails_back_at_once_ = true;
 
   private:
     std::unique_ptr<Lab> lab_;

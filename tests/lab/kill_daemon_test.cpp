@@ -16,7 +16,8 @@ class KillDaemon : public ClusterTest {
     std::map<std::string, pid_t> pids(unsigned n) {
         std::map<std::string, pid_t> found;
         for (const RunningProcess& p : node(n).processes())
-            if (p.name.starts_with("hb-") && p.name != "hb-files-check" && p.state != 'Z')
+            if (p.name.starts_with("hb-") && p.name != "hb-files-check" &&
+                p.name != "hb-selftest" && p.state != 'Z')
                 found.emplace(p.name, p.pid);
         return found;
     }

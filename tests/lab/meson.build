@@ -117,6 +117,7 @@ lab_stories = {
   'self': {'file': ['self_test.cpp', 'disk_self_test.cpp'], 'cases': 'Lab*.*'},  # the lab itself
   'serial': {'file': 'serial_test.cpp', 'cases': 'Serial.*', 'timeout': 300, 'parts': 3, 'long': true},
   'set up': {'file': 'set_up_test.cpp', 'cases': 'SetUpFiles.*:FreshHosts.*'},
+  'sick hosts': {'file': 'sick_hosts_test.cpp', 'cases': 'SickHosts.*', 'timeout': 1500, 'parts': 3, 'long': true},
   'source address': {'file': 'source_address_test.cpp', 'cases': 'SourceAddress.*'},
   'split heal': {'file': 'split_heal_test.cpp', 'cases': 'Split.*'},
   'standby': {'file': 'standby_test.cpp', 'cases': 'Standby.*:StandbyOfAService.*'},

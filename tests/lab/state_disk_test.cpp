@@ -80,10 +80,11 @@ TEST_F(StateDisk, that_hangs_holds_nothing_up) {
     must(1, {"umount", kStateDir});
 }
 
-TEST_F(StateDisk, that_is_full_is_said_and_refuses_a_start) {
+TEST_F(StateDisk, that_is_full_without_a_reserve_is_said_and_refuses_a_start) {
     prepare();
     must(1, {"mkdir", "-p", kStateDir});
-    must(1, {"mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", kStateDir});
+    must(1, {"mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", kStateDir});
+    must(1, {"touch", std::string(kStateDir) + "/reserve"});  // in the way of the directory
     start_cluster();
     const auto fill = [&] {
         node(1).run({"dd", "if=/dev/zero", std::string("of=") + kStateDir + "/junk", "bs=4k"});
@@ -116,7 +117,7 @@ TEST_F(StateDisk, that_is_full_keeps_new_files_from_all_nodes) {
     constexpr const char* kHaresources = "/etc/ha.d/haresources";
     prepare();
     must(1, {"mkdir", "-p", kStateDir});
-    must(1, {"mount", "-t", "tmpfs", "-o", "size=64k", "tmpfs", kStateDir});
+    must(1, {"mount", "-t", "tmpfs", "-o", "size=1m", "tmpfs", kStateDir});
     start_cluster();
     node(1).run({"dd", "if=/dev/zero", std::string("of=") + kStateDir + "/junk", "bs=4k"});
     const std::string before = node(1).read_file(kHaresources);

@@ -17,6 +17,7 @@ namespace {
 
 class Upgrade : public ClusterTest {
   protected:
+    Upgrade() { fails_back_at_once_ = false; }
     void in_node(unsigned n, const std::string& commands) {
         const CommandResult result = node(n).run({"sh", "-ec", commands});
         ASSERT_EQ(result.exit_code, 0) << result.err;

@@ -143,6 +143,7 @@ class Hosts:
             command = machine.command(self.kernel, self.scratch / 'initramfs', f'node={name} {KERNEL_OPTIONS}', [
                 # Only the guest loses power, so this machine need not flush its own cache.
                 '-drive', f'file={self.scratch}/{name}.img,if=virtio,format=raw,cache=unsafe',
+                '-monitor', f'unix:{self.scratch}/{name}.monitor,server,nowait',
                 '-netdev', f'tap,id=cable,ifname={name},script=no,downscript=no',
                 '-device', f'virtio-net-pci,netdev=cable,mac=52:54:00:00:0{name[-1]}:00,romfile='])
             self.running[name] = self.machines[len(self.machines)] = Machine(name, command, self.lines[name])
@@ -213,7 +214,7 @@ def story(hosts, clients, programs):
         yield f'{name} has all {len(clients.acknowledged)} acknowledged commits', has_all_commits(name)
 
 
-def main():
+def main(steps=story, add_files=lambda root: None):
     build, kernel = (pathlib.Path(a).resolve() for a in sys.argv[1:3])
     programs = newest_postgresql()
     os.umask(0o022)
@@ -226,6 +227,7 @@ def main():
         witness = [build / 'daemons/hb-witness/hb-witness', '--state-dir', scratch / 'witness']
         configure(build, root / 'etc/ha.d', witness)
         put_programs(build, programs, root)
+        add_files(root)
         machine.make_initramfs(build, kernel, root, scratch / 'initramfs',
                                pathlib.Path(__file__).with_name('postgresql_init.sh'), MODULES)
         for name in NODES:
@@ -234,7 +236,7 @@ def main():
         hosts.machines['witness'] = Machine('witness', witness, queue.Queue())
         clients = postgresql_clients.Clients(programs, ADDRESS, 3)
         try:
-            return machine.play(story(hosts, clients, programs), hosts.machines)
+            return machine.play(steps(hosts, clients, programs), hosts.machines)
         finally:
             clients.stop()
 

@@ -26,7 +26,8 @@ lab::ClusterConfig configuration(const Plan& plan) {
     config.initdead = fmt::format("{}ms", 2 * kDeadtime.count());
     config.media = {"bcast eth0 eth1"};
     config.auto_failback = plan.auto_failback ? "on" : "off";
-    config.more = {fmt::format("handover {}ms", kHandover.count()), "monitor 1s"};
+    config.more = {fmt::format("handover {}ms", kHandover.count()), "monitor 1s",
+                   "failback_delay 0"};
     config.authkeys =
         "auth 1\n1 hmac-sha256 8c1f5e0b7a9d4c36e2b8f1a04d7c9e5361d0a7f3b94e28c5d7f60a1e3b8c4927\n";
     config.groups.clear();

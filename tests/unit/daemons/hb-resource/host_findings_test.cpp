@@ -1,0 +1,64 @@
+// What single looks at ports and commits come to (H2, H7).
+#include <gtest/gtest.h>
+
+#include "daemons/hb-resource/data/commit_watch.hpp"
+#include "daemons/hb-resource/host/port_record.hpp"
+
+namespace hb::resource {
+namespace {
+
+TEST(PortRecord, LearnsOnlyOwnPortsThatStay) {
+    PortRecord record;
+    record.see({}, {80, 2121, 40000}, {22, 80, 2121, 40000});
+    record.see({}, {80, 40000}, {22, 80, 40000});
+    EXPECT_EQ(record.good(), Ports{80});
+}
+
+TEST(PortRecord, AnEditThatIsUndoneLeavesNoAlarm) {
+    const ServicePlan plan{.ports = {80}};
+    PortRecord record;
+    record.see(plan, {80}, {80});
+    record.see(plan, {81}, {81});
+    EXPECT_EQ(record.bad(), Ports{});
+    record.see(plan, {81}, {81});
+    EXPECT_EQ(record.bad(), Ports{80});
+    record.see(plan, {80}, {80});
+    EXPECT_EQ(record.good(), Ports{80});
+    EXPECT_EQ(record.bad(), Ports{});
+}
+
+TEST(PortRecord, GivesUpOnlyAPortThatWasNeverReached) {
+    const ServicePlan plan{.ports = {80, 5432}, .reached = {80}};
+    PortRecord record;
+    Ports tried = record.next_tries(plan);
+    EXPECT_EQ(tried, plan.ports);
+    for (int look = 0; look < 10; ++look)
+        tried = record.next_tries(plan);
+    EXPECT_EQ(tried, Ports{80});
+    record.works(80);
+    EXPECT_FALSE(record.bad().contains(80));
+}
+
+TEST(CommitWatch, TheCommitsOfClientsMakeTestWritesNeedless) {
+    CommitWatch watch;
+    MonoTime now{};
+    for (std::uint64_t position = 1; position < 60; ++position, now += 1s) {
+        EXPECT_GT(watch.test_due(), now);
+        watch.see(DataPosition{1, "t", position}, TestPace(), now);
+    }
+    EXPECT_EQ(watch.test_due(), now + 2s);
+}
+
+TEST(CommitWatch, ItsOwnWriteIsNotTakenForThatOfAClient) {
+    CommitWatch watch;
+    const MonoTime now{};
+    watch.test_begins(now);
+    EXPECT_EQ(watch.waits_since(), now);
+    watch.test_passed(TestPace(), now);
+    watch.see(DataPosition{1, "t", 8}, TestPace(), now + 1s);
+    EXPECT_FALSE(watch.waits_since());
+    EXPECT_EQ(watch.test_due(), now + 15s);
+}
+
+}  // namespace
+}  // namespace hb::resource

@@ -5,8 +5,8 @@
 // is started, one that is not there is stopped. Requests go out without waiting for each other
 // (AddressBatches paces them). Every operation is answered once, at its deadline at the latest.
 //
-// What is started is *held*: if it goes away without us it is put back, at once and then, should
-// that repeat, after growing pauses. When the kernel takes the secondary addresses of a subnet
+// What is started is *held*: if it goes away without us it is put back at once, or after growing
+// pauses if it never stays for long. When the kernel takes the secondary addresses of a subnet
 // along with the primary one that we delete (promote_secondaries off), they are put back too,
 // also those that are not ours.
 //
@@ -152,6 +152,8 @@ class AddressAgent {
     void link_changed(const std::optional<KernelLink>& before, const KernelLink& after,
                       MonoTime now, Out& out);
     void plan_restore(Held& held, const std::optional<KernelAddress>& lost, MonoTime now, Out& out);
+    void retry_restore(Held& held, const std::optional<KernelAddress>& lost, MonoTime now,
+                       Out& out);
     void restore(Held& held, MonoTime now, Out& out);
     void wait_for_link(Held& held, const KernelLink& link, MonoTime now, Out& out);
     void detection_failed(const KernelAddress& address, Out& out);

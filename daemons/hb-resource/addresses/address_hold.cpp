@@ -14,14 +14,18 @@ namespace {
 
 using What = AddressRequest::What;
 
-constexpr Duration kRestorePause = 1s;       // before the second time in a row; then it doubles
-constexpr Duration kRestorePauseMost = 60s;  // and is forgotten after that time of quiet
+// Only a program that reacts to the address's return makes a row. A network manager removes the
+// address whenever it configures the interface, perhaps a few times in one go.
+constexpr Duration kRestoreHasLasted = 500ms;
+constexpr unsigned kRestoresAtOnce = 3;
+constexpr Duration kRestorePause = 1s;
+constexpr Duration kRestorePauseMost = 60s;
 
-// The lowest pause doubles with every time in a row.
+// The lowest pause doubles with every further time in a row.
 Duration restore_pause(unsigned restored) {
-    if (restored == 0) return Duration{};
+    if (restored < kRestoresAtOnce) return Duration{};
     Duration pause = kRestorePause;
-    for (unsigned i = 1; i < restored && pause < kRestorePauseMost; i++)
+    for (unsigned i = kRestoresAtOnce; i < restored && pause < kRestorePauseMost; i++)
         pause *= 2;
     return std::min(pause, kRestorePauseMost);
 }
@@ -162,7 +166,7 @@ void AddressAgent::link_changed(const std::optional<KernelLink>& before, const K
 
 void AddressAgent::plan_restore(Held& held, const std::optional<KernelAddress>& lost, MonoTime now,
                                 Out& out) {
-    if (held.restored_at != kNever && now - held.restored_at > 2 * kRestorePauseMost)
+    if (held.restored_at != kNever && now - held.restored_at >= kRestoreHasLasted)
         held.restored = 0;
     const Duration pause = restore_pause(held.restored);
     held.lost = lost;
@@ -216,7 +220,15 @@ void AddressAgent::restore(Held& held, MonoTime now, Out& out) {
                                       held.spec.address.to_string(), held.problem),
                           held.spec.address));
     }
-    plan_restore(held, std::nullopt, now, out);
+    retry_restore(held, std::nullopt, now, out);
+}
+
+// What has just failed would fail again at once.
+void AddressAgent::retry_restore(Held& held, const std::optional<KernelAddress>& lost, MonoTime now,
+                                 Out& out) {
+    held.restored = std::max(held.restored, kRestoresAtOnce);
+    held.restored_at = now;
+    plan_restore(held, lost, now, out);
 }
 
 // No kernel has IPv6 addresses on a link that is down. link_changed() ends this; nothing is
@@ -256,7 +268,7 @@ void AddressAgent::settle_restore(const Request& request, int error, MonoTime no
                       fmt::format("Cannot restore the address {} on {}: {}", address.to_string(),
                                   interface, refusal_text(request.address, interface, error)),
                       address));
-    if (held != held_.end()) plan_restore(held->second, request.address, now, out);
+    if (held != held_.end()) retry_restore(held->second, request.address, now, out);
 }
 
 }  // namespace hb::resource

@@ -261,7 +261,6 @@ TEST_F(AddressAgentTest, NoticesASecondRemovalBeforeTheKernelHasAnswered) {
     report();
     agent_.answered(request.request, 0, now_, out_);
     collect();
-    EXPECT_EQ(wait(), 1s);
     settle();
     EXPECT_THAT(kernel_.names(), ElementsAre("10.0.0.5"));
 }
@@ -269,7 +268,8 @@ TEST_F(AddressAgentTest, NoticesASecondRemovalBeforeTheKernelHasAnswered) {
 TEST_F(AddressAgentTest, DoesNotFightWithoutPauses) {
     run(Operation::kStart, spec("10.0.0.5"));
     settle();
-    somebody_removes("10.0.0.5");
+    for (int i = 0; i < 3; i++)
+        somebody_removes("10.0.0.5");
     std::vector<Duration> pauses;
     for (int i = 0; i < 8; i++) {
         somebody_removes("10.0.0.5");
@@ -278,9 +278,12 @@ TEST_F(AddressAgentTest, DoesNotFightWithoutPauses) {
         EXPECT_THAT(kernel_.names(), ElementsAre("10.0.0.5"));
     }
     EXPECT_THAT(pauses, ElementsAre(1s, 2s, 4s, 8s, 16s, 32s, 60s, 60s));
-    now_ += 121s;
-    somebody_removes("10.0.0.5");
-    EXPECT_THAT(kernel_.names(), ElementsAre("10.0.0.5"));
+    // A network manager lets it stay for a while.
+    for (int i = 0; i < 20; i++) {
+        now_ += 500ms;
+        somebody_removes("10.0.0.5");
+        EXPECT_THAT(kernel_.names(), ElementsAre("10.0.0.5"));
+    }
 }
 
 TEST_F(AddressAgentTest, WhatIsStoppedOrWasNeverStartedIsNotPutBack) {
@@ -291,8 +294,8 @@ TEST_F(AddressAgentTest, WhatIsStoppedOrWasNeverStartedIsNotPutBack) {
 
     run(Operation::kStart, spec("10.0.0.5"));
     settle();
-    somebody_removes("10.0.0.5");
-    somebody_removes("10.0.0.5");
+    for (int i = 0; i < 4; i++)
+        somebody_removes("10.0.0.5");
     EXPECT_EQ(agent_.next_deadline(), now_ + 1s);
     const auto stop = run(Operation::kStop, spec("10.0.0.5"));
     EXPECT_EQ(outcome(stop), "ok");

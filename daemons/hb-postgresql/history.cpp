@@ -99,6 +99,10 @@ std::uint32_t timeline_at(const History& history, Lsn position) {
     return found;
 }
 
+bool is_before_suite(const History& history) {
+    return std::ranges::all_of(history, [](const Timeline& one) { return one.token.empty(); });
+}
+
 Relation relate(const History& copy, Lsn copy_end, const History& primary, Lsn primary_end) {
     const auto shared = shared_timelines(copy, primary);
     const bool primary_went_on = shared < primary.size();

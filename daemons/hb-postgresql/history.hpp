@@ -50,6 +50,9 @@ using History = std::vector<Timeline>;
 
 [[nodiscard]] std::uint32_t timeline_at(const History& history, Lsn position);
 
+// The suite has begun none of these timelines, so a clone may have others that look the same.
+[[nodiscard]] bool is_before_suite(const History& history);
+
 enum class Relation {
     kContained,    // the primary has everything that the copy has
     kDiverged,     // the copy has WAL, or knows a timeline, that the primary lacks

@@ -3,6 +3,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <algorithm>
+
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/failure.hpp"
 
@@ -60,6 +62,16 @@ std::string lineage_of_data(const Instance& instance) {
     const auto control = instance.control();
     return control ? std::to_string(control->lineage)
                    : value_of(read_record(instance.rejoin_marker()), "lineage", "unknown");
+}
+
+// A clone that has had a life of its own is no older copy, so `discard` must not find it.
+std::string name_for_keeping(const Instance& instance, std::uint64_t new_lineage) {
+    const auto lineage = lineage_of_data(instance);
+    const bool is_clone =
+        lineage == std::to_string(new_lineage) && is_present(instance.outside_marker()) &&
+        std::ranges::none_of(names_in(instance.data / "pg_wal"),
+                             [](const std::string& name) { return name.ends_with(".history"); });
+    return (is_clone ? "kept-clone-" : "kept-") + lineage;
 }
 
 }  // namespace
@@ -122,8 +134,8 @@ void swap_in(const Instance& instance, const Path& copy, std::uint64_t lineage) 
     if (!instance.data_entries().empty()) {
         Path kept;
         for (int number = 1; kept.empty() || is_present(kept); ++number)
-            kept =
-                copy.parent_path() / fmt::format("kept-{}-{}", lineage_of_data(instance), number);
+            kept = copy.parent_path() /
+                   fmt::format("{}-{}", name_for_keeping(instance, lineage), number);
         record_stage(instance, "moving out", {{"kept", kept}});
         move_aside(instance, kept);
     }

@@ -36,6 +36,33 @@ std::optional<DataHistory> readable_history(const Instance& instance) {
     return std::nullopt;
 }
 
+// Returns nothing if either side no longer has that WAL.
+std::optional<bool> has_same_wal(const Upstream& primary, const WalTail& tail) {
+    // A new timeline begins with a copy of its parent's last segment, which may then be renamed.
+    const auto timeline = timeline_at(primary.history(), tail.begin | (tail.segment_bytes - 1));
+    const auto theirs = primary.connect_for_sql().value(
+        fmt::format("SELECT encode(pg_read_binary_file('pg_wal/{}', {}, {}, true), 'hex')",
+                    wal_file_name(timeline, tail.begin, tail.segment_bytes),
+                    tail.begin % tail.segment_bytes, tail.bytes.size()));
+    if (theirs.empty()) return std::nullopt;
+    std::string ours;
+    for (const char byte : tail.bytes)
+        ours += fmt::format("{:02x}", static_cast<unsigned char>(byte));
+    return ours == theirs;
+}
+
+// Clones write different records at the same positions of one timeline. Only the WAL itself, with
+// its times and checksums, tells a clone that has written less from a replica that lags.
+void require_no_clone(const Instance& instance, const Upstream& primary) {
+    const auto wal = read_local_wal(instance);
+    if (!is_before_suite(wal.history)) return;
+    if (!has_same_wal(primary, read_wal_tail(instance, wal))
+             .value_or(!Server(instance).ran_outside()))
+        keep_copy(Exit::kNeedsAdmin, fmt::format("the local database and the one on {} have the "
+                                                 "same origin, but were used separately",
+                                                 primary.host()));
+}
+
 }  // namespace
 
 std::optional<Lsn> outside_from(const Instance& instance, const Timeline& timeline) {
@@ -91,7 +118,10 @@ std::optional<Lsn> require_expendable_writes(const Instance& instance, const Ups
         return std::nullopt;
     }
     const auto loss = loss_by_rewind(*own, acknowledged, theirs);
-    if (loss == RewindLoss::kNothing) return std::nullopt;
+    if (loss == RewindLoss::kNothing) {
+        require_no_clone(instance, primary);
+        return std::nullopt;
+    }
     const Lsn fork = fork_offset(*own, theirs);
     if (loss == RewindLoss::kAcknowledged)
         throw Failure(fmt::format("the local database has acknowledged commits after position {} "

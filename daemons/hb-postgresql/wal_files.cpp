@@ -135,6 +135,16 @@ LocalWal read_local_wal(const Instance& instance) {
     }
 }
 
+WalTail read_wal_tail(const Instance& instance, const LocalWal& wal) {
+    const WalDirectory directory(instance);
+    const Lsn segment = directory.segment_of(wal.end - 1);
+    const Lsn size = std::min(wal.end - segment, 8 * kWalPageBytes);
+    const Lsn begin = wal.end - size;
+    return {
+        begin, directory.segment_bytes(),
+        read_text(directory.file(wal.history.back(), segment), begin - segment, size).value_or("")};
+}
+
 std::string keep_wal_after(const Instance& instance, Lsn fork) {
     const WalDirectory directory(instance);
     const auto wal = read_local_wal(instance);

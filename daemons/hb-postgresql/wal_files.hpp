@@ -17,6 +17,14 @@ struct LocalWal {
 // The server may be running. Throws if pg_control or the history file cannot be read.
 [[nodiscard]] LocalWal read_local_wal(const Instance& instance);
 
+// The last pages of that WAL, as far as they are in one segment.
+struct WalTail {
+    Lsn begin = 0;
+    Lsn segment_bytes = 0;
+    std::string bytes;  // empty if the file is missing
+};
+[[nodiscard]] WalTail read_wal_tail(const Instance& instance, const LocalWal& wal);
+
 // Copies the segments from `fork` on into the driver's directory, and deletes those of earlier
 // rewinds as far as the limit requires. Returns a sentence for the log.
 [[nodiscard]] std::string keep_wal_after(const Instance& instance, Lsn fork);

@@ -235,6 +235,30 @@ def a_replica_that_took_writes_by_hand_is_kept():
 
 
 @case
+def a_clone_that_has_written_less_is_told_from_a_copy_that_lags():
+    for host, row in (a, 1), (b, 2):
+        give_database(host, 'wal_keep_size = 64MB\n')
+        start_by_hand(host)
+        host.sql(f'create table t as select {row} as n')
+        host.sh(f'pg_ctl stop -D {host.data} -t 180', as_postgres=True)
+    b.sh(f'cp -a {a.path(a.data)} /srv/lagging')
+    start_by_hand(a)
+    a.sql('insert into t select generate_series(100, 5000)')
+    a.do('promote', 't1', 'none')
+    b.refuses('follow', a.address, 'b_t1', code=22)
+    b.refuses('rejoin', a.address, code=22)
+    same(b.sql(ROWS), '2')
+    add(a, b, 'b_t1', ['full'])
+    b.do('discard')
+    assert list(b.path('/srv/db.ha-suite').glob('kept-clone-*'))
+    b.do('stop')
+    b.sh('rm -r /srv/db; mv /srv/lagging /srv/db')
+    b.do('follow', a.address, 'b_t1')
+    a.do('probe')
+    same(b.sql(ROWS), '1')
+
+
+@case
 def two_promotions_by_hand_at_one_position_are_told_apart():
     pair()
     a.do('demote', 'clean')

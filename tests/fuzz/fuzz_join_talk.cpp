@@ -29,7 +29,9 @@ void as_joiner(const std::string& message) {
         HB_ASSERT(is_plain_text(made.error().text));
         return;
     }
-    const std::string usual = first_files(wanted, here, here).value().ha_cf;
+    HostFacts neighbour = here;
+    neighbour.interfaces[0].addresses[0].address = IpAddress::v4(0x0a000002);
+    const std::string usual = first_files(wanted, here, neighbour).value().ha_cf;
     for (const char c : {'\n', ' '})
         HB_ASSERT(std::ranges::count(made->ha_cf_there, c) == std::ranges::count(usual, c));
 }
@@ -59,7 +61,7 @@ int fuzz_join_talk(const std::uint8_t* data, std::size_t size) {
         HB_ASSERT(std::ranges::all_of(*problems, hb::is_plain_text));
         HB_ASSERT(parse_problems(problems_message(*problems)) == problems);
     }
-    HB_ASSERT(parse_trial(message).size() <= message.size());
+    HB_ASSERT(parse_trial(message).word.size() <= message.size());
     if (const auto heard = parse_heard(message))
         HB_ASSERT(parse_heard(heard_message(*heard)) == heard);
     const auto start = parse_start(message);

@@ -101,6 +101,11 @@ class PostgresqlSetUp : public Postgresql {
     }
     void add_witness_and_start() {
         db().witness().add_from(wait_init_says("hb-witness add "));
+        // In a virtual machine, `hactl init` writes longer times.
+        for (const unsigned n : {1U, 2U})
+            db().shell(n,
+                       "sed -i 's/^deadtime.*/deadtime 1s/; s/^warntime.*/warntime 500ms/' "
+                       "/etc/ha.d/ha.cf");
         cluster().start_all();
         db().start_writers();
     }

@@ -166,11 +166,26 @@ TEST_F(FreshHosts, a_secret_serves_one_attempt_and_can_come_on_standard_input) {
     EXPECT_EQ(modes(2, "haresources"), "600 root, ");
 }
 
-TEST_F(FreshHosts, one_silent_link_of_two_is_a_warning) {
+TEST_F(FreshHosts, one_silent_link_of_two_is_left_out) {
     node(2).pull(Cable::kHeartbeat, Carrier::kKept);
     EXPECT_THAT(hactl(2, invite("--address 10.77.0.100/24")),
                 HasSubstr("warning: node2 and the first host receive no packets from each other on "
                           "udp/694 (interface eth1 of node2)"));
+    for (const unsigned n : {1U, 2U})
+        EXPECT_EQ(shell(n, "grep '^.cast' ha.cf"),
+                  "ucast eth0 10.77.0.1  # node1\nucast eth0 10.77.0.2  # node2\n");
+}
+
+TEST_F(FreshHosts, a_host_is_replaced_by_one_with_another_address) {
+    hactl(2, invite("--address 10.77.0.100/24 --heartbeat eth1"));
+    start_cluster();
+    cluster().stop(2);
+    shell(2, "rm ha.cf; ip -4 addr flush dev eth1; ip addr add 10.77.1.22/24 dev eth1");
+    shell(1, "rm /run/init.out");
+    hactl(2, invite());
+    cluster().start(2);
+    cluster().wait_all_active();
+    nothing_moved();
 }
 
 TEST_F(FreshHosts, the_files_suit_three_nodes_and_a_second_init_ignores_nothing) {

@@ -1,6 +1,7 @@
 // The files of a new cluster of two hosts, from what each knows of itself. Pure.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -27,7 +28,20 @@ struct Wanted {
     std::vector<std::string> heartbeats;  // interfaces of the first host; empty: all that fit
     std::string replicated = {};          // DRIVER::INSTANCE, with options; empty: none
     std::string witness = {};             // HOST or HOST,PORT; empty: none
+    bool is_virtual = false;              // the hosts may be paused for seconds
 };
+
+inline constexpr const char* kVirtualDeadtime = "5s";
+
+enum class FirstLinks : std::uint8_t {
+    kUnicast,
+    kBroadcast,  // the other host has an earlier release, which can try no other links
+    kGuessed,    // broadcast too: this host's interfaces stand in for those of the other one
+};
+
+// The comment lets later commands find the line when that node is removed or replaced.
+[[nodiscard]] std::string ucast_line(const std::string& interface, const IpAddress& address,
+                                     const std::string& node);
 
 // ha.cf differs in the names of interfaces only.
 struct FirstFiles {
@@ -38,7 +52,12 @@ struct FirstFiles {
 
 // Fails when the hosts share no network, or not one that is wanted.
 [[nodiscard]] Result<FirstFiles> first_files(const Wanted& wanted, const HostFacts& here,
-                                             const HostFacts& there);
+                                             const HostFacts& there,
+                                             FirstLinks links = FirstLinks::kUnicast);
+
+// Its name is one that container engines and hypervisors give to networks within a host. This is a
+// guess, for as long as the other host is not known.
+[[nodiscard]] bool seems_inside_host(const LocalInterface& interface);
 
 // Interfaces over which heartbeats may go: up, with neighbours and an address of their own.
 [[nodiscard]] std::vector<LocalInterface> heartbeat_ways(

@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <cstdio>
+#include <fstream>
 #include <iostream>
 
 #include "common/base/version.hpp"
@@ -12,12 +13,15 @@
 #include "common/config/lexer.hpp"
 #include "common/config/load.hpp"
 #include "common/config/values.hpp"
+#include "common/runtime/program.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/wire/witness_key.hpp"
+#include "daemons/control/client.hpp"
 #include "tools/hactl/address_in_use.hpp"
 #include "tools/hactl/files.hpp"
 #include "tools/hactl/invitation.hpp"
 #include "tools/hactl/link_trial.hpp"
+#include "tools/hactl/node_edits.hpp"
 #include "tools/hactl/set_up.hpp"
 #include "tools/hactl/wanted_checks.hpp"
 #include "tools/hactl/wanted_data.hpp"
@@ -35,6 +39,16 @@ void add_problems(std::vector<std::string>& all, const std::vector<std::string>&
     all.insert(all.end(), more.begin(), more.end());
 }
 
+// A container is paused together with the virtual machine around it, so that counts too.
+bool runs_in_virtual_machine() {
+    std::string word;
+    const int code = runtime::run_program({"systemd-detect-virt", "--vm"}, &word);
+    if (code != runtime::kNotStarted) return code == 0;
+    for (std::ifstream processors("/proc/cpuinfo"); processors >> word;)
+        if (word == "hypervisor") return true;
+    return false;
+}
+
 class FirstHost {
   public:
     FirstHost(const InitOptions& options, HostFacts here, Files there_already)
@@ -44,12 +58,14 @@ class FirstHost {
     [[nodiscard]] std::vector<std::string> problems() {
         if (const auto message = files_message(files_); !message) return {message.error().text};
         std::vector<std::string> all = is_new() ? problems_of_new_files() : problems_of_old_files();
-        if (options_.peer.empty()) add_problems(all, LinkTrial(settings_).problems());
+        if (options_.peer.empty())
+            add_problems(all, LinkTrial(settings_, /*with_unicast=*/true).problems());
         return all;
     }
 
     ExitCode wait_for_the_other_host() {
         Invitation invitation("init", here_, options_.config_dir, options_.port);
+        if (is_new()) invitation.drop_silent_links();
         if (const auto opened = invitation.open(settings_); !opened)
             return cannot_init(opened.error().text, ExitCode::kRefused);
         for (const config::DataSpec& data : config::data_specs(settings_)) {
@@ -64,7 +80,10 @@ class FirstHost {
                     data.name);
         }
         const bool has_come = invitation.wait(
-            [this](const Joiner& other) { return files_for(other.facts); },
+            [this](const Joiner& other) {
+                return files_for(other.facts, other.tries_unicast ? FirstLinks::kUnicast
+                                                                  : FirstLinks::kBroadcast);
+            },
             [this](control::PrivateLine& line, const Joiner& other, const Files& files) {
                 if (auto kept = keep(files, other.facts.name); !kept) return kept;
                 if (!other.keeps_closed) warn_of_open_copies(other.facts.name);
@@ -88,7 +107,8 @@ class FirstHost {
             return ExitCode::kUsage;
         }
         const bool was_new = is_new();
-        const auto files = files_for({config::to_lower(options_.peer), here_.interfaces});
+        const auto files =
+            files_for({config::to_lower(options_.peer), here_.interfaces}, FirstLinks::kGuessed);
         if (!files) return cannot_init(files.error().text, ExitCode::kBadConfig);
         if (const auto errors = check_files(files->first, options_.config_dir).problems;
             !errors.empty())
@@ -148,7 +168,8 @@ class FirstHost {
                             address.error().text));
             return all;
         }
-        const auto files = compose(wanted, {"the-other-host", here_.interfaces});
+        const auto files =
+            compose(wanted, {"the-other-host", here_.interfaces}, FirstLinks::kGuessed);
         if (!files) {
             all.push_back(files.error().text);
             return all;
@@ -177,8 +198,9 @@ class FirstHost {
 
     // Of this host, and of the other one.
     [[nodiscard]] Result<std::pair<Files, Files>> compose(const Wanted& wanted,
-                                                          const HostFacts& other) const {
-        const auto made = first_files(wanted, here_, other);
+                                                          const HostFacts& other,
+                                                          FirstLinks links) const {
+        const auto made = first_files(wanted, here_, other, links);
         if (!made) return std::unexpected(made.error());
         const auto with = [&](const std::string& ha_cf) {
             Files files{{"ha.cf", {ha_cf, true}},
@@ -191,7 +213,7 @@ class FirstHost {
         return std::pair(with(made->ha_cf), with(made->ha_cf_there));
     }
 
-    Result<std::pair<Files, Files>> files_for(const HostFacts& other) const {
+    Result<std::pair<Files, Files>> files_for(const HostFacts& other, FirstLinks links) const {
         if (other.name == here_.name)
             return failure(fmt::format(
                 "both hosts are named {}, but they need different host names (see 'uname -n')",
@@ -199,22 +221,53 @@ class FirstHost {
         if (is_new()) {
             const std::vector<std::string> problems = problems_on(other);
             if (!problems.empty()) return failure(fmt::format("{}", fmt::join(problems, "; ")));
-            return compose(options_.wanted, other);
+            return compose(options_.wanted, other, links);
         }
         const config::Loaded loaded = config::load_directory(options_.config_dir);
         if (!loaded.settings.find_node(other.name))
             return failure(fmt::format("{} is not listed in ha.cf on {}. The listed nodes are {}",
                                        other.name, here_.name,
                                        fmt::join(loaded.settings.nodes, ", ")));
-        return std::pair(files_, files_);
+        Files files = files_;
+        if (links != FirstLinks::kGuessed)
+            files["ha.cf"].text = ha_cf_readdressed(files["ha.cf"].text, settings_, here_, other);
+        return std::pair(files, files);
+    }
+
+    // The other host must not start before this one sends heartbeats to its new addresses.
+    Result<void> take_new_addresses(const Files& files, const std::string& other) const {
+        if (read_files(options_.config_dir) != files_)
+            return failure(fmt::format(
+                "the configuration on {} has changed. Run 'hactl init' there again", here_.name));
+        const auto write_ha_cf = [this](const Files& from) {
+            return write_files({{"ha.cf", from.at("ha.cf")}}, options_.config_dir);
+        };
+        if (auto written = write_ha_cf(files); !written) return written;
+        if (auto client = control::Client::connect(options_.run_dir))
+            if (const auto outcome = client->reload(false); !outcome || !outcome->ok) {
+                std::ignore = write_ha_cf(files_);
+                return failure(fmt::format("{} cannot load the new addresses of {}: {}", here_.name,
+                                           other, outcome ? outcome->text : outcome.error().text));
+            }
+        fmt::print(
+            "The ucast lines in ha.cf now have the new addresses of {}.{}\n", other,
+            settings_.nodes.size() > 2 ? " Run 'hactl apply' here to tell the other nodes." : "");
+        return {};
     }
 
     Result<void> keep(const Files& files, const std::string& other) {
         const bool is_made = is_new();
         if (is_made) {
             if (auto written = write_files(files, options_.config_dir); !written) return written;
-            files_ = files;
+        } else if (files != files_) {
+            if (auto taken = take_new_addresses(files, other); !taken) return taken;
         }
+        files_ = files;
+        if (is_made && options_.wanted.is_virtual)
+            fmt::print(
+                "This host is a virtual machine, which a snapshot can pause. ha.cf therefore has "
+                "'deadtime {}': a failover begins after that time.\n",
+                kVirtualDeadtime);
         if (options_.peer.empty()) fmt::print("{} has joined\n", other);
         if (is_made && !options_.wanted.witness.empty())
             fmt::print(
@@ -271,6 +324,7 @@ ExitCode run_init(InitOptions options) {
     const Result<std::string> data = with_instance(options.wanted.replicated);
     if (!data) return cannot_init(data.error().text, ExitCode::kBadConfig);
     options.wanted.replicated = *data;
+    options.wanted.is_virtual = runs_in_virtual_machine();
     FirstHost first(options, std::move(*here), there.contains("ha.cf") ? there : Files{});
     if (const std::vector<std::string> problems = first.problems(); !problems.empty()) {
         std::fflush(stdout);

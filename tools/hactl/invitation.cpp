@@ -53,7 +53,9 @@ Result<void> Invitation::open(const config::Settings& settings) {
     listener_ = std::move(*listener);
     const std::vector<config::AddressSpec> moving = config::group_addresses(settings);
     std::string host = here_.name;
-    for (const LocalInterface& way : heartbeat_ways(here_.interfaces))
+    std::vector<LocalInterface> ways = heartbeat_ways(here_.interfaces);
+    if (!std::ranges::all_of(ways, seems_inside_host)) std::erase_if(ways, seems_inside_host);
+    for (const LocalInterface& way : ways)
         for (const LocalAddress& a : way.addresses)
             if (a.address.is_v4() && host == here_.name &&
                 std::ranges::count(moving, a.address, &config::AddressSpec::address) == 0)
@@ -122,8 +124,11 @@ Result<void> Invitation::talk(control::PrivateLine& line, const FilesFor& files_
     const auto said = line.receive(by());
     if (!said) return std::unexpected(said.error());
     const auto other = parse_joiner(*said);
-    const auto files = other ? files_for(*other) : std::unexpected(other.error());
-    const std::string trial = other && other->tries_links ? control::PrivateLine::new_secret() : "";
+    auto files = other ? files_for(*other) : std::unexpected(other.error());
+    Trial trial;
+    if (other && other->tries_links)
+        trial = {control::PrivateLine::new_secret(), other->tries_unicast,
+                 other->tries_unicast && drops_silent_};
     const auto offer = files ? files_message(files->second, trial) : std::unexpected(files.error());
     if (!offer) return refuse(offer.error());
     if (auto sent = line.send(*offer, by()); !sent) return sent;
@@ -133,7 +138,7 @@ Result<void> Invitation::talk(control::PrivateLine& line, const FilesFor& files_
     if (!problems->empty())
         return failure(fmt::format("{} cannot use the configuration. It reports: {}",
                                    other->facts.name, problems->front()));
-    if (!trial.empty())
+    if (!trial.word.empty())
         if (auto tried = try_links(line, files->first, trial, other->facts.name); !tried)
             return refuse(tried.error());
     const Result<void> done = agreed(line, *other, files->first);
@@ -141,16 +146,17 @@ Result<void> Invitation::talk(control::PrivateLine& line, const FilesFor& files_
 }
 
 // Two nodes that do not hear each other would each wait for the other, and then both start.
-Result<void> Invitation::try_links(control::PrivateLine& line, const Files& files,
-                                   const std::string& word, const std::string& other) const {
+Result<void> Invitation::try_links(control::PrivateLine& line, Files& files, const Trial& trial,
+                                   const std::string& other) const {
     const config::Settings settings = check_files(files, config_dir_).settings;
-    const auto heard = LinkTrial(settings).run(line, control::LineEnd::kListens, word);
+    const auto heard =
+        LinkTrial(settings, trial.tries_unicast).run(line, control::LineEnd::kListens, trial.word);
     if (!heard) return std::unexpected(heard.error());
     const LinkVerdict verdict = judge_links(settings, *heard, here_.name, other);
     if (verdict.is_hopeless)
         return failure(fmt::format("no heartbeat link works in both directions. {}",
                                    fmt::join(verdict.faults, ". ")));
-    print_verdict(verdict, command_);
+    accept_verdict(verdict, trial, command_, files);
     return {};
 }
 

@@ -22,6 +22,8 @@ class Invitation {
     // `command` is "init" or "node add".
     Invitation(const char* command, HostFacts here, std::string config_dir, unsigned port);
 
+    // For new files, whose unicast links are only candidates.
+    void drop_silent_links() { drops_silent_ = true; }
     // Listens, and prints the line.
     [[nodiscard]] Result<void> open(const config::Settings& settings);
     // Returns false if no host has come in time.
@@ -31,13 +33,14 @@ class Invitation {
     void print_line() const;
     [[nodiscard]] Result<void> talk(control::PrivateLine& line, const FilesFor& files_for,
                                     const Agreed& agreed) const;
-    [[nodiscard]] Result<void> try_links(control::PrivateLine& line, const Files& files,
-                                         const std::string& word, const std::string& other) const;
+    [[nodiscard]] Result<void> try_links(control::PrivateLine& line, Files& files,
+                                         const Trial& trial, const std::string& other) const;
 
     const char* command_;
     HostFacts here_;
     std::string config_dir_;
     unsigned port_;
+    bool drops_silent_ = false;
     std::string place_;  // HOST or HOST:PORT, as the other host reaches this one
     std::string secret_ = control::PrivateLine::new_secret();
     runtime::UniqueFd listener_;

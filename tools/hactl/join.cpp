@@ -85,7 +85,7 @@ Result<runtime::UniqueFd> connect_to(const Place& place) {
 
 struct Offer {
     Files files;
-    std::string trial;  // the word for a LinkTrial; empty: the first host makes none
+    Trial trial;
 };
 
 // What the first host has for this one.
@@ -101,26 +101,25 @@ Result<Offer> ask_for_files(control::PrivateLine& line, const HostFacts& here) {
 }
 
 // Tries the links, and waits for the first host's word to go on.
-ExitCode agree_to_start(control::PrivateLine& line, const std::string& trial,
-                        const config::Settings& settings, const HostFacts& here,
-                        std::uint64_t& change) {
+ExitCode agree_to_start(control::PrivateLine& line, Offer& offer, const config::Settings& settings,
+                        const HostFacts& here, std::uint64_t& change) {
     LinkVerdict verdict;
-    if (!trial.empty()) {
-        const auto heard = LinkTrial(settings).run(line, control::LineEnd::kConnects, trial);
+    if (const Trial& trial = offer.trial; !trial.word.empty()) {
+        const auto heard = LinkTrial(settings, trial.tries_unicast)
+                               .run(line, control::LineEnd::kConnects, trial.word);
         if (!heard) return cannot_join(heard.error().text, ExitCode::kLost);
         verdict = judge_links(settings, *heard, here.name, "the first host");
     }
     const auto said = line.receive(runtime::now() + kTalk);
     if (!said) return cannot_join(said.error().text, ExitCode::kLost);
     const auto start = parse_start(*said);
-    const bool all_work = verdict.working.size() == settings.media.size();
-    if (!all_work) print_firewall_advice(settings, kSetUpPort);
+    if (!verdict.all_work) print_firewall_advice(settings, kSetUpPort);
     if (!start)
         return cannot_join(start.error().text,
                            verdict.is_hopeless ? ExitCode::kRefused : ExitCode::kLost);
     change = *start;
-    print_verdict(verdict, "join");
-    if (const std::string ports = heartbeat_ports(settings); !all_work && !ports.empty())
+    accept_verdict(verdict, offer.trial, "join", offer.files);
+    if (const std::string ports = heartbeat_ports(settings); !verdict.all_work && !ports.empty())
         fmt::print("For heartbeats, both firewalls have to allow incoming {}.\n", ports);
     return ExitCode::kDone;
 }
@@ -180,12 +179,12 @@ ExitCode run_join(const JoinOptions& options) {
     auto line = control::PrivateLine::begin(std::move(*socket), secret, control::LineEnd::kConnects,
                                             runtime::now() + kTalk);
     if (!line) return cannot_join(line.error().text, ExitCode::kRefused);
-    const auto offer = ask_for_files(*line, *here);
+    auto offer = ask_for_files(*line, *here);
     if (!offer) return with_secret_used_up(cannot_join(offer.error().text, ExitCode::kRefused));
     Checked checked = check_files(offer->files, options.config_dir, options.run_dir);
     for (const std::vector<std::string>& more :
          {write_problems(offer->files, options.config_dir, options.run_dir),
-          LinkTrial(checked.settings).problems()})
+          LinkTrial(checked.settings, offer->trial.tries_unicast).problems()})
         checked.problems.insert(checked.problems.end(), more.begin(), more.end());
     if (const auto status = control::present_status(options.run_dir);
         status && is_open(status->nodes.at(rank(status->self)).record.change_phase))
@@ -201,7 +200,7 @@ ExitCode run_join(const JoinOptions& options) {
     if (!checked.problems.empty()) return with_secret_used_up(ExitCode::kBadConfig);
     if (!sent) return with_secret_used_up(cannot_join(sent.error().text, ExitCode::kLost));
     std::uint64_t change = 0;
-    const ExitCode agreed = agree_to_start(*line, offer->trial, checked.settings, *here, change);
+    const ExitCode agreed = agree_to_start(*line, *offer, checked.settings, *here, change);
     if (agreed != ExitCode::kDone) return with_secret_used_up(agreed);
     if (change != 0) {
         if (const auto noted = note_change(options.state_dir, change, here->name, offer->files);

@@ -65,6 +65,7 @@ std::string joiner_message(const HostFacts& facts) {
                        {"interfaces", interfaces},
                        {"keeps_closed", true},
                        {"tries_links", true},
+                       {"tries_unicast", true},
                        {"follows_changes", true}});
 }
 
@@ -73,7 +74,8 @@ Result<Joiner> parse_joiner(std::string_view message) try {
     Joiner joiner{{talk.at("name"), {}},
                   talk.value("keeps_closed", false),
                   talk.value("tries_links", false),
-                  talk.value("follows_changes", false)};
+                  talk.value("follows_changes", false),
+                  talk.value("tries_unicast", false)};
     if (!is_one_word(joiner.facts.name))
         return failure(
             "the name of the joining host must be a single word. Check it with 'uname -n'");
@@ -87,7 +89,7 @@ Result<Joiner> parse_joiner(std::string_view message) try {
     return failure(kAnotherVersion);
 }
 
-Result<std::string> files_message(const Files& files, const std::string& trial) {
+Result<std::string> files_message(const Files& files, const Trial& trial) {
     Talk texts = Talk::object();
     Talk open = Talk::array();
     for (const auto& [name, file] : files) {
@@ -97,7 +99,11 @@ Result<std::string> files_message(const Files& files, const std::string& trial) 
                            " must be in UTF-8, including its comments: convert it with iconv");
         if (file.is_open) open.push_back(name);
     }
-    return message_of({{"files", texts}, {"open", open}, {"trial", trial}});
+    return message_of({{"files", texts},
+                       {"open", open},
+                       {"trial", trial.word},
+                       {"tries_unicast", trial.tries_unicast},
+                       {"drops_silent", trial.drops_silent}});
 }
 
 std::string refusal_message(const std::string& why) {
@@ -121,9 +127,11 @@ Result<Files> parse_files(std::string_view message) try {
     return failure(kAnotherVersion);
 }
 
-std::string parse_trial(std::string_view message) try {
+Trial parse_trial(std::string_view message) try {
     constexpr std::size_t kMostWordBytes = 64;
-    return Talk::parse(message).value("trial", std::string()).substr(0, kMostWordBytes);
+    const Talk talk = Talk::parse(message);
+    return {talk.value("trial", std::string()).substr(0, kMostWordBytes),
+            talk.value("tries_unicast", false), talk.value("drops_silent", false)};
 } catch (const Talk::exception&) {
     return {};
 }

@@ -7,7 +7,8 @@
 //   first   {"start": true, "change": number}, or {"refused": why}
 // Only `hactl node add` names a change, and only to a host that has said "follows_changes": true.
 // Version 0.1.0 says none of "keeps_closed", "tries_links", "open" and "trial". With it there is no
-// trial.
+// trial. Only to a host that has said "tries_unicast": true does the first one answer with
+// "tries_unicast" and "drops_silent" (see Trial). Version 0.2.0 knows neither.
 //
 // Pure. A message of another form is an error, and what is printed of one is plain text.
 #pragma once
@@ -42,17 +43,24 @@ struct Joiner {
     bool keeps_closed = true;  // false: it lets every user read all files but the keys
     bool tries_links = true;
     bool follows_changes = true;
+    bool tries_unicast = true;
 };
 [[nodiscard]] std::string joiner_message(const HostFacts& facts);
 [[nodiscard]] Result<Joiner> parse_joiner(std::string_view message);
 
+struct Trial {
+    std::string word = {};  // empty: there is no trial
+    bool tries_unicast = false;
+    bool drops_silent = false;  // both hosts take the unicast links that fail out of ha.cf
+};
+
 // Fails for a file that is not in UTF-8, which JSON cannot carry.
-[[nodiscard]] Result<std::string> files_message(const Files& files, const std::string& trial = {});
+[[nodiscard]] Result<std::string> files_message(const Files& files, const Trial& trial = {});
 [[nodiscard]] std::string refusal_message(const std::string& why);
 // The error of a refusal is its reason.
 [[nodiscard]] Result<Files> parse_files(std::string_view message);
-// Of the same message. Empty: there is no trial.
-[[nodiscard]] std::string parse_trial(std::string_view message);
+// Of the same message.
+[[nodiscard]] Trial parse_trial(std::string_view message);
 
 [[nodiscard]] std::string problems_message(const std::vector<std::string>& problems);
 [[nodiscard]] Result<std::vector<std::string>> parse_problems(std::string_view message);

@@ -1,9 +1,8 @@
-// LinkTrial: before `hactl init` and `hactl join` write anything, both hosts broadcast on each
-// `bcast` link of the new ha.cf, as heartbeats will, and tell each other where they heard the
-// other.
+// LinkTrial: before `hactl init` and `hactl join` write anything, both hosts send on the links of
+// the new ha.cf, as heartbeats will, and tell each other where they heard the other.
 //
-// Its sockets take only broadcasts, so a suite that runs here loses no frame. Other media are not
-// tried: their sockets would take the frames of that suite.
+// A suite that runs here loses no frame: the UDP sockets on its port take only broadcasts, and
+// unicasts are read from raw sockets, which get a copy of what has passed the firewall.
 #pragma once
 
 #include <cstdint>
@@ -21,9 +20,9 @@ namespace hb::hactl {
 class LinkTrial {
   public:
     // A link whose socket cannot be opened is one on which nothing is heard.
-    explicit LinkTrial(const config::Settings& settings);
+    explicit LinkTrial(const config::Settings& settings, bool with_unicast);
 
-    // Of ports that another program has.
+    // Of ports that another program has, and of a missing privilege.
     [[nodiscard]] const std::vector<std::string>& problems() const { return problems_; }
 
     // Both ends call it at the same time, with the same `word`. Takes a few seconds if a link is
@@ -35,11 +34,14 @@ class LinkTrial {
     struct Link {
         runtime::UniqueFd socket;
         std::uint16_t port = 0;
+        std::vector<IpAddress> to;
+        runtime::UniqueFd raw = {};  // of a unicast link, whose `socket` only sends
     };
 
     void call(const std::string& datagram) const;
     void listen(const std::string& datagram, std::vector<bool>& heard) const;
 
+    bool with_unicast_;
     std::vector<Link> links_;
     std::vector<std::string> problems_;
 };

@@ -9,15 +9,26 @@
 
 namespace hb::hactl {
 
-// For each `bcast` link, in the order of ha.cf: whether the other host was heard on it.
+struct TriedLink {
+    config::Medium medium;         // its first line
+    std::vector<IpAddress> peers;  // none: it is a `bcast` link
+};
+// The `bcast` links, and if wanted the `ucast` links without host names, in the order of ha.cf.
+[[nodiscard]] std::vector<TriedLink> tried_links(const config::Settings& settings,
+                                                 bool with_unicast);
+
+// For each of those links: whether the other host was heard on it.
 struct HeardLinks {
     std::vector<bool> here;
     std::vector<bool> there;
+    bool with_unicast = false;
 };
 
 struct LinkVerdict {
     std::vector<std::string> working;  // "udp/694 on eth0"
     std::vector<std::string> faults;   // a sentence for each of the others
+    std::vector<std::string> silent;   // the interfaces of those others
+    bool all_work = false;             // and every medium was tried
     bool is_hopeless = false;          // no link works both ways, and no other medium is left
 };
 

@@ -9,6 +9,7 @@
 
 #include "common/base/text.hpp"
 #include "common/config/address_spec.hpp"
+#include "common/config/check_addresses.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/values.hpp"
 
@@ -47,6 +48,14 @@ std::size_t offset_of(const config::Word& word) {
     return word.at.column - 1;
 }
 
+bool is_ucast_line(const LineWords& words) {
+    return words.size() == 3 && (is_word(words[0], "ucast") || is_word(words[0], "ucast6"));
+}
+
+bool is_ucast_line_of(const std::string& line, const LineWords& words, const std::string& node) {
+    return is_ucast_line(words) && line.ends_with("# " + node);
+}
+
 // The address that a host has in one of these networks, other than one of a group.
 std::optional<IpAddress> address_in(const LocalInterface& network, const HostFacts& host,
                                     const config::Settings& settings, bool is_v4) {
@@ -81,8 +90,7 @@ std::string ucast_lines(const config::Settings& settings, const HostFacts& here,
                 continue;
             const std::optional<IpAddress> address = address_in(*network, *host, settings, is_v4);
             if (address && std::ranges::count(peers, address->to_string()) == 0)
-                text +=
-                    fmt::format("ucast{} {} {}\n", is_v4 ? "" : "6", name, address->to_string());
+                text += ucast_line(name, *address, host->name);
         }
     }
     return text;
@@ -116,12 +124,37 @@ std::string ha_cf_without(const std::string& text, const config::Settings& setti
             std::find_if(words.begin() + 1, words.end(),
                          [&](const config::Word& word) { return is_word(word, node); });
         const bool is_node_line = is_word(words[0], "node");
-        const bool is_ucast = is_word(words[0], "ucast") || is_word(words[0], "ucast6");
         if (is_node_line && named != words.end() && words.size() > 2)
             line.erase(offset_of(*named) - 1, named->text.size() + 1);
-        else if (((is_node_line || is_ucast) && named != words.end()) ||
-                 is_word(words[0], "witness") || (is_word(words[0], "quorum") && !keeps_quorum))
+        else if (((is_node_line || is_ucast_line(words)) && named != words.end()) ||
+                 is_ucast_line_of(line, words, node) || is_word(words[0], "witness") ||
+                 (is_word(words[0], "quorum") && !keeps_quorum))
             line.insert(0, fmt::format("# Removed with {}: ", node));
+    });
+}
+
+std::string ha_cf_readdressed(const std::string& text, const config::Settings& settings,
+                              const HostFacts& here, const HostFacts& joiner) {
+    bool has_changed = false;
+    const std::string result = edited(text, [&](std::string& line, const LineWords& words) {
+        if (!is_ucast_line_of(line, words, joiner.name)) return;
+        const auto old = IpAddress::parse(words[2].text);
+        const LocalInterface* const network =
+            find_interface(here.interfaces, std::string(words[1].text));
+        if (!old || network == nullptr || config::holder_of(*old, joiner) != nullptr) return;
+        if (const auto address = address_in(*network, joiner, settings, old->is_v4())) {
+            line.replace(offset_of(words[2]), words[2].text.size(), address->to_string());
+            has_changed = true;
+        }
+    });
+    return has_changed ? result : text;
+}
+
+std::string ha_cf_without_links(const std::string& text,
+                                const std::vector<std::string>& interfaces) {
+    return edited(text, [&](std::string& line, const LineWords& words) {
+        if (is_ucast_line(words) && std::ranges::count(interfaces, words[1].text) > 0)
+            line.insert(0, "#");
     });
 }
 

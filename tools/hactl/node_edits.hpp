@@ -1,5 +1,5 @@
-// The edits of ha.cf and haresources for `hactl node add` and `hactl node remove`, and their effect
-// on the safety of the cluster. Lines that need no edit stay as they are. Pure.
+// The edits of ha.cf and haresources for `hactl init`, `node add` and `node remove`, and their
+// effect on the safety of the cluster. Lines that need no edit stay as they are. Pure.
 #pragma once
 
 #include <string>
@@ -16,6 +16,14 @@ namespace hb::hactl {
                                      const HostFacts& here, const HostFacts& joiner);
 [[nodiscard]] std::string ha_cf_without(const std::string& text, const config::Settings& settings,
                                         const std::string& node);
+// For a host that replaces the node of its name, and may have other addresses. Only the lines of
+// ucast_line() are changed.
+[[nodiscard]] std::string ha_cf_readdressed(const std::string& text,
+                                            const config::Settings& settings, const HostFacts& here,
+                                            const HostFacts& joiner);
+// Comments out the `ucast` lines of these interfaces.
+[[nodiscard]] std::string ha_cf_without_links(const std::string& text,
+                                              const std::vector<std::string>& interfaces);
 // The groups that prefer `node` come to prefer `heir`.
 [[nodiscard]] std::string haresources_without(const std::string& text, const std::string& node,
                                               const std::string& heir);

@@ -22,6 +22,7 @@
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/control/client.hpp"
+#include "tools/hactl/node_edits.hpp"
 #include "tools/hactl/show.hpp"
 #include "tools/hactl/wanted_data.hpp"
 
@@ -180,12 +181,17 @@ void print_firewall_advice(const config::Settings& settings, unsigned set_up_por
     fmt::print("{}", runtime::firewall_advice(runtime::active_firewall(), openings));
 }
 
-void print_verdict(const LinkVerdict& verdict, const char* command) {
+void accept_verdict(const LinkVerdict& verdict, const Trial& trial, const char* command,
+                    Files& files) {
     if (!verdict.working.empty())
         fmt::print("Heartbeats get through in both directions on these links: {}\n",
                    fmt::join(verdict.working, ", "));
     for (const std::string& fault : verdict.faults)
         fmt::print(stderr, "hactl {}: warning: {}\n", command, fault);
+    if (!trial.drops_silent || verdict.silent.empty()) return;
+    files["ha.cf"].text = ha_cf_without_links(files["ha.cf"].text, verdict.silent);
+    fmt::print("These links do not work, and are commented out in ha.cf: {}\n",
+               fmt::join(verdict.silent, ", "));
 }
 
 void stop_units(const config::Settings& settings) {

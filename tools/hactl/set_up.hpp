@@ -65,7 +65,9 @@ struct Checked {
 [[nodiscard]] Result<void> write_files(const Files& files, const std::string& config_dir);
 
 // Of a trial that lets the set-up go on. `command`: "init" or "join".
-void print_verdict(const LinkVerdict& verdict, const char* command);
+// Prints the verdict, and takes the silent links out of the files if the trial says so.
+void accept_verdict(const LinkVerdict& verdict, const Trial& trial, const char* command,
+                    Files& files);
 // Prints nothing unless firewalld or ufw is active on this host.
 void print_firewall_advice(const config::Settings& settings, unsigned set_up_port);
 

@@ -41,9 +41,10 @@ TEST(JoinTalk, NamesAFileThatIsNotInUtf8) {
 
 TEST(JoinTalk, HasNoTrialWithAnOlderHost) {
     EXPECT_FALSE(parse_joiner(R"({"name":"b","interfaces":[]})").value().tries_links);
-    EXPECT_EQ(parse_trial(R"({"files":{"ha.cf":"a"}})"), "");
+    EXPECT_EQ(parse_trial(R"({"files":{"ha.cf":"a"}})").word, "");
+    EXPECT_FALSE(parse_trial(R"({"trial":"word"})").tries_unicast);
     EXPECT_TRUE(parse_joiner(joiner_message({"b", {}})).value().tries_links);
-    EXPECT_EQ(parse_trial(files_message({}, "word").value()), "word");
+    EXPECT_EQ(parse_trial(files_message({}, {"word"}).value()).word, "word");
     EXPECT_EQ(parse_heard(heard_message({true, false})), (std::vector{true, false}));
     EXPECT_FALSE(parse_heard(R"({"heard":["yes"]})"));
 }

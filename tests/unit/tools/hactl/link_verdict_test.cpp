@@ -39,5 +39,12 @@ TEST(HeartbeatPorts, AreNamedOnceForEachLink) {
     EXPECT_EQ(heartbeat_ports(config::parse_ha_cf(media).settings), "udp/700 on eth0");
 }
 
+TEST(LinkVerdict, TakesTheUnicastLinesOfAnInterfaceForOneLink) {
+    const std::string link = "ucast eth0 10.0.0.1\nucast eth0 10.0.0.2\n";
+    EXPECT_TRUE(verdict_of(link, {{true}, {true}, true}).all_work);
+    EXPECT_TRUE(verdict_of(link, {{true}, {false}, true}).is_hopeless);
+    EXPECT_FALSE(verdict_of(link + "ucast eth0 three\n", {{}, {}, true}).is_hopeless);
+}
+
 }  // namespace
 }  // namespace hb::hactl

@@ -39,9 +39,9 @@ TEST(NodeEdits, ANewNodeComesLastAndTheRestStays) {
 
 TEST(NodeEdits, AUnicastLinkComesToNameEveryNode) {
     EXPECT_THAT(with_c("node a b\nucast eth1 10.0.1.2\n"),
-                HasSubstr("10.0.1.2\nucast eth1 10.0.1.1\nucast eth1 10.0.1.3\n"));
+                HasSubstr("10.0.1.2\nucast eth1 10.0.1.1  # a\nucast eth1 10.0.1.3  # c\n"));
     EXPECT_THAT(with_c("node a b\nucast eth1 a\nucast eth1 b\n"),
-                HasSubstr("b\nucast eth1 10.0.1.3\n"));
+                HasSubstr("b\nucast eth1 10.0.1.3  # c\n"));
 }
 
 TEST(NodeEdits, ARemovedNodeTakesItsLinesAlong) {
@@ -67,6 +67,13 @@ TEST(NodeEdits, OnlyALossOfSafetyNeedsAQuestion) {
 TEST(NodeEdits, AnUnknownNameIsShownBesideTheRealOnes) {
     EXPECT_EQ(no_such_node(control::two_nodes(), "node9"),
               "node9 is not a node of this cluster. The nodes of the cluster are: node1, node2");
+}
+
+TEST(NodeEdits, AUnicastLineFollowsTheNodeOfItsComment) {
+    const std::string text = "ucast eth1 10.0.1.1  # a\nucast eth1 10.0.1.2  # b\n";
+    EXPECT_EQ(without(text, "a"), "# Removed with a: " + text);
+    EXPECT_EQ(ha_cf_readdressed(text, {}, host_at("a", "10.0.1.1"), host_at("b", "10.0.1.22")),
+              "ucast eth1 10.0.1.1  # a\nucast eth1 10.0.1.22  # b\n");
 }
 
 }  // namespace

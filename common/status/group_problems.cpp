@@ -139,6 +139,18 @@ class GroupSearch {
                 "repair the problem that is reported for the data of {0}. If the newest copy is "
                 "gone for good, run 'hactl data force {0}' on the node with the next best",
                 shown_);
+        const auto lacks_first_choice = [this](const DataSummary& data) {
+            return data.group == group_.name && !data.record.exists() &&
+                   std::ranges::all_of(data.copies, [](const CopySummary& copy) {
+                       return copy.report && !copy.report->mirror && !copy.report->has_weak_key &&
+                              copy.report->state == CopyState::kGood;
+                   });
+        };
+        if (!group_.no_data.empty() && std::ranges::any_of(status_.data, lacks_first_choice))
+            return fmt::format(
+                "run 'hactl data force {0}' on the node whose data you want. If another copy has "
+                "changes of its own, it is kept until you run 'hactl data rebuild {0}' there",
+                shown_);
         if (group_.blocked_by == kDataRule ||
             (!group_.no_data.empty() && group_.no_data.size() == group_.by_node.size()))
             return fmt::format(

@@ -203,7 +203,8 @@ OwnStanding DatabaseSet::standing(const DataFacts& facts) const {
             .candidate = serves() ? primary_->confirmed_candidate() : std::nullopt,
             .is_contested = state == CopyState::kSplit && facts.is_member(),
             .is_empty = copy_.status().is_empty,
-            .is_held = check_.is_held(facts)};
+            .is_held = check_.is_held(facts),
+            .is_replica = copy_.status().role == DataRole::kReplica};
 }
 
 std::optional<ipc::DataWish> DatabaseSet::wish(const DataFacts& facts) {
@@ -444,6 +445,8 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
                       .acknowledged = check_.acknowledged(facts),
                       .history = facts.is_member() ? check_.resting_history() : std::nullopt};
     if (status.data == CopyState::kGood) report.is_empty = status.is_empty;
+    if (!facts.record().exists() && is_unused(status.is_empty, status.history))
+        report.history = status.history;
     if (check_.awaits_consent()) report.caution = status.caution;
     if (!facts.spec.link.empty() && copy_.is_known() && !IpAddress::parse(copy_.host()))
         report.problem = fmt::format(

@@ -114,6 +114,11 @@ std::string why_not_first(const DataFacts& facts, const OwnStanding& own) {
 
 }  // namespace
 
+bool is_unused(bool is_empty, const std::optional<DataHistory>& history) {
+    return is_empty && history && history->timelines.size() == 1 &&
+           history->timelines.front().token.empty();
+}
+
 bool wants_yield(const DataFacts& facts, const OwnStanding& own) {
     const DataPeer* const other = facts.partner();
     if (other == nullptr || own.is_owner || own.is_primary || own.is_contested) return false;
@@ -162,8 +167,11 @@ std::string first_record_waits(const DataFacts& facts, const OwnStanding& own) {
                 peer.name);
         if (report->entry.record.exists())
             return "the node is finding out which copies are in sync";
-        // The records may have been lost, and the other copy may be the newer one.
-        if (!own.lineage.empty() && report->lineage == own.lineage)
+        // The records may have been lost, and the other copy may be the newer one. An unused clone
+        // is not, unless it is the primary of this copy.
+        const bool is_spare =
+            !own.is_replica && is_unused(report->is_empty == true, report->history);
+        if (!own.lineage.empty() && report->lineage == own.lineage && !is_spare)
             return fmt::format(
                 "{} has a copy of the same database, and it is not known which copy is newer",
                 peer.name);

@@ -24,7 +24,12 @@ struct OwnStanding {
     bool is_contested = false;            // an admin has to choose between this copy and another
     bool is_empty = false;
     bool is_held = false;
+    bool is_replica = false;
 };
+
+// D1: the database is empty, and has never been promoted or followed a promotion. An empty one with
+// a longer history may be the newest copy, from which a user has dropped everything.
+[[nodiscard]] bool is_unused(bool is_empty, const std::optional<DataHistory>& history);
 
 // D4: has this node a reason of its own to yield?
 [[nodiscard]] bool wants_yield(const DataFacts& facts, const OwnStanding& own);

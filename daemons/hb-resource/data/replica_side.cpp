@@ -3,12 +3,17 @@
 #include <algorithm>
 #include <utility>
 
+#include "daemons/hb-resource/data/record_wishes.hpp"
+
 namespace hb::resource {
 
 void ReplicaSide::see(const DriverStatus& status, Duration patience, MonoTime now) {
     if (status.role != DataRole::kReplica) last_token_.clear();
     // The admin has not given up the data on a volume that is mounted later.
     if (status.is_held && status.data == CopyState::kMissing) is_rebuild_asked_ = false;
+    // A replica that does not answer yet cannot say that it is still empty.
+    const bool is_mute = status.role == DataRole::kReplica && !status.knows_replicas;
+    is_unused_ = is_unused(status.is_empty || (is_unused_ && is_mute), status.history);
     if (!followed_) return;
     if (status.is_receiving) received_at_ = now;
     has_crashed_ = status.role == DataRole::kStopped;
@@ -114,7 +119,7 @@ CopyState ReplicaSide::state(const DataFacts& facts, const LocalCopy& copy) cons
 bool ReplicaSide::needs_admin(const DataFacts& facts, const LocalCopy& copy) const {
     const CopyState now = state(facts, copy);
     return (now == CopyState::kForeign && !copy.status().is_empty) ||
-           (now == CopyState::kDiverged &&
+           (now == CopyState::kDiverged && !is_unused_ &&
             (facts.entry.is_preserved || refusal(facts) == DriverDone::End::kNeedsAdmin)) ||
            now == CopyState::kSplit || (now == CopyState::kAhead && !facts.is_member());
 }
@@ -140,11 +145,13 @@ std::optional<DriverAction> ReplicaSide::next_action(const DataFacts& facts,
     if (may_rejoin(facts, copy)) {
         if ((!has_fresh_number(facts) && !facts.dropped.d9_member) || check_.is_stamping())
             return std::nullopt;
-        return DriverAction{.verb = Verb::kRejoin,
-                            .host = host_of(*primary->report),
-                            .token = primary->report->token,
-                            .is_drastic = is_rebuild_asked_,
-                            .needs_tls = primary->report->ends.has_tls};
+        return DriverAction{
+            .verb = Verb::kRejoin,
+            .host = host_of(*primary->report),
+            .token = primary->report->token,
+            .is_drastic =
+                is_rebuild_asked_ || (is_unused_ && state(facts, copy) == CopyState::kDiverged),
+            .needs_tls = primary->report->ends.has_tls};
     }
     const CopyState now = state(facts, copy);
     if (!facts.record().exists() || check_.is_held(facts) ||

@@ -68,6 +68,7 @@ class ReplicaSide {
     std::string failed_token_;               // of the promotion that they belong to
     bool has_old_password_ = false;
     bool is_call_outdated_ = false;  // the running call has that password
+    bool is_unused_ = false;         // D1
     bool has_crashed_ = false;
     bool is_rebuild_asked_ = false;
 };

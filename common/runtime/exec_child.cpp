@@ -100,6 +100,27 @@ void PreparedExec::reset_process() const noexcept {
     if (spec_.is_ordinary) become_ordinary();
 }
 
+namespace {
+
+void leave_oom_shelter() noexcept {
+    constexpr const char* kScore = "/proc/self/oom_score_adj";
+    char first = 0;
+    if (const UniqueFd score(::open(kScore, O_RDONLY | O_CLOEXEC));
+        !score || ::read(score.get(), &first, 1) != 1 || first != '-')
+        return;
+    UniqueFd score(::open(kScore, O_WRONLY | O_CLOEXEC));
+    // A daemon that has given up root is not dumpable, so its files in /proc still belong to root.
+    if (!score && errno == EACCES && ::prctl(PR_SET_DUMPABLE, 1, 0, 0, 0) == 0) {
+        score = UniqueFd(::open(kScore, O_WRONLY | O_CLOEXEC));
+        ::prctl(PR_SET_DUMPABLE, 0, 0, 0, 0);
+    }
+    if (score && ::write(score.get(), "0", 1) != 1) {
+        // It stays sheltered: no reason not to run.
+    }
+}
+
+}  // namespace
+
 // What the service manager gave to us, or we to ourselves, is for heartbeats. An ordinary program
 // gets what the kernel gives to anybody; limits are only ever lowered.
 void PreparedExec::become_ordinary() const noexcept {
@@ -121,13 +142,7 @@ void PreparedExec::become_ordinary() const noexcept {
         core.rlim_cur = core.rlim_max;
         ::setrlimit(RLIMIT_CORE, &core);
     }
-    const int oom = ::open("/proc/self/oom_score_adj", O_RDWR | O_CLOEXEC);
-    char first = 0;
-    if (oom < 0) return;
-    if (::read(oom, &first, 1) == 1 && first == '-' && ::pwrite(oom, "0", 1, 0) != 1) {
-        // It stays sheltered: no reason not to run.
-    }
-    ::close(oom);
+    leave_oom_shelter();
 }
 
 void PreparedExec::arrange_descriptors() const noexcept {

@@ -109,6 +109,7 @@ daemon_sources += files(
   'hb-resource/groups/mount_watch.cpp', 'hb-resource/groups/release_all.cpp',
   'hb-resource/groups/script_agent.cpp', 'hb-resource/groups/started_here.cpp',
   'hb-resource/groups/routing_watch.cpp', 'hb-resource/groups/unit_agent.cpp',
+  'hb-resource/groups/shutdown_hold.cpp',
   'hb-resource/groups/restarts_file.cpp',
   'hb-resource/data/driver_runner.cpp', 'hb-resource/data/own_address.cpp', 'hb-resource/kinds/replicated.cpp',
   'hb-resource/kinds/address.cpp', 'hb-resource/kinds/file_system.cpp',

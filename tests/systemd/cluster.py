@@ -54,6 +54,11 @@ Description=A service that knows nothing of clusters
 ExecStart=/bin/sleep infinity
 '''
 
+# `hactl init` is to write the same short timers wherever the tests run.
+NO_VIRTUAL_MACHINE = '''#!/bin/sh
+[ "$*" != --vm ] && exec /usr/bin/systemd-detect-virt "$@"
+'''
+
 # What ifupdown, networkd or NetworkManager do on a real host.
 NETWORK_UNIT = '''[Unit]
 Description=Addresses of the test's host
@@ -87,6 +92,7 @@ def give_network(image):
     """Also makes the image behave as a host that the test can follow."""
     image.write('/etc/systemd/system/test-network.service', NETWORK_UNIT)
     image.write('/etc/hosts', '127.0.0.1 localhost\n10.77.0.1 node1\n10.77.0.2 node2\n')
+    image.write('/usr/local/bin/systemd-detect-virt', NO_VIRTUAL_MACHINE, 0o755)
     image.remove('/var/log/journal')
     image.remove('/usr/sbin/policy-rc.d')
     image.chroot('systemctl', 'enable', '--quiet', 'test-network.service')
@@ -151,18 +157,16 @@ class Cluster:
         return [(e.node, *e.what.split()) for e in self.watch.so_far()
                 if e.kind == 'script' and e.at >= since and 'modprobe' not in e.what]
 
-    def check_one_owner(self, going_off=()):
+    def check_one_owner(self):
         """In all that happened so far: nobody was told to start before the other had been told to stop,
-        and what was left of the service was there before it and after it. (A host that goes off: there
-        systemd stops all units at once, also those of groups.)"""
+        and what was left of the service was there before it and after it."""
         holder = None
         for node, verb, address, daemon in self.scripts():
             # Told to stop what does not run here: what cleans up after a crash does that, to be sure.
             if verb == 'stop' and holder != node:
                 continue
             check(address == 'with', f'{node}: {verb} of the service without its address')
-            check(daemon == 'active' or verb == 'stop' and node in going_off,
-                  f'{node}: {verb} of the service, and {DAEMON} is {daemon}')
+            check(daemon == 'active', f'{node}: {verb} of the service, and {DAEMON} is {daemon}')
             check(verb == 'stop' or holder in (None, node), f'{node} starts what {holder} has not stopped')
             holder = node if verb == 'start' else None
 

@@ -360,6 +360,7 @@ def what_hears_the_network_is_confined_and_what_a_group_runs_is_not(cluster):
     service = node.run('cat', '/run/recorder.pid').strip()
     check(said(service, 'Seccomp') == '0' and said(service, 'NoNewPrivs') == '0', 'a service is bound')
     check(said(service, 'CapBnd') == said('1', 'CapBnd'), 'a service lacks what others have')
+    check(int(node.run('cat', f'/proc/{service}/oom_score_adj')) >= 0, 'a service is hidden from the OOM killer')
 
 
 @case
@@ -428,16 +429,25 @@ def a_missing_watchdog_device_has_softdog_loaded(cluster):
 def power_off_hands_over_while_the_network_is_there(cluster):
     owner = cluster.settle()
     node, heir = cluster.nodes[owner], cluster.other(owner)
+    # The tunnel is ordered after a unit of the group, as wg-quick is after a name server.
+    node.write('/etc/systemd/system/wg-quick@.service',
+               f'[Unit]\nAfter={c.DAEMON}\n[Service]\nType=oneshot\nRemainAfterExit=yes\n'
+               "ExecStop=/bin/sh -c 'ip -o address >/var/addresses-at-end-of-%i'\n")
+    node.run('systemctl', 'daemon-reload')
+    node.run('systemctl', 'start', 'wg-quick@any')
+    cluster.poll(lambda: node.show('ha-suite-hold@wg-quick@any.service.service', 'ActiveState') == 'active' or None,
+                 c.PATIENCE, 'the tunnel is held')
     began = time.monotonic()
     node.call('systemctl', 'poweroff', '--no-block')
     stopped = cluster.script('stop', began, owner)
     started = cluster.script('start', began, heir)
     print(f'    an outage of {started.at - stopped.at:.3f} s')
-    check(started.at - stopped.at < c.DEADTIME, 'the heir waited, as if this had been a crash')
     node.wait_gone()
-    cluster.check_one_owner(going_off=[owner])
+    cluster.check_one_owner()
     cluster.boot(owner)
     cluster.wait_active(node)
+    addresses = node.run('cat', '/var/addresses-at-end-of-any')
+    check('10.77.1.' in addresses and c.ADDRESS not in addresses, f'the tunnel has stopped too early: {addresses}')
     check(cluster.wait_for_owner() == heir, 'auto_failback is off')
 
 

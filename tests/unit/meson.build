@@ -68,6 +68,7 @@ pure_tests = files(
   'daemons/hb-resource/placement_test.cpp', 'daemons/hb-resource/promise_test.cpp',
   'daemons/hb-resource/port_watch_test.cpp', 'daemons/hb-resource/script_rules_test.cpp',
   'daemons/hb-resource/source_core_test.cpp', 'daemons/hb-resource/started_here_test.cpp',
+  'daemons/hb-resource/shutdown_hold_test.cpp', 'daemons/hb-resource/data/first_record_test.cpp',
   'daemons/hb-resource/unit_rules_test.cpp', 'proto/codec_test.cpp', 'proto/refusal_test.cpp',
   'tools/control/local_interfaces_test.cpp', 'common/config/change_steps_test.cpp',
   'tools/hactl/log_file_test.cpp', 'tools/hactl/node_edits_test.cpp', 'tools/rehearsal/plan_test.cpp',

@@ -49,6 +49,7 @@ set -- configure
 if [ "$1" -eq 0 ]; then
     if [ -d /run/systemd/system ]; then
         systemctl stop ha-suite.service || exit 1
+        systemctl stop 'ha-suite-hold@*.service' || :
     fi
     systemctl disable --quiet ha-suite.service || :
 fi

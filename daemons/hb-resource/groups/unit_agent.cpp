@@ -15,6 +15,7 @@
 
 #include "common/base/assert.hpp"
 #include "common/runtime/system_clock.hpp"
+#include "daemons/hb-resource/groups/shutdown_hold.hpp"
 #include "daemons/hb-resource/groups/unit_rules.hpp"
 
 namespace hb::resource {
@@ -33,6 +34,7 @@ constexpr const char* kProperties = "org.freedesktop.DBus.Properties";
 // systemctl of root uses it, too: it needs no dbus-daemon.
 constexpr const char* kPrivateSocket = "/run/systemd/private";
 constexpr Duration kConnectPause = 200ms;
+constexpr Duration kLookAtStops = 250ms;
 
 struct UnrefSlot {
     void operator()(sd_bus_slot* slot) const noexcept { sd_bus_slot_unref(slot); }
@@ -142,7 +144,8 @@ struct UnitAgent::Call {
     std::uint32_t restarted = 0;  // by systemd, since the last time that it was asked
     bool waits = false;           // for systemd, to begin again
     bool is_said = false;         // that it begins
-    Slot slot;                    // of the question that is out
+    bool asks_for_jobs = false;
+    Slot slot;  // of the question that is out
 
     [[nodiscard]] bool is_answered() const { return deadline == kForever; }
     [[nodiscard]] UnitQuestion question() const {
@@ -165,6 +168,7 @@ UnitAgent::UnitAgent(runtime::EventLoop& loop, Callbacks callbacks)
       bus_timer_(loop, [this]() noexcept { process(); }),
       connect_again_(loop, [this]() noexcept { begin_all(); }),
       deadline_(loop, [this]() noexcept { deadlines(); }),
+      stops_timer_(loop, [this]() noexcept { look_at_stops(); }),
       deliver_(loop, [this]() noexcept { deliver(); }) {}
 
 UnitAgent::~UnitAgent() {
@@ -309,7 +313,7 @@ void UnitAgent::refused(Call& call, sd_bus_message* message) {
 
 void UnitAgent::begin(Call& call) {
     if (!bus_) return;  // lost meanwhile: it waits
-    call.waits = false;
+    call.waits = call.asks_for_jobs = false;
     call.job.clear();
     call.path.clear();
     call.facts = {};
@@ -322,12 +326,36 @@ void UnitAgent::begin(Call& call) {
         sd_bus_call_method_async(bus_.get(), nullptr, kSystemd, kManagerPath, kManager,
                                  "ResetFailedUnit", nullptr, nullptr, "s",
                                  call.operation.unit.c_str());
+    else
+        release_hold(bus_.get(), call.operation.unit);
+    if (!start && stops_timer_.armed() == kForever) stops_timer_.arm(runtime::now() + kLookAtStops);
     sd_bus_slot* slot = nullptr;
     const int rc = sd_bus_call_method_async(
         bus_.get(), &slot, kSystemd, kManagerPath, kManager, start ? "StartUnit" : "StopUnit",
         [](sd_bus_message* m, void* c, sd_bus_error* e) { return on_job(m, c, e); }, &call, "ss",
         call.operation.unit.c_str(), "replace");
     sent(call, rc, slot);
+}
+
+// At shutdown, a stop may wait for a hold, which waits for the suite.
+void UnitAgent::look_at_stops() noexcept {
+    for (auto& [id, call] : calls_) {
+        if (!bus_ || call->operation.operation != Operation::kStop || call->is_answered()) continue;
+        stops_timer_.arm(runtime::now() + kLookAtStops);
+        if (call->job.empty() || call->asks_for_jobs) continue;
+        const auto on_jobs = [](sd_bus_message* jobs, void* data, sd_bus_error*) {
+            Call& stop = *static_cast<Call*>(data);
+            stop.asks_for_jobs = false;
+            clear_way_for_stop(jobs, stop.operation.unit);
+            return 1;
+        };
+        sd_bus_slot* slot = nullptr;
+        call->asks_for_jobs =
+            sd_bus_call_method_async(bus_.get(), &slot, kSystemd, kManagerPath, kManager,
+                                     "ListJobs", on_jobs, call.get(), "") >= 0;
+        call->slot.reset(slot);
+    }
+    watch();
 }
 
 int UnitAgent::on_job(sd_bus_message* message, void* data, void*) noexcept {
@@ -413,6 +441,7 @@ void UnitAgent::watch_unit(const Call& call) {
     if (!watched) watched = std::make_unique<Watched>(Watched{.agent = this});
     watched->resources.emplace(call.operation.group, call.operation.word);
     if (watched->slot) return;
+    hold_at_shutdown(bus_.get(), call.operation.unit);
     sd_bus_slot* slot = nullptr;
     // Where that fails, its state is still asked from time to time.
     if (sd_bus_match_signal_async(

@@ -83,6 +83,7 @@ class UnitAgent {
     void process() noexcept;
     void watch() noexcept;
     void deadlines() noexcept;
+    void look_at_stops() noexcept;
     void arm_deadline();
     void deliver() noexcept;
     void say(const Call& call, Level level, std::string id, std::string text);
@@ -105,6 +106,7 @@ class UnitAgent {
     runtime::Timer bus_timer_;
     runtime::Timer connect_again_;
     runtime::Timer deadline_;
+    runtime::Timer stops_timer_;
     runtime::Defer deliver_;
 };
 

@@ -19,14 +19,20 @@ using Json = nlohmann::json;
 
 constexpr std::size_t kMostStories = 30;
 constexpr std::size_t kMostProblems = 10;
-constexpr const char* kState = "state";    // the key of what a monitor shows
-constexpr const char* kOutage = "outage";  // the key of the story of `outages_`
-constexpr std::size_t kLineBytes = 900;    // mail servers take 998
+constexpr const char* kState = "state";     // the key of what a monitor shows
+constexpr const char* kOutage = "outage ";  // begins the keys of `outages_`
+constexpr std::size_t kLineBytes = 900;     // mail servers take 998
 constexpr std::size_t kSubjectBytes = 200;
 constexpr std::string_view kWithout = "without ";  // begins the keys of groups that run nowhere
 
 std::string key_of_away(const std::string& group) {
     return std::string(kWithout) + group;
+}
+
+// No event tells of these problems, although they keep clients from a service or endanger it.
+bool has_own_alert(std::string_view problem) {
+    return problem == "host-sick" || problem == "no-route" || problem == "port-closed" ||
+           problem == "port-blocked";
 }
 
 std::string text_of(const Json& told, const char* name) {
@@ -71,6 +77,7 @@ void MessageCore::take(std::string_view line, MonoTime now) {
         return;
     Story story = told.story;
     story.weight = 3;
+    story.trouble = fmt::format("{} {} {}", told.event, text_of(json, "name"), told.group);
     add(story.text, story);
 }
 
@@ -79,7 +86,9 @@ void MessageCore::take_node(const Told& told) {
     const std::string status = text_of(told.json, "status");
     Story story = told.story;
     if (status == "dead" && dead_.insert(node).second) {
-        story.text = node + " is dead";
+        const bool has_left = told.json.contains("reason");  // a crash gives none
+        story.text = node + (has_left ? " has left the cluster" : " is dead");
+        if (!has_left) story.trouble = "node " + node;
         story.weight = 2;
         add("node " + node, story);
     } else if (status == "active" && dead_.erase(node) == 1) {
@@ -99,6 +108,7 @@ void MessageCore::take_group(const Told& told) {
             away != without_node_.end() && told.now - away->second.since >= kLasting / 2;
         is_up(group);
         story.weight = 4;
+        if (text_of(told.json, "after") == "loss") story.trouble = "failover " + group;
         if (was_away || told.json.contains("interval_ms") || !dead_.empty())
             add("group " + group, story);
     } else if (told.event == "group-removed" || state == "running") {
@@ -115,8 +125,8 @@ void MessageCore::is_away(const Told& told) {
     const std::string label = text_of(told.json, "label");
     const std::string& shown = label.empty() ? told.group : label;
     Away& away = without_node_.try_emplace(told.group, Away{shown, told.now, {}}).first->second;
-    if (outages_.erase(told.group) == 1 && outages_.empty())
-        std::erase_if(stories_, [](const auto& s) { return s.first == kOutage; });
+    outages_.erase(told.group);
+    drop(kOutage + told.group);
     const std::string state = text_of(told.json, "state");
     Story story = told.story;
     story.text = plain_text(fmt::format("{} {}: {}", shown,
@@ -128,12 +138,12 @@ void MessageCore::is_away(const Told& told) {
                             kLineBytes);
     // Each attempt to start it has the same end.
     if (!away.told.empty() && (state == "starting" || story.text == away.told)) {
-        std::erase_if(stories_, [&](const auto& s) { return s.first == key_of_away(told.group); });
+        drop(key_of_away(told.group));
         return;
     }
     story.weight = 5;
-    const bool is_ours = is_coordinator_ || reader_ == Reader::kMonitor;
-    story.from = told.now + (is_ours ? kLasting : kStill);
+    story.from = told.now + delay_of("group-down");
+    if (away.told.empty()) story.trouble = key_of_away(told.group);
     add(key_of_away(told.group), story);
 }
 
@@ -183,8 +193,9 @@ void MessageCore::take_problems(const Told& told) {
                 fmt::format("* {}\n  {}\n", text, plain_text(text_of(one, "remedy"), kLineBytes)));
         }
     take_outages(told);
+    take_risks(told);
     if (reader_ != Reader::kMonitor) return;
-    std::erase_if(stories_, [](const auto& s) { return s.first == kState; });
+    drop(kState);
     if (health() == sent_health_) return;
     story.weight = 0;
     story.from = told.now + kLasting;
@@ -192,35 +203,63 @@ void MessageCore::take_problems(const Told& told) {
 }
 
 void MessageCore::take_outages(const Told& told) {
-    const std::map<std::string, std::string> before = std::exchange(outages_, {});
+    const std::set<std::string> before = std::exchange(outages_, {});
     if (const auto all = told.json.find("problems"); all != told.json.end() && all->is_array())
         for (const Json& one : *all) {
             if (!one.is_object() || one.value("outage", Json()) != true) continue;
             // These two keep all groups from running, and each group has its own story.
             const std::string id = text_of(one, "id");
             const std::string about = text_of(one, "about");
-            if (id != "starting" && id != "no-quorum" && !without_node_.contains(about))
-                outages_.try_emplace(about, plain_text(text_of(one, "text"), kLineBytes));
+            if (id == "starting" || id == "no-quorum" || without_node_.contains(about)) continue;
+            if (!outages_.insert(about).second || before.contains(about)) continue;
+            add(kOutage + about, {told.story.time, plain_text(text_of(one, "text"), kLineBytes), 5,
+                                  told.now + delay_of(id), key_of_away(about)});
         }
-    Story story = told.story;
-    const auto fresh = std::ranges::find_if(
-        outages_, [&](const auto& outage) { return !before.contains(outage.first); });
-    if (fresh != outages_.end()) {
-        story.text = fresh->second;
-        story.weight = 5;
-        story.from =
-            told.now + (is_coordinator_ || reader_ == Reader::kMonitor ? kLasting : kStill);
-        return add(kOutage, story);
-    }
+    for (const std::string& about : before)
+        if (!outages_.contains(about)) drop(kOutage + about);
     if (!outages_.empty()) return;
-    std::erase_if(stories_, [](const auto& s) { return s.first == kOutage; });
     if (!without_node_.empty() || !std::exchange(has_told_outage_, false)) return;
+    Story story = told.story;
     story.text = "all groups are available again";
     add("served", story);
 }
 
+void MessageCore::take_risks(const Told& told) {
+    std::map<std::string, Risk> before = std::exchange(risks_, {});
+    if (const auto all = told.json.find("problems"); all != told.json.end() && all->is_array())
+        for (const Json& one : *all) {
+            if (!one.is_object()) continue;
+            const std::string id = text_of(one, "id");
+            const std::string key = fmt::format("problem {} {}", id, text_of(one, "about"));
+            risks_.insert(before.extract(key));
+            if (one.value("outage", Json()) == true) continue;
+            if (!risks_.try_emplace(key, Risk{told.now, {}}).second || !has_own_alert(id)) continue;
+            drop("end of " + key);
+            add(key, {told.story.time, plain_text(text_of(one, "text"), kLineBytes), 3,
+                      told.now + delay_of(id), key});
+        }
+    for (const auto& [key, risk] : before) {
+        drop(key);
+        if (risk.told.empty()) continue;
+        Story story = told.story;
+        story.text = "resolved: " + risk.told;
+        add("end of " + key, story);
+    }
+}
+
+// A sick host may be the coordinator and be unable to send, so the others do not wait for it.
+Duration MessageCore::delay_of(std::string_view problem) const {
+    const bool is_ours = is_coordinator_ || reader_ == Reader::kMonitor || problem == "host-sick" ||
+                         problem == "group-stalled";
+    return is_ours ? kLasting : kStill;
+}
+
+void MessageCore::drop(const std::string& key) {
+    std::erase_if(stories_, [&](const auto& story) { return story.first == key; });
+}
+
 bool MessageCore::is_up(const std::string& group) {
-    std::erase_if(stories_, [&](const auto& s) { return s.first == key_of_away(group); });
+    drop(key_of_away(group));
     const auto away = without_node_.extract(group);
     return !away.empty() && !away.mapped().told.empty();
 }
@@ -233,22 +272,57 @@ void MessageCore::add(std::string key, Story story) {
         stories_.erase(before);
     }
     if (stories_.size() == kMostStories) {
-        stories_.erase(stories_.begin());
+        const auto harmless =
+            std::ranges::find_if(stories_, [this](const auto& s) { return !is_worse(s.second); });
+        stories_.erase(harmless == stories_.end() ? stories_.begin() : harmless);
         ++left_out_;
     }
     stories_.emplace_back(std::move(key), std::move(story));
 }
 
+// Good news waits for the summary. So when a trouble flaps, the reader already believes that it is
+// there. Its first returns are told anyway, because another node may have reported its end.
+bool MessageCore::is_worse(const Story& story) const {
+    if (story.trouble.empty()) return false;
+    if (story.trouble.starts_with(kWithout) && sent_health_ != Health::kOutage) return true;
+    const auto repeats = repeats_.find(story.trouble);
+    return !told_.contains(story.trouble) || repeats == repeats_.end() ||
+           repeats->second.alerts < kAtOnce;
+}
+
+MonoTime MessageCore::pause_ends() const {
+    return sent_.size() < kAtOnce || reader_ == Reader::kMonitor ? kNever : sent_.back() + kPause;
+}
+
 MonoTime MessageCore::next_deadline() const {
+    // A move that leaves a new problem behind is bad news too.
+    MonoTime free_at = pause_ends();
+    for (const auto& [key, risk] : risks_)
+        if (!told_.contains(key)) free_at = std::min(free_at, risk.since + kLasting);
     MonoTime first = kForever;
     for (const auto& [key, story] : stories_)
-        first = std::min(first, story.from);
-    if (first == kForever || sent_.size() < kAtOnce || reader_ == Reader::kMonitor) return first;
-    return std::max(first, sent_.back() + kPause);
+        first = std::min(first, is_worse(story) ? story.from : std::max(story.from, free_at));
+    return first;
+}
+
+// Only a summary forgets troubles. Otherwise two that take turns would each be news every time.
+void MessageCore::note_troubles_as_told(MonoTime now) {
+    if (now >= pause_ends()) told_.clear();
+    for (const auto& [key, risk] : risks_)
+        told_.insert(key);
+    for (const auto& [key, story] : stories_) {
+        if (story.trouble.empty() || story.from > now + kLasting) continue;
+        told_.insert(story.trouble);
+        Repeats& repeats = repeats_[story.trouble];
+        repeats = {repeats.alerts + 1, now};
+        if (const auto risk = risks_.find(key); risk != risks_.end())
+            risk->second.told = story.text;
+    }
 }
 
 std::optional<Message> MessageCore::due(MonoTime now) {
     if (!sent_.empty() && now - sent_.back() >= kForget) sent_.clear();
+    std::erase_if(repeats_, [&](const auto& each) { return now - each.second.last >= kForget; });
     if (now < next_deadline()) return std::nullopt;
     return write(now);
 }
@@ -279,6 +353,7 @@ std::string MessageCore::state() const {
 }
 
 Message MessageCore::write(MonoTime now) {
+    note_troubles_as_told(now);
     sent_.push_back(now);
     const auto rest = std::ranges::stable_partition(
         stories_, [&](const auto& story) { return story.second.from <= now + kLasting; });
@@ -291,7 +366,7 @@ Message MessageCore::write(MonoTime now) {
                     .health = {}};
     for (const auto& [key, story] : told) {
         message.body += fmt::format("{}  {}\n", story.time, story.text);
-        has_told_outage_ = has_told_outage_ || key == kOutage;
+        has_told_outage_ = has_told_outage_ || key.starts_with(kOutage);
         if (key.starts_with(kWithout))
             without_node_.at(key.substr(kWithout.size())).told = story.text;
     }

@@ -1,5 +1,6 @@
 // MessageCore: makes few messages for people of the many lines that a `notify` program is told
-// (docs/notify-events.md). The first ones go out at once; what flaps is told in summaries.
+// (docs/notify-events.md). The first ones go out at once; what flaps is told in summaries. A change
+// for the worse never waits for a summary.
 //
 // One such program runs on each node. A group that runs nowhere is told by the coordinator's; the
 // others tell it, too, when it lasts: the first message may have been lost. Pure.
@@ -55,8 +56,9 @@ class MessageCore {
     struct Story {
         std::string time;
         std::string text;
-        unsigned weight = 0;  // the heaviest one is the subject
-        MonoTime from;        // tells itself then
+        unsigned weight = 0;       // the heaviest one is the subject
+        MonoTime from;             // tells itself then
+        std::string trouble = {};  // names what has become worse; empty: nothing has
     };
     struct Told;  // a line
     void take_node(const Told& told);
@@ -65,6 +67,12 @@ class MessageCore {
     void take_snapshot(const nlohmann::json& json);
     void take_problems(const Told& told);
     void take_outages(const Told& told);
+    void take_risks(const Told& told);
+    [[nodiscard]] Duration delay_of(std::string_view problem) const;
+    [[nodiscard]] bool is_worse(const Story& story) const;
+    [[nodiscard]] MonoTime pause_ends() const;
+    void note_troubles_as_told(MonoTime now);
+    void drop(const std::string& key);
     void is_away(const Told& told);
     // Says whether that is the end of an outage of which people were told here.
     bool is_up(const std::string& group);
@@ -89,9 +97,21 @@ class MessageCore {
     std::map<std::string, Away> without_node_;  // groups that run nowhere
     std::vector<std::string> problems_;         // and what to do
     // The verdict may find an outage although the group has an owner: clients do not reach it, its
-    // health check fails, or it runs twice. The key is the group.
-    std::map<std::string, std::string> outages_;
+    // health check fails, or it runs twice. These are the groups.
+    std::set<std::string> outages_;
     bool has_told_outage_ = false;
+    struct Risk {
+        MonoTime since;
+        std::string told;  // the text of its own alert, once that has been sent
+    };
+    std::map<std::string, Risk> risks_;  // the problems that are no outages
+    // The troubles that the newest summary, or an alert since then, has reported as present.
+    std::set<std::string> told_;
+    struct Repeats {
+        std::size_t alerts = 0;
+        MonoTime last;
+    };
+    std::map<std::string, Repeats> repeats_;  // by trouble, until it has been quiet for kForget
     std::optional<Health> sent_health_;
     std::vector<MonoTime> sent_;  // within the last kForget
 };

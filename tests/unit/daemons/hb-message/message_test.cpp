@@ -205,11 +205,82 @@ TEST(MessageCore, WhoFlapsIsToldInSummaries) {
         core.take(is_dead ? kDead : kBack, now);
         if (core.due(now + 2s)) ++messages;
     }
-    EXPECT_LE(messages, 3U + 6U);
+    EXPECT_LE(messages, 4U + 2 * 6U) << "bad news may follow each summary";
     EXPECT_GE(messages, 5U);
     now += 3h;
     core.take(kRuns, now);
     EXPECT_TRUE(core.due(now + 1s)) << "after a quiet time the next one goes out at once";
+}
+
+MessageCore after_three_moves() {
+    MessageCore core;
+    for (const Duration ago : {30s, 20s, 10s}) {
+        core.take(kRuns, kBegin - ago);
+        EXPECT_TRUE(core.due(kBegin - ago + 1s));
+    }
+    return core;
+}
+
+const std::string kOtherBlocked = told(R"("event":"group-reason","group":"h","state":"stopped")");
+
+TEST(MessageCore, BadNewsDoesNotWaitForTheSummary) {
+    for (const std::string& news : {kBlocked, kUnreachable, kDead, kProblem,
+                                    told(R"("event":"message","name":"x","level":"error")")}) {
+        MessageCore core = after_three_moves();
+        core.take(kRuns, kBegin);
+        EXPECT_FALSE(core.due(kBegin + 20s));
+        core.take(news, kBegin + 20s);
+        EXPECT_TRUE(core.due(kBegin + 30s)) << news;
+        core.take(kOtherBlocked, kBegin + 40s);
+        EXPECT_TRUE(core.due(kBegin + 50s)) << "a second group, after " << news;
+    }
+}
+
+TEST(MessageCore, AnOrderlyStopIsNoBadNews) {
+    MessageCore core = after_three_moves();
+    core.take(told(R"("event":"node","node":"node1","status":"dead","reason":"left")"), kBegin);
+    EXPECT_FALSE(core.due(kBegin + 1min));
+}
+
+TEST(MessageCore, AFlappingServiceNeitherFloodsNorIsBelievedToRun) {
+    for (const std::string& second : {kBlocked, kOtherBlocked}) {
+        MessageCore core;
+        std::vector<Health> sent;
+        MonoTime now = kBegin;
+        const auto happens = [&](const std::string& line) {
+            core.take(line, now);
+            now += 15s;
+            if (const auto message = core.due(now)) sent.push_back(message->health);
+        };
+        while (now < kBegin + 60min)
+            for (const std::string& outage : {kBlocked, second}) {
+                happens(outage);
+                ASSERT_FALSE(sent.empty());
+                EXPECT_EQ(sent.back(), Health::kOutage);
+                happens(kRuns);
+                happens(told(R"("event":"group-runs","group":"h")"));
+            }
+        EXPECT_LE(sent.size(), 7U + 3 * 6U);
+    }
+}
+
+TEST(MessageCore, AHostThatIsHalfAliveIsTold) {
+    for (const std::string id :
+         {"host-sick", "group-stalled", "no-route", "port-closed", "port-blocked"}) {
+        MessageCore core = after_three_moves();
+        const std::string line =
+            told(R"("event":"problems","problems":[{"about":"g","text":"it","id":")" + id +
+                 R"(","outage":)" + (id == "group-stalled" ? "true}]" : "false}]"));
+        core.take(line, kBegin);
+        core.take(kNoProblem, kBegin + 1s);
+        EXPECT_EQ(core.next_deadline(), kForever) << id;
+        core.take(line, kBegin + 2s);
+        EXPECT_EQ(core.due(kBegin + 12s).value_or(Message{}).subject, "it") << id;
+        core.take(line, kBegin + 13s);
+        EXPECT_EQ(core.next_deadline(), kForever) << id;
+        core.take(kNoProblem, kBegin + 20min);
+        EXPECT_TRUE(core.due(kBegin + 21min)) << id;
+    }
 }
 
 TEST(MessageCore, PassesOverWhatItDoesNotKnow) {

@@ -256,6 +256,8 @@ void HostNetwork::datagram(LinkId link, const Datagram& arrived) {
     const auto& [bytes, from, to] = arrived;
     if (wire::is_heartbeat_frame(bytes)) return old_heartbeat(link, bytes, from);
     auto opened = wire::open(bytes, keys_);
+    // These two commands test the links. A late packet can reach a suite that has just started.
+    if (!opened && (bytes.starts_with("hactl init ") || bytes.starts_with("hactl join "))) return;
     if (!opened) return bad_frame(link, from, wire::to_string(opened.error()));
     if (opened->header.sender != self_ && rank(opened->header.sender) < node_names_.size()) {
         if (!media_[index(link)]->hear(opened->header, to)) return;

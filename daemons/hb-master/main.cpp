@@ -12,6 +12,7 @@
 #include <iostream>
 #include <iterator>
 
+#include "common/base/text.hpp"
 #include "common/base/version.hpp"
 #include "common/config/secrets.hpp"
 #include "common/runtime/command_line.hpp"
@@ -104,6 +105,7 @@ bool take_change_back(const Options& options, log::Logger& log) {
 struct End {
     int exit_code = 0;
     bool starts_again = false;
+    bool is_rollback = false;
 };
 
 End run(const Options& options) {
@@ -122,10 +124,17 @@ End run(const Options& options) {
         return end;  // another hb-master may be running
     }
     if (end.exit_code != 0 && !end.starts_again && take_change_back(options, log))
-        end = {kExitFailed, true};
+        end = {kExitFailed, true, true};
     // The unit reads ha.cf before it starts the next hb-master.
     std::ignore = settle_change(options, log);
     return end;
+}
+
+// A unit may name a status that it takes for a success and answers with a restart. Other units
+// restart the suite only after a failure.
+int planned_restart_status() {
+    const char* const wanted = std::getenv("HA_RESTART_STATUS");
+    return whole_number<std::uint8_t>(wanted == nullptr ? "" : wanted).value_or(kExitFailed);
 }
 
 // Without systemd no other process would start the suite again.
@@ -134,7 +143,7 @@ int run_and_restart(const Options& options, char** argv) {
     const End end = run(options);
     if (end.starts_again && !has_systemd)
         ::execv(find_program(options.libexec_dir, "hb-master").c_str(), argv);
-    return end.exit_code;
+    return end.starts_again && !end.is_rollback ? planned_restart_status() : end.exit_code;
 }
 
 int ended(const Result<void>& done) {

@@ -21,7 +21,7 @@ core_sources += files(
   'hb-membership/facts.cpp', 'hb-membership/group_history.cpp', 'hb-membership/group_news.cpp',
   'hb-membership/ipfail_news.cpp', 'hb-membership/judging.cpp', 'hb-membership/leaving.cpp',
   'hb-membership/membership_core.cpp', 'hb-membership/membership_daemon.cpp',
-  'hb-membership/change_course.cpp', 'hb-membership/outages.cpp',
+  'hb-membership/change_course.cpp', 'hb-membership/outages.cpp', 'hb-membership/outage_recorder.cpp',
   'hb-membership/parameter.cpp', 'hb-membership/ping_nodes.cpp', 'hb-membership/replication.cpp',
   'hb-membership/status_view.cpp', 'hb-membership/views.cpp', 'hb-membership/witness.cpp',
   'hb-resource/resource_daemon.cpp',

@@ -16,6 +16,7 @@
 #include "common/base/ids.hpp"
 #include "common/base/ipc/comm_membership.hpp"
 #include "common/base/obstacle.hpp"
+#include "common/base/outage_record.hpp"
 #include "common/base/status_view.hpp"
 #include "common/base/time.hpp"
 
@@ -252,12 +253,13 @@ struct ClusterStatus {
     // (common/status/passing.hpp). The daemons of 0.1.0 do not know of those.
     std::vector<std::uint64_t> passing = {};
     bool knows_passing = false;
-    std::vector<DataSummary> data = {};  // in the order of haresources
+    std::vector<DataSummary> data = {};        // in the order of haresources
+    std::optional<OutageRecord> outages = {};  // older daemons keep none
     HB_FIELDS(ClusterStatus, HB_F(self), HB_F(nodes, Most{limits::kNodes}),
               HB_F(groups, Most{limits::kGroups}), HB_F(view), HB_F(installed),
               HB_F(pings, Most{limits::kPingNodes}), HB_F(quorum), HB_F(witness), HB_F(is_removing),
               HB_F(passing, Most{limits::kPassingProblems}), HB_F(knows_passing),
-              HB_F(data, Most{limits::kDataSets}))
+              HB_F(data, Most{limits::kDataSets}), HB_F(outages))
 };
 // All that it names is among its nodes.
 [[nodiscard]] std::string_view fault(const ClusterStatus& status);

@@ -19,6 +19,7 @@ bool may_say(Program from, const ipc::DaemonToMaster& message) {
         bool operator()(const ipc::RememberPing&) const { return from == Program::kComm; }
         bool operator()(const ipc::RememberWitness&) const { return from == Program::kMembership; }
         bool operator()(const ipc::RememberData&) const { return from == Program::kMembership; }
+        bool operator()(const ipc::RememberOutages&) const { return from == Program::kMembership; }
         bool operator()(const ipc::RememberDataMark&) const { return from == Program::kResource; }
         bool operator()(const ipc::RememberWitnessAddress&) const { return from == Program::kComm; }
         bool operator()(const ipc::RememberChecks&) const { return from == Program::kHealth; }

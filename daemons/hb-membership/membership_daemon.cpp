@@ -110,6 +110,7 @@ MembershipDaemon::MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup
       edge_(setup.settings.nodes),
       history_(group_names(setup.settings), wall_ns()),
       outages_(setup.self, setup.settings.nodes),
+      recorder_(setup.outages, setup.respawned(), host.now(), wall_ms()),
       pings_here_(setup.settings.pings),
       ipfail_news_(setup.self),
       release_(host.clock(), [this]() noexcept { release(); }),
@@ -126,7 +127,13 @@ MembershipDaemon::MembershipDaemon(skeleton::Host& host, const ipc::Setup& setup
           host, setup, [this] { return compose(host_.now()); },
           [this](const ipc::AdminRequest& request) {
               if (control_.is_resource_here()) to_resource(request);
-          }) {}
+          }) {
+    save_outages();
+}
+
+void MembershipDaemon::save_outages() {
+    if (recorder_.take_change()) host_.tell_master(ipc::RememberOutages{recorder_.record()});
+}
 
 std::int64_t MembershipDaemon::wall_ns() const {
     const runtime::WallTime now = host_.clock().wall_time();
@@ -160,7 +167,13 @@ ClusterStatus MembershipDaemon::compose(MonoTime now) {
     ages_.fill(status, now);
     names_.hide_in(status);  // the keys of passing problems are made of the names that tools see
     passing_.fill(status, now);
-    passing_ends_.arm(passing_.next_deadline());
+    const auto is_lost = [this](const GroupName& group) {
+        return outages_.is_gone_with_its_node(names_.real(group));
+    };
+    recorder_.look(status, is_lost, now, wall_ms());
+    save_outages();
+    status.outages = recorder_.record();
+    passing_ends_.arm(std::min(passing_.next_deadline(), recorder_.next_deadline()));
     return status;
 }
 
@@ -299,8 +312,18 @@ void MembershipDaemon::look_at_report(NodeId node, const Report& report) {
         const auto group = std::ranges::find(groups_, name, &ConfiguredGroup::name);
         return group == groups_.end() ? name : group->shown();
     };
-    for (const Event& e : outages_.see(node, report, host_.now(), shown))
+    for (const Event& e : outages_.see(node, report, host_.now(), shown)) {
         node == setup_.self || Outages::is_logged_here(e) ? say(e) : control_.tell(e);
+        for (const auto& [field, value] : e.fields)
+            if (e.id == "split-brain" && field == "HB_GROUP")
+                recorder_.see_split_brain(names_.shown(value), setup_.settings.node_name(node),
+                                          wall_ms());
+    }
+    recorder_.see(node, report);
+    for (Outages::Gap& gap : outages_.take_gaps()) {
+        gap.group = names_.shown(gap.group);
+        recorder_.see(gap);
+    }
     for (const Event& e : group_news_.see(node, setup_.settings.node_name(node), report, shown))
         control_.tell(e);
 }
@@ -438,6 +461,7 @@ void MembershipDaemon::adopt_settings(const ipc::Setup& before) noexcept {
     groups_ = configured_groups(s);
     names_ = config::ShownNames(s);
     history_.keep(group_names(s));
+    recorder_.see_reload(host_.now());
     if (s.health.empty() && !before.settings.health.empty()) handle(ChecksTopic{});
     const auto as_hosts = [](const config::PingNode& p) {
         return std::tuple(p.name, p.members, p.is_group, p.v6);
@@ -483,6 +507,9 @@ void MembershipDaemon::on_host_troubles(const ipc::HostTroubles& troubles) noexc
 }
 
 void MembershipDaemon::on_stop(skeleton::Host&) noexcept {
+    std::ignore = compose(host_.now());  // so that the record has the last handover
+    recorder_.stop(host_.now());
+    save_outages();
     leave(0);
 }
 

@@ -22,6 +22,7 @@
 #include "daemons/hb-membership/group_news.hpp"
 #include "daemons/hb-membership/ipfail_news.hpp"
 #include "daemons/hb-membership/membership_core.hpp"
+#include "daemons/hb-membership/outage_recorder.hpp"
 #include "daemons/hb-membership/outages.hpp"
 #include "daemons/hb-membership/ping_nodes.hpp"
 #include "daemons/skeleton/shell.hpp"
@@ -76,6 +77,8 @@ class MembershipDaemon final
     void leave(int code);
     [[nodiscard]] ClusterStatus compose(MonoTime now);
     [[nodiscard]] std::int64_t wall_ns() const;
+    [[nodiscard]] std::int64_t wall_ms() const { return wall_ns() / 1'000'000; }
+    void save_outages();
 
     const ipc::Setup& setup_;
     std::vector<ConfiguredGroup> groups_;
@@ -87,6 +90,7 @@ class MembershipDaemon final
     PassingProblems passing_;
     WitnessSilence witness_silence_{};
     Outages outages_;
+    OutageRecorder recorder_;
     PingNodes pings_here_;
     IpfailNews ipfail_news_;
     std::set<ipc::Program> gone_;    // and not back yet

@@ -62,6 +62,11 @@ bool Outages::is_lost(NodeId node) const {
                                [&](const auto& each) { return each.second.unseen.contains(node); });
 }
 
+bool Outages::is_gone_with_its_node(const GroupName& name) const {
+    const auto found = groups_.find(name);
+    return found != groups_.end() && found->second.gone.value_or(Gone{}).with_its_node;
+}
+
 void Outages::lost(NodeId node, MonoTime last_heard) {
     for (auto& [name, group] : groups_) {
         group.unseen.insert(node);

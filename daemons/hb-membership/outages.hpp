@@ -19,6 +19,15 @@ namespace hb::membership {
 
 class Outages {
   public:
+    // The time from the stop of a group, or the loss of its node, to its next start.
+    struct Gap {
+        GroupName group;
+        MonoTime since{};
+        MonoTime until{};
+        bool is_loss = false;
+        bool has_moved = false;
+    };
+
     Outages(NodeId self, std::vector<std::string> nodes) : self_(self), nodes_(std::move(nodes)) {}
 
     // What a node reports, this one included. `shown`: how people call a group.
@@ -40,10 +49,15 @@ class Outages {
             const bool is_told = node == self_ ? !is_first : group.gone.has_value();
             if (is_running && !group.on.contains(node) && is_told)
                 events.push_back(runs(node, name, shown(name), said.transition, now));
+            if (const std::optional<Gone>& gone = group.gone; is_running && gone)
+                gaps_.push_back({name, gone->since, now, gone->with_its_node, gone->from != node});
             turn(node, group, is_running, now);
         }
         return events;
     }
+    // Returns the gaps that have ended since the last call.
+    [[nodiscard]] std::vector<Gap> take_gaps() { return std::exchange(gaps_, {}); }
+    [[nodiscard]] bool is_gone_with_its_node(const GroupName& name) const;
     // Whether this event about a peer's report belongs in our own log.
     [[nodiscard]] static bool is_logged_here(const Event& event) {
         return event.id == "split-brain";
@@ -80,6 +94,7 @@ class Outages {
     std::vector<std::string> nodes_;
     bool knows_itself_ = false;
     std::map<GroupName, Group> groups_;
+    std::vector<Gap> gaps_;
 };
 
 }  // namespace hb::membership

@@ -3,6 +3,7 @@
 pure_tests = files(
   'common/base/cluster_status_test.cpp', 'common/base/fingerprint_test.cpp', 'common/base/ip_address_test.cpp',
   'common/base/node_map_test.cpp', 'common/status/verdict_test.cpp', 'daemons/hb-membership/outages_test.cpp',
+  'daemons/hb-membership/outage_recorder_test.cpp',
   'tools/control/names_test.cpp', 'tools/hactl/first_files_test.cpp',
   'daemons/hb-health/answers_test.cpp', 'daemons/hb-health/health_core_test.cpp', 'daemons/hb-message/message_test.cpp', 'daemons/hb-web/http_reply_test.cpp', 'daemons/hb-web/page_test.cpp', 'daemons/hb-comm/peer_keys_test.cpp',
   'common/config/check_health_test.cpp', 'daemons/hb-resource/group_runner_checks_test.cpp',

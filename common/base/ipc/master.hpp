@@ -22,6 +22,7 @@
 #include "common/base/ipc/data.hpp"
 #include "common/base/ipc/files.hpp"
 #include "common/base/ipc/program.hpp"
+#include "common/base/outage_record.hpp"
 #include "common/base/reload_outcome.hpp"
 #include "common/base/time.hpp"
 #include "common/base/witness.hpp"
@@ -75,6 +76,7 @@ struct Setup {
     std::map<GroupName, Duration> stop_times = {};   // hb-resource only (L12)
     std::vector<DataMark> data_marks = {};           // hb-resource only
     std::vector<std::uint64_t> untried_checks = {};  // hb-health only: these have never passed
+    std::optional<OutageRecord> outages = {};        // hb-membership only
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
@@ -86,7 +88,7 @@ struct Setup {
               HB_F(checks, Most{limits::kHealthChecks}), HB_F(data, OrNone{}),
               HB_F(data_password, NameOrNone{kPathBytes}), HB_F(has_weak_key), HB_F(is_changing),
               HB_F(untried_checks, Most{limits::kHealthChecks}), HB_F(route_serial),
-              HB_F(data_marks, Most{limits::kDataSets}),
+              HB_F(data_marks, Most{limits::kDataSets}), HB_F(outages),
               HB_F(stop_times, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 inline std::string_view fault(const Setup& setup) {
@@ -238,6 +240,11 @@ struct RememberWitness {
     WitnessWord word;
     HB_MESSAGE(RememberWitness, remember_witness, HB_F(word, Spread{}))
 };
+// hb-membership: keep this on disk, in place of the last one.
+struct RememberOutages {
+    OutageRecord record;
+    HB_MESSAGE(RememberOutages, remember_outages, HB_F(record))
+};
 // hb-comm: the witness has answered from there. Its name may not resolve when it is needed next.
 struct RememberWitnessAddress {
     IpAddress address;
@@ -320,6 +327,6 @@ using DaemonToMaster =
                  EnlargeBuffer, OpenLine, SettingsPrepared, SettingsAdopted, ReloadRequest,
                  SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress,
                  RememberChecks, CheckerSilent, StillHere, RememberData, RememberDataMark,
-                 RememberRouteSerial, RememberStopTime, NextPhase, CheckPassed>;
+                 RememberRouteSerial, RememberStopTime, NextPhase, CheckPassed, RememberOutages>;
 
 }  // namespace hb::ipc

@@ -11,6 +11,7 @@
 #include "common/base/text.hpp"
 #include "daemons/hb-master/state/data_file.hpp"
 #include "daemons/hb-master/state/marks_file.hpp"
+#include "proto/codec.hpp"
 
 namespace hb::master {
 namespace {
@@ -27,6 +28,7 @@ NodeMemory::NodeMemory(StateStore& store, Prepared& prepared, Send send)
       word_on_disk_(witness_word(generations_.generations())),
       witness_address_(store.read(StateFile::kWitnessAddress).value_or("")) {
     load_data();
+    outages_ = store.load(StateFile::kOutages, proto::decode<OutageRecord>);
     load_passed_checks(prepared.loaded.settings);
     if (auto marks = store.load(StateFile::kDataMarks, parse_marks_text))
         marks_ = std::move(*marks);
@@ -110,6 +112,10 @@ void NodeMemory::hear(const ipc::DaemonToMaster& message, const config::Settings
                 store_.save(StateFile::kWitnessAddress, text);
         },
         [&](const ipc::RememberStopTime& m) { remember_stop_time(m, settings); },
+        [&](const ipc::RememberOutages& m) {
+            if (std::exchange(outages_, m.record) != m.record)
+                store_.save(StateFile::kOutages, proto::encode(m.record));
+        },
         [&](const ipc::RememberChecks& m) { checks_ = m.checks; },
         [&](const ipc::CheckPassed& m) { remember_pass(m); },
         [](const auto&) {}};
@@ -122,7 +128,10 @@ void NodeMemory::fill(ipc::Setup& setup, ipc::Program program) const {
     setup.pings_known = std::ranges::any_of(settings.pings, [this](const config::PingNode& ping) {
         return generations_.knows_ping(ping.name);
     });
-    if (program == ipc::Program::kMembership) setup.data = data_;
+    if (program == ipc::Program::kMembership) {
+        setup.data = data_;
+        setup.outages = outages_;
+    }
     if (program == ipc::Program::kHealth) {
         setup.checks = checks_;
         for (const config::HealthCheck& check : settings.health)

@@ -4,6 +4,7 @@
 
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -52,6 +53,7 @@ class NodeMemory {
     std::string witness_address_;
     std::vector<std::uint64_t> passed_checks_;  // the oldest first
     FileHistory history_;
+    std::optional<OutageRecord> outages_;
     std::vector<ipc::CheckMemory> checks_;  // only for the next hb-health of this run
 };
 

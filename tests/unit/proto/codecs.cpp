@@ -71,6 +71,7 @@ std::vector<Codec> all_codecs() {
         codec<ChecksTopic>("ChecksTopic"),
         codec<WitnessFrame>("WitnessFrame"),
         codec<BgpState>("BgpState"),
+        codec<OutageRecord>("OutageRecord"),
     };
 }
 

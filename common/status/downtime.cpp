@@ -1,29 +1,37 @@
 #include "common/status/downtime.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <iterator>
-#include <set>
-#include <string_view>
 
 namespace hb {
 
 namespace {
 
-constexpr std::int64_t kReactionMs = 5000;  // from a failure to the stop of its group
-
-bool follows_failure(const Episode& episode, const Downtime& downtime) {
-    static const std::set<std::string_view> kFailures = {
-        "node-dead",    "group-failed", "health-fails",       "resource-failed",
-        "start-failed", "isolated",     "service-no-carrier",
-    };
-    const auto first = std::ranges::lower_bound(episode, downtime.period.from_ms - kReactionMs, {},
-                                                &Incident::at_ms);
-    for (auto i = first; i != episode.end() && i->at_ms <= downtime.period.to_ms; ++i) {
-        if (i->event.level < Level::kWarn || !kFailures.contains(i->event.id)) continue;
-        const std::string group = field_of(i->event, "HB_GROUP");
-        if (group.empty() || group == downtime.group) return true;
+Incident recorded_incident(const Interruption& entry, const std::vector<GroupSummary>& groups,
+                           bool goes_on) {
+    const auto group = std::ranges::find(groups, entry.group, &GroupSummary::name);
+    std::string shown = group == groups.end() ? entry.group : group->shown();
+    if (entry.has_other_groups) shown += ", among other groups,";
+    const std::int64_t ms =
+        std::clamp<std::int64_t>(entry.to_ms - entry.from_ms, 0, to_ms(limits::kAgeMax));
+    const Duration length = std::chrono::milliseconds(ms);
+    Event event = (goes_on ? still_unserved_event : unserved_event)(entry.group, shown, length);
+    event.id = kRecordedEvent;
+    event.fields.emplace_back(kPlannedField, entry.is_planned ? "yes" : "no");
+    if (entry.is_planned) {
+        event.level = Level::kNotice;
+        event.text =
+            fmt::format("{} paused for {} during a planned move", shown, people_time(length));
+    } else if (entry.began_unseen && !goes_on) {
+        event.text = fmt::format(
+            "{} was without service for at least {}: this node came back from "
+            "a power cut or a crash, and found no node serving",
+            shown, people_time(length));
+        event.fields.emplace_back("HB_AT_LEAST", "yes");
     }
-    return false;
+    return {entry.to_ms, std::move(event)};
 }
 
 std::vector<Period> merged_periods(std::vector<Period> periods) {
@@ -40,22 +48,26 @@ std::vector<Period> merged_periods(std::vector<Period> periods) {
 
 }  // namespace
 
+std::vector<Incident> recorded_incidents(const OutageRecord& record,
+                                         const std::vector<GroupSummary>& groups, Period within) {
+    std::vector<Incident> all;
+    for (const Interruption& entry : record.ended)
+        if (entry.to_ms >= within.from_ms) all.push_back(recorded_incident(entry, groups, false));
+    if (record.ongoing) {
+        Interruption entry = *record.ongoing;
+        entry.to_ms = within.to_ms;
+        all.push_back(recorded_incident(entry, groups, true));
+    }
+    return all;
+}
+
 std::vector<Downtime> downtimes_of(const Episode& episode) {
     std::vector<Downtime> all;
     for (const Incident& incident : episode) {
         const Event& event = incident.event;
-        if (!tells_downtime(event)) continue;
-        Downtime downtime{field_of(event, "HB_GROUP"),
-                          {incident.at_ms - interval_ms_of(event).value_or(0), incident.at_ms},
-                          Downtime::Kind::kMove};
-        const std::string planned = field_of(event, kPlannedField);
-        const std::string after = field_of(event, "HB_AFTER");
-        if (planned == "yes")
-            downtime.kind = Downtime::Kind::kPlannedMove;
-        else if (planned == "no" || after == "loss" || after == "stop" ||
-                 event.id == "group-unserved" || follows_failure(episode, downtime))
-            downtime.kind = Downtime::Kind::kOutage;
-        all.push_back(std::move(downtime));
+        if (event.id != kRecordedEvent) continue;
+        all.push_back({{incident.at_ms - interval_ms_of(event).value_or(0), incident.at_ms},
+                       field_of(event, kPlannedField) == "yes"});
     }
     return all;
 }
@@ -73,7 +85,7 @@ DowntimeSummary summarize_downtimes(const std::vector<Downtime>& all, Period wit
         const Period part{std::max(downtime.period.from_ms, within.from_ms),
                           std::min(downtime.period.to_ms, within.to_ms)};
         if (part.from_ms > part.to_ms) continue;
-        (downtime.kind == Downtime::Kind::kOutage ? outages : moves).push_back(part);
+        (downtime.is_planned ? moves : outages).push_back(part);
         both.push_back(part);
     }
     return {merged_periods(std::move(outages)), merged_periods(std::move(moves)),

@@ -1,5 +1,6 @@
-// When groups were without service, and which times have a record at all, as far as a list of
-// incidents shows. All times are milliseconds since 1970. Pure.
+// Reads the record of outages. Its entries become incidents, so that they can be listed among the
+// events and be combined with those of other nodes. No other incident counts as downtime. All times
+// are milliseconds since 1970. Pure.
 #pragma once
 
 #include <cstdint>
@@ -16,13 +17,17 @@ struct Period {
     bool operator==(const Period&) const = default;
 };
 
-struct Downtime {
-    // In the order of severity. kMove: the record does not say whether the move was planned.
-    enum class Kind : std::uint8_t { kMove, kPlannedMove, kOutage };
+// Returns the entries that reach into the period, which ends now. `groups` provide the labels.
+[[nodiscard]] std::vector<Incident> recorded_incidents(const OutageRecord& record,
+                                                       const std::vector<GroupSummary>& groups,
+                                                       Period within);
 
-    std::string group;
+// The status page and the metrics cover this time, and so does the timeline by default.
+inline constexpr std::int64_t kWeekMs = std::int64_t{7} * 86'400'000;
+
+struct Downtime {
     Period period;
-    Kind kind{};
+    bool is_planned = false;
 };
 
 [[nodiscard]] std::vector<Downtime> downtimes_of(const Episode& episode);

@@ -3,6 +3,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <map>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <tuple>
@@ -19,8 +20,7 @@ namespace {
 
 using Json = nlohmann::ordered_json;
 
-constexpr std::int64_t kQuietMs = 60'000;                // then another episode begins
-constexpr std::int64_t kLatestMs = 253'402'300'799'999;  // the end of the year 9999
+constexpr std::int64_t kQuietMs = 60'000;  // then another episode begins
 
 // An outage weighs as much as its cause, and more than other events of that level, because it says
 // what clients missed. Of two outages the longer one is worse.
@@ -28,10 +28,16 @@ std::pair<Level, std::int64_t> weight_of(const Event& event) {
     // These two are warnings, but every first start has the one, and every slow move the other.
     if (event.id == "generation-new") return {Level::kInfo, -2};
     if (event.id == "group-reason") return {Level::kNotice, -1};
+    // Every start repeats the warnings about the files.
+    if (event.id == "configuration" && event.level == Level::kWarn) return {Level::kNotice, -2};
     // These two are critical when a node returns, but only repeat that it had been away.
     if (event.id == "late-heartbeat") return {Level::kNotice, -2};
     if (event.id == "after-partition") return {Level::kWarn, -3};
     if (!tells_downtime(event)) return {event.level, -2};
+    // A start that tells of about the same time is the better headline, because it names the cause.
+    if (event.id == kRecordedEvent)
+        return {field_of(event, kPlannedField) == "yes" ? Level::kNotice : Level::kError,
+                std::max<std::int64_t>(interval_ms_of(event).value_or(0) - to_ms(kStepTime), -1)};
     const bool is_move =
         field_of(event, "HB_AFTER") == "move" && field_of(event, kPlannedField) != "no";
     return {is_move ? Level::kNotice : Level::kError, interval_ms_of(event).value_or(0)};
@@ -53,6 +59,21 @@ bool is_plain_line(const Incident& incident) {
     return incident.event.id == "log-line";
 }
 
+// The nodes never take a new configuration at the same instant.
+void drop_passing_differences(std::vector<Incident>& incidents) {
+    std::map<std::pair<std::string, std::string>, std::int64_t> agrees_ms;
+    for (std::size_t n = incidents.size(); n-- > 0;) {
+        Incident& incident = incidents[n];
+        Event& event = incident.event;
+        if (event.id != "config-agrees" && event.id != "config-differs") continue;
+        const std::pair nodes(incident.seen_by, field_of(event, "HB_NODE"));
+        if (event.id == "config-agrees") agrees_ms[nodes] = incident.at_ms;
+        const auto end = agrees_ms.find(nodes);
+        if (end != agrees_ms.end() && end->second - incident.at_ms <= to_ms(kLongCall))
+            event.level = Level::kDebug;  // which is never told
+    }
+}
+
 }  // namespace
 
 std::optional<std::int64_t> interval_ms_of(const Event& event) {
@@ -63,7 +84,7 @@ std::optional<std::int64_t> interval_ms_of(const Event& event) {
 
 bool tells_downtime(const Event& event) {
     return (event.id == "group-runs" || event.id == "group-runs-there" ||
-            event.id == "group-unserved") &&
+            event.id == "group-unserved" || event.id == kRecordedEvent) &&
            interval_ms_of(event).has_value();
 }
 
@@ -153,14 +174,14 @@ bool is_incident(const Event& event) {
     static const std::set<std::string_view> kStory = {
         "group-runs", "group-runs-there", "group-failed",    "node-dead",      "node-restart",
         "link-dead",  "link-up",          "after-partition", "witness-lost",   "view-accepted",
-        "unwatched",  "data-record",      "log-line",        "witness-counts",
+        "unwatched",  "data-record",      "log-line",        "witness-counts", kRecordedEvent,
     };
     return event.level >= Level::kWarn || kStory.contains(event.id);
 }
 
 bool is_told(const Event& event) {
-    static const std::set<std::string_view> kDecisions = {"row", "group-stopping", "gate-closed",
-                                                          "files-taken", "reload-done"};
+    static const std::set<std::string_view> kDecisions = {
+        "row", "group-stopping", "gate-closed", "files-taken", "reload-done", "config-agrees"};
     return event.level != Level::kDebug &&
            (is_incident(event) || kDecisions.contains(event.id) ||
             (event.id == "group-state" && field_of(event, "HB_STATE") == "starting"));
@@ -173,8 +194,9 @@ std::string field_of(const Event& event, std::string_view name) {
 }
 
 std::vector<Episode> episodes_of(std::vector<Incident> incidents) {
-    std::erase_if(incidents, [](const Incident& i) { return !is_told(i.event); });
     std::ranges::stable_sort(incidents, {}, &Incident::at_ms);
+    drop_passing_differences(incidents);
+    std::erase_if(incidents, [](const Incident& i) { return !is_told(i.event); });
     std::vector<Episode> episodes;
     for (Incident& incident : incidents) {
         const bool goes_on = !episodes.empty() && !is_remark(incident.event) &&
@@ -202,6 +224,12 @@ const Incident& worst_of(const Episode& episode) {
                           weight_of(i.event));
     };
     return *std::ranges::max_element(episode, {}, weight);
+}
+
+Level severity_of(const Episode& episode) {
+    const Event& worst = worst_of(episode).event;
+    const bool is_loss = field_of(worst, "HB_AFTER") == "loss";
+    return is_loss ? Level::kError : std::min(worst.level, weight_of(worst).first);
 }
 
 std::string headline_of(const Episode& episode) {

@@ -30,7 +30,7 @@ struct Incident {
 // where they are.
 [[nodiscard]] std::vector<Event> news_of(const ClusterStatus& before, const ClusterStatus& after);
 
-// Describes an outage that no start of the group has ended.
+// Describes an outage that is over.
 [[nodiscard]] Event unserved_event(const GroupName& group, const std::string& shown,
                                    Duration length);
 // Describes an outage that is still going on.
@@ -48,7 +48,8 @@ struct Incident {
 [[nodiscard]] bool tells_downtime(const Event& event);
 // Is it a note of the status page about its own record? Its interval is the length of a gap.
 [[nodiscard]] bool is_remark(const Event& event);
-// The status page adds this field, "yes" or "no", to a move whose cause it has seen.
+// An entry of the record of outages is an event with this id. Its field is "yes" or "no".
+inline constexpr const char* kRecordedEvent = "downtime";
 inline constexpr const char* kPlannedField = "HB_PLANNED";
 
 // The oldest first. Never empty.
@@ -60,6 +61,8 @@ using Episode = std::vector<Incident>;
 [[nodiscard]] bool has_open_outage(const Episode& episode);
 // A split brain comes first, then an outage that is going on, and then the most severe event.
 [[nodiscard]] const Incident& worst_of(const Episode& episode);
+// The level of that event, or a lower one if the suite's ordinary work also causes the event.
+[[nodiscard]] Level severity_of(const Episode& episode);
 // Quotes the worst event. The lines of a log file cannot be ranked, so they are only counted.
 [[nodiscard]] std::string headline_of(const Episode& episode);
 // Returns the time of the event that the headline quotes, or else that of the first event.

@@ -60,15 +60,12 @@ struct Badge {
 };
 
 Badge badge_of(const Episode& events, const std::vector<Downtime>& downtimes) {
-    const auto count = [&](Downtime::Kind kind) {
-        return std::ranges::count(downtimes, kind, &Downtime::kind);
-    };
     const Event& worst = worst_of(events).event;
-    if (count(Downtime::Kind::kOutage) > 0) return {"bad fill", "Outage"};
-    if (worst.level >= Level::kError || (worst.level >= Level::kWarn && worst.id == "node-dead"))
+    const Level level = severity_of(events);
+    if (!std::ranges::all_of(downtimes, &Downtime::is_planned)) return {"bad fill", "Outage"};
+    if (level >= Level::kError || (level >= Level::kWarn && worst.id == "node-dead"))
         return {"bad fill", "Failure"};
-    if (worst.level >= Level::kWarn) return {"odd fill", "Warning"};
-    if (count(Downtime::Kind::kMove) > 0) return {"move", "Move"};
+    if (level >= Level::kWarn) return {"odd fill", "Warning"};
     if (!downtimes.empty()) return {"move", "Planned move"};
     return {"idle", is_remark(worst) && interval_ms_of(worst) > 0 ? "No record" : "Notice"};
 }

@@ -3,7 +3,6 @@
 #include <fmt/format.h>
 
 #include <algorithm>
-#include <array>
 
 #include "common/base/limits.hpp"
 #include "common/base/text.hpp"
@@ -17,19 +16,6 @@ constexpr std::size_t kMostBytes = std::size_t{1024} * 1024;  // of what is kept
 
 std::uint64_t number_of(const std::string& text) {
     return whole_number<std::uint64_t>(text).value_or(0);
-}
-
-// Returns nothing for a cause that does not tell.
-std::optional<bool> is_planned(CauseKind cause) {
-    using enum CauseKind;
-    constexpr std::array kPlans{kMovedThere,    kGivenAway,     kTakeover, kMove,
-                                kSentBack,      kUnpinned,      kFailback, kOwnerLeaves,
-                                kOwnerStandsBy, kOwnerGivesAway};
-    constexpr std::array kFailures{kPingNodes,     kNoCarrier,   kHealth,
-                                   kOwnerIsolated, kOwnerFailed, kOwnerLacksData};
-    if (std::ranges::count(kPlans, cause) > 0) return true;
-    if (std::ranges::count(kFailures, cause) > 0) return false;
-    return std::nullopt;
 }
 
 }  // namespace
@@ -62,41 +48,6 @@ void Incidents::count_moves(const ClusterStatus& status) {
     }
 }
 
-// The event of a move is the same after a request and after a failed check. The status that follows
-// the event has the cause.
-bool Incidents::note_causes(const ClusterStatus& status, std::int64_t now_ms) {
-    bool is_news = false;
-    for (auto i = all_.rbegin(); i != all_.rend() && now_ms - i->at_ms < kPassingMs; ++i) {
-        Event& event = i->event;
-        if (field_of(event, "HB_AFTER") != "move" || !field_of(event, kPlannedField).empty())
-            continue;
-        const auto group =
-            std::ranges::find(status.groups, field_of(event, "HB_GROUP"), &GroupSummary::name);
-        if (group == status.groups.end()) continue;
-        const std::optional<NodeId> owner = group->owner;
-        const std::optional<bool> planned = is_planned(group->cause.kind);
-        if (!planned || !owner || status.nodes.at(rank(*owner)).name != field_of(event, "HB_NODE"))
-            continue;
-        event.fields.emplace_back(kPlannedField, *planned ? "yes" : "no");
-        is_news = true;
-    }
-    return is_news;
-}
-
-std::optional<Incident> Incidents::unserved(const GroupName& group, const Away& away,
-                                            std::int64_t now_ms, bool goes_on) const {
-    const std::int64_t from_ms = away.down_ms.value_or(now_ms);
-    const auto tells_it = [&](const Incident& i) {
-        return i.at_ms > now_ms - kPassingMs && tells_downtime(i.event) &&
-               field_of(i.event, "HB_GROUP") == group &&
-               i.at_ms - interval_ms_of(i.event).value_or(0) < from_ms + kPassingMs;
-    };
-    const std::int64_t ms = now_ms - from_ms;
-    if (ms < kPassingMs || std::ranges::any_of(all_, tells_it)) return std::nullopt;
-    const auto describe = goes_on ? still_unserved_event : unserved_event;
-    return Incident{now_ms, describe(group, away.shown, std::chrono::milliseconds(ms))};
-}
-
 bool Incidents::watch(std::int64_t now_ms) {
     const std::int64_t last_ms = std::exchange(watched_ms_, now_ms).value_or(now_ms);
     if (now_ms - last_ms <= kGapMs) return false;
@@ -105,13 +56,7 @@ bool Incidents::watch(std::int64_t now_ms) {
 }
 
 std::vector<Incident> Incidents::until(std::int64_t now_ms) const {
-    return with_outages(now_ms, true);
-}
-
-std::vector<Incident> Incidents::with_outages(std::int64_t now_ms, bool go_on) const {
     std::vector<Incident> all(all_.begin(), all_.end());
-    for (const auto& [name, away] : away_)
-        if (auto outage = unserved(name, away, now_ms, go_on)) all.push_back(std::move(*outage));
     if (watched_ms_ && now_ms - *watched_ms_ > kGapMs)
         all.push_back(unwatched(*watched_ms_, now_ms));
     return all;
@@ -123,23 +68,12 @@ bool Incidents::look(const ClusterStatus& before, const ClusterStatus& after, st
     for (const GroupSummary& group : after.groups) {
         if (!lacks_service(after, group)) continue;
         const auto known = away_.find(group.name);
-        Away& is = away[group.name];
-        is = known == away_.end() ? Away{now_ms, {}, group.shown(), {}} : known->second;
-        if (!is_down(after, group))
-            is.down_ms.reset();
-        else if (!is.down_ms)
-            is.down_ms = now_ms;
+        away[group.name] = known == away_.end() ? Away{now_ms, {}} : known->second;
     }
-    bool is_news = note_causes(after, now_ms);
-    for (const auto& [name, was] : away_) {
+    bool is_news = false;
+    for (const auto& [name, was] : away_)
         if (!away.contains(name) && now_ms - was.since_ms < kPassingMs)
             is_news = forget_reasons(name, was.since_ms) || is_news;
-        if (away.contains(name) && away.at(name).down_ms) continue;
-        if (auto outage = unserved(name, was, now_ms, false)) {
-            add(std::move(*outage));
-            is_news = true;
-        }
-    }
     away_ = std::move(away);
     for (Event& event : news_of(before, after)) {
         const auto group = away_.find(field_of(event, "HB_GROUP"));
@@ -169,8 +103,7 @@ void Incidents::recall(std::vector<Incident> incidents) {
 }
 
 std::string Incidents::text(std::int64_t now_ms) const {
-    // The process that reads this text cannot know whether the outages went on.
-    std::vector<Incident> newest = with_outages(now_ms, false);
+    std::vector<Incident> newest = until(now_ms);
     std::string text = episodes_json(episodes_of(newest));
     while (text.size() > kMostBytes) {
         newest.erase(newest.begin(),

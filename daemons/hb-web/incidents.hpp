@@ -36,7 +36,7 @@ class Incidents {
 
     // For recall(), as `hactl timeline --json` prints it, and reads it.
     [[nodiscard]] std::string text(std::int64_t now_ms) const;
-    // Returns all(), and the outages and the gap that have not ended yet.
+    // Returns all(), and the gap that has not ended yet.
     [[nodiscard]] std::vector<Incident> until(std::int64_t now_ms) const;
 
     [[nodiscard]] const std::deque<Incident>& all() const { return all_; }  // the oldest first
@@ -60,22 +60,13 @@ class Incidents {
   private:
     void add(Incident incident);
     void count_moves(const ClusterStatus& status);
-    bool note_causes(const ClusterStatus& status, std::int64_t now_ms);
     // Why the group did not run for a moment. False: there was nothing.
     bool forget_reasons(const GroupName& group, std::int64_t since_ms);
 
     struct Away {
         std::int64_t since_ms = 0;
         std::string why;  // the newest reason; each attempt to start it may end with the same
-        std::string shown;
-        // Since when it is known to be down. A node that has just started cannot tell.
-        std::optional<std::int64_t> down_ms;
     };
-    // Returns nothing if the outage is short, or if the start of the group has told its length.
-    [[nodiscard]] std::optional<Incident> unserved(const GroupName& group, const Away& away,
-                                                   std::int64_t now_ms, bool goes_on) const;
-    // Adds the present outages and gap to the record. `go_on` says whether those outages continue.
-    [[nodiscard]] std::vector<Incident> with_outages(std::int64_t now_ms, bool go_on) const;
 
     std::optional<std::int64_t> watched_ms_;
     std::map<GroupName, Away> away_;

@@ -127,7 +127,8 @@ class Site {
                     .text = page(*status_, said_ms_, incidents_, now())};
         if (path == "/metrics") {
             if (metrics_.empty()) metrics_ = metrics(*status_, incidents_);
-            return {.type = "text/plain; version=0.0.4; charset=utf-8", .text = metrics_};
+            return {.type = "text/plain; version=0.0.4; charset=utf-8",
+                    .text = metrics_ + outage_metrics(*status_, now())};
         }
         if (!path.starts_with(kHealthz)) return {.code = 404, .text = "there is no such page\n"};
         std::string_view group = std::string_view(path).substr(kHealthz.size());

@@ -12,6 +12,7 @@
 #include "common/base/version.hpp"
 #include "common/base/words.hpp"
 #include "common/status/data_problems.hpp"
+#include "common/status/downtime.hpp"
 #include "common/status/verdict.hpp"
 
 namespace hb::web {
@@ -327,6 +328,20 @@ std::string metrics(const ClusterStatus& status, const Incidents& incidents) {
     for (const auto& [id, count] : problems)
         out.value(count, {{"id", id}});
     write_counters(status, incidents, out);
+    return out.take();
+}
+
+std::string outage_metrics(const ClusterStatus& status, std::int64_t now_ms) {
+    if (!status.outages) return {};
+    const Period week{now_ms - kWeekMs, now_ms};
+    const DowntimeSummary summary = summarize_downtimes(
+        downtimes_of(recorded_incidents(*status.outages, status.groups, week)), week);
+    Exposition out;
+    out.metric("recent_outages", "gauge", "Number of outages in the last seven days.");
+    out.value(static_cast<double>(summary.outages.size()));
+    out.metric("recent_downtime_seconds", "gauge",
+               "Time without service in the last seven days, including planned moves.");
+    out.value(static_cast<double>(summary.total_ms) / 1000);
     return out.take();
 }
 

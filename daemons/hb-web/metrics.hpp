@@ -9,5 +9,7 @@
 namespace hb::web {
 
 [[nodiscard]] std::string metrics(const ClusterStatus& status, const Incidents& incidents);
+// These change with the time, even if the status does not.
+[[nodiscard]] std::string outage_metrics(const ClusterStatus& status, std::int64_t now_ms);
 
 }  // namespace hb::web

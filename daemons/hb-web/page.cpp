@@ -214,7 +214,7 @@ std::string page(const ClusterStatus& status, std::int64_t said_ms, const Incide
         html::time_with_zone(now_ms), banner.tone, as_markup(banner.title), with_code(banner.text));
     text += cards_section(status, problems, said_ms, now_ms);
     text += problems_section(problems);
-    text += history_sections(incidents, now_ms);
+    text += history_sections(status, incidents, now_ms);
     return text +
            fmt::format(
                "</main>\n<footer><small>For older incidents, run <code>hactl timeline</code> "

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <array>
+#include <iterator>
 #include <vector>
 
 #include "common/status/downtime.hpp"
@@ -16,7 +17,6 @@ namespace {
 constexpr std::size_t kMostEpisodes = 50;
 constexpr std::size_t kMostLines = 40;  // of one episode
 constexpr std::int64_t kDayMs = 86'400'000;
-constexpr std::int64_t kWeekMs = 7 * kDayMs;
 
 double percent_of_week(std::int64_t ms) {
     return 100 * static_cast<double>(ms) / kWeekMs;
@@ -87,10 +87,17 @@ std::string week_section(const std::vector<Episode>& episodes, std::int64_t begi
 
 }  // namespace
 
-std::string history_sections(const Incidents& incidents, std::int64_t now_ms) {
-    const std::vector<Episode> episodes = episodes_of(incidents.until(now_ms));
-    // Older incidents may have been dropped, so nothing is known before the oldest one.
-    const std::int64_t begins_ms = incidents.all().empty() ? now_ms : incidents.all().front().at_ms;
+std::string history_sections(const ClusterStatus& status, const Incidents& incidents,
+                             std::int64_t now_ms) {
+    std::vector<Incident> all = incidents.until(now_ms);
+    // Older incidents may have been dropped, so the gaps before the oldest one are not known.
+    std::int64_t begins_ms = incidents.all().empty() ? now_ms : incidents.all().front().at_ms;
+    if (status.outages) {
+        begins_ms = std::max(begins_ms, status.outages->began_ms);
+        std::ranges::move(recorded_incidents(*status.outages, status.groups, {0, now_ms}),
+                          std::back_inserter(all));
+    }
+    const std::vector<Episode> episodes = episodes_of(std::move(all));
     std::string text = week_section(episodes, begins_ms, now_ms);
     text += "<section>\n<h2>Incidents</h2>\n<div class=\"card\">\n";
     for (std::size_t n = 1; n <= std::min(episodes.size(), kMostEpisodes); ++n)

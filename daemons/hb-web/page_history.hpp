@@ -8,6 +8,7 @@
 
 namespace hb::web {
 
-[[nodiscard]] std::string history_sections(const Incidents& incidents, std::int64_t now_ms);
+[[nodiscard]] std::string history_sections(const ClusterStatus& status, const Incidents& incidents,
+                                           std::int64_t now_ms);
 
 }  // namespace hb::web

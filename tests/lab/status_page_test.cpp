@@ -149,15 +149,11 @@ TEST_F(StatusPage, tells_a_planned_move_from_one_after_a_failed_check) {
     for (const unsigned n : {1U, 2U})
         EXPECT_TRUE(shows(n, "All well"));
     hactl(1, {"move", "10.77.0.100", "node2"});
-    const auto wait_recorded = [&](const std::string& field) {
-        for (const unsigned n : {1U, 2U})
-            cluster().wait(field, [&] {
-                return node(n).has_file(kMemory) && node(n).read_file(kMemory).contains(field);
-            });
-    };
-    wait_recorded(R"("HB_PLANNED": "yes")");
+    for (const unsigned n : {1U, 2U})
+        EXPECT_TRUE(shows(n, "<dt>Moves</dt><dd>1<")) << get(n, "/");
     node(2).run({"rm", "/run/well"});
-    wait_recorded(R"("HB_PLANNED": "no")");
+    for (const unsigned n : {1U, 2U})
+        EXPECT_TRUE(shows(n, ">Outage</b>")) << get(n, "/");
     EXPECT_THAT(get(1, "/"), HasSubstr("<dt>Moves</dt><dd>1<"));
     EXPECT_THAT(get(1, "/"), HasSubstr(">Outage</b>"));
 }
@@ -174,6 +170,18 @@ TEST_F(StatusPage, remembers_what_happened_after_the_death_of_its_daemon_and_of_
     cluster().boot(2);
     cluster().wait_owner(2);
     EXPECT_THAT(get(2, "/"), HasSubstr(kAfterwards));
+}
+
+TEST_F(StatusPage, counts_a_power_cut_of_both_hosts) {
+    run();
+    cluster().wait("the record is on disk",
+                   [&] { return node(2).has_file("/var/lib/ha-suite/outages"); });
+    node(2).power_off();
+    node(1).power_off();
+    cluster().boot(2);
+    cluster().wait_owner(2);
+    EXPECT_TRUE(shows(2, "<dt>Outages</dt><dd>1<")) << get(2, "/");
+    EXPECT_THAT(get(2, "/metrics"), HasSubstr("\nha_suite_recent_outages 1\n"));
 }
 
 TEST_F(StatusPage, that_cannot_read_or_write_its_memory_goes_on) {

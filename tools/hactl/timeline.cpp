@@ -47,32 +47,41 @@ void make_printable(std::string& text) {
     }
 }
 
-std::string report_summary(const std::vector<Episode>& episodes, Period period) {
+// The files of other nodes may cover more than was asked for.
+Period period_with(const std::vector<Episode>& episodes, Period period) {
+    if (episodes.empty()) return period;
+    return {std::min(period.from_ms, episodes.front().front().at_ms),
+            std::max(period.to_ms, episodes.back().back().at_ms)};
+}
+
+DowntimeSummary timeline_summary(const std::vector<Episode>& episodes, Period period) {
+    return summarize_downtimes(downtimes_of(episodes), period_with(episodes, period));
+}
+
+std::string report_summary(const std::vector<Episode>& episodes, Period period,
+                           std::optional<std::int64_t> recorded_ms) {
     std::set<std::string> nodes;
-    bool has_plain_lines = false;
     for (const Episode& episode : episodes)
-        for (const Incident& incident : episode) {
+        for (const Incident& incident : episode)
             if (!incident.seen_by.empty()) nodes.insert(as_markup(incident.seen_by));
-            has_plain_lines = has_plain_lines || incident.event.id == "log-line";
-        }
     std::string text;
     if (!nodes.empty())
         text = fmt::format("<p>The events were logged by {}.</p>\n", fmt::join(nodes, ", "));
     text += "<h2>Summary</h2>\n";
-    if (has_plain_lines)
+    if (!recorded_ms)
         return text +
-               "<p class=\"card pad\">Outages cannot be counted from a log file. "
-               "Only the systemd journal records the details that are needed.</p>\n";
-    const std::vector<Downtime> downtimes = downtimes_of(episodes);
+               "<p class=\"card pad\">Outages cannot be counted, because this node's record of "
+               "outages is not available.</p>\n";
     return text +
            fmt::format(
                "<div class=\"card pad\">\n<dl class=\"figures\">\n{}</dl>\n"
                "<small>The time without service is the total time in which at least one group was "
-               "stopped, including moves. A move is a handover for which these logs show no "
-               "failure. Each outage is logged by the node that starts the group again. For "
-               "complete figures, add the logs of the other nodes with "
+               "down, including planned moves. This node's record of outages begins at {}. To "
+               "cover "
+               "the times when this node was off, add the timelines of the other nodes with "
                "<code>--with</code>.</small>\n</div>\n",
-               html::figures(summarize_downtimes(downtimes, period)));
+               html::figures(timeline_summary(episodes, period)),
+               html::date_and_time(*recorded_ms));
 }
 
 }  // namespace
@@ -114,19 +123,28 @@ std::string show_timeline(const std::vector<Episode>& episodes,
     return text;
 }
 
+std::string show_figures(const std::vector<Episode>& episodes, Period period,
+                         std::int64_t recorded_ms) {
+    const DowntimeSummary summary = timeline_summary(episodes, period);
+    return fmt::format("Since {}: {}, {}, {} without service.\n",
+                       html::date_and_time(std::max(period.from_ms, recorded_ms)),
+                       counted(summary.outages.size(), "outage"),
+                       counted(summary.moves.size(), "planned move"),
+                       html::length(summary.total_ms));
+}
+
 std::string timeline_html(const std::vector<Episode>& episodes, Period period,
-                          std::optional<std::int64_t> begins_ms) {
-    period.from_ms = std::max(period.from_ms, begins_ms.value_or(0));
-    if (!episodes.empty()) {  // the files of other nodes may cover more
-        period.from_ms = std::min(period.from_ms, episodes.front().front().at_ms);
-        period.to_ms = std::max(period.to_ms, episodes.back().back().at_ms);
-    }
+                          std::optional<std::int64_t> begins_ms,
+                          std::optional<std::int64_t> recorded_ms) {
+    // The record of outages may reach further back than the log.
+    const std::string summary = report_summary(episodes, period, recorded_ms);
+    period = period_with(episodes, {std::max(period.from_ms, begins_ms.value_or(0)), period.to_ms});
     std::string text = html::head("Incident report", html::shared_style());
     text += fmt::format("<main>\n<h1>Incident report</h1>\n<p>Period: <b>{}</b> to <b>{}</b></p>\n",
                         html::time_with_zone(period.from_ms), html::time_with_zone(period.to_ms));
     if (begins_ms)
         text += fmt::format("<p class=\"sign odd\">{}</p>\n", unknown_before(*begins_ms));
-    text += report_summary(episodes, period);
+    text += summary;
     text += "<h2>Incidents, newest first</h2>\n<div class=\"card\">\n";
     for (std::size_t n = episodes.size(); n > 0; --n)
         text += html::episode(episodes[n - 1], episodes[n - 1].size());

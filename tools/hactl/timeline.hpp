@@ -25,9 +25,14 @@ using control::ExitCode;
 [[nodiscard]] std::string unknown_before(std::int64_t begins_ms);
 [[nodiscard]] std::string show_timeline(const std::vector<Episode>& episodes,
                                         std::optional<std::int64_t> begins_ms = {});
+// The figures of the report as one line. `recorded_ms`: the record of outages begins then.
+[[nodiscard]] std::string show_figures(const std::vector<Episode>& episodes, Period period,
+                                       std::int64_t recorded_ms);
 // A report on the period that was asked for: a summary, then the incidents, the newest first.
+// Without a record of outages, the summary has no figures.
 [[nodiscard]] std::string timeline_html(const std::vector<Episode>& episodes, Period period,
-                                        std::optional<std::int64_t> begins_ms = {});
+                                        std::optional<std::int64_t> begins_ms = {},
+                                        std::optional<std::int64_t> recorded_ms = {});
 
 // "90min", "12h", "7d", "2026-12-24", "2026-12-24 03:00": since 1970. None: none of these.
 [[nodiscard]] std::optional<std::int64_t> parse_since(std::string_view text, std::int64_t now_ms);

@@ -9,13 +9,17 @@
 #include <fstream>
 #include <iostream>
 #include <iterator>
+#include <utility>
 
+#include "common/base/state_table.hpp"
+#include "common/base/version.hpp"
 #include "common/config/parser.hpp"
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/runtime/trusted_path.hpp"
 #include "daemons/control/client.hpp"
+#include "proto/codec.hpp"
 #include "tools/hactl/journal.hpp"
 #include "tools/hactl/log_file.hpp"
 #include "tools/hactl/timeline.hpp"
@@ -68,6 +72,39 @@ Result<JournalPart> read_own_log(const TimelineOptions& options, std::int64_t si
                    "command will then read that file.");
 }
 
+// While the suite is stopped, it is not known whether an outage has gone on.
+std::optional<OutageRecord> stored_outages() {
+    const auto bytes =
+        runtime::read_state_file(state_path(kStateDir, StateFile::kOutages)).value_or(std::nullopt);
+    auto record = proto::decode<OutageRecord>(bytes.value_or(""));
+    if (!record) return std::nullopt;
+    if (const auto last = std::exchange(record->ongoing, std::nullopt))
+        record->ended.push_back(*last);
+    return std::move(*record);
+}
+
+// Returns the time at which this node's record of outages begins, if there is a record.
+std::optional<std::int64_t> add_outages(const TimelineOptions& options, Period period,
+                                        std::vector<Incident>& incidents) {
+    // A file that the admin names may come from another host.
+    if (!options.log_file.empty()) return std::nullopt;
+    const std::optional<ClusterStatus> status = control::present_status(options.run_dir);
+    const std::optional<OutageRecord> record = status ? status->outages : stored_outages();
+    // Scripts get an event for each group that is down. People need not read of an outage twice.
+    if (status && (options.json || !record || !record->ongoing))
+        std::ranges::move(open_outages(*status, period.to_ms), std::back_inserter(incidents));
+    if (!record) return std::nullopt;
+    const std::string self = status              ? status->nodes.at(rank(status->self)).name
+                             : incidents.empty() ? ""
+                                                 : incidents.back().seen_by;
+    const auto groups = status ? status->groups : std::vector<GroupSummary>();
+    for (Incident& incident : recorded_incidents(*record, groups, period)) {
+        incident.seen_by = self;
+        incidents.push_back(std::move(incident));
+    }
+    return record->began_ms;
+}
+
 }  // namespace
 
 ExitCode run_timeline(const TimelineOptions& options) {
@@ -85,11 +122,7 @@ ExitCode run_timeline(const TimelineOptions& options) {
     auto found = read_own_log(options, *since, now.seconds * 1000);
     if (!found) return fail(found.error().text, ExitCode::kRefused);
     const Period period{*since, now.seconds * 1000 + now.nanoseconds / 1'000'000};
-    // A file that the admin names may come from another host.
-    if (const auto status = control::present_status(options.run_dir);
-        status && options.log_file.empty())
-        std::ranges::move(open_outages(*status, period.to_ms),
-                          std::back_inserter(found->incidents));
+    const std::optional<std::int64_t> recorded_ms = add_outages(options, period, found->incidents);
     for (const std::string& path : options.with) {
         std::string text;
         if (path == "-") {
@@ -110,9 +143,12 @@ ExitCode run_timeline(const TimelineOptions& options) {
     // Scripts may read both outputs as one.
     if (options.json && begins_ms && ::isatty(STDERR_FILENO) != 0)
         fmt::print(stderr, "hactl timeline: {}\n", unknown_before(*begins_ms));
-    const std::string text = options.json           ? episodes_json(episodes) + "\n"
-                             : options.html.empty() ? show_timeline(episodes, begins_ms)
-                                                    : timeline_html(episodes, period, begins_ms);
+    const std::string figures =
+        recorded_ms ? "\n" + show_figures(episodes, period, *recorded_ms) : "";
+    const std::string text = options.json ? episodes_json(episodes) + "\n"
+                             : options.html.empty()
+                                 ? show_timeline(episodes, begins_ms) + figures
+                                 : timeline_html(episodes, period, begins_ms, recorded_ms);
     if (!options.html.empty() && !is_standard_output(options.html)) {
         if (auto done = write_report(options.html, text); !done)
             return fail(done.error().text, ExitCode::kRefused);

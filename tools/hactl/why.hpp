@@ -21,6 +21,10 @@ struct WhyOptions {
 // Since when it is where it is: a moment of the history; none: since before it begins.
 [[nodiscard]] const GroupMoment* since(const GroupSummary& group, const GroupStory& story);
 
+// The newest split brain of the group that this node has seen end, or null.
+[[nodiscard]] const HealedSplit* healed_split(const ClusterStatus& status,
+                                              const GroupSummary& group);
+
 // `now_ns`: wall clock, since 1970, as all times of a story.
 [[nodiscard]] std::string show_why(const ClusterStatus& status, const GroupSummary& group,
                                    const GroupStory& story, std::int64_t now_ns);

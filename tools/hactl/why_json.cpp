@@ -47,7 +47,7 @@ std::string why_json(const ClusterStatus& status, const GroupSummary& group,
                            {"transition", transition_json(m.transition)}});
     const GroupMoment* began = since(group, story);
     const bool exact = began != nullptr && began->kind != MomentKind::kFound;
-    const Json json = {
+    Json json = {
         {"version", 1},
         {"node", name(status.self)},
         {"time_ms", now_ns / kNsPerMs},
@@ -61,6 +61,8 @@ std::string why_json(const ClusterStatus& status, const GroupSummary& group,
         {"looking_since_ms", story.began_ns / kNsPerMs},
         {"history", moments},
     };
+    if (const HealedSplit* split = healed_split(status, group))
+        json["split_brain"] = {{"time_ms", split->at_ms}, {"peer", split->peer}};
     return json.dump(2);
 }
 

@@ -8,6 +8,7 @@
 #include "common/status/verdict.hpp"
 #include "daemons/hb-web/metrics.hpp"
 #include "tests/unit/tools/control/scene.hpp"
+#include "tools/hactl/timeline.hpp"
 
 namespace hb::web {
 namespace {
@@ -42,6 +43,7 @@ TEST(Page, SaysWhatIsWrongAndWhatHappened) {
     status.groups[0].label = "web";
     status.groups[0].reason = "<script>alert(1)</script>";
     Incidents incidents;
+    status.outages = OutageRecord{1, {{kNow - 1030, kNow, "10.0.0.5"}}};
     incidents.see(kLoss, kNow);
     incidents.see(kTakeover, kNow);
     const std::string text = page(status, kNow, incidents, kNow + 1000);
@@ -115,7 +117,7 @@ TEST(Page, PromisesNoFailoverToAReplicaWhoseDriverFails) {
     EXPECT_THAT(card_in(status, "node2"), HasSubstr("Needs attention"));
 }
 
-TEST(Page, ShowsAMissingCopyAndCountsBlockedWritesAsAnOutage) {
+TEST(Page, ShowsAMissingCopyAndBlockedWrites) {
     ClusterStatus status = control::two_nodes();
     status.groups.pop_back();
     status.nodes[1].links.clear();
@@ -133,9 +135,6 @@ TEST(Page, ShowsAMissingCopyAndCountsBlockedWritesAsAnOutage) {
     primary.is_blocked = true;
     data.copies[0].report = primary;
     EXPECT_THAT(card_in(status, "node1"), HasSubstr("Writes are blocked"));
-    Incidents incidents;
-    incidents.look(status, status, kNow);
-    EXPECT_EQ(figure_in(incidents, kNow + 5000, "Longest outage"), "5.00 s");
 }
 
 TEST(Page, HasNoRecordOfTimesThatTheNodeDidNotSee) {
@@ -171,38 +170,34 @@ TEST(Page, ReadsAFileWithoutCausesAndWithoutTheLengthsOfGaps) {
         EXPECT_THAT(page(control::two_nodes(), later, incidents, later),
                     HasSubstr(incident.event.text));
     EXPECT_EQ(figure_in(incidents, later, "No record"), "5 d 0 h");
-    EXPECT_EQ(figure_in(incidents, later, "Outages"), "1");
 }
 
-TEST(Page, CountsAnOutageThatNoStartHasEnded) {
-    ClusterStatus well = control::two_nodes();
-    well.groups.pop_back();
-    ClusterStatus cut = well;
-    cut.groups[0].unreachable = true;
-    Incidents incidents, successor;
-    incidents.look(well, cut, kNow);
-    EXPECT_EQ(figure_in(incidents, kNow + 5000, "Without service"), "5.00 s");
-    successor.recall(parse_episodes(incidents.text(kNow + 5000)).value());
-    EXPECT_EQ(figure_in(successor, kNow + kPageDay, "Without service"), "5.00 s");
-    incidents.look(cut, well, kNow + 8000);
-    cut.view.reset();
-    incidents.look(well, cut, kNow + 9000);
-    EXPECT_EQ(figure_in(incidents, kNow + kPageDay, "Without service"), "8.00 s");
-}
-
-TEST(Page, UsesThePastTenseOnlyForAnOutageThatIsOver) {
-    ClusterStatus well = control::two_nodes();
-    well.groups.pop_back();
-    ClusterStatus cut = well;
-    cut.groups[0].unreachable = true;
+TEST(Page, HasTheFiguresOfTheTimelineAndTheMetrics) {
+    const OutageRecord record{.began_ms = 1,
+                              .ended = {{kNow - kWeekMs - 9000, kNow - kWeekMs - 8000, "web"},
+                                        {kNow - kWeekMs - 1000, kNow - kWeekMs + 1000, "web"},
+                                        {.from_ms = kNow - 9000,
+                                         .to_ms = kNow - 8500,
+                                         .group = "web",
+                                         .is_planned = true}},
+                              .ongoing = Interruption{kNow - 5000, kNow - 3000, "web"}};
+    ClusterStatus status = control::two_nodes();
+    status.outages = record;
     Incidents incidents;
-    incidents.look(well, cut, kNow);
-    const std::string text = page(cut, kNow, incidents, kNow + 5000);
-    EXPECT_THAT(text, HasSubstr("has been without service for 5 s, and is still down"));
-    EXPECT_THAT(text, HasSubstr("Clients have been without service for 5.00 s."));
-    EXPECT_THAT(incidents.text(kNow + 5000), Not(HasSubstr("still down")));
-    incidents.look(cut, well, kNow + 8000);
-    EXPECT_THAT(page(well, kNow, incidents, kNow + 9000), HasSubstr("was without service for 8 s"));
+    incidents.see(kTakeover, kNow - kPageDay);  // only the record counts
+    const Period week{kNow - kWeekMs, kNow};
+    const auto episodes = hactl::timeline_of(recorded_incidents(record, status.groups, week));
+    for (const std::string& text : {page(status, kNow, incidents, kNow),
+                                    hactl::timeline_html(episodes, week, kNow - 1000, 1)})
+        for (const char* part :
+             {"Outages</dt><dd>2<", "Moves</dt><dd>1<", "service</dt><dd>6.50 s<",
+              "has been without service for 5 s", "was without service for 2 s"})
+            EXPECT_THAT(text, HasSubstr(part));
+    EXPECT_THAT(hactl::show_figures(episodes, week, 1),
+                HasSubstr("2 outages, 1 planned move, 6.50 s"));
+    EXPECT_THAT(outage_metrics(status, kNow), HasSubstr("\nha_suite_recent_outages 2\n"));
+    EXPECT_THAT(outage_metrics(status, kNow),
+                HasSubstr("\nha_suite_recent_downtime_seconds 6.5\n"));
 }
 
 TEST(Page, ShowsASplitBrainAsTheHeadline) {
@@ -213,13 +208,12 @@ TEST(Page, ShowsASplitBrainAsTheHeadline) {
                 HasSubstr("<span>web ran twice"));
 }
 
-TEST(Page, CallsAMovePlannedOnlyIfItsCauseSaysSo) {
-    for (const auto& [cause, badge] : {std::pair{CauseKind::kMove, ">Planned move</b>"},
-                                       std::pair{CauseKind::kHealth, ">Outage</b>"},
-                                       std::pair{CauseKind::kUnknown, ">Move</b>"}}) {
+TEST(Page, CallsAMovePlannedOnlyIfTheRecordSaysSo) {
+    for (const auto& [is_planned, badge] :
+         {std::pair{true, ">Planned move</b>"}, std::pair{false, ">Outage</b>"}}) {
         ClusterStatus moved = control::two_nodes();
         moved.groups.pop_back();
-        moved.groups[0].cause.kind = cause;
+        moved.outages = OutageRecord{1, {{kNow - 9000, kNow, "10.0.0.5", false, is_planned}}};
         ClusterStatus moving = moved;
         moving.groups[0].state = GroupState::kStopping;
         moving.groups[0].reason = "a slow stop";
@@ -251,12 +245,11 @@ TEST(Incidents, KnowSinceWhenClientsAreWithoutAGroupAndWhy) {
     EXPECT_EQ(incidents.away_since("10.0.0.5"), kNow + 1);
     EXPECT_THAT(incidents.all().back().event.text,
                 HasSubstr("is stopped. Reason: node1: start failed"));
-    EXPECT_TRUE(incidents.look(fails, runs, kNow + 5000));
-    EXPECT_EQ(interval_ms_of(incidents.all().back().event), 4999);
+    EXPECT_FALSE(incidents.look(fails, runs, kNow + 5000));
     EXPECT_FALSE(incidents.away_since("10.0.0.5"));
     EXPECT_TRUE(incidents.look(runs, fails, kNow + 6000));
     EXPECT_TRUE(incidents.look(fails, runs, kNow + 6100));
-    EXPECT_EQ(incidents.all().size(), 2U) << "a step on the way is no news";
+    EXPECT_EQ(incidents.all().size(), 1U) << "a step on the way is no news";
 }
 
 TEST(Incidents, AreRememberedWithinLimits) {
@@ -403,28 +396,11 @@ TEST(Metrics, CountFromZeroSoThatTheFirstOutageIsAnIncrease) {
     EXPECT_THAT(text, Not(HasSubstr("late_heartbeats_total{node=\"node1\"}"))) << "its own";
 }
 
-TEST(Page, CountsNoOutageWhileThePeerMayBeServing) {
-    ClusterStatus well = control::two_nodes();
-    well.groups.pop_back();
-    ClusterStatus cut_off = well;
+TEST(Page, ShowsNoOutageWhileThePeerMayBeServing) {
+    ClusterStatus cut_off = control::two_nodes();
+    cut_off.groups.pop_back();
     cut_off.nodes[1].status = NodeStatus::kDead;
-    ClusterStatus unplugged = cut_off;
-    unplugged.groups[0].unreachable = true;
     cut_off.groups[0].state = GroupState::kStopped;
-    ClusterStatus voted = cut_off;
-    voted.witness.emplace().vote = kA;
-    ClusterStatus failed = cut_off;
-    failed.groups[0].cannot_run[kA] = "the start failed";
-    const auto outage_of = [&](const ClusterStatus& status) {
-        Incidents incidents;
-        incidents.look(well, status, kNow);
-        incidents.look(status, well, kNow + 8000);
-        return figure_in(incidents, kNow + 9000, "Longest outage");
-    };
-    EXPECT_EQ(outage_of(cut_off), "none");
-    EXPECT_EQ(outage_of(unplugged), "none");
-    EXPECT_EQ(outage_of(voted), "8.00 s");
-    EXPECT_EQ(outage_of(failed), "8.00 s");
     EXPECT_THAT(page(cut_off, kNow, {}, kNow), HasSubstr(">No contact with the peer</h1>"));
 }
 

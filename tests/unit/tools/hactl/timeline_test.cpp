@@ -48,6 +48,10 @@ TEST(Timeline, TheWorstEventIsTheHeadline) {
     std::vector<Incident> all = a_takeover();
     all.push_back(seen(10, "node1", "group-runs", Level::kNotice, "a slow planned move"));
     all.back().event.fields = {{"HB_INTERVAL_MS", "5000"}, {"HB_AFTER", "move"}};
+    const OutageRecord record{
+        1, {{kNight - 4990, kNight + 10, "web", false, true}, {kNight + 70, kNight + 1100, "web"}}};
+    for (const Incident& incident : recorded_incidents(record, {}, kThatNight))
+        all.push_back(incident);
     EXPECT_EQ(
         headline_of(episodes_of(all).at(0)),
         "web runs on node2, 1.03 s after node1 was lost (and 1 more interruption of service)");
@@ -102,28 +106,29 @@ TEST(Timeline, DoesNotSayThatNothingHappenedBeforeTheJournalBegins) {
 }
 
 TEST(Timeline, ReportsOverlappingOutagesOnceAndTheNewestFirst) {
-    const auto back = [](std::int64_t ms, const char* group, const char* after, const char* away) {
-        Incident incident =
-            seen(ms, "node2", "group-runs", Level::kNotice, std::string("after a ") + after);
-        incident.event.fields = {
-            {"HB_GROUP", group}, {"HB_AFTER", after}, {"HB_INTERVAL_MS", away}};
-        return incident;
-    };
-    std::vector<Incident> all = {back(2000, "web", "loss", "1000"),
-                                 back(4000, "db", "loss", "3000"),
-                                 back(900'000, "web", "move", "500")};
-    const auto summary = [&] {
-        const std::string text = timeline_html(episodes_of(all), kThatNight);
-        EXPECT_LT(text.find("after a move"), text.find("after a loss"));
-        return text.substr(0, text.find("</dl>"));
-    };
+    const OutageRecord here{1,
+                            {{kNight + 1000, kNight + 2000, "web"},
+                             {kNight + 899'500, kNight + 900'000, "web", false, true}}};
+    const OutageRecord there{1, {{kNight + 1000, kNight + 4000, "db"}}};
+    std::vector<Incident> all =
+        parse_episodes(episodes_json({recorded_incidents(here, {}, kThatNight),
+                                      recorded_incidents(there, {}, kThatNight)}))
+            .value();
+    const std::string text = timeline_html(episodes_of(all), kThatNight, {}, 1);
+    EXPECT_LT(text.find(">Planned move</b>"), text.find(">Outage</b>"));
     for (const char* figure : {"Outages</dt><dd>1<", "Longest outage</dt><dd>3.00 s<",
                                "Moves</dt><dd>1<", "Without service</dt><dd>3.50 s<"})
-        EXPECT_THAT(summary(), HasSubstr(figure));
-    all.push_back(seen(899'400, "node1", "health-fails", Level::kWarn, "http fails"));
-    EXPECT_THAT(summary(), HasSubstr("Outages</dt><dd>2<"));
-    all.push_back(seen(5, "node1", "log-line", Level::kWarn, "a line without fields"));
-    EXPECT_THAT(summary(), Not(HasSubstr("Outages</dt>")));
+        EXPECT_THAT(text, HasSubstr(figure));
+    EXPECT_THAT(timeline_html({}, kThatNight), Not(HasSubstr("Outages</dt>")))
+        << "without a record";
+}
+
+TEST(Timeline, AnApplyIsNoIncident) {
+    std::vector<Incident> all = {seen(0, "node1", "config-differs", Level::kWarn, "differs"),
+                                 seen(50, "node1", "config-agrees", Level::kInfo, "agrees")};
+    EXPECT_TRUE(episodes_of(all).empty());
+    all.back().at_ms += 600'000;
+    EXPECT_EQ(episodes_of(all).size(), 1U);
 }
 
 TEST(Timeline, KnowsTimes) {
@@ -156,8 +161,11 @@ TEST(Timeline, TheReportCountsAnOutageThatIsGoingOn) {
     status.groups[1].down_for = 10ms;
     EXPECT_TRUE(open_outages(status, kThatNight.to_ms).empty()) << "a step of a move";
     status.groups[1].down_for = 5min;
-    const std::string report =
-        timeline_html(episodes_of(open_outages(status, kThatNight.to_ms)), kThatNight);
+    std::vector<Incident> all = open_outages(status, kThatNight.to_ms);
+    EXPECT_EQ(all.size(), 1U);
+    const OutageRecord record{.ongoing = Interruption{kThatNight.to_ms - 300'000, 0, "10.0.0.6"}};
+    all.push_back(recorded_incidents(record, status.groups, kThatNight).at(0));
+    const std::string report = timeline_html(episodes_of(all), kThatNight, {}, 1);
     EXPECT_THAT(report,
                 HasSubstr("10.0.0.6 has been without service for 5 min, and is still down"));
     EXPECT_THAT(report, HasSubstr("<dt>Without service</dt><dd>5 min 0 s</dd>"));
@@ -170,9 +178,9 @@ TEST(Timeline, ASplitBrainComesFirstAndThenAnOutageThatIsGoingOn) {
     EXPECT_EQ(headline_of(episodes_of(all).at(0)),
               "web has been without service for 8 s, and is still down");
     all.push_back({kNight + 9500, unserved_event("web", "web", 8s), "node1"});
-    EXPECT_EQ(headline_of(episodes_of(all).at(0)), "no stop (and 1 interruption of service)");
+    EXPECT_EQ(headline_of(episodes_of(all).at(0)), "no stop");
     all.back() = seen(5, "node2", "split-brain", Level::kError, "web ran twice");
-    EXPECT_EQ(headline_of(episodes_of(all).at(0)), "web ran twice (and 1 interruption of service)");
+    EXPECT_EQ(headline_of(episodes_of(all).at(0)), "web ran twice");
 }
 
 TEST(Timeline, TheHeadlineHasTheTimeOfItsEventInBothForms) {

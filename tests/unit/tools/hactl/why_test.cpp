@@ -35,6 +35,13 @@ struct Why : testing::Test {
     GroupStory story{kBegan, {}, {}};
 };
 
+TEST_F(Why, AHealedSplitBrainStaysVisible) {
+    status.outages = OutageRecord{.splits = {{1000, "10.0.0.5", "node2"}}};
+    EXPECT_TRUE(shown(0, 1).contains("Split brain"));
+    EXPECT_FALSE(shown(1, 1).contains("Split brain"));
+    EXPECT_TRUE(why_json(status, status.groups[0], story, kBegan).contains("split_brain"));
+}
+
 TEST_F(Why, AGroupThatMoved) {
     GroupSummary& group = status.groups[0];
     group.owner = kB;

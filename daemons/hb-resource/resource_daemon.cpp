@@ -18,6 +18,12 @@ using ipc::Program;
 
 namespace {
 
+// The part that a group has lost is keyed by the group's present name, which may be a new address.
+std::string retired_label(const config::Group& group) {
+    if (!is_removed_part(group.name) || group.resources.empty()) return group.name;
+    return group.resources.front().word + (group.resources.size() > 1 ? " (with others)" : "");
+}
+
 constexpr Duration kClockPause = 10s;  // a window opens that much late at most
 
 OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& host,
@@ -34,7 +40,8 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
                                  config::resource_fingerprints(group),
                                  config::routed_addresses(group), config::has_shared_disk(group)});
     for (const config::Group& group : retired)
-        result.retired.push_back({group.name, group.preferred, group.label});
+        result.retired.push_back({group.name, group.preferred,
+                                  group.label.empty() ? retired_label(group) : group.label});
     result.haresources = config::groups_fingerprint(settings);
     if (settings.watchdog_evidence && !result.watchdog)
         result.watchdog = watchdog_surely_fired(settings.deadtime);
@@ -109,10 +116,10 @@ void ResourceDaemon::say_what_was_found() {
         host_.log({"groups-unknown", Level::kError, known_.problem(), {}});
     for (const config::Group& group : known_.retired())
         host_.log({"group-left-behind",
-                   Level::kWarn,
+                   setup_.is_changing ? Level::kNotice : Level::kWarn,
                    fmt::format("{} is no longer in haresources: stopping any of its resources that "
                                "still run on this node",
-                               group.name),
+                               retired_label(group)),
                    {{"HB_GROUP", group.name}}});
     for (const config::Group& group : known_.left_alone())
         host_.log({"group-left-alone",

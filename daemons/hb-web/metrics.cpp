@@ -45,6 +45,8 @@ const char* cause_label(CauseKind kind) {
                           {kOwnerIsolated, "moved because it is isolated"},
                           {kOwnerGivesAway, "moved because it was asked to give the group away"},
                           {kOwnerFailed, "moved because the start failed there"},
+                          {kOwnerSick, "its owner stepped aside"},
+                          {kNoRoute, "no default route"},
                           {kOwnerLacksData, "moved because its copy of the data was unusable"},
                           {kStopFailed, "its stop failed there: blocked until cleanup"},
                           {kStartFailed, "its start failed"},

@@ -67,6 +67,8 @@ class SickHosts : public ClusterTest {
             config.groups = {{1, "web = 10.77.0.100/24/eth0 greeter"}};
         prepare(std::move(config));
         cluster().write_script("/etc/ha.d/resource.d/greeter", kGreeterScript);
+        for (const unsigned n : {1U, 2U})
+            shell(n, "mkdir /run/shared");
         cluster().write_script("/etc/greeter.py", kGreeter);
         start_cluster();
         wait_greeted_by(1);
@@ -184,7 +186,8 @@ TEST_F(SickHosts, nothing_moves_when_all_disks_hang) {
 
 TEST_F(SickHosts, a_group_with_a_file_system_is_not_killed) {
     run_greeter(
-        {.groups = {{1, "web = 10.77.0.100/24/eth0 Filesystem::none::/mnt::tmpfs greeter"}}});
+        {.groups = {
+             {1, "web = 10.77.0.100/24/eth0 Filesystem::none::/run/shared::tmpfs greeter"}}});
     freeze(1, kSickState);
     cluster().wait(
         "the status names the host to switch off",
@@ -207,7 +210,7 @@ TEST_F(SickHosts, a_lost_route_moves_the_group_and_is_remembered) {
     begin();
     cluster().start(1);
     wait_problem(1, "no-route");
-    hactl(2, {"move", "web", "node1"}, 1);
+    hactl(2, {"move", "web", "node1"}, 3);
     nothing_moved();
     shell(1, fmt::format("for half in 0 128; do ip route add $half.0.0.0/1 via {}; done", kRouter));
     wait_greeted_by(1);

@@ -52,10 +52,10 @@ std::string status_field(pid_t thread, const std::string& name) {
 }
 
 bool can_run_again(pid_t thread) {
-    const std::string pending = status_field(thread, "ShdPnd");
+    const std::string pending = status_field(thread, "SigPnd");
     std::uint64_t signals = 0;
     std::from_chars(pending.data(), pending.data() + pending.size(), signals, 16);
-    // A process that was already exiting takes no signal, and has given its memory back.
+    // A thread that has taken the signal is exiting, and soon gives its memory back.
     return (signals >> (SIGKILL - 1) & 1U) == 0 && !status_field(thread, "VmSize").empty();
 }
 

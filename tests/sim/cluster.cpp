@@ -84,6 +84,7 @@ void Cluster::repair(bool keep_start_failures) {
         n->set_carrier(true);
         tell([&](Checker& c) { c.impaired(n->id()); });
         n->kernel().clear_faults(keep_start_failures);
+        if (n->kernel().illness() != Illness::kNone) n->set_illness(Illness::kNone);
         n->thaw();
         for (Kind k : kKinds)
             n->thaw_one(k);

@@ -19,8 +19,10 @@ namespace hb::resource {
 
 class DatabaseSet final : public DataSet {
   public:
-    DatabaseSet(NodeId self, Incarnation incarnation, DataMark saved)
-        : self_(self), incarnation_(incarnation), check_(copy_, std::move(saved)) {}
+    DatabaseSet(NodeId self, Incarnation incarnation, const DataMark& saved)
+        : self_(self), incarnation_(incarnation), check_(copy_, saved) {
+        if (!saved.volume.empty()) volumes_.insert(saved.volume);
+    }
 
     void take(const DataOperation& operation, MonoTime now) override;
     void take(const DataOperationCancelled& cancelled, DataOutput& out) override;
@@ -40,7 +42,9 @@ class DatabaseSet final : public DataSet {
     [[nodiscard]] bool commits_wait() const override { return commits_.waits_since().has_value(); }
     [[nodiscard]] std::set<std::string> volumes() const override { return volumes_; }
     [[nodiscard]] bool is_struggling() const override;
-    [[nodiscard]] bool knows_copy() const override { return copy_.is_known(); }
+    [[nodiscard]] bool knows_copy() const override {
+        return copy_.status().data != CopyState::kUnknown;
+    }
     [[nodiscard]] bool is_owner() const override { return is_owner_; }
     [[nodiscard]] bool has_left(const DataFacts& facts) const override;
     [[nodiscard]] bool is_idle() const override {

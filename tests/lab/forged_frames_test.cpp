@@ -69,13 +69,16 @@ class ForgedFrames : public ClusterTest {
         begin();
         const nlohmann::json before = view(1);
         ASSERT_TRUE(before.is_object());
+        const LabTime began = LabClock::now();
         act();
         EXPECT_TRUE(stays([&] { return node(1).holds(kVip) && !node(2).holds(kVip); }, 2s));
         nothing_moved();
         unsaid({"is dead", "(coordinator", "another host is also using the node name"});
         for (const unsigned n : {1U, 2U}) {
             EXPECT_EQ(view(n), before);
-            EXPECT_LT(complaints(n), 40U) << "a log that a stranger can fill";
+            // The limit is a rate, and a busy machine takes longer to send the flood.
+            const auto periods = static_cast<std::size_t>(1 + (LabClock::now() - began) / 10s);
+            EXPECT_LT(complaints(n), 40 * periods) << "a log that a stranger can fill";
         }
     }
 

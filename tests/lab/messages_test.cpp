@@ -100,6 +100,10 @@ class Messages : public ClusterTest {
     // Until each node knows that the group runs.
     void start_and_wait() {
         start_cluster();
+        // A program that starts after the takeover has nothing to tell.
+        for (const unsigned n : {1U, 2U})
+            cluster().wait("hb-message runs",
+                           [&] { return node(n).pid_of("hb-message").has_value(); });
         for (const unsigned n : {1U, 2U})
             cluster().wait("each node knows that the group runs", [&] {
                 const nlohmann::json group = cluster().group(n, "10.77.0.100/24/eth0");

@@ -9,6 +9,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 namespace hb::lab {
 namespace {
@@ -71,7 +72,9 @@ void SerialCable::pass_on(std::size_t from) {
     if (n <= 0) return;
     const auto size = static_cast<std::size_t>(n);
     carried_ += size;
-    end.free_at = std::max(end.free_at, LabClock::now()) +
+    // A real line goes on while this thread waits for a processor, so a backlog is caught up on.
+    const Duration overslept = std::exchange(end.has_backlog, size == piece.size()) ? 200ms : 0ms;
+    end.free_at = std::max(end.free_at, LabClock::now() - overslept) +
                   std::chrono::nanoseconds(10'000'000'000 / baud_) * size;
     if (cut_) return;
     for (std::size_t i = 0; noise_ != 0 && i < size; ++i) {

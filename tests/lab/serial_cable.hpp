@@ -45,6 +45,7 @@ class SerialCable {
         Fd master;
         Fd keeper;  // of the terminal's other side: else each close would be a hangup
         LabTime free_at{};
+        bool has_backlog = false;
     };
     void loop();
     void pass_on(std::size_t from);

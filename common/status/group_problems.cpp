@@ -161,6 +161,11 @@ class GroupSearch {
         if (group_.blocked_by == "G8" && std::ranges::all_of(status_.nodes, &NodeSummary::in_view))
             return "remove the group's address from the host that is using it, or choose a free "
                    "address in haresources. 'hactl net' shows which hosts answer for the address";
+        // hb-resource is not restarted while one of its calls is stuck in the kernel.
+        for (const auto& [node, state] : group_.by_node)
+            if (group_.cause.kind == CauseKind::kAsking && state == GroupState::kUnknown)
+                return fmt::format("run 'hactl why {0}'. If a disk of {1} hangs, switch {1} off",
+                                   shown_, name(node));
         return "hactl why " + shown_;
     }
 
@@ -307,7 +312,9 @@ class GroupSearch {
                                         "purpose, run 'hactl cleanup {}'",
                                         node, shown_));
             case TroubleKind::kPortBlocked:
-                return warn("port-blocked", text,
+                return warn("port-blocked",
+                            fmt::format("{} runs {}, but {} reports that {}", shown_, where(), node,
+                                        trouble.text),
                             fmt::format("open the port in the firewall of {}. If it is closed only "
                                         "to {}, run 'hactl cleanup {}'",
                                         owner_name(), node, shown_));

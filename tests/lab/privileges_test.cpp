@@ -168,6 +168,7 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
                                                  {"hb-finish", Role::kFinish},
                                                  {"hb-ipfail", Role::kIpfail},
                                                  {"hb-bgp", Role::kBgp},
+                                                 {"hb-selftest", Role::kSelfTest},
                                                  {"hb-fence", Role::kFence},
                                                  {"of-fence", Role::kFence},
                                                  {"of-check", Role::kCheck},

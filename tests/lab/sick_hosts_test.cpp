@@ -203,7 +203,6 @@ TEST_F(SickHosts, a_group_with_a_file_system_is_not_killed) {
 
 TEST_F(SickHosts, a_lost_route_moves_the_group_and_is_remembered) {
     run_greeter();
-    EXPECT_TRUE(stays([&] { return node(1).holds(kVip); }, 2s));  // the start is over
     shell(1, "ip route del default");
     wait_greeted_by(2);
     EXPECT_EQ(cluster().stop(1), 0);
@@ -216,6 +215,25 @@ TEST_F(SickHosts, a_lost_route_moves_the_group_and_is_remembered) {
     wait_greeted_by(1);
 }
 
+TEST_F(SickHosts, a_default_route_that_belongs_to_the_group_is_not_missed) {
+    prepare({.groups = {{1, "web = 10.77.0.100/24/eth0 gateway"}}});
+    cluster().write_script("/etc/ha.d/resource.d/gateway", R"(#!/bin/sh
+case $1 in
+  start) ip route add default via 10.77.0.254 ;;
+  stop) ip route flush exact default ;;
+  status) ip route | grep -q default && echo running || echo stopped ;;
+esac
+)");
+    for (const unsigned n : {1U, 2U})
+        shell(n, "ip route del default");
+    start_cluster();
+    wait_all_well();
+    cluster().respawn(1, "hb-resource");
+    cluster().wait("the group moves",
+                   [&] { return cluster().hactl(2, {"move", "web", "node2"}).exit_code == 0; });
+    EXPECT_TRUE(stays([&] { return !has_problem(2, "no-route"); }, 5s));
+}
+
 TEST_F(SickHosts, learned_ports_are_reported_and_move_nothing) {
     run_greeter();
     wait_port_learned();
@@ -224,6 +242,12 @@ TEST_F(SickHosts, learned_ports_are_reported_and_move_nothing) {
     begin();
     wait_problem(2, "port-blocked");
     node(2).open_firewall();
+    wait_all_well();
+
+    shell(2, "kill -STOP $(cat /run/greeter.pid)");
+    EXPECT_FALSE(is_greeted_by(2));
+    wait_problem(1, "port-closed");
+    shell(2, "kill -CONT $(cat /run/greeter.pid)");
     wait_all_well();
 
     shell(2, "kill -USR1 $(cat /run/greeter.pid)");
@@ -302,7 +326,7 @@ TEST_F(SickHosts, all_well_is_true_among_random_faults) {
              shell(n, fmt::format("until mount -o remount,ro {}; do sleep 0.1; done", kSickState));
          },
          fmt::format("mount -o remount,rw {}", kSickState)},
-        {"the route is lost", [&](unsigned n) { shell(n, "sleep 2; ip route del default"); },
+        {"the route is lost", [&](unsigned n) { shell(n, "ip route del default"); },
          fmt::format("ip route add default via {}", kRouter)}};
     std::vector<std::size_t> order(2 * faults.size());
     std::iota(order.begin(), order.end(), 0U);

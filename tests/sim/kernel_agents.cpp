@@ -204,7 +204,8 @@ void KernelAgents::test_host() noexcept {
     callbacks_.on_finding(kernel.illness() == Illness::kAllDisks
                               ? resource::GroupsStuck{plan_.suspects}
                               : resource::GroupsStuck{});
-    callbacks_.on_finding(resource::DefaultRoutes{kernel.illness() == Illness::kNoRoute ? 0U : 1U});
+    callbacks_.on_finding(
+        resource::DefaultRoutes{kernel.illness() == Illness::kNoRoute ? 0U : 1U, 1U});
 }
 
 // ---- places

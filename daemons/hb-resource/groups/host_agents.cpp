@@ -259,6 +259,7 @@ void HostAgents::look_at_places() noexcept {
     places_timer_.disarm();
     if (!host_.knows_kernel()) return;
     notice({HostChange::Kind::kKernelTable});
+    look_at_routes();
     for (auto& [name, group] : groups_) {
         if (is_released(name)) continue;
         const GroupPlaces places = places_of(name, group.resources);
@@ -276,8 +277,6 @@ void HostAgents::look_at_places() noexcept {
 }
 
 void HostAgents::look_at_carrier() {
-    look_at_routes();  // first, because a route that goes during a stop is taken for the group's
-                       // own
     if (!callbacks_.on_no_carrier) return;
     const KernelTable& kernel = host_.addresses().kernel();
     links_seen_ = kernel.links_version();
@@ -303,15 +302,16 @@ void HostAgents::look_at_routes() {
     if (!default_routes_) {
         const auto text = runtime::read_state_file(state_path(spec_.run_dir, StateFile::kRoutes));
         routes.remembered =
-            whole_number<std::uint32_t>(text.value_or("").value_or("")).value_or(0) & 3U;
+            whole_number<std::uint32_t>(text.value_or("").value_or("")).value_or(routes.present) &
+            3U;
+        remember_routes(routes.remembered);
     }
     if (std::exchange(default_routes_, routes.present) != routes.present)
         callbacks_.on_finding(routes);
 }
 
 void HostAgents::remember_routes(std::uint32_t families) {
-    std::ignore = write_run_file(spec_.run_dir, StateFile::kRoutes,
-                                 families == 0 ? "" : std::to_string(families));
+    std::ignore = write_run_file(spec_.run_dir, StateFile::kRoutes, std::to_string(families));
 }
 
 }  // namespace hb::resource

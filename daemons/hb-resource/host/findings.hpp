@@ -91,7 +91,7 @@ struct PortsSeen {
 
 struct DefaultRoutes {
     std::uint32_t present = 0;     // by family_bit()
-    std::uint32_t remembered = 0;  // by an earlier process; only the first input has these
+    std::uint32_t remembered = 0;  // as the host's own; the first input has to name them
 };
 
 using HostFinding = std::variant<HostTested, GroupsStuck, PortsSeen, DefaultRoutes>;

@@ -61,8 +61,8 @@ void HostTests::look_at_suspects() noexcept {
     if (!plan_.suspects.empty()) suspects_timer_.arm(runtime::now() + plan_.pace.interval / 3);
     std::set<GroupName> stuck;
     for (const GroupName& group : plan_.suspects)
-        for (const std::string& path : callbacks_.cgroups_of(group).of_services)
-            if (has_thread_in(path, "D")) stuck.insert(group);
+        if (!waiting_threads(callbacks_.cgroups_of(group).of_services, "D").empty())
+            stuck.insert(group);
     if (std::exchange(stuck_, stuck) != stuck) callbacks_.on_finding(GroupsStuck{stuck});
 }
 
@@ -95,15 +95,20 @@ void HostTests::look_at_listeners(const ServicePlan& plan,
                                   const std::vector<TcpListener>& listeners,
                                   Service& service) const {
     const GroupCgroups cgroups = callbacks_.cgroups_of(service.told.group);
-    const auto is_suspended = [](const std::string& path) { return has_thread_in(path, "T"); };
+    const auto keeps_clients_waiting = [&](const TcpListener& one) {
+        return one.has_queue && plan.ports.contains(one.port);
+    };
+    const std::set<std::string> before = std::exchange(service.waiting, {});
+    if (std::ranges::any_of(listeners, keeps_clients_waiting))
+        service.waiting = waiting_threads(cgroups.of_services, "DT");
+    const bool stands_still = std::ranges::any_of(
+        before, [&](const std::string& mark) { return service.waiting.contains(mark); });
     Ports own;
     Ports open;
     for (const TcpListener& one : listeners) {
         if (one.address && std::ranges::count(plan.addresses, *one.address) == 0) continue;
-        // The kernel completes connections for a process that has got SIGSTOP.
-        if (one.has_queue && plan.ports.contains(one.port) &&
-            std::ranges::any_of(cgroups.of_services, is_suspended))
-            continue;
+        // The kernel completes connections also for a process that is stopped, or waits for a disk.
+        if (stands_still && keeps_clients_waiting(one)) continue;
         open.insert(one.port);
         if (cgroups.of_sockets.contains(one.cgroup)) own.insert(one.port);
     }

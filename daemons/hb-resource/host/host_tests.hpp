@@ -38,6 +38,7 @@ class HostTests {
         PortsSeen told;
         PortRecord record = {};
         std::list<Knock> knocks = {};
+        std::set<std::string> waiting = {};  // its threads, at the last look
     };
 
     void tell() noexcept;

@@ -7,12 +7,16 @@
 #include <filesystem>
 #include <fstream>
 #include <memory>
+#include <ranges>
 #include <vector>
 
 #include "common/runtime/cgroup.hpp"
 
 namespace hb::resource {
 namespace {
+
+// A server may have thousands of threads, and the event loop waits while they are read.
+constexpr int kMostThreadsRead = 256;
 
 std::vector<std::string> cgroups_in(const std::string& path) {
     std::vector<std::string> found;
@@ -35,12 +39,11 @@ std::vector<std::shared_ptr<runtime::Cgroup>> open_cgroups(const std::string& to
     return all;
 }
 
-template <typename Test>
-bool any_thread(const std::string& path, const Test& test) {
+std::vector<pid_t> threads_of(const std::string& path) {
+    std::vector<pid_t> all;
     for (const auto& cgroup : open_cgroups(path))
-        for (const pid_t thread : cgroup->threads())
-            if (test(thread)) return true;
-    return false;
+        std::ranges::copy(cgroup->threads(), std::back_inserter(all));
+    return all;
 }
 
 // /proc/PID/stat would wait for a process that is stuck in its exec. This file does not.
@@ -89,18 +92,19 @@ std::set<std::uint64_t> cgroup_ids(const std::string& path) {
 }
 
 bool holds_whole_service(const std::string& path) {
-    // A client of a container engine has few threads, and a server may have thousands.
-    constexpr unsigned kEnoughThreads = 32;
-    unsigned seen = 0;
-    return !any_thread(path, [&](pid_t thread) {
-        return ++seen <= kEnoughThreads && controls_container(thread);
-    }) && seen > 0;
+    const std::vector<pid_t> threads = threads_of(path);
+    return !threads.empty() &&
+           std::ranges::none_of(threads | std::views::take(kMostThreadsRead), controls_container);
 }
 
-bool has_thread_in(const std::string& path, std::string_view states) {
-    return any_thread(path, [&](pid_t thread) {
-        return status_field(thread, "State").find_first_of(states) == 0;
-    });
+std::set<std::string> waiting_threads(const std::set<std::string>& paths, std::string_view states) {
+    std::set<std::string> marks;
+    for (const std::string& path : paths)
+        for (const pid_t thread : threads_of(path) | std::views::take(kMostThreadsRead))
+            if (status_field(thread, "State").find_first_of(states) == 0)
+                marks.insert(std::to_string(thread) + " " +
+                             status_field(thread, "voluntary_ctxt_switches"));
+    return marks;
 }
 
 bool kill_for_good(const std::string& path) {
@@ -108,7 +112,7 @@ bool kill_for_good(const std::string& path) {
     std::error_code unknown;
     if (!cgroup) return !std::filesystem::exists(path, unknown) && !unknown;
     (*cgroup)->kill();
-    return !any_thread(path, can_run_again);
+    return std::ranges::none_of(threads_of(path), can_run_again);
 }
 
 }  // namespace hb::resource

@@ -20,8 +20,10 @@ namespace hb::resource {
 // them only controls a container.
 [[nodiscard]] bool holds_whole_service(const std::string& path);
 
-// `states` has the letters of ps(1).
-[[nodiscard]] bool has_thread_in(const std::string& path, std::string_view states);
+// Returns a mark for each thread in one of these states, which are the letters of ps(1). A thread
+// gets another mark whenever it has run.
+[[nodiscard]] std::set<std::string> waiting_threads(const std::set<std::string>& paths,
+                                                    std::string_view states);
 
 // Returns true if none of them can run again. A process that is stuck in the kernel stays, but
 // meets its SIGKILL before its next instruction.

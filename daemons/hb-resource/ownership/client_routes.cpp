@@ -8,7 +8,7 @@
 namespace hb::resource {
 namespace {
 
-// The news of a route comes a moment after the answer of the script that has removed it.
+// The news of a route comes a moment after the answer of the script that has added it.
 constexpr Duration kRouteNewsLag = 1s;
 
 }  // namespace
@@ -19,10 +19,10 @@ void ClientRoutes::remember(std::uint32_t families) {
 
 void ClientRoutes::routes_are(const DefaultRoutes& routes, MonoTime now) {
     const std::uint32_t gone = had_ & present_ & ~routes.present;
-    present_ = routes.present;
-    // A route that goes with a group was the group's own, as on a pair of routers.
+    const std::uint32_t appeared = routes.present & ~std::exchange(present_, routes.present);
+    // A route that comes with a group is the group's own, as on a pair of routers.
     const bool is_of_group = is_changing_ || now < changing_until_;
-    remember((had_ | present_ | routes.remembered) & ~(is_of_group ? gone : 0));
+    remember(had_ | routes.remembered | (is_of_group ? 0 : appeared));
     // A DHCP client or a network manager removes the route for a moment now and then.
     if (gone != 0) counts_at_ = now + TestPace(known_.s.config.sick_timeout).lasting;
 }

@@ -104,7 +104,13 @@ std::string Sickness::symptom(const Group& g) const {
         (kind == TroubleKind::kStalled || kind == TroubleKind::kRestarting))
         return "a resource has failed";
     if (failing_checks_.contains(g.settings.name)) return "the health check fails";
-    if (stuck_.contains(g.settings.name) || known_.s.dropped.h3_fails)
+    // A health check that passes shows that the stuck process is not one that clients need.
+    const config::Settings& settings = known_.s.config;
+    const auto vouches = [&](const config::HealthCheck& check) {
+        return check.on_owner && std::ranges::count(settings.groups_of(check), g.settings.name) > 0;
+    };
+    if ((stuck_.contains(g.settings.name) && std::ranges::none_of(settings.health, vouches)) ||
+        known_.s.dropped.h3_fails)
         return "the service is stuck waiting for a disk";
     return {};
 }

@@ -186,8 +186,6 @@ TEST_F(AddressAgentTest, TheStatusOfWhatIsBeingPutBackWaitsForThat) {
     // In vain: then it is not there.
     kernel_.remove(lost);
     report();
-    now_ = agent_.next_deadline();
-    agent_.on_deadline(now_, out_);
     const auto again = run(Operation::kStatus, spec("10.0.0.5"));
     ASSERT_EQ(requests_.size(), 1U);
     agent_.answered(std::exchange(requests_, {}).front().request, EPERM, now_, out_);

@@ -8,7 +8,7 @@ namespace {
 
 std::optional<ipc::Watch> told(Parts& a, MonoTime now) {
     std::vector<OwnershipAction> out;
-    a.claims.tell_comm(now, out);
+    a.claims.tell_comm(now, std::nullopt, out);
     return out.empty() ? std::nullopt : std::optional(std::get<ipc::Watch>(out.front()));
 }
 

@@ -302,7 +302,13 @@ void Replicas::judge_succession(const DataSet& data, const DataFacts& facts, con
     GroupCopies& copies = copies_[g];
     const DataPeer* const other = facts.partner();
     const DataReport* const said = other == nullptr ? nullptr : facts.agreeing(*other);
-    const bool is_asked = said != nullptr && said->asks_yield && facts.record().yielded.empty();
+    // A replica that is being promoted is about to ask, and the vote can be on its way meanwhile.
+    const GroupReport* const there =
+        said == nullptr ? nullptr : known_.said_by(other->node, g.settings.name);
+    const bool takes_over =
+        facts.has_stepped_aside && there != nullptr && there->state == GroupState::kStarting;
+    const bool is_asked =
+        said != nullptr && (said->asks_yield || takes_over) && facts.record().yielded.empty();
     copies.owes_promise = copies.owes_promise || is_asked;
     copies.has_mirror = copies.has_mirror || facts.spec.is_mirror();
     // The replica tests its volume too, because both may be on the same storage.

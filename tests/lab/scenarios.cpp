@@ -331,6 +331,14 @@ void says_it_is_isolated(Narrator& n, unsigned node) {
                "no ping node answers and nobody acknowledges us: letting go of all resources"});
 }
 
+// H8
+void wait_until_steady(Narrator& n) {
+    const std::string address = n.cluster().addresses().front();
+    n.cluster().wait(
+        "node1 has been steady", [&] { return n.node(1).holds(address); },
+        n.settings().failback_delay + Cluster::kGenerous);
+}
+
 void all_cables(Narrator& n) {
     n.begin();
     wait_for_opinions(n);
@@ -344,10 +352,11 @@ void all_cables(Narrator& n) {
     n.measure_outage(n.settings().deadtime + kBeyondDeadtime);
     n.show_status(2);
     n.show_status(1);
-    n.step("They are plugged in again.");
+    n.step("They are plugged in again. After the failback_delay, node1 gets its address back.");
     n.node(1).plug(Cable::kHeartbeat);
     n.node(1).plug(Cable::kService);
     n.says(1, "no longer isolated");
+    wait_until_steady(n);
     n.cluster().wait_settled();
     n.wait_owner(1);
     n.measure_outage(kPlanned);
@@ -380,9 +389,10 @@ void cables_in_turn(Narrator& n) {
                       "goes to node2: it runs there"});
     n.watch(2 * n.settings().deadtime);
     n.nothing_moved();
-    n.step("And the public one: node1 is as good as node2 again, and gets its address back.");
+    n.step("And the public one. After the failback_delay, node1 gets its address back.");
     n.node(1).plug(Cable::kService);
     n.says(1, "eth0 has a carrier again");
+    wait_until_steady(n);
     n.wait_owner(1);
     n.says_one_of(1, {"goes to node1: the group fails back to its preferred node",
                       "goes to node1: failback to its preferred node"});

@@ -142,7 +142,7 @@ daemon_sources += files(
   'hb-finish/main.cpp', 'hb-finish/way_home.cpp',
   'hb-bgp/connection.cpp', 'hb-bgp/main.cpp', 'hb-resource/kinds/routed.cpp',
   'hb-resource/routed/bgp_watch.cpp', 'hb-resource/routed/kernel_routes.cpp',
-  'hb-resource/host/disk_test.cpp', 'hb-resource/host/host_tests.cpp', 'hb-resource/host/processes.cpp',
+  'hb-resource/host/disk_trial.cpp', 'hb-resource/host/host_tests.cpp', 'hb-resource/host/processes.cpp',
   'hb-resource/host/tcp_ports.cpp', 'hb-selftest/main.cpp',
 )
 foreach file : hb_agent_files

@@ -9,7 +9,7 @@
 #include <set>
 #include <string>
 
-#include "daemons/hb-resource/host/disk_test.hpp"
+#include "daemons/hb-resource/host/disk_trial.hpp"
 #include "daemons/hb-resource/host/findings.hpp"
 #include "daemons/hb-resource/host/port_record.hpp"
 #include "daemons/hb-resource/host/tcp_ports.hpp"
@@ -51,8 +51,8 @@ class HostTests {
     Callbacks callbacks_;
     TestPlan plan_;
     runtime::Defer tell_;
-    DiskTest state_;
-    std::map<std::string, DiskTest> volumes_;
+    DiskTrial state_;
+    std::map<std::string, DiskTrial> volumes_;
     std::map<GroupName, Service> services_;
     HostTested told_;
     std::set<GroupName> stuck_;

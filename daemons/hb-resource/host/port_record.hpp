@@ -14,7 +14,8 @@ class PortRecord {
 
     // A group that has opened no port by now is looked at only seldom.
     [[nodiscard]] bool is_worth_a_look(const ServicePlan& plan) {
-        return ++looks_ <= kStartLooks || !plan.ports.empty() || !candidates_.empty() ||
+        ++looks_;
+        return looks_ <= kStartLooks || !plan.ports.empty() || !candidates_.empty() ||
                looks_ % kStartLooks == 0;
     }
 

@@ -1,4 +1,4 @@
-#include "daemons/hb-resource/host/disk_test.hpp"
+#include "daemons/hb-resource/host/disk_trial.hpp"
 
 #include <fmt/format.h>
 #include <sys/socket.h>
@@ -35,8 +35,8 @@ Finding finding_of(const SelfTestResult& result, const std::string& directory) {
 
 }  // namespace
 
-DiskTest::DiskTest(runtime::EventLoop& loop, const TestPlan& plan, std::string directory,
-                   bool is_volume, std::function<void()> on_change)
+DiskTrial::DiskTrial(runtime::EventLoop& loop, const TestPlan& plan, std::string directory,
+                     bool is_volume, std::function<void()> on_change)
     : loop_(loop),
       plan_(plan),
       directory_(std::move(directory)),
@@ -48,7 +48,7 @@ DiskTest::DiskTest(runtime::EventLoop& loop, const TestPlan& plan, std::string d
     timer_.arm(runtime::now() + (is_volume ? plan.pace.interval : Duration::zero()));
 }
 
-void DiskTest::on_time() noexcept {
+void DiskTrial::on_time() noexcept {
     if (!waited_) return begin();
     *waited_ += kWaitStep;
     if (*waited_ >= plan_.pace.lasting)
@@ -57,13 +57,14 @@ void DiskTest::on_time() noexcept {
     if (finding_.ailment < Ailment::kLate) tell({Ailment::kLate});
 }
 
-void DiskTest::begin() {
+void DiskTrial::begin() {
     if (const Result<void> started = process_ ? Result<void>() : start_process(); !started)
         return end({Ailment::kNoProcesses,
                     fmt::format("it cannot start a process ({})", started.error().text)});
     // Only a write shows that a disk which has failed a write works again.
     const bool writes =
-        tests_++ % kTestsPerWrite == 0 || plan_.must_write || finding_.ailment == Ailment::kFails;
+        tests_ % kTestsPerWrite == 0 || plan_.must_write || finding_.ailment == Ailment::kFails;
+    ++tests_;
     const SelfTest test = is_volume_ ? SelfTest::kVolume
                           : writes   ? SelfTest::kWrite
                                      : SelfTest::kRead;
@@ -72,7 +73,7 @@ void DiskTest::begin() {
     timer_.arm(runtime::now() + kWaitStep);
 }
 
-Result<void> DiskTest::start_process() {
+Result<void> DiskTrial::start_process() {
     std::array<int, 2> ends{};
     if (::socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends.data()) != 0)
         return errno_failure("socketpair");
@@ -102,20 +103,20 @@ Result<void> DiskTest::start_process() {
     return {};
 }
 
-void DiskTest::read() noexcept {
+void DiskTrial::read() noexcept {
     SelfTestResult result;
     const ssize_t size = ::recv(socket_.get(), &result, sizeof result, MSG_DONTWAIT);
     if (size == sizeof result) return end(finding_of(result, directory_));
     if (size == 0 || errno != EAGAIN) readable_.cancel();
 }
 
-void DiskTest::end(Finding found) {
+void DiskTrial::end(Finding found) {
     waited_.reset();
     timer_.arm(runtime::now() + plan_.pace.interval);
     tell(std::move(found));
 }
 
-void DiskTest::tell(Finding found) {
+void DiskTrial::tell(Finding found) {
     if (found == finding_) return;
     finding_ = std::move(found);
     on_change_();

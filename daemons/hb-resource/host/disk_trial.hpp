@@ -1,4 +1,4 @@
-// DiskTest: has an hb-selftest try one directory at intervals, and notices when it does not answer
+// DiskTrial: has an hb-selftest try one directory at intervals, and notices when it does not answer
 // (H1). The test of the state directory writes only now and then; a volume is written every time.
 #pragma once
 
@@ -13,11 +13,11 @@
 
 namespace hb::resource {
 
-class DiskTest {
+class DiskTrial {
   public:
     // `on_change` must not destroy the object.
-    DiskTest(runtime::EventLoop& loop, const TestPlan& plan, std::string directory, bool is_volume,
-             std::function<void()> on_change);
+    DiskTrial(runtime::EventLoop& loop, const TestPlan& plan, std::string directory, bool is_volume,
+              std::function<void()> on_change);
 
     [[nodiscard]] const Finding& finding() const { return finding_; }
 

@@ -63,5 +63,6 @@ test('sim_move_while_apart', ha_sim, args: ['--seeds', '28443..28443'], suite: '
 test('sim_drbd', ha_sim, args: ['--jobs', '1', '--profile', 'drbd', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
 test('sim_changes', ha_sim, args: ['--jobs', '1', '--profile', 'changes', '--seeds', '1..60'], suite: 'sim', timeout: 240)
 test('sim_routed', ha_sim, args: ['--jobs', '1', '--profile', 'routed', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
+test('sim_sick', ha_sim, args: ['--jobs', '1', '--profile', 'sick', '--seeds', '1..60'], suite: 'sim', timeout: 240)
 # These seeds take longer than others; they reach the code for large clusters.
 test('sim_many_groups', ha_sim, args: ['--jobs', '1', '--profile', 'many-groups', '--seeds', get_option('fuzz') ? '1..5' : '1..30'], suite: 'sim', timeout: 120)

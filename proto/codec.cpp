@@ -10,6 +10,7 @@
 
 #include "comm_membership.pb.h"
 #include "comm_resource.pb.h"
+#include "common/base/file_tree.hpp"
 #include "common/base/ipc/comm_membership.hpp"
 #include "common/base/ipc/comm_resource.hpp"
 #include "common/base/ipc/control.hpp"
@@ -23,6 +24,7 @@
 #include "common/base/ipc/membership_resource.hpp"
 #include "control.pb.h"
 #include "fence_resource.pb.h"
+#include "group_files.pb.h"
 #include "health_checker.pb.h"
 #include "health_membership.pb.h"
 #include "health_resource.pb.h"
@@ -172,5 +174,10 @@ HB_CODEC(PingReport, pb::PingReport, limits::kBodyBytes)
 HB_CODEC(FilesTopic, pb::FilesTopic, limits::kBodyBytes)
 HB_CODEC(ChecksTopic, pb::ChecksTopic, limits::kBodyBytes)
 HB_CODEC(WitnessFrame, pb::WitnessFrame, limits::kBodyBytes)
+HB_CODEC(Tree, pb::Tree, limits::kLetterBytes)
+HB_CODEC(TreeRecord, pb::TreeRecord, limits::kChannelBytes)
+HB_CODEC(TreeLetter, pb::TreeLetter, limits::kLetterBytes)
+HB_CODEC(TreeChange, pb::TreeChange, 2 * limits::kLetterBytes)
+HB_CODEC(TreeResult, pb::TreeResult, 2 * limits::kLetterBytes)
 
 }  // namespace hb::proto

@@ -9,6 +9,7 @@ foreach name : [
   'comm_resource',
   'control',
   'fence_resource',
+  'group_files',
   'health_checker',
   'health_membership',
   'health_resource',

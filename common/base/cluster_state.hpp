@@ -221,6 +221,11 @@ struct GroupReport {
     bool no_route = false;           // H6
     bool is_unsteady = false;        // H8: the group does not fail back to this node yet
     LearnedPorts ports;
+    // For people: why the service may not start on this node (section 18).
+    std::string no_files;
+    std::string failed_test;
+    std::string old_files;
+    std::string no_unit;
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(start_failed), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -231,7 +236,9 @@ struct GroupReport {
               HB_F(trouble_kind, OrUnknown{}), HB_F(last_failure, Shared{}), HB_F(no_arp),
               HB_F(no_data, Shared{}), HB_F(no_session), HB_F(longest_stop), HB_F(is_regrouped),
               HB_F(sick, Shared{}), HB_F(full_disk, Shared{}), HB_F(has_stepped_aside),
-              HB_F(no_route), HB_F(is_unsteady), HB_F(ports, OrNone{}))
+              HB_F(no_route), HB_F(is_unsteady), HB_F(ports, OrNone{}),
+              HB_F(no_files, Shared{}), HB_F(failed_test, Shared{}), HB_F(old_files, Shared{}),
+              HB_F(no_unit, Shared{}))
 };
 
 // Topic `report`, by hb-resource.

@@ -14,6 +14,7 @@
 
 #include "common/base/fields.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/parcel.hpp"
 #include "common/base/time.hpp"
 
 namespace hb {
@@ -147,7 +148,9 @@ struct FrameBody {
     FrameHead head;
     std::vector<TopicUpdate> topics;
     std::optional<TopicSlice> slice = {};
-    HB_FIELDS(FrameBody, HB_F(head), HB_F(topics, Most{kTopics}, Later{}), HB_F(slice, Later{}))
+    std::optional<Parcel> parcel = {};
+    HB_FIELDS(FrameBody, HB_F(head), HB_F(topics, Most{kTopics}, Later{}), HB_F(slice, Later{}),
+              HB_F(parcel))
 };
 
 // The authenticated header. Frames of one sender are ordered by (generation, session, sequence).

@@ -1,11 +1,13 @@
 // HostRecord: what one host has on disk about a change of all nodes (docs/protocol.md, N1 to N6)
-// and about its last rehearsal. hb-master reads it, and every node shows it in its status.
+// and about its last rehearsal and the files of its groups. hb-master reads it, and every node
+// shows it in its status.
 #pragma once
 
 #include <cstdint>
 #include <string>
 
 #include "common/base/fields.hpp"
+#include "common/base/group_files.hpp"
 #include "common/base/words.hpp"
 
 namespace hb {
@@ -62,8 +64,10 @@ struct HostRecord {
     bool is_rehearsing = false;
     bool is_removed = false;  // by that change
     bool has_unapplied_edit = false;
+    GroupFilesReport group_files = {};
     HB_FIELDS(HostRecord, HB_F(change), HB_F(change_phase, OrUnknown{}), HB_F(rehearsed),
-              HB_F(is_rehearsing), HB_F(is_removed), HB_F(has_unapplied_edit))
+              HB_F(is_rehearsing), HB_F(is_removed), HB_F(has_unapplied_edit),
+              HB_F(group_files, OrNone{}))
 };
 
 }  // namespace hb

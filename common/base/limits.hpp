@@ -51,6 +51,16 @@ inline constexpr std::size_t kReloadTextBytes = 2000;  // one text of it
 inline constexpr std::size_t kFilesBytes = 96 * 1024;
 inline constexpr std::size_t kFilesProblems = 16;  // of one node with them
 
+// The files of one group. They are configuration, and each node reads all of them at its start.
+inline constexpr std::size_t kTreeFiles = 5000;               // with the links
+inline constexpr std::size_t kTreeEntries = 2 * kTreeFiles;   // with the directories, too
+inline constexpr std::size_t kTreeBytes = 32 * 1024 * 1024;
+inline constexpr std::size_t kTreePathBytes = 1024;
+inline constexpr std::size_t kTreeTextBytes = 500;  // a path, and what is wrong with it
+inline constexpr std::size_t kTreeGroups = 32;      // each has an inotify instance
+inline constexpr std::size_t kLetterBytes = 2 * kTreeBytes;  // all files of a group, with names
+inline constexpr std::size_t kParcelBytes = 16 * 1024;  // a heartbeat may have to queue behind it
+
 inline constexpr std::size_t kDataSets = 32;       // the records of all are written as one file
 inline constexpr std::size_t kDataHosts = 4;       // the links that a replica tries
 inline constexpr std::size_t kDataSources = 16;    // the addresses from which one node may log in

@@ -32,8 +32,12 @@ enum class Obstacle : std::uint8_t {
     kSick,
     kFullDisk,
     kNoRoute,
+    kNoFiles,
+    kFailedTest,
+    kOldFiles,
+    kNoUnit,
 };
-HB_VALUES(Obstacle, kUnknown, kNoRoute)
+HB_VALUES(Obstacle, kUnknown, kNoUnit)
 
 // What an obstacle does to the placement (T3, T4). Each effect is stronger than the one before it.
 enum class Hindrance : std::uint8_t {
@@ -83,6 +87,11 @@ class Obstacles {
     static constexpr std::uint32_t bit(Obstacle one) { return 1U << static_cast<unsigned>(one); }
     std::uint32_t bits_ = 0;
 };
+
+// A service that runs on such a node may be healthy all the same.
+[[nodiscard]] inline bool would_fail_to_start(Obstacles found) {
+    return found.has(Obstacle::kFailedTest) || found.has(Obstacle::kNoUnit);
+}
 
 // "has a failing health check (no answer)"
 [[nodiscard]] std::string in_words(const ObstacleRow& row, const std::string& detail);

@@ -22,4 +22,9 @@ struct Release {
     HB_FIELDS(Release, HB_F(version, Sentence{kVersionBytes}), HB_F(restart_due, YesOrNo{}))
 };
 
+// The earlier releases refuse a `files` line in ha.cf.
+[[nodiscard]] inline bool keeps_group_files(const Release& release) {
+    return release.version != kUntoldVersion && release.version != "0.2.0";
+}
+
 }  // namespace hb

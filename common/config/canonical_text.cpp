@@ -97,6 +97,7 @@ Settings essence(Settings s) {
     forget(s.respawn);
     forget(s.notify);
     forget(s.health);
+    forget(s.files);
     forget(s.status_pages);
     forget(s.pings);
     forget(s.apiauth);

@@ -472,6 +472,20 @@ constexpr auto kInEffect = std::to_array<Directive>({
              "node also serves /metrics for Prometheus and /healthz for load balancers on this "
              "address. All these pages are read-only, and anyone who can reach the address can "
              "read them. This directive is new in ha-suite."},
+    {.name = "files",
+     .syntax = "GROUP PATH... [OPTION=VALUE...]",
+     .form = lines(&HaCfParser::take_files, print_files),
+     .repeat = kOften,
+     .fallback = "none",
+     .on_reload = takes_effect(),
+     .redact = shown_files_line,
+     .help = "Names the configuration files and certificates of a group's service (see "
+             "docs/files.md). Every node compares and tests them, and `hactl apply` copies them. "
+             "`except=PATTERN` leaves out what belongs to one host, and may be repeated. "
+             "`test=COMMAND` tests the files. `reload=UNIT` or `reload=COMMAND` makes the service "
+             "read them, on the group's owner or, with `on=all`, on every node. With `auto=on`, "
+             "the owner sends changed files by itself. `user=NAME` is for files that this user "
+             "can write. This directive is new in ha-suite."},
     {.name = "health",
      .syntax = "GROUP[,GROUP...]|all [OPTION=VALUE...] KIND TARGET",
      .form = lines(&HaCfParser::take_health, print_health),

@@ -59,6 +59,19 @@ std::optional<ChangeNotice> read_change_words(std::string_view line) {
     return notice.id == 0 ? std::nullopt : std::optional(std::move(notice));
 }
 
+std::optional<GroupOffer> read_group_offer(std::string_view line) {
+    std::array<std::uint64_t, 6> numbers{};
+    for (std::uint64_t& number : numbers) {
+        const auto read = next_number(line);
+        if (!read) return std::nullopt;
+        number = *read;
+    }
+    const auto [key, urge, is_dry_run, serial, digest, life] = numbers;
+    if (urge > std::to_underlying(GroupOffer::Urge::kForced)) return std::nullopt;
+    return GroupOffer{key, static_cast<GroupOffer::Urge>(urge), is_dry_run != 0, {serial, digest},
+                      life};
+}
+
 // For ha-suite 0.1.0, which copies every file with a greater count.
 std::uint64_t count_in_place(const FileSet& set) {
     std::uint64_t count = set.in_force.count;
@@ -105,6 +118,9 @@ std::string to_text(const FileSet& set) {
     if (const auto& c = set.change)
         text += fmt::format("change {} author={} joining={} leaving={} away={:d}\n", c->id,
                             c->author, c->joining, c->leaving, c->is_leaver_away);
+    if (const auto& g = set.group)
+        text += fmt::format("group {} {} {:d} {} {} {}\n", g->key, std::to_underlying(g->urge),
+                            g->is_dry_run, g->version.serial, g->version.digest, g->life);
     for (const SharedFile& file : set.files)
         text += fmt::format(
             "file {} {} {} closed={:d} group={} edited={} history={} pending={:d}\n{}\n", file.name,
@@ -125,6 +141,11 @@ Result<FileSet> parse_file_set(std::string_view text) {
         if (kind == "change") {
             set.change = read_change_words(line);
             if (!set.change) return failure("the file is damaged");
+            continue;
+        }
+        if (kind == "group") {
+            set.group = read_group_offer(line);
+            if (!set.group) return failure("the file is damaged");
             continue;
         }
         if (kind == "in-place") {

@@ -48,6 +48,24 @@ struct SharedFile {
 
 using hb::ChangeNotice;
 
+// In place of configuration files, a set may offer the files of a group. Those travel in letters
+// (docs/protocol.md, section 18). The releases before 0.3.0 refuse such a set.
+struct GroupOffer {
+    enum class Urge : std::uint8_t {
+        kUnasked,  // by `auto=on`
+        kAmongAll,
+        kAsked,  // for this one group
+        kForced,
+    };
+    std::uint64_t key = 0;  // files_key() of the group
+    Urge urge = Urge::kAmongAll;
+    bool is_dry_run = false;
+    // A proposal lacks these two.
+    TreeVersion version = {};
+    std::uint64_t life = 0;  // a fingerprint of the `reader` in the report of the offering node
+    bool operator==(const GroupOffer&) const = default;
+};
+
 struct FileSet {
     FilesNumber in_force;
     FilesNumber seen;        // F1
@@ -55,6 +73,7 @@ struct FileSet {
     std::vector<SharedFile> files;
     std::optional<ChangeNotice> change = {};  // 0.1.0 refuses a set that has one
     bool is_repair = false;  // F9: a node that cannot reload these files restarts by itself
+    std::optional<GroupOffer> group = {};
     bool operator==(const FileSet&) const = default;
 
     void put(SharedFile file);  // instead of the one of that name

@@ -69,6 +69,7 @@ class HaCfParser {
     void take_respawn(const Statement& s);  // and failfast
     void take_notify(const Statement& s);
     void take_health(const Statement& s);
+    void take_files(const Statement& s);
     void take_status_page(const Statement& s);
     void take_apiauth(const Statement& s);
     void take_env(const Statement& s);
@@ -161,6 +162,7 @@ void print_witness(const Settings& s, CanonicalText& text);
 void print_respawn(const Settings& s, CanonicalText& text);
 void print_notify(const Settings& s, CanonicalText& text);
 void print_health(const Settings& s, CanonicalText& text);
+void print_files(const Settings& s, CanonicalText& text);
 void print_status_pages(const Settings& s, CanonicalText& text);
 void print_apiauth(const Settings& s, CanonicalText& text);
 void print_env(const Settings& s, CanonicalText& text);
@@ -171,6 +173,7 @@ void print_failback_window(const Settings& s, CanonicalText& text);
 void print_stonith_host(const Settings& s, CanonicalText& text);
 
 [[nodiscard]] std::string shown_health_line(std::string_view line);
+[[nodiscard]] std::string shown_files_line(std::string_view line);
 [[nodiscard]] std::string shown_notify_line(std::string_view line);
 
 }  // namespace hb::config

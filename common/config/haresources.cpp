@@ -11,6 +11,7 @@
 #include "common/config/address_spec.hpp"
 #include "common/config/built_in.hpp"
 #include "common/config/check_health.hpp"
+#include "common/config/files_lines.hpp"
 #include "common/config/check_resources.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/drbd_words.hpp"
@@ -179,6 +180,7 @@ void HaresourcesParser::parse(std::string_view text, std::string_view file,
     if (!diagnostics_.has_errors()) {
         check_monitoring(settings_, diagnostics_);
         check_health_lines(settings_, diagnostics_);
+        check_files_lines(settings_, diagnostics_);
     }
     check_source_addresses(settings_, diagnostics_);
     check_shared_resources(settings_, diagnostics_);

@@ -9,6 +9,7 @@ common_sources += files(
   'suggest.cpp', 'validate.cpp', 'values.cpp', 'agents/signals.cpp',
   'check_health.cpp', 'check_target.cpp', 'cluster_change.cpp', 'rehearsal_note.cpp',
   'drivers/drbd.cpp', 'drivers/postgresql.cpp',
+  'files_lines.cpp', 'ha_cf_files.cpp',
   'assess.cpp', 'change_steps.cpp', 'check_addresses.cpp', 'groups_file.cpp', 'shown_names.cpp',
 )
 

@@ -323,6 +323,25 @@ struct HealthCheck {
 // The line as advice for people: with `health`, without defaults and possible secrets.
 [[nodiscard]] std::string suggested_line(const HealthCheck& check);
 
+// `files GROUP PATH... [OPTION=VALUE...]`: files of a service that all nodes keep equal.
+struct FilesLine {
+    std::string group;                    // as written, by any name
+    std::vector<std::string> paths = {};  // absolute and normal
+    // Patterns for a whole path or, without a slash, for a name.
+    std::vector<std::string> exceptions = {};
+    std::string user = {};    // who reads, writes and tests the files; empty: root
+    std::string test = {};    // for a shell
+    std::string reload = {};  // for a shell, or the name of a unit
+    bool reloads_everywhere = false;
+    bool is_automatic = false;
+    Position position = {};
+    HB_FIELDS(FilesLine, HB_F(group, Bytes{kWordBytes}),
+              HB_F(paths, Most{kFileLines}, Bytes{kWordBytes}),
+              HB_F(exceptions, Most{kFileLines}, Bytes{kWordBytes}), HB_F(user, Bytes{kWordBytes}),
+              HB_F(test, Bytes{kWordBytes}), HB_F(reload, Bytes{kWordBytes}),
+              HB_F(reloads_everywhere), HB_F(is_automatic), HB_F(position))
+};
+
 struct Settings {
     std::vector<std::string> nodes;  // by rank, lower case
     Duration keepalive = 1s;
@@ -336,6 +355,7 @@ struct Settings {
     std::vector<RespawnLine> respawn;
     std::vector<NotifyLine> notify;
     std::vector<HealthCheck> health;  // in file order
+    std::vector<FilesLine> files;     // in file order
     std::vector<StatusPage> status_pages;
     std::vector<PingNode> pings;
     bool isolation_stop = true;  // with ping nodes: an isolated node lets go (L3)
@@ -378,6 +398,7 @@ struct Settings {
               HB_F(media, Most{limits::kMedia}), HB_F(auto_failback),
               HB_F(respawn, Most{kFileLines}), HB_F(notify, Most{kFileLines}),
               HB_F(health, Most{limits::kHealthChecks}), HB_F(status_pages, Most{kFileLines}),
+              HB_F(files, Most{kFileLines}),
               HB_F(pings, Most{limits::kPingNodes}),
               HB_F_AS(isolation_stop, isolation_keep, Inverted{}), HB_F(quorum, YesOrNo{}),
               HB_F(handover), HB_F(sick_timeout), HB_F(failback_delay), HB_F(learn_ports),

@@ -8,6 +8,7 @@
 
 #include "common/base/text.hpp"
 #include "common/status/data_problems.hpp"
+#include "common/status/files_problems.hpp"
 #include "common/status/group_problems.hpp"
 #include "common/status/node_problems.hpp"
 #include "common/status/passing.hpp"
@@ -36,6 +37,8 @@ class Search {
             add_group_problems(status_, group, found_);
         for (const DataSummary& data : status_.data)
             add_data_problems(status_, data, found_);
+        for (const GroupSummary& group : status_.groups)
+            add_files_problems(status_, group, found_);
         add_route_problems(status_, found_);
         add_slow_stop_problems(status_, found_);
         look_at_maintenance();

@@ -22,7 +22,7 @@ namespace {
 // hb-membership may just be respawned: the socket outlives it, the answer comes a little later.
 constexpr Duration kAnswerTime = 5s;
 constexpr Duration kReloadTime = 30s;
-constexpr Duration kApplyTime = 60s;  // on all nodes
+constexpr Duration kApplyTime = 5min;  // on all nodes; each tests a group's files, and one reloads
 
 std::unexpected<Trouble> trouble(ExitCode code, std::string text) {
     return std::unexpected(Trouble{code, std::move(text)});

@@ -158,7 +158,7 @@ using CommInput =
                  NoGateway, ProbeFailed, ArpMissed, ipc::MembershipHello, ipc::PublishTopics,
                  MembershipGone, ResourceHere, ipc::Watch, ResourceGone, PingReply, PingHostKnown,
                  LinkHasRoom, FramesRefused, OldHeartbeatSeen, NewTimings, WitnessArrived,
-                 ipc::AskWitness, ipc::WitnessSilent, ipc::SilenceLink>;
+                 ipc::AskWitness, ipc::WitnessSilent, ipc::SilenceLink, Parcel>;
 
 // ---- actions
 
@@ -200,7 +200,7 @@ struct NameTaken {};  // another host is this node, and was it before: nothing m
 
 using CommAction = std::variant<SendFrame, SendToWitness, SendArpProbe, SendArpAnswer, AskControl,
                                 SendPing, RememberGeneration, NameTaken, RememberPing,
-                                ipc::CommToMembership, ipc::CommToResource, Event>;
+                                ipc::CommToMembership, ipc::CommToResource, Event, Parcel>;
 
 struct CommStats {
     std::uint64_t sent = 0, received = 0, duplicates = 0, stale = 0, replayed = 0,

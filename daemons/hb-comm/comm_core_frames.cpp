@@ -230,6 +230,9 @@ void CommCore::Impl::good_frame(NodeId node, const FrameArrived& arrived, const 
         if (newer) timer.answer(now);
         if (membership_here) seen.topics = peer.topics.take_undelivered();
         peer.topics.keep_later(arrived.body.head.own);
+        if (std::optional<Parcel> parcel = arrived.body.parcel;
+            parcel && std::exchange(parcel->node, node) == settings.self)
+            out.emplace_back(std::move(*parcel));
     }
     link_heard(node, arrived.link, now);
     timer.join(now);
@@ -430,6 +433,13 @@ void CommCore::Impl::update_lacking(const NodeSet& heard, MonoTime now) {
     timer.set_lacking(lacking, round_trip);
 }
 
+// hb-master has one piece and one receipt under way for each peer, and repeats what is lost.
+void CommCore::Impl::take(const Parcel& parcel, MonoTime now, Out&) {
+    if (!heard_peers(now).contains(parcel.node) || parcels.size() >= 2 * settings.nodes) return;
+    parcels.push_back(parcel);
+    timer.at_once(now);
+}
+
 void CommCore::Impl::transmit(MonoTime now, Out& out) {
     const NodeSet heard = heard_peers(now);
     update_lacking(heard, now);
@@ -457,11 +467,19 @@ void CommCore::Impl::transmit(MonoTime now, Out& out) {
                                    timer.repeat_interval(), now);
     times.sent(frame.header.sequence, now);
     timer.sent(now, !frame.body.topics.empty());
+    std::vector<Parcel> following = std::exchange(parcels, {});
     if (now < silent_until) return;  // to every rule, this frame was lost on its way
     ++stats.sent;
     if (witness)
         out.emplace_back(SendToWitness{frame.header, witness->frame(settings.deadtime, now)});
+    FrameHeader header = frame.header;
+    const FrameHead same_head = following.empty() ? FrameHead{} : frame.body.head;
     out.emplace_back(std::move(frame));
+    for (Parcel& parcel : following) {
+        times.sent(++header.sequence, now);
+        ++stats.sent;
+        out.emplace_back(SendFrame{header, {same_head, {}, {}, std::move(parcel)}});
+    }
 }
 
 }  // namespace hb::comm

@@ -90,6 +90,7 @@ struct CommCore::Impl {
     void take(const WitnessArrived& arrived, MonoTime now, Out& out);
     void take(const ipc::AskWitness& ask, MonoTime now, Out& out);
     void take(const ipc::SilenceLink& wanted, MonoTime now, Out& out);
+    void take(const Parcel& parcel, MonoTime now, Out& out);
 
     // ---- frames in
 
@@ -176,6 +177,7 @@ struct CommCore::Impl {
     LinkLosses losses;
     LinkSilence silence;
     MonoTime silent_until = kNever;  // D25
+    std::vector<Parcel> parcels;     // they follow the next frame
     MonoTime measure_next{};
     AddressWatch addresses;
     IgnoredAnswers ignored;

@@ -121,6 +121,7 @@ void CommDaemon::carry_out(CommAction& action) {
                    },
                    [this](RememberPing& m) { host_.tell_master(ipc::RememberPing{m.name}); },
                    [this](NameTaken&) { host_.exit(ipc::kNeverAgain); },
+                   [this](Parcel& arrived) { host_.tell_master(std::move(arrived)); },
                    [this](Event& event) { host_.log(event); },
                    [this](SendFrame& frame) {
                        network_->carry_out(std::move(frame), core_.lacking_since());

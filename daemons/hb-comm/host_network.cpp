@@ -324,6 +324,12 @@ void HostNetwork::carry_out(SendFrame action, MonoTime lacking_since) {
 // Null: nothing leaves as datagrams now.
 SealedFrame HostNetwork::datagrams_of(const SendFrame& frame, MonoTime lacking_since) {
     if (std::ranges::all_of(plans_, &LinkPlan::is_paced)) return nullptr;
+    // hb-master shortens its parcels by itself when they are lost.
+    if (frame.body.parcel) {
+        auto sealed = media_context_.seal(frame.header, frame.body);
+        if (!sealed) return nullptr;
+        return std::make_shared<const std::vector<std::string>>(std::move(*sealed));
+    }
     const MonoTime now = process_.now();
     if (short_way_.see(lacking_since, setup_.settings.deadtime, now)) say_short_way();
     if (!short_way_.is_short()) return seal(frame.header, frame.body);

@@ -16,6 +16,7 @@ namespace {
 // Each daemon gets only the secrets that it works with.
 void remove_secrets(Program program, config::Settings& settings) {
     settings.notify.clear();
+    settings.files.clear();
     if (program != Program::kFence)
         for (config::FenceDevice& device : settings.fencing.devices)
             device.parameters.clear();

@@ -76,6 +76,26 @@ FilesAgreement::FilesAgreement(const MembershipSettings& settings, const std::ve
     update_topic();  // a topic without a key is that of a node of 0.1.0
 }
 
+MonoTime FilesAgreement::Offer::ends() const {
+    return since + (is_taken ? kSpreadWithin : is_of_group() ? kGroupAnswerWithin : kAnswerWithin);
+}
+
+bool FilesAgreement::group_files_are(const GroupFilesReport& own) {
+    return std::exchange(group_files_, own) != own;
+}
+
+void FilesAgreement::tell_of_peers(std::vector<FilesAction>& out) {
+    ipc::PeersFiles now;
+    if (!group_files_.groups.empty()) {
+        now.is_applying = request_ && request_->kind != Kind::kShow;
+        for (const Peer& p : peers_)
+            if (p.heard()) now.peers.push_back({p.node, p.group_files()});
+    }
+    if (now == told_) return;
+    told_ = now;
+    out.emplace_back(std::move(now));
+}
+
 // ---- an admin
 
 void FilesAgreement::ask(const FilesRequest& request, std::vector<FilesAction>& out) {
@@ -92,7 +112,12 @@ void FilesAgreement::ask(const FilesRequest& request, std::vector<FilesAction>& 
 }
 
 void FilesAgreement::answer(ReloadOutcome outcome, std::vector<FilesAction>& out) {
-    out.emplace_back(FilesAnswer{request_->id, std::move(outcome), std::nullopt});
+    if (!request_->is_wished)
+        out.emplace_back(FilesAnswer{request_->id, std::move(outcome), std::nullopt});
+    else if (!outcome.ok)
+        out.emplace_back(event("group-files-not-sent", Level::kWarn,
+                               fmt::format("the changed files of a group were not sent: {}",
+                                           fmt::join(problems_in(outcome), "; "))));
     request_.reset();
     offer_.reset();
 }
@@ -149,6 +174,13 @@ void FilesAgreement::done(const ipc::FilesDone& done, MonoTime now, std::vector<
 
 void FilesAgreement::taken(const ipc::FilesDone& done, MonoTime now,
                            std::vector<FilesAction>& out) {
+    if (!done.group.empty()) {
+        if (!offer_ || offer_->made.number != done.number) return;
+        if (!done.outcome.ok) return answer(done.outcome, out);
+        offer_->is_taken = true;
+        offer_->since = now;
+        return;
+    }
     const std::string from = author_of(done.number);
     if (done.memory.in_force >= done.number) {
         failure_.reset();
@@ -203,8 +235,12 @@ const Peer* FilesAgreement::with_newest_files() const {
 FilesNumber FilesAgreement::next_number() const {
     std::uint64_t count = std::max(memory_.seen.count, memory_.in_force.count);
     if (settings_.dropped.f1_seen) count = memory_.in_force.count;
-    for (const Peer& p : peers_)
+    for (const Peer& p : peers_) {
         count = std::max(count, files_of(p).count);
+        // This node may have been away during offers that have not changed the files in force.
+        if (p.published.files && !settings_.dropped.f1_seen)
+            count = std::max(count, p.published.files->value.seen.count);
+    }
     return {count + 1, settings_.self};
 }
 
@@ -284,7 +320,8 @@ std::optional<ipc::FilesOrder> FilesAgreement::order_to_offer() {
                            .names = request_->names,
                            .who = request_->who,
                            .readers = std::move(readers),
-                           .proposal = request_->proposal};
+                           .proposal = request_->proposal,
+                           .is_wished = request_->is_wished};
 }
 
 // A node gives the files to one that lacks them, unless a node before it does.
@@ -330,6 +367,11 @@ std::optional<ipc::FilesOrder> FilesAgreement::order_to_show() {
 
 // Looked at until the offer is made: what others apply meanwhile comes first (F2).
 void FilesAgreement::look_at_request(bool judged, MonoTime now, std::vector<FilesAction>& out) {
+    if (!request_ && judged && wishes_followed_ < group_files_.wishes) {
+        wishes_followed_ = group_files_.wishes;
+        ask({.kind = Kind::kApply, .id = ~wishes_followed_, .who = "auto=on", .is_wished = true},
+            out);
+    }
     if (!request_ || offer_) return;
     if (!requested_at_) {
         requested_at_ = now;
@@ -371,10 +413,9 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
     if (offer_->is_taken) {
         const bool all_have = std::ranges::all_of(peers_, [&](const Peer& p) {
             // Its topic, which may come later than its view, says whether its reload has failed.
-            return p.node == settings_.self || !p.heard() ||
-                   (files_of(p) >= number && reader_of(p));
+            return p.node == settings_.self || !p.heard() || (has_offered_files(p) && reader_of(p));
         });
-        if (all_have || now >= offer_->since + kSpreadWithin) answer(spread(), out);
+        if (all_have || now >= offer_->ends()) answer(spread(), out);
         return;
     }
     const auto away = names_of([](const Peer& p) { return !p.heard(); });
@@ -400,12 +441,13 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
             refused.findings.push_back({.severity = Severity::kError, .at = name, .text = problem});
     }
     if (!refusing.empty()) {
-        refused.text = fmt::format("{} did not accept these files. Nothing has changed on any node",
-                                   fmt::join(refusing, " and "));
+        refused.text = fmt::format("{} did not accept these files. {}", fmt::join(refusing, " and "),
+                                   offer_->is_of_group() ? "Every node keeps the files that it had"
+                                                         : "Nothing has changed on any node");
         return answer(std::move(refused), out);
     }
     if (!silent.empty()) {
-        if (now >= offer_->since + kAnswerWithin)
+        if (now >= offer_->ends())
             refuse(fmt::format("{} does not answer", fmt::join(silent, " and ")), out);
         return;
     }
@@ -419,6 +461,12 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
            .sealed = offer_->made.sealed,
            .who = request_->who},
           out);
+}
+
+bool FilesAgreement::has_offered_files(const Peer& p) const {
+    if (!offer_->is_of_group()) return files_of(p) >= offer_->made.number;
+    const GroupFilesState* const state = p.group_files().find(offer_->made.group);
+    return state != nullptr && state->agreed == offer_->made.version;
 }
 
 // For each node that has taken the offered files and cannot run with them: its name and why.
@@ -438,14 +486,14 @@ std::vector<std::string> FilesAgreement::reloads_that_failed() const {
 }
 
 ReloadOutcome FilesAgreement::spread() const {
-    if (const auto failed = reloads_that_failed(); !failed.empty())
+    if (const auto failed = reloads_that_failed(); !failed.empty() && !offer_->is_of_group())
         return refusal(fmt::format(
             "the files were saved, but are not in effect on {}. Run 'hactl apply' again",
             fmt::join(failed, ", ")));
     std::vector<std::string_view> have, lack, away;
     for (const Peer& p : peers_) {
         const std::string& name = settings_.node_names[rank(p.node)];
-        if (p.node == settings_.self || (p.heard() && files_of(p) >= offer_->made.number))
+        if (p.node == settings_.self || (p.heard() && has_offered_files(p)))
             have.push_back(name);
         else
             (p.heard() ? lack : away).push_back(name);
@@ -463,8 +511,9 @@ ReloadOutcome FilesAgreement::spread() const {
             {.severity = Severity::kNote, .at = std::string(name), .text = "is unreachable"});
     if (!away.empty())
         outcome.text +=
-            fmt::format("; {} {} unreachable, and will fetch these files before starting any group",
-                        fmt::join(away, ", "), away.size() == 1 ? "is" : "are");
+            fmt::format("; {} {} unreachable, and will fetch these files {}", fmt::join(away, ", "),
+                        away.size() == 1 ? "is" : "are",
+                        offer_->is_of_group() ? "on return" : "before starting any group");
     return outcome;
 }
 
@@ -493,6 +542,7 @@ void FilesAgreement::look_at_shown(MonoTime now, std::vector<FilesAction>& out) 
 
 void FilesAgreement::update_topic() {
     topic_.reader = memory_.reader;
+    topic_.seen = memory_.seen;
     topic_.reader_with = memory_.reader.empty() ? FilesNumber{} : in_force();
     const auto publish = [this](FilesNumber number, const ReaderKeys& readers,
                                 const std::string& sealed) {
@@ -522,6 +572,7 @@ void FilesAgreement::step(bool judged, bool joined, MonoTime now, std::vector<Fi
         if (auto next = next_order(now)) order(std::move(*next), out);
     look_at_shown(now, out);
     update_topic();
+    tell_of_peers(out);
 }
 
 bool FilesAgreement::takes_files_first(MonoTime now) const {
@@ -536,7 +587,7 @@ MonoTime FilesAgreement::next_deadline() const {
     };
     if (request_ && requested_at_ && !offer_)
         consider(*requested_at_ + (request_->kind == Kind::kShow ? kShowWithin : kAnswerWithin));
-    if (offer_) consider(offer_->since + (offer_->is_taken ? kSpreadWithin : kAnswerWithin));
+    if (offer_) consider(offer_->ends());
     if (failure_ && behind_since_) consider(failure_->again);
     if (behind_since_ && !joined_) consider(*behind_since_ + kTakeFirstWithin);
     return next;

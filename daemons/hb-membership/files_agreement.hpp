@@ -1,5 +1,8 @@
 // FilesAgreement: the same configuration files on all nodes, or on none (`hactl apply`): rules F1
 // to F5 of docs/protocol.md. hb-master reads, checks and writes the files; this class says when.
+//
+// The files of a group take the same way up to the decision. They do not become the files in force:
+// hb-master spreads the decision, and lets a node catch up (section 18).
 #pragma once
 
 #include <cstdint>
@@ -13,6 +16,7 @@
 #include "common/base/event.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ipc/files.hpp"
+#include "common/base/ipc/group_files.hpp"
 #include "common/base/reload_outcome.hpp"
 #include "common/base/time.hpp"
 
@@ -29,6 +33,7 @@ struct FilesRequest {
     std::string who;
     std::uint64_t proposal = 0;  // as in ipc::ApplyWanted
     std::string reader = {};     // kShow: the public key of the tool
+    bool is_wished = false;      // as in ipc::FilesOrder
 };
 struct ShownFiles {
     NodeId node{};
@@ -42,11 +47,12 @@ struct FilesAnswer {
     std::optional<std::vector<ShownFiles>> shown;
 };
 
-using FilesAction = std::variant<ipc::FilesOrder, FilesAnswer, Event>;
+using FilesAction = std::variant<ipc::FilesOrder, FilesAnswer, Event, ipc::PeersFiles>;
 
 class FilesAgreement {
   public:
     static constexpr Duration kAnswerWithin = 25s;     // of all nodes, to an offer
+    static constexpr Duration kGroupAnswerWithin = 120s;  // they fetch the files, and test them
     static constexpr Duration kSpreadWithin = 10s;     // until all have what was decided
     static constexpr Duration kShowWithin = 3s;        // of all nodes, to hactl diff
     static constexpr Duration kTakeFirstWithin = 20s;  // F5
@@ -57,6 +63,8 @@ class FilesAgreement {
 
     void ask(const FilesRequest& request, std::vector<FilesAction>& out);
     void done(const ipc::FilesDone& done, MonoTime now, std::vector<FilesAction>& out);
+    // Returns false if that is no news.
+    bool group_files_are(const GroupFilesReport& own);
     // After anything changed. `judged`: every peer was (V1). `joined`: this node had a view with
     // another one, or runs a group.
     void step(bool judged, bool joined, MonoTime now, std::vector<FilesAction>& out);
@@ -73,6 +81,8 @@ class FilesAgreement {
         MonoTime since{};
         ReaderKeys readers;
         bool is_taken = false;
+        [[nodiscard]] bool is_of_group() const { return !made.group.empty(); }
+        [[nodiscard]] MonoTime ends() const;
     };
     // The files in force, sealed for nodes that lack them.
     struct Gift {
@@ -104,6 +114,8 @@ class FilesAgreement {
     void refuse(std::string why, std::vector<FilesAction>& out);
     void answer(ReloadOutcome outcome, std::vector<FilesAction>& out);
     void update_topic();
+    void tell_of_peers(std::vector<FilesAction>& out);
+    [[nodiscard]] bool has_offered_files(const Peer& p) const;
     [[nodiscard]] std::vector<std::string> reloads_that_failed() const;
     [[nodiscard]] ReloadOutcome spread() const;
 
@@ -123,6 +135,9 @@ class FilesAgreement {
     std::optional<MonoTime> behind_since_;  // F5
     bool joined_ = false;
     MonoTime stepped_at_ = kNever;
+    GroupFilesReport group_files_;
+    std::uint64_t wishes_followed_ = 0;
+    ipc::PeersFiles told_;
 };
 
 }  // namespace hb::membership

@@ -95,9 +95,9 @@ struct MembershipCore::Impl {
             check.stale = "hb-health does not run";
         on(last, now, out);
     }
-    void on(const ipc::HostTroubles& host, MonoTime, Actions& out) {
+    void on(const ipc::HostTroubles& host, MonoTime now, Actions& out) {
         own.publish_troubles(host.troubles, host.record);
-        flush(out);
+        files.group_files_are(host.record.group_files) ? settle(now, out) : flush(out);
     }
     void on(const ipc::ProgramsOnDisk& programs, MonoTime now, Actions& out) {
         settings.release.restart_due = programs.are_replaced;
@@ -408,6 +408,8 @@ News MembershipCore::Impl::keep_topics(Peer& p, const PeerFrame& frame) {
     for (const auto& [version, value] : frame.topics) {
         const auto* view = std::get_if<ViewTopic>(&value);
         if (view != nullptr && !plausible(p, version, *view)) continue;
+        if (const auto* checks = std::get_if<ChecksTopic>(&value))
+            news.files = news.files || checks->record.group_files != p.group_files();
         if (!keep_topic(p, version, value, settings.dropped.v1_newer)) continue;
         news.view = news.view || view != nullptr;
         news.report = news.report || std::holds_alternative<Report>(value);

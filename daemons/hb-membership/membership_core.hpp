@@ -136,7 +136,7 @@ using MembershipAction =
     std::variant<PublishValues, ipc::MembershipReady, ipc::ViewChanged, ipc::PeerStatus,
                  ipc::PeerReport, ipc::PeerTable, ipc::PeerPing, ipc::Lease, ipc::AskWitness,
                  ipc::RememberWitness, ipc::WitnessStanding, ipc::WitnessLease, ipc::FilesOrder,
-                 FilesAnswer, ipc::RememberData, ipc::DataStanding, Event>;
+                 FilesAnswer, ipc::RememberData, ipc::DataStanding, Event, ipc::PeersFiles>;
 
 // ---- what status shows
 

@@ -396,6 +396,7 @@ void MembershipDaemon::carry_out(MembershipAction& action) {
                           [this](ipc::RememberWitness& word) { host_.tell_master(word); },
                           [this](ipc::RememberData& data) { host_.tell_master(data); },
                           [this](ipc::FilesOrder& order) { host_.tell_master(order); },
+                          [this](ipc::PeersFiles& peers) { host_.tell_master(peers); },
                           [this](FilesAnswer& answer) { control_.answered(answer); },
                           [this](auto& message) { to_resource(std::move(message)); }},
                action);

@@ -95,6 +95,16 @@ struct Peer {
         return published.view && published.view->value.accepted ? &*published.view->value.accepted
                                                                 : nullptr;
     }
+    // A new hb-membership that has nothing to tell does not publish that topic at all.
+    [[nodiscard]] const ChecksTopic* present_checks() const {
+        const bool is_present =
+            published.checks && heard() && published.checks->version.incarnation == incarnation;
+        return is_present ? &published.checks->value : nullptr;
+    }
+    [[nodiscard]] const GroupFilesReport& group_files() const {
+        static const GroupFilesReport kNone;
+        return present_checks() != nullptr ? present_checks()->record.group_files : kNone;
+    }
     [[nodiscard]] bool follows(NodeId n) const {
         return published.view && published.view->value.follows == n;
     }

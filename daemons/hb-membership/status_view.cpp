@@ -36,11 +36,9 @@ NodeView of_peer(const Peer& p) {
     if (p.published.report) view.report = p.published.report->value;
     if (p.published.table) view.table = p.published.table->value;
     if (p.published.checks && p.heard()) view.checks = p.published.checks->value.checks;
-    // A new hb-membership that has nothing to tell does not publish that topic at all.
-    if (p.published.checks && p.heard() &&
-        p.published.checks->version.incarnation == p.incarnation) {
-        view.troubles = p.published.checks->value.troubles;
-        view.record = p.published.checks->value.record;
+    if (const ChecksTopic* const checks = p.present_checks()) {
+        view.troubles = checks->troubles;
+        view.record = checks->record;
     }
     return view;
 }

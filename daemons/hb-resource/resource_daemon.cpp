@@ -317,6 +317,7 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](ipc::RememberRouteSerial& m) { host_.tell_master(m); },
             [&](ipc::RememberStopTime& m) { host_.tell_master(m); },
             [&](ipc::RememberDataMark& m) { host_.tell_master(m); },
+            [&](ipc::FilesUse& m) { host_.tell_master(m); },
             [&](LeaveDone& m) {
                 forget_groups(m);
                 host_.tell_master(ipc::LeaveDone{m.all_stopped});

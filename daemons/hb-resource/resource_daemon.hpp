@@ -39,6 +39,7 @@ class ResourceDaemon final
     }
     [[nodiscard]] std::string prepare_settings(const ipc::Setup& fresh) noexcept override;
     void adopt_settings(const ipc::Setup& before) noexcept override;
+    void on_files_standing(const ipc::FilesStanding& files) noexcept override { handle(files); }
     void on_stop(skeleton::Host&) noexcept override { handle(StopRequested{}); }
     void on_master_gone(skeleton::Host&) noexcept override { handle(MasterGone{}); }
 

@@ -100,6 +100,8 @@ class Skeleton final : public Process {
     void carry_out(ipc::FilesDone& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::ProgramsOnDisk& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::HostTroubles& message, std::vector<UniqueFd>& fds);
+    void carry_out(Parcel& message, std::vector<UniqueFd>& fds);
+    void carry_out(ipc::FilesStanding& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::AreYouThere& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::Stop& message, std::vector<UniqueFd>& fds);
     void carry_out(ipc::LineOpened& message, std::vector<UniqueFd>& fds);
@@ -340,6 +342,14 @@ void Skeleton::carry_out(ipc::ProgramsOnDisk& message, std::vector<UniqueFd>&) {
 
 void Skeleton::carry_out(ipc::HostTroubles& message, std::vector<UniqueFd>&) {
     if (daemon_) daemon_->on_host_troubles(message);
+}
+
+void Skeleton::carry_out(Parcel& message, std::vector<UniqueFd>&) {
+    if (daemon_) daemon_->on_parcel(message);
+}
+
+void Skeleton::carry_out(ipc::FilesStanding& message, std::vector<UniqueFd>&) {
+    if (daemon_) daemon_->on_files_standing(message);
 }
 
 void Skeleton::carry_out(ipc::AreYouThere&, std::vector<UniqueFd>&) {

@@ -71,6 +71,7 @@ struct ApplyOptions {
     std::string config_dir = kConfigDir;
     bool is_sure = false;
     config::FileSet texts = {};  // of `hactl edit`: they are applied instead of the files on disk
+    std::string group = {};      // only the files of this group are applied
 };
 // The files of this node, on all nodes or on none.
 [[nodiscard]] ExitCode run_apply(const ApplyOptions& options);

@@ -34,10 +34,11 @@ struct FilesOrder {
     std::uint32_t life = 0;      // of hb-membership, as in Incarnation
     ReaderKeys readers = {};     // kOffer, kShow, kGive: those to seal the files for
     std::uint64_t proposal = 0;  // kOffer: of root (common/config/file_set.hpp); 0: none
+    bool is_wished = false;      // kOffer: no admin has asked, but hb-master itself (`auto=on`)
     HB_MESSAGE(FilesOrder, files_order, HB_F(task), HB_F(number, OrNone{}),
                HB_F(sealed, Bytes{limits::kFilesBytes}), HB_F(names, Most{3}), HB_F(may_restart),
                HB_F(who), HB_F(life), HB_F(readers, Most{limits::kNodes}, Bytes{kReaderKeyBytes}),
-               HB_F(proposal))
+               HB_F(proposal), HB_F(is_wished))
 };
 
 // The state of `hactl apply` that hb-master keeps.
@@ -57,8 +58,11 @@ struct FilesDone {
     ReloadOutcome outcome;   // what the reload did, or would do
     std::uint32_t life = 0;  // of the order
     bool needs_all = false;  // kOffer: the files would shut out a node that is away
+    GroupName group = {};    // kOffer, kTake: it is about the files of this group
+    TreeVersion version = {};
     HB_MESSAGE(FilesDone, files_done, HB_F(task), HB_F(number, OrNone{}), HB_F(memory),
-               HB_F(sealed, Bytes{limits::kFilesBytes}), HB_F(outcome), HB_F(life), HB_F(needs_all))
+               HB_F(sealed, Bytes{limits::kFilesBytes}), HB_F(outcome), HB_F(life), HB_F(needs_all),
+               HB_F(group, NameOrNone{limits::kGroupNameBytes}), HB_F(version, OrNone{}))
 };
 
 // This node may take a step in a change of all nodes. It is repeated until the phase has changed.

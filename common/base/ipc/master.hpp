@@ -21,8 +21,10 @@
 #include "common/base/ipc/check_memory.hpp"
 #include "common/base/ipc/data.hpp"
 #include "common/base/ipc/files.hpp"
+#include "common/base/ipc/group_files.hpp"
 #include "common/base/ipc/program.hpp"
 #include "common/base/outage_record.hpp"
+#include "common/base/parcel.hpp"
 #include "common/base/reload_outcome.hpp"
 #include "common/base/time.hpp"
 #include "common/base/witness.hpp"
@@ -199,7 +201,7 @@ using MasterToDaemon =
     std::variant<SetupPart, NeighbourChannel, ControlSocket, LogFiles, Stop, LineOpened,
                  SettingsPart, CommitSettings, AbandonSettings, ReloadAnswer, LogLevel, WitnessKept,
                  FilesDone, CheckerChannel, ProgramsOnDisk, HostTroubles, AreYouThere, DataKept,
-                 CheckPassed>;
+                 CheckPassed, Parcel, FilesStanding>;
 
 // ---- a daemon to hb-master
 
@@ -327,6 +329,7 @@ using DaemonToMaster =
                  EnlargeBuffer, OpenLine, SettingsPrepared, SettingsAdopted, ReloadRequest,
                  SetLogLevel, RememberPing, RememberWitness, FilesOrder, RememberWitnessAddress,
                  RememberChecks, CheckerSilent, StillHere, RememberData, RememberDataMark,
-                 RememberRouteSerial, RememberStopTime, NextPhase, CheckPassed, RememberOutages>;
+                 RememberRouteSerial, RememberStopTime, NextPhase, CheckPassed, RememberOutages,
+                 Parcel, PeersFiles, FilesUse>;
 
 }  // namespace hb::ipc

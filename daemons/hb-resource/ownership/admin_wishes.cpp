@@ -77,12 +77,13 @@ std::vector<NodeId> AdminWishes::destinations(const ipc::AdminRequest& r, const 
 bool AdminWishes::refuses_for_health(const ipc::AdminRequest& r) {
     if (r.force) return false;
     for (const auto& [name, g] : known_.groups) {
-        if (!known_.in_scope(g, r) || g.maintenance.on || !g.row() ||
-            !doubt_on(g.row()->owner, g).empty())
-            continue;
+        if (!known_.in_scope(g, r) || g.maintenance.on || !g.row()) continue;
+        // Files that are broken on both nodes are one more reason to leave the service running.
+        const Obstacles of_owner(report_of(g.row()->owner, g));
+        if (!doubt_on(g.row()->owner, g).empty() && !would_fail_to_start(of_owner)) continue;
         const std::vector<NodeId> nodes = destinations(r, g);
         const auto is_doubtful = [&](NodeId node) {
-            return known_.in_view(node) && !doubt_on(node, g).empty();
+            return node != g.row()->owner && known_.in_view(node) && !doubt_on(node, g).empty();
         };
         if (nodes.empty() || !std::ranges::all_of(nodes, is_doubtful)) continue;
         outbox_.answer(r, false,

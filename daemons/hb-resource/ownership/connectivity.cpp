@@ -41,6 +41,8 @@ void Connectivity::describe(const Group& g, GroupReport& r) const {
     r.no_route = routes_.lacks_route(g);
     if (g.sickness.is_sick()) r.sick = g.sickness.finding.text;
     r.full_disk = g.sickness.full_disk;
+    r.failed_test = known_.files_of(g).failed_test;
+    r.old_files = known_.files_of(g).old_files;
     r.unchecked = unchecked_.contains(g.settings.name) || (!bgp_ && !g.settings.routed.empty());
 }
 
@@ -126,6 +128,7 @@ Connection Connectivity::connection(NodeId n, const Group& g) const {
     const bool can_tell = has_ping_nodes(g) && (contact_.pings_count() || pings_answer_a_node_);
     c.blind = c.obstacles.without(Obstacle::kSick)
                       .without(Obstacle::kFullDisk)
+                      .without(Obstacle::kOldFiles)
                       .first(Hindrance::kRanksLast) != nullptr ||
               (can_tell && c.opinion && c.reached == 0);
     return c;

@@ -126,6 +126,21 @@ void Impl::plan_tests() {
     outbox.after_publish(std::move(plan));
 }
 
+// S4: hb-master replaces files only after it has heard that no start is under way.
+void Impl::tell_use_of_files() {
+    ipc::FilesUse use{.serial = known.files.serial};
+    for (const ipc::GroupStanding& standing : known.files.groups)
+        if (const auto at = known.groups.find(standing.group); at != known.groups.end())
+            use.groups.push_back({.group = standing.group,
+                                  .is_starting = at->second.state() == GroupState::kStarting ||
+                                                 at->second.state() == GroupState::kUnknown,
+                                  .is_running = at->second.state() == GroupState::kRunning,
+                                  .is_in_maintenance = at->second.maintenance.on});
+    if (use == told_use) return;
+    told_use = use;
+    outbox.after_publish(std::move(use));
+}
+
 // Each round can only move groups forward through a bounded number of states. Returns what this
 // node reports then.
 Report Impl::conclude(MonoTime now) {
@@ -177,6 +192,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     starting.name_strangers();
     serials.tell();
     plan_tests();
+    tell_use_of_files();
     claims.announce_while_a_node_is_missing();
 
     outbox.release_before(out);

@@ -24,6 +24,7 @@
 #include "common/base/ip_address.hpp"
 #include "common/base/ipc/comm_resource.hpp"
 #include "common/base/ipc/fence_resource.hpp"
+#include "common/base/ipc/group_files.hpp"
 #include "common/base/ipc/health_resource.hpp"
 #include "common/base/ipc/master.hpp"
 #include "common/base/ipc/membership_resource.hpp"
@@ -163,7 +164,7 @@ using OwnershipInput =
                  StopRequested, MasterGone, ipc::GroupsHealth, FenceHere, FenceGone,
                  ipc::FenceState, ipc::FenceDeviceTrouble, ipc::AdminAnswer, ipc::DataStanding,
                  DataOperation, DataOperationCancelled, DriverDone, BgpState, HostTested,
-                 GroupsStuck, PortsSeen, DefaultRoutes>;
+                 GroupsStuck, PortsSeen, DefaultRoutes, ipc::FilesStanding>;
 
 // ---- actions
 
@@ -233,6 +234,7 @@ using OwnershipAction =
                  AnnounceGroup, KeepAnnouncing, LeaveDone, ipc::DataWishes, DriverCall,
                  EndDriverCall, DataAnswer, PrimaryLost, UseRouteMetric, ipc::RememberRouteSerial,
                  ipc::RememberDataMark, RemoveAddresses, ipc::RememberStopTime, KillGroup,
+                 ipc::FilesUse,
                  HoldRestarts, RememberRoutes, TestPlan, Event>;
 
 class OwnershipCore {

@@ -88,6 +88,7 @@ struct OwnershipCore::Impl {
     void on(const PortsSeen& m, MonoTime) { ports.heard(m); }
     void on(const DefaultRoutes& m, MonoTime now) { routes.routes_are(m, now); }
     void on(const BgpState& m, MonoTime) { connectivity.bgp_is(m); }
+    void on(const ipc::FilesStanding& m, MonoTime) { known.files = m; }
     void on(const PingPlaces& m, MonoTime) { connectivity.ping_nodes_are(m); }
     void on(const FailbackAllowed& m, MonoTime) { table.allow_failback(m.now); }
     void on(const NewSettings& m, MonoTime now);
@@ -111,6 +112,7 @@ struct OwnershipCore::Impl {
     void greet();
     void tell_agents();
     void plan_tests();
+    void tell_use_of_files();
     [[nodiscard]] GroupData make_data(GroupSlot slot);
     [[nodiscard]] MonoTime next_deadline() const;
 
@@ -143,6 +145,7 @@ struct OwnershipCore::Impl {
     bool waiting = false;  // for leases: an acknowledgement may let something start
     MonoTime settled_at;
     TestPlan planned_tests;
+    ipc::FilesUse told_use;
     // The deadlines that take a walk over all groups. No input that can wait changes them.
     MonoTime groups_due = kForever;
     std::optional<MonoTime> judge_at;  // facts of peers wait, or what follows from a publication

@@ -24,7 +24,9 @@ struct Connection {
     // Clients are not served there.
     [[nodiscard]] bool is_cut() const { return obstacles.first(Hindrance::kRepels) != nullptr; }
     [[nodiscard]] bool ails() const {
-        return obstacles.has(Obstacle::kSick) || obstacles.has(Obstacle::kFullDisk);
+        using enum Obstacle;
+        return obstacles.has(kSick) || obstacles.has(kFullDisk) || obstacles.has(kOldFiles) ||
+               would_fail_to_start(obstacles);
     }
     bool operator==(const Connection&) const = default;
 };

@@ -15,6 +15,7 @@ struct TestOnlyRulesDropped {
     bool t4_failback_no_worse = false;
     bool t4_unsure = false;           // who may be going blind is as good as any
     bool t4_recall = false;           // a respawned coordinator reads back what it compares with
+    bool s4_hold = false;             // a group starts while its files are being replaced
     bool t4_health = false;           // a node where a health check fails is as good as any
     bool t4_port = false;             // no failback behind a port that passes nothing yet
     bool t4_hold = false;             // a second move for connectivity waits, and failback does

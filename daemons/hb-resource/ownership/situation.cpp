@@ -126,6 +126,12 @@ bool Situation::is_regrouped(const Group& g) const {
     return false;
 }
 
+const ipc::GroupStanding& Situation::files_of(const Group& g) const {
+    static const ipc::GroupStanding kWithout;
+    const auto at = std::ranges::find(files.groups, g.settings.name, &ipc::GroupStanding::group);
+    return at == files.groups.end() ? kWithout : *at;
+}
+
 GroupReport Situation::own_report(const Group& g) const {
     GroupReport r;
     r.bar = g.promise.bar();
@@ -133,6 +139,8 @@ GroupReport Situation::own_report(const Group& g) const {
     r.start_failed = g.starts.failed || !g.addresses.problem.empty();
     r.no_data = g.copies.no_data;
     r.is_regrouped = is_regrouped(g);
+    // A service that runs has read its files already, and is not stopped for them.
+    if (g.state() == GroupState::kStopped) r.no_files = files_of(g).no_files;
     r.has_stepped_aside = g.sickness.has_stepped_aside;
     r.move_away = g.wishes.move_away;
     r.wanted = g.wishes.wanted;

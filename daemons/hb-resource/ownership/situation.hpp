@@ -54,6 +54,7 @@ struct Situation {
     MonoTime view_since{};
     bool view_merges = true;   // nodes that were apart, maybe
     NodeMap<PeerFacts> peers;  // every other configured node
+    ipc::FilesStanding files;  // as hb-master said last
     const GroupsByName& groups;
     const GroupsByName& retired;  // no longer ours, in no report, being stopped (L9)
 
@@ -88,6 +89,8 @@ struct Situation {
     [[nodiscard]] bool has_no_owner_yet(const Group& g) const;
     // L9: a member with another haresources runs a resource of this group in another group.
     [[nodiscard]] bool is_regrouped(const Group& g) const;
+    // Returns a standing without any obstacle for a group that has no files.
+    [[nodiscard]] const ipc::GroupStanding& files_of(const Group& g) const;
     // Of a group of ours, what its report says for the coordinator.
     [[nodiscard]] GroupReport own_report(const Group& g) const;
     // L9: what was taken out of the group and is not gone yet; the group that it was taken from.

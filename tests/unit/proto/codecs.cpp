@@ -1,5 +1,6 @@
 #include "tests/unit/proto/codecs.hpp"
 
+#include "common/base/file_tree.hpp"
 #include "common/base/ipc/comm_membership.hpp"
 #include "common/base/ipc/comm_resource.hpp"
 #include "common/base/ipc/health_checker.hpp"
@@ -72,6 +73,11 @@ std::vector<Codec> all_codecs() {
         codec<WitnessFrame>("WitnessFrame"),
         codec<BgpState>("BgpState"),
         codec<OutageRecord>("OutageRecord"),
+        codec<Tree>("Tree"),
+        codec<TreeRecord>("TreeRecord"),
+        codec<TreeLetter>("TreeLetter"),
+        codec<TreeChange>("TreeChange"),
+        codec<TreeResult>("TreeResult"),
     };
 }
 

@@ -1,0 +1,140 @@
+#include "common/config/files_lines.hpp"
+
+#include <fmt/format.h>
+#include <fnmatch.h>
+
+#include <algorithm>
+#include <array>
+#include <set>
+
+#include "common/base/fingerprint.hpp"
+#include "common/config/lexer.hpp"
+#include "common/config/suggest.hpp"
+
+namespace hb::config {
+namespace {
+
+// Editors, dpkg and certbot leave these beside the files. certbot holds its lock while its hook
+// sends the files.
+constexpr std::array kAlwaysExcepted = {".*.sw[a-p]", "*.dpkg-*", "*.ucf-*", ".certbot.lock"};
+
+bool is_line_of(const FilesLine& line, const Group& group) {
+    return line.group == group.name || line.group == group.label;
+}
+
+std::string option_text(const char* name, const std::string& value) {
+    if (value.empty()) return {};
+    if (value.find_first_of(" \t'\"") == std::string::npos) return fmt::format(" {}={}", name, value);
+    return fmt::format(" {0}={1}{2}{1}", name, value.contains('"') ? '\'' : '"', value);
+}
+
+void check_group_of(const FilesLine& line, const Settings& settings, Diagnostics& diagnostics) {
+    const auto is_named = [&](const Group& group) { return is_line_of(line, group); };
+    if (std::ranges::any_of(settings.groups, is_named)) return;
+    std::vector<std::string_view> names;
+    names.reserve(settings.groups.size());
+    for (const Group& group : settings.groups)
+        names.emplace_back(group.shown());
+    diagnostics.error(line.position,
+                      fmt::format("files: haresources has no group '{}'{}", printable(line.group),
+                                  did_you_mean(line.group, names)));
+}
+
+// Only the owner sees such files, and they move with the group anyway.
+void check_mounts(const FilesLine& line, const Settings& settings, Diagnostics& diagnostics) {
+    for (const Group& group : settings.groups)
+        for (const Resource& resource : group.resources) {
+            if (resource.type != "Filesystem" || resource.args.size() < 2) continue;
+            const std::string& mount = resource.args[1];
+            for (const std::string& path : line.paths)
+                if (is_below(path, mount) || is_below(mount, path))
+                    diagnostics.error(
+                        line.position,
+                        fmt::format("files: {} overlaps {}, which group {} mounts only on its "
+                                    "owner. Name only paths on the disks of each host",
+                                    printable(path), printable(mount), group.shown()));
+        }
+}
+
+}  // namespace
+
+std::vector<FilesLine> files_of(const Settings& settings, const Group& group) {
+    std::vector<FilesLine> lines;
+    for (const FilesLine& line : settings.files)
+        if (is_line_of(line, group)) lines.push_back(line);
+    return lines;
+}
+
+std::string line_of(const FilesLine& line) {
+    std::string text = line.group;
+    for (const std::string& path : line.paths)
+        text += path.find_first_of(" \t'") == std::string::npos ? " " + path : " \"" + path + "\"";
+    for (const std::string& pattern : line.exceptions)
+        text += option_text("except", pattern);
+    text += option_text("user", line.user) + option_text("test", line.test) +
+            option_text("reload", line.reload);
+    return text + (line.reloads_everywhere ? " on=all" : "") + (line.is_automatic ? " auto=on" : "");
+}
+
+bool is_below(std::string_view path, std::string_view directory) {
+    while (directory.ends_with('/'))
+        directory.remove_suffix(1);
+    return path.starts_with(directory) &&
+           (path.size() == directory.size() || path[directory.size()] == '/');
+}
+
+bool is_excepted_name(const FilesLine& line, const std::string& name) {
+    const auto matches = [&](const std::string& pattern) {
+        return ::fnmatch(pattern.c_str(), name.c_str(), 0) == 0;
+    };
+    return name.starts_with(kStagingPrefix) || std::ranges::any_of(kAlwaysExcepted, matches) ||
+           std::ranges::any_of(line.exceptions, matches);
+}
+
+bool is_excepted(const FilesLine& line, const std::string& path) {
+    return is_excepted_name(line, path.substr(path.rfind('/') + 1)) ||
+           std::ranges::any_of(line.exceptions, [&](const std::string& pattern) {
+               return ::fnmatch(pattern.c_str(), path.c_str(), FNM_PATHNAME) == 0;
+           });
+}
+
+void check_files_lines(const Settings& settings, Diagnostics& diagnostics) {
+    std::vector<std::pair<std::string_view, const FilesLine*>> earlier;
+    std::set<std::string_view> groups;
+    for (const FilesLine& line : settings.files) {
+        check_group_of(line, settings, diagnostics);
+        check_mounts(line, settings, diagnostics);
+        if (groups.insert(line.group).second && groups.size() == limits::kTreeGroups + 1)
+            diagnostics.error(line.position, fmt::format("files: at most {} groups can have files",
+                                                         limits::kTreeGroups));
+        for (const std::string& path : line.paths) {
+            const auto other = std::ranges::find_if(earlier, [&](const auto& one) {
+                return is_below(path, one.first) || is_below(one.first, path);
+            });
+            if (other != earlier.end())
+                diagnostics.error(line.position,
+                                  fmt::format("files: {} overlaps {} at {}. Name each file once",
+                                              printable(path), printable(other->first),
+                                              to_string(other->second->position)));
+            earlier.emplace_back(path, &line);
+        }
+    }
+}
+
+std::uint64_t files_key(const GroupName& group) {
+    return fingerprint64(group);
+}
+
+std::string files_directory(const std::string& parent, std::uint64_t key) {
+    return fmt::format("{}/group-files/{:016x}", parent, key);
+}
+
+std::string files_record_path(const std::string& state_dir, std::uint64_t key) {
+    return files_directory(state_dir, key) + "/record";
+}
+
+std::string comparison_path(const std::string& run_dir, std::uint64_t key, NodeId peer) {
+    return fmt::format("{}/comparison-{}", files_directory(run_dir, key), rank(peer));
+}
+
+}  // namespace hb::config

@@ -1,0 +1,142 @@
+#include "common/status/files_problems.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "common/base/text.hpp"
+
+namespace hb {
+namespace {
+
+// An admin needs a moment between an edit and `hactl apply`.
+constexpr Duration kEditTime = 60s;
+
+class FilesSearch {
+  public:
+    FilesSearch(const ClusterStatus& status, const GroupSummary& group, Problems& out)
+        : status_(status), group_(group), shown_(group.shown()), out_(out) {}
+
+    void run() {
+        std::vector<Side> sides;
+        std::vector<const NodeSummary*> without;
+        for (std::size_t r = 0; r < status_.nodes.size(); ++r) {
+            const NodeSummary& node = status_.nodes[r];
+            if (const GroupFilesState* const state = node.record.group_files.find(group_.name))
+                sides.push_back({node_id(r), node.name, *state});
+            else if (node.in_view && !node.leaving)
+                without.push_back(&node);
+        }
+        if (sides.empty()) return;
+        for (const NodeSummary* node : without)
+            lacks_line(*node);
+        const auto owner = std::ranges::find(sides, group_.owner, &Side::node);
+        const Side& first = owner != sides.end() ? *owner : sides.front();
+        for (const Side& side : sides) {
+            look_at(side);
+            if (side.state.digest != 0 && first.state.digest != 0 &&
+                side.state.digest != first.state.digest)
+                differ(first, side);
+        }
+    }
+
+  private:
+    struct Side {
+        NodeId node{};
+        const std::string& name;
+        const GroupFilesState& state;
+        [[nodiscard]] bool has_edit() const { return state.digest != state.agreed.digest; }
+    };
+
+    void add(const char* id, std::string text, std::string remedy, Duration grace,
+             std::string progress) {
+        out_.push_back({id, group_.name, std::move(text), std::move(remedy), false, grace,
+                        std::move(progress)});
+    }
+    [[nodiscard]] std::string checking(const std::string& node) const {
+        return fmt::format("{} is checking the files of {}", node, shown_);
+    }
+
+    void lacks_line(const NodeSummary& node) {
+        add("files-unchecked",
+            fmt::format("{} does not compare or test the files of {}", node.name, shown_),
+            keeps_group_files(node.release)
+                ? "run 'hactl diff', and give all nodes the same files lines in ha.cf"
+                : fmt::format("upgrade {}, which runs ha-suite {}", node.name, node.release.version),
+            kLongCall, checking(node.name));
+    }
+
+    void look_at(const Side& side) {
+        if (!side.state.unusable.empty())
+            return add("files-unusable",
+                       fmt::format("{} cannot use the files of {}: {}", side.name, shown_,
+                                   side.state.unusable),
+                       fmt::format("repair the cause on {}", side.name), {}, {});
+        if (side.state.digest == 0)
+            return add("files-unchecked",
+                       fmt::format("{} has not read the files of {} yet", side.name, shown_),
+                       fmt::format("run 'journalctl -u ha-suite' on {}", side.name), kLongCall,
+                       checking(side.name));
+        if (!side.state.test_failure.empty())
+            add("files-test-fails",
+                fmt::format("{} would fail to start on {}, because the test of its files fails: {}",
+                            shown_, side.name, side.state.test_failure),
+                fmt::format("repair the cause on {}, or run 'hactl apply' on a node with good files",
+                            side.name),
+                {}, {});
+    }
+
+    [[nodiscard]] static std::string which_files(const Side& side, const Side& other) {
+        for (const TreeDifference& found : side.state.differences)
+            if (found.node == other.node && found.digest == other.state.digest && found.count > 0)
+                return found.count == 1 ? ": " + found.text
+                                        : fmt::format(": {} and {}", found.text,
+                                                      counted(found.count - 1, "other path"));
+        return {};
+    }
+
+    void differ(const Side& first, const Side& second) {
+        std::string which = which_files(first, second);
+        if (which.empty()) which = which_files(second, first);
+        std::string text = fmt::format("the files of {} differ between {} and {}{}", shown_,
+                                       first.name, second.name, which);
+        const std::string progress = text;
+        Duration grace = kEditTime;
+        for (const Side* side : {&first, &second})
+            if (!side->state.not_copied.empty()) {
+                text += fmt::format(". {} reports: {}", side->name, side->state.not_copied);
+                grace = {};
+            }
+        add("files-differ", std::move(text), remedy_for(first, second), grace, progress);
+    }
+
+    [[nodiscard]] std::string remedy_for(const Side& first, const Side& second) const {
+        const std::string apply = "hactl apply --files " + shell_word(shown_);
+        for (const auto& [from, to] : {std::pair(&first, &second), std::pair(&second, &first)}) {
+            const std::uint64_t serial = to->state.agreed.serial;
+            const bool is_behind = from->state.agreed.serial > serial ||
+                                   (from->state.agreed.serial == serial && from->has_edit());
+            if (to->state.is_new || (!to->has_edit() && is_behind))
+                return fmt::format("run '{}' on {}", apply, from->name);
+        }
+        return fmt::format(
+            "run 'hactl diff', then '{} --force' on the node with the right files. Leave out what "
+            "belongs to one host with except= in ha.cf",
+            apply);
+    }
+
+    const ClusterStatus& status_;
+    const GroupSummary& group_;
+    const std::string& shown_;
+    Problems& out_;
+};
+
+}  // namespace
+
+void add_files_problems(const ClusterStatus& status, const GroupSummary& group, Problems& out) {
+    FilesSearch(status, group, out).run();
+}
+
+}  // namespace hb

@@ -148,6 +148,11 @@ daemon_sources += files(
 foreach file : hb_agent_files
   daemon_sources += files('hb-resource/agents/@0@.cpp'.format(file))
 endforeach
+daemon_sources += files(
+  'hb-master/group_files/host_trees.cpp', 'hb-master/group_files/tree_access.cpp',
+  'hb-master/group_files/tree_commands.cpp', 'hb-master/group_files/tree_scan.cpp',
+  'hb-master/group_files/tree_switch.cpp', 'hb-master/group_files/tree_work.cpp',
+)
 
 common_deps = [
   fmt_dep, dependency('libsodium', static: is_portable), dependency('nettle'), dependency('zlib'), nlohmann_dep,
@@ -169,6 +174,13 @@ health_lib = static_library('hb_health_core', 'hb-health/answers.cpp', 'hb-healt
   'hb-health/health_core.cpp', 'hb-health/health_daemon.cpp', dependencies: [core_dep, cares_dep])
 health_dep = declare_dependency(link_with: health_lib, dependencies: [core_dep, cares_dep])
 
+# The rules and the decisions on the files of groups. The rules read what peers send, and are fuzzed.
+group_files_lib = static_library('hb_group_files',
+  'hb-master/group_files/group_files.cpp', 'hb-master/group_files/post.cpp',
+  'hb-master/group_files/tree_keeper.cpp', 'hb-master/group_files/tree_keeper_copy.cpp',
+  'hb-master/group_files/tree_rules.cpp', dependencies: [core_dep, fuzzed_dep])
+group_files_dep = declare_dependency(link_with: group_files_lib, dependencies: core_dep)
+
 process_deps = [
   core_dep, dependency('libevent_core'), dependency('libsystemd'), dependency('libcap-ng'),
   dependency('libseccomp'),
@@ -177,7 +189,7 @@ process_lib = static_library('hb_process', process_sources, dependencies: proces
 process_dep = declare_dependency(link_with: process_lib, dependencies: process_deps)
 
 daemon_deps = [
-  process_dep, dependency('libevent_extra'), dependency('libnl-3.0').as_system(),
+  process_dep, group_files_dep, dependency('libevent_extra'), dependency('libnl-3.0').as_system(),
   dependency('libnl-route-3.0').as_system(), dependency('mount'), dependency('blkid'),
 ]
 daemon_lib = static_library('hb_daemon', daemon_sources, cpp_pch: pch, include_directories: root_inc,

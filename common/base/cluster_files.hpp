@@ -47,6 +47,8 @@ struct FilesTopic {
     std::string not_shown;      // why not
     std::string not_in_effect;  // why the files in force are only on disk here; empty: they are not
     FilesNumber seen;           // F1: the greatest number that this node has offered or looked at
+    // In place of `problems` for the files of a group. Earlier releases would refuse its length.
+    std::string group_problem;
     HB_FIELDS(FilesTopic, HB_F(number, OrNone{}), HB_F(sealed, Bytes{limits::kFilesBytes}),
               HB_F(judged, OrNone{}), HB_F(problems, Most{limits::kFilesProblems}), HB_F(asks),
               HB_F(shown, Bytes{limits::kFilesBytes}), HB_F(reader, Bytes{kReaderKeyBytes}),
@@ -54,7 +56,8 @@ struct FilesTopic {
               HB_F(sealed_for, Most{limits::kNodes}, Bytes{kReaderKeyBytes}),
               HB_F(asks_for, Bytes{kReaderKeyBytes}),
               HB_F(shown_for, Most{limits::kNodes}, Bytes{kReaderKeyBytes}), HB_F(not_shown),
-              HB_F(not_in_effect), HB_F(seen, OrNone{}))
+              HB_F(not_in_effect), HB_F(seen, OrNone{}),
+              HB_F(group_problem, Sentence{limits::kEventTextBytes}))
 };
 inline std::string_view fault(const FilesTopic& topic) {
     return !topic.sealed.empty() && !topic.number ? "sealed: without a number" : "";

@@ -45,6 +45,13 @@ struct Tree {
     HB_FIELDS(Tree, HB_F(entries, Most{limits::kTreeEntries}))
 };
 
+// How much there is below one path of a `files` line.
+struct TreeRoot {
+    std::string path;
+    std::uint32_t files = 0;  // with the links, and without empty files
+    HB_FIELDS(TreeRoot, HB_F(path, Bytes{limits::kTreePathBytes}), HB_F(files))
+};
+
 // What a node keeps on disk about the files of one group.
 struct TreeRecord {
     static constexpr std::size_t kMostVersions = 256;
@@ -52,7 +59,9 @@ struct TreeRecord {
     std::vector<TreeVersion> versions;  // the oldest first; the last one is agreed
     std::uint64_t agreed_at = 0;        // Unix time in nanoseconds
     bool is_new = false;                // `hactl join` sets it
-    HB_FIELDS(TreeRecord, HB_F(versions, Most{kMostVersions}), HB_F(agreed_at), HB_F(is_new))
+    std::vector<TreeRoot> roots = {};   // of the agreed files
+    HB_FIELDS(TreeRecord, HB_F(versions, Most{kMostVersions}), HB_F(agreed_at), HB_F(is_new),
+              HB_F(roots, Most{limits::kTreeEntries}))
 
     [[nodiscard]] TreeVersion agreed() const {
         return versions.empty() ? TreeVersion{} : versions.back();
@@ -116,14 +125,16 @@ struct TreeResult {
     std::string problem;  // empty: the job has succeeded
     std::uint64_t digest = 0;
     std::uint64_t newest = 0;  // the latest `modified` of all entries
+    std::vector<TreeRoot> roots = {};
     std::optional<std::string> test_failure = {};  // empty: the test passes; none: it did not run
     TreeRecord record = {};
     std::string letter = {};  // sealed
     std::uint32_t count = 0;  // of the paths that differ
     std::string path = {};    // the first of them
     HB_FIELDS(TreeResult, HB_F(problem, Sentence{limits::kTreeTextBytes}), HB_F(digest),
-              HB_F(newest), HB_F(test_failure, Sentence{limits::kTreeTextBytes}),
-              HB_F(record, OrNone{}), HB_F(letter, Bytes{limits::kLetterBytes}), HB_F(count),
+              HB_F(newest), HB_F(roots, Most{limits::kTreeEntries}),
+              HB_F(test_failure, Sentence{limits::kTreeTextBytes}), HB_F(record, OrNone{}),
+              HB_F(letter, Bytes{limits::kLetterBytes}), HB_F(count),
               HB_F(path, Sentence{limits::kTreeTextBytes}))
 };
 

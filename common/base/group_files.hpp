@@ -57,8 +57,7 @@ struct GroupFilesReport {
     bool is_offering = false;
     std::uint64_t wishes = 0;  // grows whenever `auto=on` wants an offer
     HB_FIELDS(GroupFilesReport, HB_F(reader, Bytes{kReaderKeyBytes}),
-              HB_F(groups, Most{limits::kTreeGroups}), HB_F(offer), HB_F(is_offering),
-              HB_F(wishes))
+              HB_F(groups, Most{limits::kTreeGroups}), HB_F(offer), HB_F(is_offering), HB_F(wishes))
 
     [[nodiscard]] const GroupFilesState* find(const GroupName& group) const {
         for (const GroupFilesState& state : groups)

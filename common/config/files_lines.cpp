@@ -24,7 +24,8 @@ bool is_line_of(const FilesLine& line, const Group& group) {
 
 std::string option_text(const char* name, const std::string& value) {
     if (value.empty()) return {};
-    if (value.find_first_of(" \t'\"") == std::string::npos) return fmt::format(" {}={}", name, value);
+    if (value.find_first_of(" \t'\"") == std::string::npos)
+        return fmt::format(" {}={}", name, value);
     return fmt::format(" {0}={1}{2}{1}", name, value.contains('"') ? '\'' : '"', value);
 }
 
@@ -73,7 +74,8 @@ std::string line_of(const FilesLine& line) {
         text += option_text("except", pattern);
     text += option_text("user", line.user) + option_text("test", line.test) +
             option_text("reload", line.reload);
-    return text + (line.reloads_everywhere ? " on=all" : "") + (line.is_automatic ? " auto=on" : "");
+    return text + (line.reloads_everywhere ? " on=all" : "") +
+           (line.is_automatic ? " auto=on" : "");
 }
 
 bool is_below(std::string_view path, std::string_view directory) {
@@ -104,6 +106,12 @@ void check_files_lines(const Settings& settings, Diagnostics& diagnostics) {
     for (const FilesLine& line : settings.files) {
         check_group_of(line, settings, diagnostics);
         check_mounts(line, settings, diagnostics);
+        const auto first = std::ranges::find(settings.files, line.group, &FilesLine::group);
+        if (first->is_automatic != line.is_automatic)
+            diagnostics.error(line.position,
+                              fmt::format("files: all files of a group travel together, so give "
+                                          "this line the same auto= as the one at {}",
+                                          to_string(first->position)));
         if (groups.insert(line.group).second && groups.size() == limits::kTreeGroups + 1)
             diagnostics.error(line.position, fmt::format("files: at most {} groups can have files",
                                                          limits::kTreeGroups));
@@ -112,10 +120,10 @@ void check_files_lines(const Settings& settings, Diagnostics& diagnostics) {
                 return is_below(path, one.first) || is_below(one.first, path);
             });
             if (other != earlier.end())
-                diagnostics.error(line.position,
-                                  fmt::format("files: {} overlaps {} at {}. Name each file once",
-                                              printable(path), printable(other->first),
-                                              to_string(other->second->position)));
+                diagnostics.error(
+                    line.position,
+                    fmt::format("files: {} overlaps {} at {}. Name each file once", printable(path),
+                                printable(other->first), to_string(other->second->position)));
             earlier.emplace_back(path, &line);
         }
     }

@@ -69,7 +69,8 @@ std::string_view take_files_option(std::string_view name, std::string value, Fil
 
 void HaCfParser::take_files(const Statement& s) {
     if (out_.settings.files.size() == kMostFilesLines)
-        return limit(s, s.name.at, fmt::format("at most {} files lines are allowed", kMostFilesLines));
+        return limit(s, s.name.at,
+                     fmt::format("at most {} files lines are allowed", kMostFilesLines));
     Line rest = s.rest;
     FilesLine line{.group = std::string(take_word(rest, kBlanks).text), .position = s.name.at};
     bool is_good = true;
@@ -91,7 +92,8 @@ void HaCfParser::take_files(const Statement& s) {
                                      "options {}={}. Put a command with spaces in quotes",
                                      printable(name), fmt::join(kFilesOptions, "=, "),
                                      did_you_mean(name, kFilesOptions)));
-        else if (const auto wanted = take_files_option(name, unquoted(value), line); !wanted.empty())
+        else if (const auto wanted = take_files_option(name, unquoted(value), line);
+                 !wanted.empty())
             refuse(word, fmt::format("{}= needs {}, not '{}'", name, wanted, printable(value)));
     }
     if (!is_good) return;

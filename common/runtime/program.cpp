@@ -66,7 +66,8 @@ pid_t start_program(Invocation invocation) {
         ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO);
         ::closefrom(3);
     }
-    if (invocation.directory == "." || ::chdir(invocation.directory.c_str()) == 0)
+    if ((!invocation.prepare || invocation.prepare()) &&
+        (invocation.directory == "." || ::chdir(invocation.directory.c_str()) == 0))
         ::execvpe(arguments[0], arguments.data(), variables.empty() ? environ : variables.data());
     if (invocation.bond != kShares) ::perror(arguments[0]);
     ::_exit(kNotStarted);

@@ -31,6 +31,7 @@ struct Invocation {
     std::string directory = ".";
     int output = -1;  // -1: that of this process
     int errors = -1;  // -1: where the output goes
+    std::function<bool()> prepare = {};  // runs in the new process; false keeps it from starting
 };
 
 // Returns -1, with errno, if there is no process.

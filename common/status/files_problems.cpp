@@ -64,7 +64,8 @@ class FilesSearch {
             fmt::format("{} does not compare or test the files of {}", node.name, shown_),
             keeps_group_files(node.release)
                 ? "run 'hactl diff', and give all nodes the same files lines in ha.cf"
-                : fmt::format("upgrade {}, which runs ha-suite {}", node.name, node.release.version),
+                : fmt::format("upgrade {}, which runs ha-suite {}", node.name,
+                              node.release.version),
             kLongCall, checking(node.name));
     }
 
@@ -79,12 +80,13 @@ class FilesSearch {
                        fmt::format("{} has not read the files of {} yet", side.name, shown_),
                        fmt::format("run 'journalctl -u ha-suite' on {}", side.name), kLongCall,
                        checking(side.name));
-        if (!side.state.test_failure.empty())
+        if (!side.state.test_failure.empty() && !side.state.is_on_trial)
             add("files-test-fails",
                 fmt::format("{} would fail to start on {}, because the test of its files fails: {}",
                             shown_, side.name, side.state.test_failure),
-                fmt::format("repair the cause on {}, or run 'hactl apply' on a node with good files",
-                            side.name),
+                fmt::format(
+                    "repair the cause on {}, or run 'hactl apply' on a node with good files",
+                    side.name),
                 {}, {});
     }
 

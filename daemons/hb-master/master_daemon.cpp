@@ -39,19 +39,31 @@ Exit exit_of(const runtime::ExitStatus& status) {
 MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
     : suite_(std::move(prepared), log),
       logs_(suite_),
-      settings_(suite_, logs_, [this] { troubles_.reloaded(); }),
+      settings_(suite_, logs_,
+                [this] {
+                    group_files_.configure(suite_.prepared.loaded.settings);
+                    troubles_.reloaded();
+                }),
       supervisor_(suite_.loop, *this, settings_, suite_.core),
       calls_(suite_.prepared.options.run_dir),
       rehearsal_(suite_, [this] { troubles_.update(); }),
       files_(suite_),
       keeper_(suite_.loop, *this, files_, supervisor_, suite_.prepared.change,
               [this] { troubles_.update(); }),
-      orders_(suite_.loop, *this, files_, supervisor_, keeper_, suite_.prepared.files),
+      trees_(suite_,
+             [this](std::uint64_t key, const std::string& name) { group_files_.touched(key, name); }),
+      group_files_(
+          suite_.loop, trees_, trees_.public_key(),
+          [this](Program to, const ipc::MasterToDaemon& message) { send(to, message); },
+          [this] { troubles_.update(); }),
+      orders_(suite_.loop, *this, files_, supervisor_, keeper_, suite_.prepared.files,
+              &group_files_),
       troubles_(
           suite_, orders_,
           [this](ipc::HostTroubles& report) {
               keeper_.fill(report);
               rehearsal_.fill(report);
+              report.record.group_files = group_files_.report();
               if (calls_.trouble()) report.troubles.push_back(*calls_.trouble());
           },
           [this](std::size_t client, int signal) {
@@ -73,6 +85,7 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
                        "(PR_SET_CHILD_SUBREAPER failed). Startup continues");
     logs_.look_at_files();
     open_control_socket();
+    group_files_.configure(suite_.prepared.loaded.settings);
 }
 
 MasterDaemon::~MasterDaemon() {
@@ -200,6 +213,7 @@ void MasterDaemon::act(const StartProgram& action) {
         upgrades_.tell_newcomer();
     }
     troubles_.daemon_started(program);
+    group_files_.daemon_started(program);
 }
 
 void MasterDaemon::act(const Connect& action) {
@@ -403,6 +417,9 @@ void MasterDaemon::hear(Program from, const ipc::DaemonToMaster& message,
                    },
                    [&](const ipc::FilesOrder& m) { orders_.carry_out(m); },
                    [&](const ipc::NextPhase& m) { keeper_.take_step(m); },
+                   [&](const Parcel& m) { group_files_.hear(m); },
+                   [&](const ipc::PeersFiles& m) { group_files_.hear(m); },
+                   [&](const ipc::FilesUse& m) { group_files_.hear(m); },
                    [](const auto&) {},  // Supervisor or NodeMemory has handled it
                },
                message);
@@ -441,6 +458,7 @@ void MasterDaemon::reap_orphans() noexcept {
         for (auto& [index, client] : clients_)
             client->check();
         files_.check();
+        trees_.check();
         rehearsal_.check();
         troubles_.check();
         suite_.state.check();

@@ -16,6 +16,8 @@
 #include "common/runtime/events.hpp"
 #include "daemons/hb-master/change/host_files.hpp"
 #include "daemons/hb-master/change/host_settings.hpp"
+#include "daemons/hb-master/group_files/group_files.hpp"
+#include "daemons/hb-master/group_files/host_trees.hpp"
 #include "daemons/hb-master/log_control.hpp"
 #include "daemons/hb-master/rehearsal_end.hpp"
 #include "daemons/hb-master/state/call_record.hpp"
@@ -77,6 +79,8 @@ class MasterDaemon final : private MasterHost {
     RehearsalEnd rehearsal_;
     HostFiles files_;
     ChangeKeeper keeper_;
+    HostTrees trees_;
+    GroupFiles group_files_;
     FileOrders orders_;
     TroubleWatch troubles_;
     std::optional<Watchdog> watchdog_;  // none configured, or not armed any more

@@ -153,6 +153,7 @@ void FilesAgreement::done(const ipc::FilesDone& done, MonoTime now, std::vector<
         case FilesTask::kCheck:
             topic_.judged = done.number;
             topic_.problems = problems_in(done.outcome);
+            topic_.group_problem = done.group.empty() ? "" : done.outcome.text;
             return;
         case FilesTask::kTake:
             return taken(done, now, out);
@@ -295,6 +296,7 @@ std::optional<ipc::FilesOrder> FilesAgreement::order_to_check() {
         if (((has_offer || another) && !settings_.dropped.f2_one) || number <= memory_.seen) {
             topic_.judged = number;
             topic_.problems = {"another 'hactl apply' is under way; try again"};
+            topic_.group_problem.clear();
             continue;
         }
         return ipc::FilesOrder{.task = FilesTask::kCheck,
@@ -436,8 +438,10 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
             silent.push_back(name);
             continue;
         }
-        if (!p.published.files->value.problems.empty()) refusing.push_back(name);
-        for (const std::string& problem : p.published.files->value.problems)
+        const FilesTopic& said = p.published.files->value;
+        if (!said.problems.empty()) refusing.push_back(name);
+        for (const std::string& problem :
+             said.group_problem.empty() ? said.problems : std::vector{said.group_problem})
             refused.findings.push_back({.severity = Severity::kError, .at = name, .text = problem});
     }
     if (!refusing.empty()) {

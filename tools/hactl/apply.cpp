@@ -12,6 +12,7 @@
 #include "tools/hactl/address_in_use.hpp"
 #include "tools/hactl/change_run.hpp"
 #include "tools/hactl/consent.hpp"
+#include "tools/hactl/group_files.hpp"
 #include "tools/hactl/proposal.hpp"
 
 namespace hb::hactl {
@@ -59,6 +60,9 @@ class Application {
     }
 
     [[nodiscard]] control::Outcome<ReloadOutcome> run() {
+        if (options_.names.empty() || std::ranges::count(options_.names, "ha.cf") > 0)
+            if (std::string why = why_no_files_lines(fresh_, status_); !why.empty())
+                return ReloadOutcome{.text = std::move(why)};
         const ReloadOutcome trial = (is_edit() ? propose(/*dry_run=*/true) : client_.reload(true))
                                         .value_or(ReloadOutcome{});
         if (const auto refusal = refuse_addresses(trial)) return *refusal;
@@ -242,7 +246,11 @@ class Application {
 
 control::Outcome<ReloadOutcome> apply_files(control::Client& client, const ClusterStatus& status,
                                             const ApplyOptions& options) {
-    return Application(client, status, options).run();
+    if (!options.group.empty()) return apply_group_files(options, {.ok = true});
+    auto outcome = Application(client, status, options).run();
+    if (!outcome || !outcome->ok || !options.names.empty() || !options.texts.files.empty())
+        return outcome;
+    return apply_group_files(options, std::move(*outcome));
 }
 
 }  // namespace hb::hactl

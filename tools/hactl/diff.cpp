@@ -16,6 +16,7 @@
 #include "daemons/control/client.hpp"
 #include "tools/control/names.hpp"
 #include "tools/hactl/files.hpp"
+#include "tools/hactl/group_files.hpp"
 #include "tools/hactl/private_directory.hpp"
 #include "tools/hactl/show.hpp"
 
@@ -85,6 +86,14 @@ std::string difference_of(const config::SharedFile& theirs, const std::string& o
     return fmt::format("{}: the file is different on {}\n", theirs.name, sides.there);
 }
 
+std::string text_of(const PathDifference& found, const std::string& here) {
+    std::string text = found.summary.empty() ? "" : fmt::format("{} {}\n", found.path, found.summary);
+    if (found.texts)
+        text += difference_of_texts(found.path, found.texts->first, found.texts->second,
+                                    {here, found.node});
+    return text;
+}
+
 }  // namespace
 
 ExitCode run_diff(const DiffOptions& options) {
@@ -140,6 +149,23 @@ ExitCode run_diff(const DiffOptions& options) {
         wipe(*set);
     }
     wipe(keys.keys);
+    const auto is_wanted = [&](const std::string& node) {
+        return !only || name_of(*status, *only) == node;
+    };
+    const GroupDifferences of_groups = compare_group_files(options);
+    for (const PathDifference& found : of_groups.paths) {
+        if (!is_wanted(found.node)) continue;
+        const std::string text = text_of(found, name_of(*status, status->self));
+        same = false;
+        differences.push_back({{"node", found.node}, {"file", found.path}, {"text", text}});
+        if (!options.json) fmt::print("{}", text);
+    }
+    for (const auto& [node, why] : of_groups.failures) {
+        if (!is_wanted(node)) continue;
+        fmt::print(stderr, "the files of a group could not be compared with {}: {}\n", node, why);
+        if (std::ranges::count(not_compared, node) == 0) not_compared.push_back(node);
+        same = false;
+    }
     for (std::size_t r = 0; r < status->nodes.size(); ++r)
         if (!seen.contains(node_id(r)) && (!only || only == node_id(r))) {
             not_compared.push_back(status->nodes[r].name);

@@ -233,7 +233,7 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
                                          "any node rejects the files, nothing is changed");
     apply
         ->add_option("file", arguments.apply.names,
-                     "apply only these files (default: ha.cf, haresources and authkeys)")
+                     "apply only these files (default: all three, and the files of groups)")
         ->check(CLI::IsMember({"ha.cf", "haresources", "authkeys"}));
     apply->add_flag("--dry-run", arguments.apply.dry_run,
                     "check that all nodes would accept the files; change nothing");
@@ -251,6 +251,13 @@ void add_files_of_all(CLI::App& app, Arguments& arguments) {
         ->excludes(restart)
         ->excludes("--dry-run")
         ->excludes("--json");
+    apply
+        ->add_option("--files", arguments.apply.group,
+                     "send only the files that ha.cf names for this group, and reload its service")
+        ->type_name("GROUP")
+        ->excludes("file")
+        ->excludes(restart)
+        ->excludes("--cancel");
     apply->add_flag("--yes", arguments.apply.is_sure, "do not ask for confirmation");
     CLI::App* edit = app.add_subcommand(
         "edit", "edit a copy of a configuration file, and apply it to all nodes");

@@ -92,7 +92,7 @@ ExitCode run_apply(const ApplyOptions& options) {
         text += in_words(change) + "\n";
     const bool have_differed = std::ranges::any_of(
         status->nodes, [](const NodeSummary& node) { return node.config_differs.any(); });
-    if (outcome->ok && outcome->changes.empty() && !have_differed)
+    if (outcome->ok && outcome->changes.empty() && !have_differed && options.group.empty())
         text += "no setting has changed\n";
     text += (outcome->ok ? "" : "refused: ") + outcome->text + "\n";
     print(options.json ? reload_json(*outcome, options.dry_run, have_differed) + "\n" : text,

@@ -58,7 +58,7 @@ struct FilesDone {
     ReloadOutcome outcome;   // what the reload did, or would do
     std::uint32_t life = 0;  // of the order
     bool needs_all = false;  // kOffer: the files would shut out a node that is away
-    GroupName group = {};    // kOffer, kTake: it is about the files of this group
+    GroupName group = {};    // it is about the files of this group
     TreeVersion version = {};
     HB_MESSAGE(FilesDone, files_done, HB_F(task), HB_F(number, OrNone{}), HB_F(memory),
                HB_F(sealed, Bytes{limits::kFilesBytes}), HB_F(outcome), HB_F(life), HB_F(needs_all),

@@ -48,13 +48,15 @@ Result<FileSet> read_files_to_send(FilesHost& files) {
 }  // namespace
 
 FileOrders::FileOrders(runtime::Clock& clock, MasterHost& host, FilesHost& files,
-                       Supervisor& supervisor, ChangeKeeper& keeper, FileSet& stored)
+                       Supervisor& supervisor, ChangeKeeper& keeper, FileSet& stored,
+                       GroupOrders* groups)
     : clock_(clock),
       host_(host),
       files_(files),
       supervisor_(supervisor),
       keeper_(keeper),
       stored_(stored),
+      groups_(groups),
       timer_(clock, [this]() noexcept { wait(); }) {}
 
 void FileOrders::carry_out(const ipc::FilesOrder& order) {
@@ -67,6 +69,7 @@ void FileOrders::begin() {
     order_ = std::move(*next_);
     next_.reset();
     is_busy_ = true;
+    group_.reset();
     done_ = {.task = order_.task, .number = order_.number, .life = order_.life};
     // A new life of hb-membership may ask for what the last one had asked.
     if (order_.task == FilesTask::kTake && order_.number == stored_.in_force)
@@ -78,6 +81,10 @@ void FileOrders::begin() {
         return refuse(kChangeInProgress);
     if (const Result<void> begun = read_order(); !begun) return refuse(begun.error().text);
     if (only_seals) return answer({.ok = true});
+    if (group_ || order_.is_wished) {
+        if (groups_ == nullptr) return refuse("this node keeps no files of groups");
+        return order_.task == FilesTask::kOffer ? offer_group() : follow_group_offer();
+    }
     // The new files do not name this node, so it cannot try them.
     if (plan_.to_run.change && plan_.to_run.change->leaving == files_.running().own_node)
         return tried({.ok = true});
@@ -143,6 +150,8 @@ Result<void> FileOrders::offer() {
     Result<FileSet> proposal =
         order_.proposal == 0 ? FileSet{} : files_.take_proposal(order_.proposal);
     if (!proposal) return std::unexpected(proposal.error());
+    group_ = proposal->group;
+    if (group_ || order_.is_wished) return {};
     Result<FileSet> on_disk = read_files_to_send(files_);
     if (!on_disk) return std::unexpected(on_disk.error());
     FileSet offered = stored_;
@@ -186,6 +195,8 @@ Result<void> FileOrders::open_sealed() {
     if (!offered) return failure("these files come from a different version of ha-suite");
     if (offered->in_force != order_.number)
         return failure("the received files come from a different run of 'hactl apply'");
+    group_ = offered->group;
+    if (group_) return {};
     // N7. A node that joins has got the files from `hactl join`.
     if (offered->files.empty() && !is_joining())
         return failure(
@@ -263,15 +274,15 @@ void FileOrders::tried(const ReloadOutcome& outcome) {
             change.refused.clear();
     }
     write(FilesHost::Write::kTrial, plan_.to_store,
-          [this] { order_.task == FilesTask::kTake ? take() : remember_number(); });
+          [this] { order_.task == FilesTask::kTake ? take() : remember_number(plan_.to_store.seen); });
 }
 
 // F1: no later apply has this number, whatever happens to this node.
-void FileOrders::remember_number() {
+void FileOrders::remember_number(FilesNumber seen) {
     FileSet kept = stored_;
-    kept.seen = plan_.to_store.seen;
-    write(FilesHost::Write::kKeep, kept, [this] {
-        stored_.seen = plan_.to_store.seen;
+    kept.seen = seen;
+    write(FilesHost::Write::kKeep, kept, [this, seen] {
+        stored_.seen = seen;
         answer(done_.outcome);
     });
     wipe(kept);
@@ -311,6 +322,42 @@ void FileOrders::write(FilesHost::Write how, const FileSet& set, Step then) {
         refuse(fmt::format("the files cannot be saved to disk ({})", written.error().text));
     });
     if (!begun) refuse(begun.error().text);
+}
+
+// ---- the files of a group
+
+void FileOrders::offer_group() {
+    if (std::string why = config::why_no_files_travel(files_.running().keys); !why.empty())
+        return refuse(std::move(why));
+    groups_->offer(group_, order_.number, [this](const Result<config::GroupOffer>& offer) {
+        if (!offer) return refuse(offer.error().text);
+        FileSet set;
+        set.in_force = order_.number;
+        set.group = *offer;
+        if (const Result<void> sealed = seal(set); !sealed) return refuse(sealed.error().text);
+        done_.group = groups_->name_of(*offer);
+        done_.version = offer->version;
+        done_.outcome.ok = true;
+        remember_number(std::max(stored_.seen, order_.number));
+    });
+}
+
+// Only the node that has made the offer is told to take it.
+void FileOrders::follow_group_offer() {
+    if (!group_) return refuse("the order has no offer");
+    done_.group = groups_->name_of(*group_);
+    if (order_.task == FilesTask::kTake)
+        return groups_->commit(order_.number, [this](const Result<void>& done) {
+            done ? answer({.ok = true}) : refuse(done.error().text);
+        });
+    // F6: an offer that was recorded cannot be played again.
+    if (order_.number <= stored_.seen) return refuse("another 'hactl apply' has come first; try again");
+    stored_.seen = order_.number;
+    groups_->check(*group_, order_.number, [this](const Result<void>& done) {
+        if (!done) return refuse(done.error().text);
+        done_.outcome.ok = true;
+        remember_number(order_.number);
+    });
 }
 
 // ---- back to hb-membership

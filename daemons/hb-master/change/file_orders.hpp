@@ -18,15 +18,17 @@
 #include "common/runtime/clock.hpp"
 #include "daemons/hb-master/change/change_keeper.hpp"
 #include "daemons/hb-master/change/file_rules.hpp"
+#include "daemons/hb-master/group_files/group_orders.hpp"
 #include "daemons/hb-master/supervisor.hpp"
 
 namespace hb::master {
 
 class FileOrders {
   public:
-    // `stored` is the set in the state directory. FileOrders updates it after each write.
+    // `stored` is the set in the state directory. FileOrders updates it after each write. Without
+    // `groups` it refuses the files of groups.
     FileOrders(runtime::Clock& clock, MasterHost& host, FilesHost& files, Supervisor& supervisor,
-               ChangeKeeper& keeper, config::FileSet& stored);
+               ChangeKeeper& keeper, config::FileSet& stored, GroupOrders* groups = nullptr);
 
     // The next one waits for the end of this.
     void carry_out(const ipc::FilesOrder& order);
@@ -49,8 +51,10 @@ class FileOrders {
     [[nodiscard]] Result<void> plan(const config::FileSet& offered, const config::FileSet& on_disk);
     void reload_planned(bool dry_run, Reload::Then then);
     void tried(const ReloadOutcome& outcome);
-    void remember_number();
+    void remember_number(FilesNumber seen);
     void take();
+    void offer_group();
+    void follow_group_offer();
     void write(FilesHost::Write how, const config::FileSet& set, Step then);
     void when_possible(Step what);
     void wait() noexcept;
@@ -63,10 +67,12 @@ class FileOrders {
     Supervisor& supervisor_;
     ChangeKeeper& keeper_;
     config::FileSet& stored_;
+    GroupOrders* groups_;
     std::optional<ipc::FilesOrder> next_;
     ipc::FilesOrder order_;
     bool is_busy_ = false;        // with order_
     FilesPlan plan_;              // of order_
+    std::optional<config::GroupOffer> group_;  // what order_ has in place of files
     bool needs_restart_ = false;  // a reload cannot bring the plan into effect
     ipc::FilesDone done_;         // the answer, as far as it is known
     Step waiting_;

@@ -1,0 +1,407 @@
+// TreeKeeper: looking, agreeing and comparing.
+#include "daemons/hb-master/group_files/tree_keeper.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "common/config/files_lines.hpp"
+
+namespace hb::master {
+namespace {
+
+using JobKind = TreeJob::Kind;
+
+constexpr Duration kAfterTouch = 200ms;  // an editor writes in several steps
+constexpr Duration kBetweenTreeLooks = 1s;
+constexpr Duration kTreeJobWithin = 45s;  // longer than a test may take
+constexpr Duration kHeldAtMost = 5s;      // then another node should get the group
+constexpr Duration kFirstPause = 2s;
+constexpr Duration kLongestPause = 2min;
+
+// The output of a test has times and process numbers, which are no news.
+std::string without_digits(std::string text) {
+    std::erase_if(text, [](char c) { return c >= '0' && c <= '9'; });
+    return text;
+}
+
+}  // namespace
+
+const GroupFilesReport* TreeWorld::report_of(NodeId node) const {
+    const auto peer = std::ranges::find(peers, node, &ipc::PeerFiles::node);
+    return peer == peers.end() ? nullptr : &peer->report;
+}
+
+void TreeKeeper::Retry::attempt(MonoTime now) {
+    pause = std::clamp(2 * pause, kFirstPause, kLongestPause);
+    at = now + pause;
+}
+
+TreeKeeper::TreeKeeper(TreeWorld& world, GroupName group)
+    : world_(world),
+      state_{.group = std::move(group)},
+      timer_(world.clock, [this]() noexcept { step(); }) {}
+
+void TreeKeeper::configure(FilesLines lines, std::string shown,
+                           std::vector<std::string> addresses) {
+    lines_ = std::move(lines);
+    shown_ = std::move(shown);
+    addresses_ = std::move(addresses);
+    look_at_ = test_at_ = kNever;
+    is_touched_ = true;
+    copying_ = comparing_ = {};
+    wake();
+}
+
+void TreeKeeper::touched() {
+    look_at_ = std::min(look_at_,
+                        std::max(world_.clock.now() + kAfterTouch, looked_at_ + kBetweenTreeLooks));
+    if (!std::exchange(is_touched_, true)) wake();
+}
+
+void TreeKeeper::wake() {
+    timer_.arm(world_.clock.now());
+}
+
+// ---- what it says
+
+GroupFilesState TreeKeeper::state() const {
+    GroupFilesState state = state_;
+    state.agreed = record_.agreed();
+    state.is_new = is_new();
+    state.is_busy = is_touched_;
+    state.is_on_trial = trial_.has_value();
+    if (!not_recovered_.empty()) state.unusable = not_recovered_;
+    if (job_since_ && world_.clock.now() >= *job_since_ + kTreeJobWithin)
+        state.unusable = fmt::format("there has been no answer for {} s; a disk may be hung",
+                                     kTreeJobWithin / 1s);
+    return state;
+}
+
+ipc::GroupStanding TreeKeeper::standing() const {
+    ipc::GroupStanding standing{.group = group(), .is_held = !is_recovered_ || held_since_};
+    if (!not_recovered_.empty())
+        standing.no_files = not_recovered_;
+    else if (held_since_ && world_.clock.now() >= *held_since_ + kHeldAtMost)
+        standing.no_files = "they are being replaced";
+    if (lines_.empty()) return standing;
+    if (is_new()) standing.no_files = "the host has just joined";
+    standing.failed_test = state_.test_failure;
+    for (const ipc::PeerFiles& peer : world_.peers)
+        if (const GroupFilesState* const there = peer.report.find(group());
+            there != nullptr && state_.digest != 0 && !trial_ &&
+            there->agreed.serial > record_.agreed().serial && there->agreed.digest != state_.digest)
+            standing.old_files = world_.nodes.at(rank(peer.node)) + " has newer ones";
+    return standing;
+}
+
+void TreeKeeper::say(const char* id, Level level, const std::string& text) {
+    world_.host.log({id, level, text.substr(0, limits::kEventTextBytes), {{"HB_GROUP", group()}}});
+}
+
+// ---- what it knows
+
+ipc::GroupUse TreeKeeper::use() const {
+    const auto said = std::ranges::find(world_.use.groups, group(), &ipc::GroupUse::group);
+    return said == world_.use.groups.end() ? ipc::GroupUse{} : *said;
+}
+
+// Returns null while the files of that peer are not known, or are about to change.
+const GroupFilesState* TreeKeeper::settled_state(const ipc::PeerFiles& peer) const {
+    const GroupFilesState* const there = peer.report.find(group());
+    const bool is_settled = there != nullptr && there->digest != 0 && !there->is_busy &&
+                            !there->is_on_trial && !peer.report.is_offering;
+    return is_settled ? there : nullptr;
+}
+
+std::uint64_t TreeKeeper::highest_serial() const {
+    std::uint64_t serial = record_.agreed().serial;
+    for (const ipc::PeerFiles& peer : world_.peers)
+        if (const GroupFilesState* const there = peer.report.find(group()))
+            serial = std::max(serial, there->agreed.serial);
+    return serial;
+}
+
+TreeRecord TreeKeeper::agreeing(TreeVersion version) const {
+    const runtime::WallTime now = world_.clock.wall_time();
+    return with_version(
+        record_, version, found_.roots,
+        static_cast<std::uint64_t>((now.seconds * 1'000'000'000) + now.nanoseconds));
+}
+
+// ---- one thing at a time
+
+void TreeKeeper::step() noexcept {
+    const MonoTime now = world_.clock.now();
+    follow_waits(now);
+    if (!is_working_) choose(now);
+    arm(now);
+    world_.changed();
+}
+
+void TreeKeeper::follow_waits(MonoTime now) {
+    if (when_held_ && world_.is_obeyed && !use().is_starting) {
+        held_since_ = now;
+        std::exchange(when_held_, nullptr)();
+    }
+    if (question_) {
+        const NodeId peer = question_->letter.node;
+        const GroupFilesReport* const report = world_.report_of(peer);
+        const bool is_gone = report == nullptr || report->reader != question_->reader;
+        const MonoTime progress = std::max(question_->asked, world_.post.progress_with(peer));
+        // An apply does not wait for a comparison.
+        if (is_gone || now >= progress + Post::kGiveUp || (order_ && !trial_))
+            std::exchange(question_, std::nullopt)
+                ->then(failure(world_.nodes.at(rank(peer)) +
+                               " does not answer. Files need a network link; a serial line does "
+                               "not carry them"));
+    }
+    if (trial_ && trial_->passed) decide(now);
+}
+
+void TreeKeeper::choose(MonoTime now) {
+    is_working_ = true;
+    if (!is_recovered_ && now >= recovering_.at) return recover();
+    if (order_) return std::exchange(order_, nullptr)();
+    if (is_recovered_ && !lines_.empty() && !offered_) {
+        if (now >= look_at_) return look(false, [this] { finish(); });
+        if (state_.digest != 0 && !is_touched_ && (agree(now) || catch_up(now) || compare(now)))
+            return;
+    }
+    is_working_ = false;
+}
+
+void TreeKeeper::arm(MonoTime now) {
+    MonoTime next = timer_.armed();
+    const auto consider = [&](MonoTime at) {
+        if (at > now) next = std::min(next, at);
+    };
+    if (!lines_.empty()) consider(look_at_);
+    for (const Retry* retry : {&recovering_, &agreeing_, &copying_, &comparing_})
+        consider(retry->at);
+    consider(changed_at_ + kAtRestFor);
+    if (job_since_) consider(*job_since_ + kTreeJobWithin);
+    if (held_since_) consider(*held_since_ + kHeldAtMost);
+    if (question_ || trial_) consider(now + 1s);
+    timer_.arm(next);
+}
+
+void TreeKeeper::finish() {
+    is_working_ = false;
+    wake();
+}
+
+TreeJob TreeKeeper::complete(TreeJob job) const {
+    job.key = config::files_key(group());
+    job.lines = lines_;
+    job.is_owner = use().is_running;
+    job.addresses = addresses_;
+    return job;
+}
+
+void TreeKeeper::run(TreeJob job, TreeHost::Done done) {
+    job_since_ = world_.clock.now();
+    world_.host.run(complete(std::move(job)), [this, done = std::move(done)](TreeResult result) {
+        job_since_.reset();
+        done(std::move(result));
+        wake();
+    });
+}
+
+// S5. hb-resource holds the group meanwhile.
+void TreeKeeper::recover() {
+    run({.kind = JobKind::kRecover}, [this](TreeResult result) {
+        is_recovered_ = result.problem.empty();
+        if (!is_recovered_ && not_recovered_.empty())
+            say("group-files-mixed", Level::kError,
+                fmt::format("{} cannot start on this node until its files are back: {}", shown_,
+                            result.problem));
+        if (result.count > 0)
+            say("group-files-taken-back", Level::kNotice,
+                fmt::format("this node has its earlier files of {} again", shown_));
+        not_recovered_ = std::move(result.problem);
+        held_since_.reset();
+        look_at_ = kNever;
+        is_touched_ = true;
+        if (is_recovered_) {
+            record_ = std::move(result.record);
+            recovering_ = {};
+        } else {
+            recovering_.at = world_.clock.now() + kFirstPause;
+        }
+        const bool needs_reload =
+            trial_ && (trial_->needs_reload || (use().is_running && !trial_->was_running));
+        if (!is_recovered_ || !trial_) return end_trial();
+        // Peers must not take the digest of the files that are gone for that of this node.
+        look(false, [this, needs_reload] {
+            reload(needs_reload, [this](const Result<void>&) { end_trial(); });
+        });
+    });
+}
+
+void TreeKeeper::look(bool must_test, Step then) {
+    const MonoTime now = world_.clock.now();
+    const bool is_due = must_test || now >= test_at_;
+    looked_at_ = now;
+    look_at_ = kForever;
+    run({.kind = JobKind::kLook, .tested = is_due ? 0 : state_.digest},
+        [this, then = std::move(then)](TreeResult found) {
+            note(found);
+            found_ = std::move(found);
+            then();
+        });
+}
+
+void TreeKeeper::note(const TreeResult& found) {
+    const bool has_tested = found.test_failure.has_value();
+    const MonoTime now = world_.clock.now();
+    const bool is_wrong =
+        !found.problem.empty() || !found.test_failure.value_or(state_.test_failure).empty();
+    if (has_tested) test_at_ = now + (is_wrong ? kLookOften : kLookAtRest);
+    is_touched_ = look_at_ != kForever;
+    look_at_ = std::min(look_at_, is_wrong ? now + kLookOften : std::max(test_at_, now + 1s));
+    if (std::exchange(state_.digest, found.digest) != found.digest) {
+        changed_at_ = now;
+        state_.differences.clear();
+        comparing_ = agreeing_ = {};
+        if (!trial_) {
+            state_.not_copied.clear();
+            copying_ = {};
+        }
+        if (!loaded_) loaded_ = found.digest;
+    }
+    if (state_.unusable != found.problem && !found.problem.empty())
+        say("group-files-unusable", Level::kWarn,
+            fmt::format("the files of {} cannot be used: {}", shown_, found.problem));
+    state_.unusable = found.problem;
+    if (!has_tested || without_digits(*found.test_failure) == without_digits(state_.test_failure))
+        return;
+    state_.test_failure = *found.test_failure;
+    if (!state_.test_failure.empty())
+        say("group-files-test-fails", Level::kWarn,
+            fmt::format("the files of {} fail their test: {}", shown_, state_.test_failure));
+}
+
+void TreeKeeper::keep(TreeRecord record, Then then) {
+    run({.kind = JobKind::kKeep, .record = record},
+        [this, record, then = std::move(then)](const TreeResult& result) {
+            if (!result.problem.empty()) return then(failure(result.problem));
+            record_ = record;
+            state_.not_copied.clear();
+            agreeing_ = copying_ = {};
+            then({});
+        });
+}
+
+// S3: files that are equal count as agreed, however they came to be so. A new serial needs all
+// nodes, because it makes the others catch up.
+bool TreeKeeper::agree(MonoTime now) {
+    TreeVersion newest =
+        record_.agreed().digest == state_.digest ? record_.agreed() : TreeVersion{};
+    std::size_t equal = 1;
+    for (const ipc::PeerFiles& peer : world_.peers) {
+        const GroupFilesState* const there = settled_state(peer);
+        if (there == nullptr || there->digest != state_.digest) continue;
+        ++equal;
+        if (there->agreed.digest == state_.digest && there->agreed.serial > newest.serial)
+            newest = there->agreed;
+    }
+    if (equal == world_.nodes.size()) {
+        state_.not_copied.clear();
+        if (newest.serial == 0 || newest.serial < highest_serial())
+            newest = {highest_serial() + 1, state_.digest};
+    }
+    const bool is_news = newest.serial > record_.agreed().serial ||
+                         (newest.serial == record_.agreed().serial && newest != record_.agreed());
+    if (equal == 1 || !(is_news || record_.is_new) || now < agreeing_.at) return false;
+    agreeing_.attempt(now);
+    keep(agreeing(newest), [this](const Result<void>& kept) {
+        if (!kept) state_.not_copied = kept.error().text;
+        finish();
+    });
+    return true;
+}
+
+bool TreeKeeper::compare(MonoTime now) {
+    std::erase_if(state_.differences, [this](const TreeDifference& known) {
+        const GroupFilesReport* const report = world_.report_of(known.node);
+        const GroupFilesState* const there = report == nullptr ? nullptr : report->find(group());
+        return there == nullptr || there->digest != known.digest;
+    });
+    for (const ipc::PeerFiles& peer : world_.peers) {
+        const GroupFilesState* const there = settled_state(peer);
+        if (there == nullptr || there->digest == state_.digest) continue;
+        const auto known = std::ranges::find(state_.differences, peer.node, &TreeDifference::node);
+        if (known != state_.differences.end() && (known->count > 0 || now < comparing_.at))
+            continue;
+        const auto end = [this, node = peer.node, digest = there->digest](const TreeResult& found) {
+            const bool is_good = found.problem.empty() && found.digest == digest;
+            if (!is_good) comparing_.attempt(world_.clock.now());
+            std::erase_if(state_.differences, [&](const auto& one) { return one.node == node; });
+            state_.differences.push_back(
+                {node, digest, is_good ? found.count : 0, is_good ? found.path : found.problem});
+            finish();
+        };
+        ask(peer.node, true, [this, end](Result<Letter> answer) {
+            if (!answer) return end({.problem = answer.error().text});
+            run({.kind = JobKind::kCompare, .letter = std::move(*answer)}, end);
+        });
+        return true;
+    }
+    return false;
+}
+
+// ---- letters
+
+void TreeKeeper::ask(NodeId peer, bool is_to_compare, std::function<void(Result<Letter>)> then) {
+    const GroupFilesReport* const report = world_.report_of(peer);
+    const Letter letter{peer, config::files_key(group()), world_.host.random()};
+    const std::string reader = report != nullptr ? report->reader : "";
+    run({.kind = JobKind::kAsk, .letter = letter, .reader = reader, .is_to_compare = is_to_compare},
+        [this, letter, reader, then = std::move(then)](TreeResult made) {
+            if (!made.problem.empty()) return then(failure(made.problem));
+            question_ = Question{letter, reader, world_.clock.now(), then};
+            Letter question = letter;
+            question.sealed = std::move(made.letter);
+            world_.post.send(std::move(question));
+        });
+}
+
+void TreeKeeper::receive(Letter letter) {
+    if (!letter.is_answer) {
+        const NodeId from = letter.node;
+        questions_.insert_or_assign(from, std::move(letter));
+        return answer_next();
+    }
+    if (question_ && question_->letter.talk == letter.talk && question_->letter.node == letter.node)
+        std::exchange(question_, std::nullopt)->then(std::move(letter));
+}
+
+void TreeKeeper::answer_next() {
+    if (is_answering_ || questions_.empty()) return;
+    is_answering_ = true;
+    Letter question = std::move(questions_.extract(questions_.begin()).mapped());
+    const Letter head{question.node, question.about, question.talk, true};
+    const bool is_whole = is_recovered_ && !lines_.empty() && !(trial_ && trial_->is_staged);
+    world_.host.run(
+        complete({.kind = JobKind::kAnswer,
+                  .letter = std::move(question),
+                  .refusal = is_whole ? "" : "its files are being replaced; try again",
+                  .record = record_}),
+        [this, head](TreeResult made) {
+            is_answering_ = false;
+            Letter answer = head;
+            answer.sealed = std::move(made.letter);
+            if (!answer.sealed.empty())
+                world_.post.send(std::move(answer));
+            else
+                say("group-files-not-given", Level::kWarn,
+                    fmt::format("a question of {} for the files of {} was not "
+                                "answered: {}",
+                                world_.nodes.at(rank(head.node)), shown_, made.problem));
+            answer_next();
+        });
+}
+
+}  // namespace hb::master

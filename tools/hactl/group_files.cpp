@@ -1,0 +1,225 @@
+#include "tools/hactl/group_files.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <fstream>
+#include <iterator>
+#include <thread>
+#include <utility>
+
+#include "common/base/file_tree.hpp"
+#include "common/base/text.hpp"
+#include "common/config/files_lines.hpp"
+#include "common/config/load.hpp"
+#include "common/config/shown_names.hpp"
+#include "common/runtime/system_clock.hpp"
+#include "proto/codec.hpp"
+#include "tools/control/names.hpp"
+#include "tools/hactl/proposal.hpp"
+
+namespace hb::hactl {
+namespace {
+
+constexpr Duration kReportedWithin = 3s;
+constexpr Duration kComparedWithin = 40s;  // a look includes the test
+
+const GroupFilesReport& own_files(const ClusterStatus& status) {
+    return status.nodes.at(rank(status.self)).record.group_files;
+}
+
+// The status hides the secrets in a group's name.
+std::uint64_t key_of_group(const std::string& config_dir, const ClusterStatus& status,
+                           const GroupName& shown) {
+    if (!shown.contains("...")) return config::files_key(shown);
+    const config::Loaded loaded =
+        config::load_directory(config_dir, status.nodes.at(rank(status.self)).name, {});
+    return config::files_key(config::ShownNames(loaded.settings).real(shown));
+}
+
+// Returns the last status, also if it is not as wanted.
+std::optional<ClusterStatus> status_when(const std::string& run_dir, Duration patience,
+                                         bool (*is_wanted)(const ClusterStatus&)) {
+    for (const MonoTime end = runtime::now() + patience;; std::this_thread::sleep_for(20ms)) {
+        std::optional<ClusterStatus> status = control::present_status(run_dir);
+        if ((status && is_wanted(*status)) || runtime::now() >= end) return status;
+    }
+}
+
+// A line that has just been applied shows in the reports a moment later.
+bool all_have_reported(const ClusterStatus& status) {
+    return std::ranges::all_of(status.nodes, [&](const NodeSummary& node) {
+        return !node.in_view || !keeps_group_files(node.release) ||
+               node.record.group_files.groups.size() == own_files(status).groups.size();
+    });
+}
+
+bool all_are_compared(const ClusterStatus& status) {
+    for (const GroupFilesState& own : own_files(status).groups)
+        for (std::size_t r = 0; r < status.nodes.size(); ++r) {
+            const GroupFilesState* const there = status.nodes[r].record.group_files.find(own.group);
+            if (there == nullptr) continue;
+            if (there->is_busy || there->is_on_trial) return false;
+            const auto is_present = [&](const TreeDifference& found) {
+                return found.node == node_id(r) && found.digest == there->digest;
+            };
+            if (own.digest != there->digest && own.digest != 0 && there->digest != 0 &&
+                std::ranges::none_of(own.differences, is_present))
+                return false;
+        }
+    return true;
+}
+
+std::string described(const TreeEntry& entry) {
+    using enum TreeEntry::Kind;
+    std::string text = entry.kind == kLink
+                           ? "a link to " + plain_text(entry.mark, entry.mark.size())
+                           : fmt::format("a {} with the mode {:04o}",
+                                         entry.kind == kFile ? "file" : "directory", entry.mode);
+    if (!entry.owner.empty() || !entry.group.empty())
+        text += fmt::format(" of {}:{}", entry.owner, entry.group);
+    return text;
+}
+
+PathDifference difference_in(const TreeStep& step, const std::string& here,
+                             const std::string& there) {
+    PathDifference found{there, plain_text(step.path(), limits::kTreePathBytes), {}};
+    if (!step.before || !step.after) {
+        found.summary = fmt::format("exists only on {}, as {}", step.before ? here : there,
+                                    described(step.before ? *step.before : *step.after));
+        return found;
+    }
+    const TreeEntry& ours = *step.before;
+    const TreeEntry& theirs = *step.after;
+    std::vector<std::string> parts;
+    if (described(ours) != described(theirs))
+        parts.push_back(fmt::format("is {} on {}, and {} on {}", described(ours), here,
+                                    described(theirs), there));
+    if (ours.kind == TreeEntry::Kind::kFile && theirs.kind == ours.kind &&
+        ours.mark != theirs.mark) {
+        if (ours.content && theirs.content)
+            found.texts = {*ours.content, *theirs.content};
+        else
+            parts.push_back(fmt::format(
+                "has another content on {}, which is not shown because it is {}", there,
+                ours.is_private || theirs.is_private ? "private" : "a key, binary or too long"));
+    }
+    found.summary = fmt::format("{}", fmt::join(parts, "; it "));
+    return found;
+}
+
+Result<TreeChange> comparison_with(const DiffOptions& options, const ClusterStatus& status,
+                                   const GroupFilesState& own, NodeId peer) {
+    const GroupFilesState* const there =
+        status.nodes.at(rank(peer)).record.group_files.find(own.group);
+    if (there == nullptr) return failure("that node has no files line for the group");
+    for (const GroupFilesState* state : {&own, there})
+        if (state->digest == 0)
+            return failure(state->unusable.empty() ? "they have not been read yet"
+                                                   : state->unusable);
+    if (own.digest == there->digest) return TreeChange{};
+    const auto known = std::ranges::find(own.differences, peer, &TreeDifference::node);
+    if (known != own.differences.end() && known->count == 0)
+        return failure("they differ, but " + known->text);
+    std::ifstream file(config::comparison_path(
+        options.run_dir, key_of_group(options.config_dir, status, own.group), peer));
+    auto change = proto::decode<TreeChange>(std::string(std::istreambuf_iterator<char>(file), {}));
+    if (!change || change->from != own.digest || change->to.digest != there->digest)
+        return failure("they differ, and are still changing; try again");
+    return change;
+}
+
+std::string shown_name(const ClusterStatus& status, const GroupName& group) {
+    const auto summary = std::ranges::find(status.groups, group, &GroupSummary::name);
+    return summary == status.groups.end() ? group : summary->shown();
+}
+
+control::Outcome<ReloadOutcome> send_files(const ApplyOptions& options, const ClusterStatus& status,
+                                           const GroupName& group) {
+    using enum config::GroupOffer::Urge;
+    auto client = control::Client::connect(options.run_dir);
+    if (!client) return std::unexpected(client.error());
+    config::FileSet proposal;
+    proposal.group = {.key = key_of_group(options.config_dir, status, group),
+                      .urge = options.group.empty() ? kAmongAll
+                              : options.force       ? kForced
+                                                    : kAsked,
+                      .is_dry_run = options.dry_run};
+    return apply_proposal(*client, options.run_dir, proposal, options.dry_run, {});
+}
+
+}  // namespace
+
+std::string why_no_files_lines(const config::Settings& settings, const ClusterStatus& status) {
+    for (const NodeSummary& node : status.nodes)
+        if (!settings.files.empty() && !keeps_group_files(node.release))
+            return fmt::format(
+                "{} runs ha-suite {}, which does not know the files line at {}. Upgrade and "
+                "restart ha-suite on that node first, or remove the line",
+                node.name, node.release.version, to_string(settings.files.front().position));
+    return {};
+}
+
+control::Outcome<ReloadOutcome> apply_group_files(const ApplyOptions& options,
+                                                  ReloadOutcome outcome) {
+    const auto status = status_when(options.run_dir, kReportedWithin, all_have_reported);
+    if (!status)
+        return std::unexpected(control::Trouble{ExitCode::kLost, "ha-suite does not answer"});
+    std::vector<GroupName> groups;
+    for (const GroupFilesState& state : own_files(*status).groups)
+        groups.push_back(state.group);
+    if (!options.group.empty()) {
+        const auto named = control::find_group(*status, options.group);
+        if (!named) return ReloadOutcome{.text = named.error()};
+        if (std::ranges::count(groups, (*named)->name) == 0)
+            return ReloadOutcome{
+                .text =
+                    fmt::format("no files line for {} is in effect; 'hactl check' may suggest one",
+                                options.group)};
+        groups = {(*named)->name};
+    } else if (!groups.empty() && ::geteuid() != 0) {
+        outcome.text += "; the files of groups were not sent, because only root may send them";
+        return outcome;
+    }
+    for (const GroupName& group : groups) {
+        const auto sent = send_files(options, *status, group);
+        if (!sent) return sent;
+        outcome.ok = outcome.ok && sent->ok;
+        outcome.findings.insert(outcome.findings.end(), sent->findings.begin(),
+                                sent->findings.end());
+        outcome.text += fmt::format("{}the files of {}{} {}", outcome.text.empty() ? "" : "; ",
+                                    shown_name(*status, group),
+                                    !sent->ok         ? " were not applied:"
+                                    : options.dry_run ? ":"
+                                                      : " are",
+                                    sent->text);
+    }
+    return outcome;
+}
+
+GroupDifferences compare_group_files(const DiffOptions& options) {
+    GroupDifferences all;
+    const auto status = status_when(options.run_dir, kComparedWithin, all_are_compared);
+    if (!status) return all;
+    const std::string& here = status->nodes.at(rank(status->self)).name;
+    for (const GroupFilesState& own : own_files(*status).groups)
+        for (std::size_t r = 0; r < status->nodes.size(); ++r) {
+            const NodeSummary& peer = status->nodes[r];
+            if (node_id(r) == status->self || !peer.in_view) continue;
+            const Result<TreeChange> change = comparison_with(options, *status, own, node_id(r));
+            if (!change) {
+                all.failures.emplace_back(
+                    peer.name,
+                    fmt::format("{}: {}", shown_name(*status, own.group), change.error().text));
+                continue;
+            }
+            for (const TreeStep& step : change->steps)
+                all.paths.push_back(difference_in(step, here, peer.name));
+        }
+    std::ranges::stable_sort(all.paths, {}, &PathDifference::path);
+    return all;
+}
+
+}  // namespace hb::hactl

@@ -1,0 +1,40 @@
+// hactl's part in the files of groups: `hactl apply` sends them, and `hactl diff` shows where they
+// differ (docs/files.md).
+#pragma once
+
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "common/config/settings.hpp"
+#include "daemons/control/client.hpp"
+#include "tools/hactl/commands.hpp"
+#include "tools/hactl/files.hpp"
+
+namespace hb::hactl {
+
+// Returns the empty text if every node that is heard knows the `files` lines of these settings.
+[[nodiscard]] std::string why_no_files_lines(const config::Settings& settings,
+                                             const ClusterStatus& status);
+
+// Sends the files of `options.group`, or of each group in turn, and adds what happened to
+// `outcome`.
+[[nodiscard]] control::Outcome<ReloadOutcome> apply_group_files(const ApplyOptions& options,
+                                                                ReloadOutcome outcome);
+
+struct PathDifference {
+    std::string node;
+    std::string path;
+    std::string summary;  // empty if only the texts differ
+    // The two contents, if they differ and both may be shown.
+    std::optional<std::pair<std::string, std::string>> texts = {};
+};
+struct GroupDifferences {
+    std::vector<PathDifference> paths;
+    std::vector<std::pair<std::string, std::string>> failures;  // a node, and why
+};
+// It waits a moment for comparisons that hb-master has not finished yet.
+[[nodiscard]] GroupDifferences compare_group_files(const DiffOptions& options);
+
+}  // namespace hb::hactl

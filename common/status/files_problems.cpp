@@ -60,7 +60,7 @@ class FilesSearch {
     }
 
     void lacks_line(const NodeSummary& node) {
-        add("files-unchecked",
+        add("group-files-unchecked",
             fmt::format("{} does not compare or test the files of {}", node.name, shown_),
             keeps_group_files(node.release)
                 ? "run 'hactl diff', and give all nodes the same files lines in ha.cf"
@@ -71,17 +71,17 @@ class FilesSearch {
 
     void look_at(const Side& side) {
         if (!side.state.unusable.empty())
-            return add("files-unusable",
+            return add("group-files-unusable",
                        fmt::format("{} cannot use the files of {}: {}", side.name, shown_,
                                    side.state.unusable),
                        fmt::format("repair the cause on {}", side.name), {}, {});
         if (side.state.digest == 0)
-            return add("files-unchecked",
+            return add("group-files-unchecked",
                        fmt::format("{} has not read the files of {} yet", side.name, shown_),
                        fmt::format("run 'journalctl -u ha-suite' on {}", side.name), kLongCall,
                        checking(side.name));
         if (!side.state.test_failure.empty() && !side.state.is_on_trial)
-            add("files-test-fails",
+            add("group-files-test-fails",
                 fmt::format("{} would fail to start on {}, because the test of its files fails: {}",
                             shown_, side.name, side.state.test_failure),
                 fmt::format(
@@ -111,7 +111,7 @@ class FilesSearch {
                 text += fmt::format(". {} reports: {}", side->name, side->state.not_copied);
                 grace = {};
             }
-        add("files-differ", std::move(text), remedy_for(first, second), grace, progress);
+        add("group-files-differ", std::move(text), remedy_for(first, second), grace, progress);
     }
 
     [[nodiscard]] std::string remedy_for(const Side& first, const Side& second) const {

@@ -54,6 +54,7 @@ enum class Role : std::uint8_t {
     kDriver,
     kFinish,
     kSelfTest,
+    kGroupFiles,
 };
 
 enum class RunsAs : std::uint8_t {
@@ -125,6 +126,7 @@ inline constexpr auto kProgramTable = [] {
         {Role::kFinish, "hb-finish", kRoot, kAll, false, kOpen, kAdmin},
         {Role::kSelfTest, "hb-selftest", kRoot, capabilities({CAP_DAC_OVERRIDE}), true, kOpen,
          kAdmin},
+        {Role::kGroupFiles, "hb-files", kRoot, kAll, false, kOpen, kAdmin},
     });
 }();
 

@@ -72,6 +72,7 @@ lab_stories = {
   'flood': {'file': 'flood_test.cpp', 'cases': 'Flood.*'},
   'forged frames': {'file': 'forged_frames_test.cpp', 'cases': 'ForgedFrames.*', 'timeout': 300, 'parts': 2},
   'freeze': {'file': 'freeze_test.cpp', 'cases': 'Freeze.*'},
+  'group files': {'file': 'group_files_test.cpp', 'cases': 'FilesOfGroup.*', 'timeout': 600, 'parts': 2},
   'hactl net': {'file': 'hactl_net_test.cpp', 'cases': 'HactlNet.*'},
   'hooks': {'file': 'hooks_test.cpp', 'cases': 'Hooks.*'},
   'health proxy': {'file': 'health_proxy_test.cpp', 'cases': 'HealthProxy.*'},

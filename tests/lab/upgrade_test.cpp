@@ -180,6 +180,22 @@ TEST_F(BesideRelease, a_change_of_all_nodes_waits_for_the_upgrade) {
     nothing_moved();
 }
 
+TEST_F(BesideRelease, the_files_of_a_group_wait_for_the_upgrade) {
+    run_with_release(kFirstReleaseWithData, {2},
+                     {.groups = {{.resources = "web = 10.77.0.100/24/eth0"}}});
+    in_node(1, "echo x >/etc/web; echo 'files web /etc/web' >>/etc/ha.d/ha.cf");
+    EXPECT_THAT(hactl(1, {"apply"}, 3), HasSubstr("node2 runs ha-suite 0.2.0"));
+    // A line on this node alone is tested here, and hinders nothing else.
+    hactl(1, {"reload"});
+    EXPECT_THAT(hactl(1, {"apply", "--files", "web"}, 3), HasSubstr("node2"));
+    hactl(1, {"move", "web", "node2"});
+    hactl(1, {"move", "web", "node1"});
+    upgrade(2);
+    hactl(1, {"apply", "ha.cf"});
+    hactl(1, {"apply", "--files", "web", "--force"});
+    EXPECT_EQ(node(2).read_file("/etc/web"), "x\n");
+}
+
 TEST_F(BesideRelease, either_node_applies_a_setting_and_a_new_address) {
     run_with_release(kFirstReleaseWithData, {2},
                      {.groups = {{.resources = "web = 10.77.0.50/24/eth0 10.77.0.100/24/eth0"}}});

@@ -141,7 +141,7 @@ runtime_tests = files(
   'common/runtime/privileges_test.cpp', 'common/runtime/resolver_test.cpp',
   'common/runtime/socket_address_test.cpp', 'daemons/hb-comm/own_echo_filter_test.cpp',
   'daemons/hb-comm/connected_sender_test.cpp',
-  'daemons/hb-master/master_run_test.cpp',
+  'daemons/hb-master/master_run_test.cpp', 'daemons/hb-master/tree_switch_test.cpp',
   'daemons/hb-resource/unit_agent_test.cpp', 'tools/control/private_line_test.cpp',
   'daemons/hb-witness/witness_store_test.cpp', '../lab/scenario_needs_test.cpp',
 )
@@ -154,7 +154,9 @@ runtime_test = executable('runtime_test',
              '-DLAB_SOURCE_ROOT="@0@"'.format(meson.project_source_root())],
   dependencies: [lab_dep, gtest_main_dep, gmock_dep],
 )
-test('runtime', runtime_test, args: '--gtest_filter=-MasterRun.*', suite: 'runtime', protocol: 'gtest')
+test('runtime', runtime_test, args: '--gtest_filter=-MasterRun.*:TreeOnDisk.*', suite: 'runtime', protocol: 'gtest')
+test('trees-on-disk', runtime_test, args: '--gtest_filter=TreeOnDisk.*', suite: 'runtime', protocol: 'gtest',
+  timeout: 600)
 # The real hb-master with daemons that do nothing; root.
 test('hb-master-run', runtime_test, args: '--gtest_filter=MasterRun.*', suite: 'runtime', protocol: 'gtest',
   depends: [hb_master, dummy_daemon], timeout: 180)

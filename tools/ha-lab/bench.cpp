@@ -271,6 +271,7 @@ BenchTable measure_all(const BenchOptions& options, const std::string& programs)
     measure_many_addresses(table);
     measure_many_nodes(table);
     measure_witness(table);
+    measure_files(table);
     measure_health(table);
     measure_rest(table);
     measure_percentiles(table);

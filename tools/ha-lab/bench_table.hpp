@@ -126,6 +126,8 @@ class BenchTable {
 void measure_many_addresses(BenchTable& table);
 // bench_rest.cpp: a standby node with nothing to do.
 void measure_rest(BenchTable& table);
+// bench_files.cpp: a changed file of a group, beside rsync.
+void measure_files(BenchTable& table);
 // bench_health.cpp: a service that dies where the address is.
 void measure_health(BenchTable& table);
 // bench_many_nodes.cpp: one failure among sixteen nodes.

@@ -1,0 +1,270 @@
+// The files of a group: compared, tested and copied by the real programs.
+#include <fmt/format.h>
+
+#include "tests/lab/cluster_test.hpp"
+
+namespace hb::lab {
+namespace {
+
+class FilesOfGroup : public ClusterTest {
+  protected:
+    static constexpr const char* kSite = "/etc/web/site";
+
+    // The service notes in /run/loaded what it has read. The word "broken" fails the test
+    // everywhere, and so does the name of a node on that node.
+    void prepare_web(const std::string& options = "", ClusterConfig config = {}) {
+        config.auto_failback = "off";
+        config.groups = {{.resources = "web = 10.77.0.100/24/eth0 web"}};
+        config.more.push_back(
+            "files web /etc/web /etc/certs except=local test='! grep -x -e broken -e $(uname -n) "
+            "/etc/web/site' reload='test ! -e /run/no-reload && cp /etc/web/site /run/loaded' " +
+            options);
+        prepare_cluster(config);
+        cluster().write_script("/etc/ha.d/resource.d/web", R"(#!/bin/sh
+case $1 in
+start) cp /etc/web/site /run/loaded ;;
+stop) rm -f /run/loaded ;;
+status) test -e /run/loaded && echo running || echo stopped ;;
+esac
+)");
+        for (unsigned n = 1; n <= config.nodes; ++n)
+            sh(n, fmt::format("mkdir /etc/web; cd /etc/web; echo one >site; echo {} >local", n));
+    }
+    void run_web(const std::string& options = "", ClusterConfig config = {}) {
+        prepare_web(options, std::move(config));
+        start_cluster();
+        wait_agreed();
+    }
+    std::string sh(unsigned n, const std::string& commands) {
+        const CommandResult result = node(n).run({"sh", "-ec", commands});
+        EXPECT_EQ(result.exit_code, 0) << commands << ": " << result.out << result.err;
+        return result.out;
+    }
+    void wait_agreed() {
+        for (unsigned n = 1; n <= lab().size(); ++n)
+            cluster().wait("the node has a record", [&] {
+                return node(n)
+                           .run({"sh", "-c", "ls /var/lib/ha-suite/group-files/*/record"})
+                           .exit_code == 0;
+            });
+        wait_well();
+    }
+    void wait_well() {
+        cluster().wait("all is well",
+                       [&] { return cluster().hactl(1, {"status"}).out.starts_with("All well"); });
+    }
+    void wait_file(unsigned n, const std::string& path, const std::string& text) {
+        cluster().wait(path + " is " + text,
+                       [&] { return node(n).has_file(path) && node(n).read_file(path) == text; });
+    }
+    std::string listing(unsigned n) {
+        return sh(n,
+                  "find /etc/web /etc/certs ! -name local -printf '%p %y %m %u:%g %l\\n' | sort; "
+                  "cat /etc/certs/live/*");
+    }
+};
+
+TEST_F(FilesOfGroup, a_certificate_reaches_the_standby_with_its_links_modes_and_owners) {
+    run_web();
+    sh(1, R"(echo two >/etc/web/site; mkdir -p /etc/certs/live /etc/certs/archive; cd /etc/certs
+        echo secret-1 >archive/key1; chgrp daemon archive/key1; chmod 640 archive/key1
+        chmod 700 archive; ln -s ../archive/key1 live/key)");
+    cluster().wait("the status names a file", [&] {
+        return cluster().hactl(2, {"status"}).out.contains("/etc/certs/archive/key1");
+    });
+    hactl(1, {"apply", "--dry-run"});
+    wait_file(2, kSite, "one\n");
+    EXPECT_EQ(node(1).read_file("/run/loaded"), "one\n");
+    hactl(1, {"apply"});
+    EXPECT_EQ(listing(2), listing(1));
+    EXPECT_EQ(node(1).read_file("/run/loaded"), "two\n");
+    EXPECT_EQ(sh(2, "cat /etc/web/local /var/lib/ha-suite/replaced-files/*/etc/web/site"),
+              "2\none\n");
+    hactl(1, {"diff"});
+
+    sh(1, "echo three >/etc/web/site; echo secret-2 >/etc/certs/archive/key1");
+    cluster().wait("hactl diff sees it",
+                   [&] { return cluster().hactl(2, {"diff"}).exit_code == 7; });
+    const std::string shown = hactl(2, {"diff"}, 7);
+    EXPECT_THAT(shown, HasSubstr("+three"));
+    EXPECT_THAT(shown, HasSubstr("/etc/certs/archive/key1"));
+    EXPECT_THAT(shown, Not(HasSubstr("secret-")));
+    EXPECT_NE(node(1)
+                  .run({"setpriv", "--reuid=hacluster", "--regid=haclient", "--clear-groups",
+                        "/media/bin/hactl", "apply", "--files", "web"})
+                  .exit_code,
+              0);
+    hactl(1, {"apply", "--files", "web"});
+    nothing_moved();
+    node(1).power_off();
+    wait_file(2, "/run/loaded", "three\n");
+    EXPECT_EQ(node(2).read_file("/etc/certs/live/key"), "secret-2\n");
+}
+
+TEST_F(FilesOfGroup, a_failing_test_or_reload_gives_the_receivers_their_old_files_back) {
+    run_web("", {.nodes = 3, .keepalive = "200ms"});
+    for (const char* text : {"broken", "node3"}) {
+        sh(1, fmt::format("echo {} >/etc/web/site; touch /etc/web/new", text));
+        EXPECT_NE(cluster().hactl(1, {"apply"}).exit_code, 0);
+        for (const unsigned n : {2U, 3U}) {
+            wait_file(n, kSite, "one\n");
+            cluster().wait("the new file is gone",
+                           [&] { return !node(n).has_file("/etc/web/new"); });
+        }
+        EXPECT_EQ(node(1).read_file("/run/loaded"), "one\n");
+    }
+    // A renewed certificate does not wait for a standby.
+    EXPECT_NE(cluster().hactl(1, {"apply", "--files", "web"}).exit_code, 0);
+    EXPECT_EQ(node(1).read_file("/run/loaded"), "node3\n");
+
+    sh(1, "echo two >/etc/web/site; touch /run/no-reload");
+    EXPECT_NE(cluster().hactl(1, {"apply"}).exit_code, 0);
+    wait_file(2, kSite, "one\n");
+    sh(1, "rm /run/no-reload");
+    hactl(1, {"apply"});
+    // An edit on a standby reaches the owner, which reloads.
+    sh(3, "echo three >/etc/web/site");
+    hactl(3, {"apply"});
+    EXPECT_EQ(node(1).read_file("/run/loaded"), "three\n");
+    wait_well();
+    nothing_moved();
+}
+
+TEST_F(FilesOfGroup, a_failing_test_refuses_a_planned_move_but_stops_nothing) {
+    run_web();
+    for (const unsigned n : {2U, 1U}) {
+        sh(n, "echo broken >/etc/web/site");
+        says(n, "fail their test");
+        wait_problem(1, "group-files-test-fails");
+        hactl(1, {"move", "web", "node2"}, 3);
+        hactl(1, {"standby"}, 3);
+    }
+    nothing_moved();
+    sh(2, "echo one >/etc/web/site");
+    cluster().wait("the move is accepted",
+                   [&] { return cluster().hactl(1, {"move", "web", "node2"}).exit_code == 0; });
+}
+
+TEST_F(FilesOfGroup, changes_on_both_sides_and_an_emptied_tree_need_force) {
+    run_web();
+    sh(1, "echo of-1 >/etc/web/site");
+    sh(2, "echo of-2 >/etc/web/other");
+    for (const unsigned n : {1U, 2U})
+        EXPECT_NE(cluster().hactl(n, {"apply", "--force"}).exit_code, 0);
+    EXPECT_EQ(sh(2, "cat /etc/web/site /etc/web/other"), "one\nof-2\n");
+    hactl(1, {"apply", "--files", "web", "--force"});
+    EXPECT_EQ(sh(2, "cat /etc/web/site /var/lib/ha-suite/replaced-files/*/etc/web/other"),
+              "of-1\nof-2\n");
+
+    sh(2, "rm /etc/web/site");
+    EXPECT_NE(cluster().hactl(2, {"apply", "--files", "web"}).exit_code, 0);
+    EXPECT_EQ(node(1).read_file(kSite), "of-1\n");
+}
+
+TEST_F(FilesOfGroup, the_owner_sends_by_itself_and_a_node_that_was_away_catches_up) {
+    run_web("auto=on");
+    sh(1, "echo two >/etc/web/site");
+    wait_file(2, kSite, "two\n");
+    EXPECT_EQ(node(1).read_file("/run/loaded"), "two\n");
+    wait_well();
+    node(2).power_off();
+    cluster().wait("node2 is dead", [&] { return cluster().node_status(1, 2) == "dead"; });
+    for (const char* text : {"three", "four"}) {
+        sh(1, fmt::format("echo {} >/etc/web/site", text));
+        hactl(1, {"apply", "--files", "web"});
+    }
+    cluster().boot(2);
+    wait_file(2, kSite, "four\n");
+    wait_well();
+    sh(2, "echo five >/etc/web/site");
+    hactl(2, {"apply"});
+    sh(1, "rm /etc/web/site");
+    wait_problem(2, "group-files-differ");
+    EXPECT_EQ(node(2).read_file(kSite), "five\n");
+    nothing_moved();
+}
+
+// The test of the new files waits, so the fault strikes in the middle of the transaction.
+TEST_F(FilesOfGroup, a_fault_during_an_apply_leaves_a_whole_set_and_delays_no_failover) {
+    ClusterConfig config;
+    config.more = {
+        "files web /etc/slow test='test ! -e /run/slow -o ! -e /etc/slow || { touch "
+        "/run/waits; while [ -e /run/slow ]; do sleep 0.1; done; }'"};
+    run_web("", config);
+    sh(1, "echo two >/etc/web/site; echo x >/etc/slow");
+    const auto begin_apply = [this] {
+        sh(2, "rm -f /run/waits; touch /run/slow");
+        const auto apply = node(1).spawn({"/media/bin/hactl", "apply", "--files", "web"}, "hactl");
+        cluster().wait("node2 tests", [&] { return node(2).has_file("/run/waits"); });
+        return apply;
+    };
+    const auto apply = begin_apply();
+    node(2).power_off();
+    ASSERT_TRUE(node(1).wait_exit(*apply, Cluster::kGenerous));
+    cluster().boot(2);
+    says(2, "has its earlier files of web again");
+    wait_file(2, kSite, "two\n");
+    wait_well();
+
+    sh(1, "echo three >/etc/web/site");
+    begin_apply();
+    node(1).power_off();
+    wait_file(2, "/run/loaded", "three\n");
+    sh(2, "rm /run/slow");
+    wait_file(2, kSite, "two\n");
+    wait_file(2, "/run/loaded", "two\n");
+}
+
+TEST_F(FilesOfGroup, the_largest_tree_travels_and_no_heartbeat_is_missed) {
+    run_web();
+    sh(1, "mkdir /etc/certs; cd /etc/certs; head -c 33000000 /dev/urandom | split -a 4 -n 4999");
+    node(2).lose_packets(Cable::kHeartbeat, or_a_sample(1, 0));
+    hactl(1, {"apply"});
+    EXPECT_EQ(sh(2, "cat /etc/certs/* | cksum"), sh(1, "cat /etc/certs/* | cksum"));
+    unsaid({"is dead"});
+    sh(1, "touch /etc/web/one-too-many");
+    EXPECT_THAT(hactl(1, {"apply"}, 3), HasSubstr("5000"));
+    wait_problem(2, "group-files-unusable");
+    nothing_moved();
+}
+
+TEST_F(FilesOfGroup, a_node_with_accept_files_off_is_compared_but_not_written) {
+    prepare_web();
+    sh(2, "echo 'accept_files off' >>/etc/ha.d/ha.cf");
+    start_cluster();
+    wait_agreed();
+    sh(1, "echo two >/etc/web/site");
+    EXPECT_NE(cluster().hactl(1, {"apply", "--files", "web", "--force"}).exit_code, 0);
+    EXPECT_EQ(node(2).read_file(kSite), "one\n");
+    sh(2, "echo two >/etc/web/site");
+    hactl(1, {"apply", "--files", "web"});
+    wait_well();
+}
+
+TEST_F(FilesOfGroup, nothing_travels_under_an_insecure_key) {
+    run_web("auto=on", {.authkeys = "auth 1\n1 crc\n"});
+    sh(1, "echo two >/etc/web/site");
+    EXPECT_NE(cluster().hactl(1, {"apply", "--files", "web", "--force"}).exit_code, 0);
+    cluster().wait("the status sees the difference",
+                   [&] { return !cluster().hactl(2, {"status"}).out.starts_with("All well"); });
+    EXPECT_EQ(node(2).read_file(kSite), "one\n");
+}
+
+TEST_F(FilesOfGroup, the_files_of_another_user_are_written_and_tested_as_that_user) {
+    ClusterConfig config;
+    config.more = {"files web /etc/theirs user=daemon test='test $(id -un) = daemon'"};
+    prepare_web("", config);
+    for (const unsigned n : {1U, 2U})
+        sh(n, "install -d -o daemon /etc/theirs");
+    start_cluster();
+    wait_agreed();
+    sh(1, "echo x >/etc/theirs/of-root; ln -s /etc/ha.d/authkeys /etc/theirs/link");
+    hactl(1, {"apply"});
+    EXPECT_EQ(sh(2, "stat -c '%U %F' /etc/theirs/*"),
+              "daemon symbolic link\ndaemon regular file\n");
+    sh(2, "chown daemon /etc/web");
+    wait_problem(1, "group-files-unusable");
+}
+
+}  // namespace
+}  // namespace hb::lab

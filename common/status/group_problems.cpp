@@ -21,7 +21,10 @@ class GroupSearch {
         for (const GroupTroubleOn& trouble : group_.troubles)
             look_at(trouble);
         for (const ObstacleOn& obstacle : group_.obstacles)
-            look_at_host(obstacle);
+            if (obstacle.kind == Obstacle::kNoUnit)
+                lacks_unit(obstacle);
+            else
+                look_at_host(obstacle);
         if (group_.maintenance || !runs_or_will()) return;
         if (group_.state == GroupState::kRunning) look_at_service();
         for (std::size_t r = 0; r < status_.nodes.size(); ++r)
@@ -325,6 +328,14 @@ class GroupSearch {
         }
     }
 
+    void lacks_unit(const ObstacleOn& obstacle) {
+        const std::string& node = name(obstacle.node);
+        warn("unit-missing",
+             fmt::format("{} would fail to start on {}, because {}", shown_, node, obstacle.detail),
+             fmt::format("repair the unit or script on {}. ha-suite notices the repair by itself",
+                         node));
+    }
+
     // All groups of a node report these, and the node gets one finding of each kind.
     void look_at_host(const ObstacleOn& obstacle) {
         const std::string& node = name(obstacle.node);
@@ -361,6 +372,7 @@ class GroupSearch {
             return fmt::format("{0} cannot take over {1}, because {0} {2}", there, shown_,
                                to_string(obstacle));
         };
+        if (found.has(kNoUnit)) return;  // that has been noted as `unit-missing`
         if (found.has(kStartFailed) || found.has(kFailedBefore))
             return could_not_start(node, found.has(kStartFailed));
         if (found.has(kIll))

@@ -147,6 +147,9 @@ class GroupAgents {
     [[nodiscard]] const std::string& identity_of(const GroupName& group,
                                                  std::size_t resource) const;
     [[nodiscard]] bool is_released(const GroupName& group) const;
+    [[nodiscard]] bool is_stopped(const GroupName& group) const {
+        return groups_.at(group).runner->is_stopped();
+    }
 
     runtime::Clock& clock_;
     Callbacks callbacks_;

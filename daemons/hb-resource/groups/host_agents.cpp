@@ -18,11 +18,14 @@ namespace {
 
 // After a change of links or routes: they come in bursts.
 constexpr Duration kPlacesPause = 50ms;
+// Nothing tells when a missing script comes back.
+constexpr Duration kFaultsPause = 2s;
 // In this time systemd gets the order to stop, so that it does not restart what is killed.
 constexpr Duration kBeforeKill = 250ms;
 
 GroupPlaces places_of(const GroupName& name,
-                      const std::vector<std::shared_ptr<ResourceKind>>& resources) {
+                      const std::vector<std::shared_ptr<ResourceKind>>& resources,
+                      bool is_stopped) {
     GroupPlaces result{.group = name};
     for (const auto& resource : resources) {
         if (const auto evidence = resource->evidence()) {
@@ -31,7 +34,10 @@ GroupPlaces places_of(const GroupName& name,
             if (!evidence->has_neighbours)
                 result.without_neighbours.insert(evidence->place.interface);
         }
-        if (!result.problem.empty()) continue;
+        const std::string fault = resource->agent_fault();
+        if (result.no_unit.empty()) result.no_unit = fault;
+        // A problem would move the group, but a service that runs does not need to be started.
+        if (!result.problem.empty() || (!fault.empty() && !is_stopped)) continue;
         if (const auto fit = resource->fitness(); !fit) result.problem = fit.error().text;
     }
     return result;
@@ -55,6 +61,7 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
              .on_change = [this](const HostChange& change) noexcept { notice(change); }}),
       ping_ways_(settings.pings),
       places_timer_(loop, [this]() noexcept { look_at_places(); }),
+      faults_timer_(loop, [this]() noexcept { tell_places(); }),
       bgp_(loop, std::move(callbacks_.on_bgp)),
       kill_timer_(loop, [this]() noexcept { go_on_killing(); }) {
     bgp_.configure(settings);
@@ -231,6 +238,8 @@ Result<void> HostAgents::watch_host() {
 }
 
 void HostAgents::notice(const HostChange& change) noexcept {
+    if (change.kind == HostChange::Kind::kAgentFault)
+        return faults_timer_.arm(std::min(faults_timer_.armed(), runtime::now() + kPlacesPause));
     for (const auto& [name, group] : groups_) {
         if (!change.group.empty() && change.group != name) continue;
         for (std::size_t i = 0; i < group.resources.size(); i++)
@@ -260,9 +269,20 @@ void HostAgents::look_at_places() noexcept {
     if (!host_.knows_kernel()) return;
     notice({HostChange::Kind::kKernelTable});
     look_at_routes();
+    tell_places();
+    // Ways last: with them nodes are compared (T4).
+    look_at_carrier();
+    if (ping_ways_.look(host_.addresses().kernel()) && callbacks_.on_ping_places)
+        callbacks_.on_ping_places(ping_ways_.places());
+}
+
+void HostAgents::tell_places() {
+    faults_timer_.disarm();
+    if (!host_.knows_kernel()) return;
     for (auto& [name, group] : groups_) {
         if (is_released(name)) continue;
-        const GroupPlaces places = places_of(name, group.resources);
+        const GroupPlaces places = places_of(name, group.resources, is_stopped(name));
+        if (!places.no_unit.empty()) faults_timer_.arm(runtime::now() + kFaultsPause);
         if (places == group.told_places) continue;
         group.told_places = places;
         if (places.problem.empty()) group.lives_on.clear();
@@ -270,10 +290,6 @@ void HostAgents::look_at_places() noexcept {
             group.lives_on.insert(place.interface);
         callbacks_.on_places(places);
     }
-    // Ways last: with them nodes are compared (T4).
-    look_at_carrier();
-    if (ping_ways_.look(host_.addresses().kernel()) && callbacks_.on_ping_places)
-        callbacks_.on_ping_places(ping_ways_.places());
 }
 
 void HostAgents::look_at_carrier() {

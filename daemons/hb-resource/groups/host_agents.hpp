@@ -83,6 +83,7 @@ class HostAgents final : public GroupAgents {
     void follow(ResourceKind::Concern concern, const GroupName& group, std::size_t resource);
     void kernel_changed() noexcept;
     void look_at_places() noexcept;
+    void tell_places();
     void look_at_carrier();
     void look_at_routes();
 
@@ -93,6 +94,7 @@ class HostAgents final : public GroupAgents {
     std::uint64_t links_seen_ = 0;      // for that
     PingWays ping_ways_;
     runtime::Timer places_timer_;
+    runtime::Timer faults_timer_;  // runs only while the agent of a resource has a fault
     BgpWatch bgp_;
     std::optional<HostTests> tests_;
     std::optional<std::uint32_t> default_routes_;  // as told

@@ -90,6 +90,9 @@ void read_state_and_job(sd_bus_message* message, UnitFacts& facts) {
         if (std::strcmp(name, "ActiveState") == 0) {
             if (sd_bus_message_read(message, "v", "s", &text) < 0) return;
             facts.active = text;
+        } else if (std::strcmp(name, "LoadState") == 0) {
+            if (sd_bus_message_read(message, "v", "s", &text) < 0) return;
+            facts.load = text;
         } else if (std::strcmp(name, "Job") == 0) {
             if (sd_bus_message_read(message, "v", "(uo)", &job, &text) < 0) return;
             facts.has_job = job != 0;
@@ -204,6 +207,11 @@ void UnitAgent::cancel(std::uint64_t id) {
     finish(id, Outcome::kUnknown, "the operation was cancelled");
 }
 
+std::string UnitAgent::fault_of(const std::string& unit) const {
+    const auto found = faults_.find(unit);
+    return found == faults_.end() ? std::string() : found->second;
+}
+
 // ---- the bus
 
 bool UnitAgent::connect() {
@@ -225,6 +233,11 @@ bool UnitAgent::connect() {
             [](sd_bus_message* m, void* self, sd_bus_error* e) { return on_signal(m, self, e); },
             nullptr, this);
     }
+    if (rc >= 0)
+        rc = sd_bus_match_signal_async(
+            bus, nullptr, nullptr, kManagerPath, kManager, "Reloading",
+            [](sd_bus_message* m, void* self, sd_bus_error* e) { return on_reloading(m, self, e); },
+            nullptr, this);
     // Without it systemd sends no signals to others than its own tools.
     if (rc >= 0)
         rc = sd_bus_call_method_async(bus, nullptr, kSystemd, kManagerPath, kManager, "Subscribe",
@@ -390,6 +403,15 @@ int UnitAgent::on_signal(sd_bus_message* message, void* data, void*) noexcept {
     return 0;
 }
 
+// systemd forgets an inactive unit, and so sends no signal when that unit is masked or removed.
+int UnitAgent::on_reloading(sd_bus_message* message, void* data, void*) noexcept {
+    int begins = 0;
+    if (sd_bus_message_read(message, "b", &begins) < 0 || begins != 0) return 0;
+    for (const auto& [unit, watched] : static_cast<UnitAgent*>(data)->watched_)
+        on_changed(message, watched.get(), nullptr);
+    return 0;
+}
+
 // Several operations may have been given the same job.
 void UnitAgent::job_removed(const std::string& job, const std::string& result) {
     std::vector<std::uint64_t> ids;
@@ -492,6 +514,9 @@ void UnitAgent::answer(Call& call) {
             call.restarted = *call.facts.restarts - known->second;
         restarts_[call.operation.unit] = *call.facts.restarts;
     }
+    const std::string fault = load_fault(call.operation.unit, call.facts);
+    if (std::exchange(faults_[call.operation.unit], fault) != fault && callbacks_.on_fault)
+        callbacks_.on_fault();
     finish(call.operation.id, said.outcome, std::move(said.detail), said.hint);
 }
 

@@ -7,7 +7,8 @@
 // unit means is said by unit_rules.hpp.
 //
 // Of a unit that was asked for its state once, systemd's signals are passed on: what was killed is
-// noticed at once, and not when it is asked again.
+// noticed at once, and not when it is asked again. The same holds when systemd has read its unit
+// files again.
 //
 // Every operation is answered once, at its deadline at the latest, never inside run(). While
 // systemd cannot be reached operations wait, and begin again when it can.
@@ -50,6 +51,8 @@ class UnitAgent {
         // Systemd says that something about the unit of this resource has changed.
         std::move_only_function<void(const GroupName& group, const std::string& word) noexcept>
             on_change = {};
+        // The answer of fault_of() has changed for some unit.
+        std::move_only_function<void() noexcept> on_fault = {};
     };
     UnitAgent(runtime::EventLoop& loop, Callbacks callbacks);
     ~UnitAgent();
@@ -59,6 +62,8 @@ class UnitAgent {
     void run(UnitOperation operation);
     // A start is answered without waiting for its job, which the job of a stop then replaces.
     void cancel(std::uint64_t id);
+    // Why systemd could not load the unit when it was asked last. Empty if it could.
+    [[nodiscard]] std::string fault_of(const std::string& unit) const;
 
   private:
     struct Call;
@@ -89,6 +94,7 @@ class UnitAgent {
     void say(const Call& call, Level level, std::string id, std::string text);
 
     static int on_signal(sd_bus_message* message, void* self, void* error) noexcept;
+    static int on_reloading(sd_bus_message* message, void* self, void* error) noexcept;
     static int on_job(sd_bus_message* message, void* call, void* error) noexcept;
     static int on_unit(sd_bus_message* message, void* call, void* error) noexcept;
     static int on_property(sd_bus_message* message, void* call, void* error) noexcept;
@@ -100,6 +106,7 @@ class UnitAgent {
     std::string problem_;                            // why there is none
     std::map<std::string, std::uint32_t> restarts_;  // by systemd, of each unit, as last seen
     std::map<std::string, std::unique_ptr<Watched>> watched_;  // by unit
+    std::map<std::string, std::string> faults_;                // by unit
     std::map<std::uint64_t, std::unique_ptr<Call>> calls_;
     std::vector<OperationDone> finished_;
     runtime::FdEvent readable_;

@@ -34,6 +34,16 @@ std::optional<UnitProperty> next_property(UnitQuestion question, const UnitFacts
     return std::nullopt;
 }
 
+std::string load_fault(const std::string& unit, const UnitFacts& facts) {
+    if (facts.load == "not-found")
+        return fmt::format("unit {} does not exist: install it again", unit);
+    if (facts.load == "masked")
+        return fmt::format("unit {0} is masked: run 'systemctl unmask {0}'", unit);
+    if (facts.load == "bad-setting" || facts.load == "error")
+        return fmt::format("unit {0} has a bad setting: see 'systemctl status {0}'", unit);
+    return {};
+}
+
 std::string with_journal_of(const std::string& unit, const std::string& failure) {
     return fmt::format("{} (see 'journalctl -u {}')", failure, unit);
 }

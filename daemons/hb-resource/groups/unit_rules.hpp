@@ -20,6 +20,7 @@ struct UnitFacts {
     std::optional<bool> condition;          // ConditionResult
     std::optional<std::uint32_t> restarts;  // NRestarts, of a service
     std::optional<bool> has_job;            // Job, at the same instant as `active`
+    std::string load = {};                  // LoadState, which comes with the job
 };
 
 enum class UnitProperty : std::uint8_t { kActive = 1, kSub, kCondition, kRestarts, kJob };
@@ -35,6 +36,9 @@ struct UnitAnswer {
 };
 [[nodiscard]] UnitAnswer unit_answer(UnitQuestion question, const std::string& unit,
                                      const UnitFacts& facts);
+
+// Returns why systemd would refuse to start the unit, with the remedy, or the empty text.
+[[nodiscard]] std::string load_fault(const std::string& unit, const UnitFacts& facts);
 
 // The reason for a failure is in the unit's own journal, not in that of the suite.
 [[nodiscard]] std::string with_journal_of(const std::string& unit, const std::string& failure);

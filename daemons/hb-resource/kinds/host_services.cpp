@@ -37,7 +37,8 @@ HostServices::HostServices(runtime::EventLoop& loop, Spec spec, GroupAgents::Cal
                     .on_change =
                         [this](const GroupName& group, const std::string& word) noexcept {
                             callbacks_.on_change({HostChange::Kind::kUnit, word, group});
-                        }}) {}
+                        },
+                    .on_fault = [this]() noexcept { suspect_agent(); }}) {}
 
 Result<void> HostServices::open_addresses(AddressService::Callbacks callbacks) {
     callbacks.on_done = [this](const AddressDone& done) noexcept {

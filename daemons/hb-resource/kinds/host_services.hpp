@@ -32,6 +32,7 @@ struct HostChange {
         kMount,        // `name` is the mount point
         kRoutingLoss,  // a route or a rule of any table may be gone
         kKernelTable,  // links, addresses or routes have changed
+        kAgentFault,   // ResourceKind::agent_fault() may have another answer
     } kind{};
     std::string name = {};
     GroupName group = {};  // empty if the change may concern any group
@@ -95,6 +96,7 @@ class HostServices {
     void judge_answer(std::uint64_t id, const std::string& word, const RunOperation& operation);
     void answer(OperationDone done);
     void cancel(std::uint64_t id);
+    void suspect_agent() { callbacks_.on_change({HostChange::Kind::kAgentFault}); }
     void say(const Event& event) { daemon_.on_event(event); }
 
   private:

@@ -48,6 +48,8 @@ class ResourceKind {
     [[nodiscard]] virtual std::optional<Evidence> evidence() const = 0;
     // The error says why the resource cannot start on this node.
     [[nodiscard]] virtual Result<void> fitness() const = 0;
+    // Returns what is wrong with the unit or script that would start it, or the empty text.
+    [[nodiscard]] virtual std::string agent_fault() const { return {}; }
     // The control group of its processes; empty if it has none. Resources that scripts or drivers
     // start share that of their group.
     [[nodiscard]] virtual std::string cgroup(const GroupName& /*group*/) const { return {}; }

@@ -6,6 +6,7 @@
 #include "common/config/script_facts.hpp"
 #include "daemons/hb-resource/groups/call_settings.hpp"
 #include "daemons/hb-resource/groups/script_rules.hpp"
+#include "daemons/hb-resource/groups/unit_rules.hpp"
 #include "daemons/hb-resource/host/processes.hpp"
 
 namespace hb::resource {
@@ -14,6 +15,10 @@ using config::AgentKind;
 
 Service::Service(HostServices& host, const config::Resource& written)
     : ResourceKind(host, written), agent_(config::find_agent(written, host.directories())) {
+    if (agent_)
+        unit_ = agent_->unit;
+    else if (const auto masked = config::find_unit(written.type, host.directories()))
+        unit_ = masked->name;
     if (!agent_ || agent_->kind != AgentKind::kScript) return;
     const std::string text = config::script_text(agent_->path);
     has_status_ = config::knows_status(text);
@@ -68,7 +73,13 @@ void Service::run(std::uint64_t id, const RunOperation& operation, const GroupNa
     const std::string& word = written_.word;
     // A copy does not change what the suite has started here, and its errors are no news.
     if (!operation.of_copy) host_.judge_answer(id, word, operation);
-    const auto agent = agent_ = present_agent();
+    auto agent = present_agent();
+    if (!fault_of(agent).empty()) host_.suspect_agent();
+    if (agent) unit_ = agent->unit;
+    // A unit that is masked or removed goes on running, and systemd can still stop it.
+    if (!agent && !unit_.empty() && operation.operation != Operation::kStart)
+        agent = config::FoundAgent{.kind = AgentKind::kUnit, .unit = unit_};
+    agent_ = agent;
     if (!agent) {
         if (!operation.of_copy)
             host_.say({"script-missing",
@@ -125,8 +136,22 @@ void Service::run_script(std::uint64_t id, const RunOperation& operation, const 
 
 Result<void> Service::fitness() const {
     const auto agent = present_agent();
-    if (!agent) return std::unexpected(agent.error());
+    if (!agent) return failure(fault_of(agent));
     return {};
+}
+
+std::string Service::agent_fault() const {
+    return fault_of(present_agent());
+}
+
+std::string Service::fault_of(const Result<config::FoundAgent>& agent) const {
+    if (!agent)
+        return unit_.empty() || host_.distrusts_disk() ||
+                       config::find_unit(unit_, host_.directories())
+                   ? agent.error().text
+                   : load_fault(unit_, {.load = "not-found"});
+    if (agent->kind == AgentKind::kUnit) return host_.units().fault_of(agent->unit);
+    return host_.distrusts_disk() ? std::string() : config::why_idle(*agent, host_.directories());
 }
 
 ResourceKind::Concern Service::notice(const HostChange& change) {

@@ -20,15 +20,18 @@ class Service : public ResourceKind {
     void run(std::uint64_t id, const RunOperation& operation, const GroupName& line) override;
     [[nodiscard]] std::optional<Evidence> evidence() const override { return std::nullopt; }
     [[nodiscard]] Result<void> fitness() const override;
+    [[nodiscard]] std::string agent_fault() const override;
     [[nodiscard]] std::string cgroup(const GroupName& group) const override;
     [[nodiscard]] Concern notice(const HostChange& change) override;
 
   private:
     [[nodiscard]] Result<config::FoundAgent> present_agent() const;
+    [[nodiscard]] std::string fault_of(const Result<config::FoundAgent>& agent) const;
     void run_script(std::uint64_t id, const RunOperation& operation, const GroupName& line,
                     const config::FoundAgent& agent);
 
     Result<config::FoundAgent> agent_;  // of the last call
+    std::string unit_;  // that ran it last; empty if a script did
     bool has_status_ = true;  // a script that does not know the word `status` may do anything
     bool has_word_for_running_ = false;
 };

@@ -36,6 +36,7 @@ void AddressClaims::places_are(const GroupPlaces& m) {
         outbox_.say_group(Level::kError, "no-place", g,
                           fmt::format("{} cannot run here: {}", g.settings.shown(), m.problem));
     a.problem = m.problem;
+    a.no_unit = m.no_unit;
 }
 
 void AddressClaims::heard(const ipc::ProbeStatuses& m, MonoTime now) {

@@ -55,6 +55,7 @@ struct GroupAddresses {
     bool known = false;
     std::vector<PlacedAddress> places;
     std::string problem;                       // it cannot run here: no interface for an address
+    std::string no_unit;                       // what is wrong with one of its units or scripts
     std::set<MacAddress> macs;                 // with which this node answers for them
     std::set<std::string> without_neighbours;  // interfaces
     std::set<std::string> interfaces;          // as last known: a link that is down has none

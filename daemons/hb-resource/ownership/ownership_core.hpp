@@ -113,6 +113,7 @@ struct GroupPlaces {
     std::set<MacAddress> macs = {};  // of the interfaces
     // Of those, where no neighbour can be asked for an address: lo, dummies, tunnels.
     std::set<std::string> without_neighbours = {};
+    std::string no_unit = {};  // what is wrong with a unit or script of the group
     bool operator==(const GroupPlaces&) const = default;
 };
 // The interfaces that have no carrier now, of those that addresses live on. The whole truth, at

@@ -143,6 +143,7 @@ GroupReport Publication::report_of(const Group& g, MonoTime now) const {
     r.maintenance = g.maintenance;
     r.keepers = g.keeping.keepers;
     connectivity_.describe(g, r);
+    r.no_unit = cut(r.no_unit);
     r.ill = cut(r.ill);
     r.sick = cut(r.sick);
     r.full_disk = cut(r.full_disk);

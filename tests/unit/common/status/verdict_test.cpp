@@ -144,6 +144,12 @@ TEST(Verdict, NamesEachProblem) {
         {"no-spare",
          [](auto& s) { s.groups[0].obstacles = {{kB, Obstacle::kUnknown, "its disk"}}; },
          "its disk"},
+        {"unit-missing",
+         [](auto& s) {
+             s.groups[0].obstacles = {{kB, Obstacle::kNoUnit, "web.service is masked"}};
+             s.groups[0].cannot_run[kB] = "web.service is masked";
+         },
+         "web.service"},
         {"no-takeover", [](auto& s) { s.groups[0].cannot_run[kB] = "nginx failed"; },
          "node2 will not take over 10.0.0.5. At an earlier attempt on node2, nginx failed"},
         {"health-fails", [](auto& s) { s.groups[0].ill[kB] = "tcp 127.0.0.1:80: refused"; },

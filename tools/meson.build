@@ -10,7 +10,7 @@ tool_sources += files(
   'hactl/apply.cpp', 'hactl/edit.cpp', 'hactl/check_rights.cpp', 'hactl/bgp.cpp', 'hactl/bgp_lines.cpp',
   'hactl/address_in_use.cpp', 'hactl/link_trial.cpp', 'hactl/link_verdict.cpp', 'hactl/wanted_checks.cpp',
   'hactl/notify.cpp', 'hactl/candidate.cpp', 'hactl/change_run.cpp', 'hactl/consent.cpp', 'hactl/invitation.cpp',
-  'hactl/log_file.cpp', 'hactl/node.cpp', 'hactl/node_edits.cpp',
+  'hactl/known_services.cpp', 'hactl/log_file.cpp', 'hactl/node.cpp', 'hactl/node_edits.cpp',
   'hactl/join_talk.cpp', 'hactl/journal_entry.cpp', 'hactl/timeline_command.cpp',
   'hactl/net_listen.cpp', 'hactl/net_packets.cpp', 'hactl/net_report.cpp', 'hactl/reload.cpp', 'hactl/set_up.cpp',
   'hactl/health.cpp', 'hactl/import.cpp', 'hactl/nagios.cpp', 'hactl/proposal.cpp', 'hactl/show.cpp', 'hactl/timeline.cpp', 'hactl/usage.cpp', 'hactl/why.cpp', 'hactl/why_json.cpp', 'hactl/witness.cpp',

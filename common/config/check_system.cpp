@@ -153,6 +153,14 @@ void check_health(const Settings& settings, const AgentDirectories& directories,
     }
 }
 
+void check_files_users(const Settings& settings, Diagnostics& diagnostics) {
+    for (const FilesLine& line : settings.files)
+        if (!line.user.empty() && !has_user(line.user))
+            diagnostics.error(line.position,
+                              fmt::format("files: the user '{}' does not exist on this host",
+                                          printable(line.user)));
+}
+
 void check_hooks(const Settings& settings, const std::string& rc_directory,
                  Diagnostics& diagnostics) {
     for (const NotifyLine& line : settings.notify) {
@@ -360,6 +368,7 @@ void check_system(const Settings& settings, const AgentDirectories& directories,
     check_access(settings, diagnostics);
     check_hooks(settings, directories.rc_d, diagnostics);
     check_health(settings, directories, diagnostics);
+    check_files_users(settings, diagnostics);
     check_agents(settings, directories, diagnostics);
     check_fence_agents(settings, diagnostics);
     check_lines(settings, diagnostics);

@@ -6,6 +6,7 @@
 The last line is "N passed, N failed". Exit code 77, with the reason, where this machine cannot do it.
 """
 import contextlib
+import json
 import pathlib
 import re
 import sys
@@ -112,6 +113,33 @@ def a_unit_that_is_started_on_the_standby_is_stopped(cluster):
                      'the copy is stopped')
         check(not cluster.scripts(began), f'the group was touched: {cluster.scripts(began)}')
     check(cluster.owner() == owner, 'the group has moved')
+
+
+@case
+def a_unit_that_cannot_start_is_a_problem_until_it_is_repaired(cluster):
+    owner = cluster.nodes[cluster.settle()]
+    standby = cluster.nodes[cluster.other(owner.name)]
+    unit = f'/etc/systemd/system/{c.DAEMON}'
+    owner.run(*everyday.WAIT_UNTIL_WELL)
+    began = time.monotonic()
+
+    def problems():
+        return json.loads(owner.call('hactl', 'status', '--json')[1])['problems']
+
+    for node in standby, owner:
+        masked, removed, broken = f'ln -sf /dev/null {unit}', f'rm {unit}', f'echo [Service] >{unit}'
+        for damage in (masked, removed, broken) if node is standby else (masked, removed):
+            node.run('sh', '-ec', f'cp {unit} /run/good-unit; {damage}; systemctl daemon-reload')
+            found = cluster.poll(lambda: problems() or None, c.PATIENCE, f'{damage} is noticed')
+            check([p['id'] for p in found] == ['unit-missing'], found)
+            check(node.name in found[0]['text'] and c.DAEMON in found[0]['text'], found)
+            if node is standby:
+                code, said = owner.call('hactl', 'move', c.ADDRESS, standby.name)
+                check(code == 3 and c.DAEMON in said, f'{code}: {said}')
+            node.run('sh', '-ec', f'mv /run/good-unit {unit}; systemctl daemon-reload')
+            cluster.poll(lambda: not problems() or None, c.PATIENCE, 'the repair is noticed')
+    check(cluster.owner() == owner.name, 'the group has moved')
+    check(not cluster.scripts(began), f'the group was touched: {cluster.scripts(began)}')
 
 
 @case
@@ -634,6 +662,29 @@ def a_postgresql_with_the_layout_of_pgdgs_rpms_is_taken_from_its_unit(cluster):
 @case
 def the_first_five_minutes_work_as_the_readme_says(cluster):
     recipes.play_the_first_five_minutes(cluster)
+
+
+@case
+def init_names_the_files_of_nginx_and_join_marks_its_own_as_new(cluster):
+    first, second = cluster.nodes.values()
+    recipes.forget_pair(cluster)
+    first.run('sh', '-c', 'rm -f /run/first-host; mkdir -p /etc/letsencrypt')
+    first.run('systemd-run', '--quiet', '--property=StandardOutput=file:/run/first-host', 'hactl', 'init',
+              '--no-start', '--address', f'{c.ADDRESS}/24', 'nginx.service')
+    check('/var/lib/ha-suite/replaced-files' in second.run(*invitation(first), '--no-start'), 'join is silent')
+    line = 'files nginx /etc/nginx /etc/letsencrypt test="nginx -t" reload=nginx.service'
+    for node in first, second:
+        check(line in node.run('cat', '/etc/ha.d/ha.cf').splitlines(), f'{node.name} lacks the line')
+    modes = second.run('find', '/var/lib/ha-suite/group-files', '-printf', '%m ')
+    check(modes.split() == ['700', '700', '600'], modes)
+    check(first.call('test', '-e', '/var/lib/ha-suite/group-files')[0] != 0, 'the first host has a record')
+    check(line not in first.run('hactl', 'check'), 'a line is suggested that ha.cf has')
+    first.run('sed', '-i', '/^files /d', '/etc/ha.d/ha.cf')
+    check(line in first.run('hactl', 'check'), 'the line is not suggested')
+    recipes.append(first, '/etc/ha.d/ha.cf', f'{line} user=no-such-user')
+    code, said = first.call('hactl', 'check')
+    check(code == 6 and 'no-such-user' in said, f'{code}: {said}')
+    first.call('rmdir', '/etc/letsencrypt')
 
 
 @case

@@ -96,7 +96,7 @@ pure_tests = files(
   'daemons/hb-witness/witness_core_test.cpp', 'common/wire/sealed_text_test.cpp',
   'common/wire/witness_key_test.cpp', 'daemons/hb-resource/copy_watch_test.cpp',
   'common/config/own_ucast_test.cpp', 'tools/hactl/link_verdict_test.cpp', 'tools/hactl/wanted_checks_test.cpp',
-  'common/log/secret_values_test.cpp',
+  'common/log/secret_values_test.cpp', 'tools/hactl/known_services_test.cpp',
   'daemons/hb-bgp/dialect_test.cpp', 'common/status/route_problems_test.cpp',
 )
 joined_tests = []

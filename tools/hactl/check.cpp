@@ -18,6 +18,7 @@
 #include "tools/hactl/check_pings.hpp"
 #include "tools/hactl/check_rights.hpp"
 #include "tools/hactl/files.hpp"
+#include "tools/hactl/known_services.hpp"
 
 namespace hb::hactl {
 
@@ -138,6 +139,8 @@ void probe_this_host(const CheckOptions& options, const config::Loaded& loaded,
         check_rights_of_checks(loaded.settings, to);
         check_drivers(loaded, options.config_dir, to);
         config::check_exposure(loaded, options.config_dir, to);
+        if (loaded.ok())
+            suggest_files_lines(loaded.settings, {config::agent_directories(options.config_dir)}, to);
     }
     if (options.agents && loaded.ok() && loaded.self)
         check_agents(loaded.settings, *loaded.self, options.config_dir,

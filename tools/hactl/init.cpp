@@ -10,6 +10,7 @@
 #include "common/base/version.hpp"
 #include "common/config/check_addresses.hpp"
 #include "common/config/data_spec.hpp"
+#include "common/config/files_lines.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/load.hpp"
 #include "common/config/values.hpp"
@@ -20,6 +21,7 @@
 #include "tools/hactl/address_in_use.hpp"
 #include "tools/hactl/files.hpp"
 #include "tools/hactl/invitation.hpp"
+#include "tools/hactl/known_services.hpp"
 #include "tools/hactl/link_trial.hpp"
 #include "tools/hactl/node_edits.hpp"
 #include "tools/hactl/set_up.hpp"
@@ -80,7 +82,10 @@ class FirstHost {
                     data.name);
         }
         const bool has_come = invitation.wait(
-            [this](const Joiner& other) {
+            [this](const Joiner& other) -> Result<std::pair<Files, Files>> {
+                if (const auto fits = check_release(other, settings_); !fits)
+                    return std::unexpected(fits.error());
+                if (is_new()) plan_files_lines(other.keeps_group_files ? "" : other.facts.name);
                 return files_for(other.facts, other.tries_unicast ? FirstLinks::kUnicast
                                                                   : FirstLinks::kBroadcast);
             },
@@ -107,6 +112,7 @@ class FirstHost {
             return ExitCode::kUsage;
         }
         const bool was_new = is_new();
+        if (was_new) plan_files_lines("");
         const auto files =
             files_for({config::to_lower(options_.peer), here_.interfaces}, FirstLinks::kGuessed);
         if (!files) return cannot_init(files.error().text, ExitCode::kBadConfig);
@@ -131,6 +137,18 @@ class FirstHost {
 
   private:
     [[nodiscard]] bool is_new() const { return files_.empty(); }
+
+    void plan_files_lines(const std::string& older_host) {
+        files_lines_ = first_files_lines(settings_, {config::agent_directories(options_.config_dir)},
+                                         older_host);
+    }
+
+    // An earlier `hactl join` may have marked this host's files as the ones to be replaced.
+    void forget_group_files() const {
+        if (options_.config_dir != kConfigDir) return;
+        for (const config::Group& group : settings_.groups)
+            ::unlink(config::files_record_path(kStateDir, config::files_key(group.name)).c_str());
+    }
 
     std::vector<std::string> problems_of_old_files() {
         Checked checked = check_files(files_, options_.config_dir, options_.run_dir);
@@ -203,7 +221,7 @@ class FirstHost {
         const auto made = first_files(wanted, here_, other, links);
         if (!made) return std::unexpected(made.error());
         const auto with = [&](const std::string& ha_cf) {
-            Files files{{"ha.cf", {ha_cf, true}},
+            Files files{{"ha.cf", {ha_cf + files_lines_.ha_cf, true}},
                         {"haresources", {made->haresources, true}},
                         {"authkeys", {keys_, false}}};
             if (!wanted.witness.empty())
@@ -258,6 +276,7 @@ class FirstHost {
     Result<void> keep(const Files& files, const std::string& other) {
         const bool is_made = is_new();
         if (is_made) {
+            forget_group_files();
             if (auto written = write_files(files, options_.config_dir); !written) return written;
         } else if (files != files_) {
             if (auto taken = take_new_addresses(files, other); !taken) return taken;
@@ -268,6 +287,7 @@ class FirstHost {
                 "This host is a virtual machine, which a snapshot can pause. ha.cf therefore has "
                 "'deadtime {}': a failover begins after that time.\n",
                 kVirtualDeadtime);
+        if (is_made) fmt::print("{}", files_lines_.said);
         if (options_.peer.empty()) fmt::print("{} has joined\n", other);
         if (is_made && !options_.wanted.witness.empty())
             fmt::print(
@@ -293,6 +313,7 @@ class FirstHost {
     HostFacts here_;
     Files files_;                // empty: they are made when the other host is known
     config::Settings settings_;  // of those files, as far as they are known before that
+    FirstFilesLines files_lines_;
     std::string keys_ = new_authkeys("xchacha20-poly1305", 1);
     std::string witness_key_ = wire::new_witness_key();
 };

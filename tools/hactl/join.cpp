@@ -1,5 +1,7 @@
 // hactl join: the second of two hosts.
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <fmt/ranges.h>
 #include <netdb.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -10,16 +12,21 @@
 #include <cerrno>
 #include <cstdio>
 #include <cstring>
+#include <filesystem>
 #include <iostream>
 #include <memory>
 
+#include "common/base/file_tree.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/check_addresses.hpp"
 #include "common/config/cluster_change.hpp"
+#include "common/config/files_lines.hpp"
 #include "common/runtime/state_file.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "daemons/control/client.hpp"
+#include "proto/codec.hpp"
 #include "tools/control/private_line.hpp"
+#include "tools/hactl/known_services.hpp"
 #include "tools/hactl/link_trial.hpp"
 #include "tools/hactl/set_up.hpp"
 #include "tools/hactl/wanted_checks.hpp"
@@ -137,6 +144,46 @@ Result<void> note_change(const std::string& state_dir, std::uint64_t id, const s
     return runtime::replace_durably(config::change_path(state_dir), to_text(change));
 }
 
+// Also makes the missing directories above it. Each one is on disk when this returns.
+Result<void> make_closed_directory(const std::filesystem::path& path) {
+    if (::access(path.c_str(), F_OK) == 0) return {};
+    const std::filesystem::path above = path.has_parent_path() ? path.parent_path() : ".";
+    if (auto made = make_closed_directory(above); !made) return made;
+    if (::mkdir(path.c_str(), 0700) != 0 && errno != EEXIST) return errno_failure(path.string());
+    const runtime::UniqueFd parent(::open(above.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (!parent || ::fsync(parent.get()) != 0) return errno_failure(above.string());
+    return {};
+}
+
+// The marks are on disk before ha.cf, so a group never starts here with this host's own files.
+Result<void> mark_group_files_as_new(const config::Settings& settings,
+                                     const std::string& state_dir) {
+    std::vector<std::string> paths;
+    for (const config::Group& group : settings.groups) {
+        const std::vector<config::FilesLine> lines = config::files_of(settings, group);
+        if (lines.empty()) continue;
+        const std::uint64_t key = config::files_key(group.name);
+        Result<void> done = make_closed_directory(config::files_directory(state_dir, key));
+        if (done)
+            done = runtime::replace_durably(config::files_record_path(state_dir, key),
+                                            proto::encode(TreeRecord{.is_new = true}));
+        if (!done) return done;
+        for (const config::FilesLine& line : lines) {
+            paths.insert(paths.end(), line.paths.begin(), line.paths.end());
+            if (const std::string why = why_files_are_refused(line); !why.empty())
+                fmt::print(stderr,
+                           "hactl join: warning: {} cannot run on this host yet, because {}\n",
+                           group.shown(), why);
+        }
+    }
+    if (!paths.empty())
+        fmt::print(
+            "The files in {} on this host will be replaced by those of the cluster, and the old "
+            "ones are kept in {}/replaced-files for 30 days.\n",
+            fmt::join(paths, ", "), state_dir);
+    return {};
+}
+
 // The suite would stop a service that runs here without its address. While it did so, it would
 // defend that address, and the other host would log a conflict.
 void stop_units_without_address(config::Settings settings, const HostFacts& here) {
@@ -202,6 +249,11 @@ ExitCode run_join(const JoinOptions& options) {
     std::uint64_t change = 0;
     const ExitCode agreed = agree_to_start(*line, *offer, checked.settings, *here, change);
     if (agreed != ExitCode::kDone) return with_secret_used_up(agreed);
+    // A suite that runs here has these same files, so this host is a member already.
+    if (!control::present_status(options.run_dir))
+        if (const auto marked = mark_group_files_as_new(checked.settings, options.state_dir);
+            !marked)
+            return cannot_join(marked.error().text, ExitCode::kRefused);
     if (change != 0) {
         if (const auto noted = note_change(options.state_dir, change, here->name, offer->files);
             !noted)

@@ -66,6 +66,7 @@ std::string joiner_message(const HostFacts& facts) {
                        {"keeps_closed", true},
                        {"tries_links", true},
                        {"tries_unicast", true},
+                       {"keeps_group_files", true},
                        {"follows_changes", true}});
 }
 
@@ -75,7 +76,8 @@ Result<Joiner> parse_joiner(std::string_view message) try {
                   talk.value("keeps_closed", false),
                   talk.value("tries_links", false),
                   talk.value("follows_changes", false),
-                  talk.value("tries_unicast", false)};
+                  talk.value("tries_unicast", false),
+                  talk.value("keeps_group_files", false)};
     if (!is_one_word(joiner.facts.name))
         return failure(
             "the name of the joining host must be a single word. Check it with 'uname -n'");
@@ -87,6 +89,13 @@ Result<Joiner> parse_joiner(std::string_view message) try {
     return joiner;
 } catch (const Talk::exception&) {
     return failure(kAnotherVersion);
+}
+
+Result<void> check_release(const Joiner& joiner, const config::Settings& settings) {
+    if (joiner.keeps_group_files || settings.files.empty()) return {};
+    return failure(joiner.facts.name +
+                   " runs an older version of ha-suite, which does not know the 'files' lines in "
+                   "ha.cf. Upgrade ha-suite on that host, or remove those lines");
 }
 
 Result<std::string> files_message(const Files& files, const Trial& trial) {

@@ -9,6 +9,7 @@
 // Version 0.1.0 says none of "keeps_closed", "tries_links", "open" and "trial". With it there is no
 // trial. Only to a host that has said "tries_unicast": true does the first one answer with
 // "tries_unicast" and "drops_silent" (see Trial). Version 0.2.0 knows neither.
+// It does not say "keeps_group_files": true either, and would refuse a `files` line in ha.cf.
 //
 // Pure. A message of another form is an error, and what is printed of one is plain text.
 #pragma once
@@ -44,9 +45,12 @@ struct Joiner {
     bool tries_links = true;
     bool follows_changes = true;
     bool tries_unicast = true;
+    bool keeps_group_files = true;
 };
 [[nodiscard]] std::string joiner_message(const HostFacts& facts);
 [[nodiscard]] Result<Joiner> parse_joiner(std::string_view message);
+// Fails if that host would not understand the configuration.
+[[nodiscard]] Result<void> check_release(const Joiner& joiner, const config::Settings& settings);
 
 struct Trial {
     std::string word = {};  // empty: there is no trial

@@ -80,6 +80,8 @@ class NodeCommand {
                 return failure(fmt::format("this 'hactl join' command is for {}, but was run on {}",
                                            name_, other.facts.name));
             if (!other.follows_changes) return failure(name_ + " needs a newer ha-suite");
+            if (const auto fits = check_release(other, settings_); !fits)
+                return std::unexpected(fits.error());
             return std::pair(with(other.facts), with(other.facts));
         };
         const auto begin = [&](control::PrivateLine& line, const Joiner&,

@@ -34,6 +34,15 @@ TEST(JoinTalk, RefusesMessagesOfAnotherForm) {
     EXPECT_EQ(parse_files(refusal_message("no\x1b[2J")).error().text, "no [2J");
 }
 
+TEST(JoinTalk, GivesNoFilesLineToAnOlderHost) {
+    const Joiner older = parse_joiner(R"({"name":"b","interfaces":[]})").value();
+    config::Settings settings;
+    EXPECT_TRUE(check_release(older, settings));
+    settings.files.push_back({.group = "web", .paths = {"/etc/nginx"}});
+    EXPECT_FALSE(check_release(older, settings));
+    EXPECT_TRUE(check_release(parse_joiner(joiner_message({"b", {}})).value(), settings));
+}
+
 TEST(JoinTalk, NamesAFileThatIsNotInUtf8) {
     EXPECT_THAT(files_message({{"ha.cf", {"# M\xfcller\n"}}}).error().text,
                 testing::StartsWith("ha.cf must be in UTF-8"));

@@ -222,8 +222,8 @@ TEST_F(TreeOnDisk, an_unknown_owner_or_a_file_of_this_host_in_the_way_changes_no
     EXPECT_FALSE(store_.stage(of_stranger, lines_, true));
     expect_old_or_new(change, 0);
 
-    std::ranges::find(change.steps, top_ / "etc/site/gone", &TreeStep::path)->before->hides_others =
-        true;
+    std::ranges::find(change.steps, top_.string() + "/etc/site/gone", &TreeStep::path)
+        ->before->hides_others = true;
     EXPECT_FALSE(store_.stage(change, lines_, true));
     expect_old_or_new(change, 0);
 }

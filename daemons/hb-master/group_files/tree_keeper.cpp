@@ -61,6 +61,7 @@ void TreeKeeper::touched() {
 }
 
 void TreeKeeper::wake() {
+    if (trial_ && !use().is_running) trial_->was_running = false;
     timer_.arm(world_.clock.now());
 }
 
@@ -166,6 +167,10 @@ void TreeKeeper::choose(MonoTime now) {
     if (order_) return std::exchange(order_, nullptr)();
     if (is_recovered_ && !lines_.empty() && !offered_) {
         if (now >= look_at_) return look(false, [this] { finish(); });
+        if (owes_reload_ && world_.is_obeyed && !use().is_starting) {
+            owes_reload_ = false;
+            return reload(true, [this](const Result<void>&) { finish(); });
+        }
         if (state_.digest != 0 && !is_touched_ && (agree(now) || catch_up(now) || compare(now)))
             return;
     }
@@ -220,6 +225,9 @@ void TreeKeeper::recover() {
         if (result.count > 0)
             say("group-files-taken-back", Level::kNotice,
                 fmt::format("this node has its earlier files of {} again", shown_));
+        // No trial is left that knows what the service has read, and it may have outlived a crash.
+        if (trial_ ? !is_recovered_ : result.count > 0 || !not_recovered_.empty())
+            owes_reload_ = true;
         not_recovered_ = std::move(result.problem);
         held_since_.reset();
         look_at_ = kNever;

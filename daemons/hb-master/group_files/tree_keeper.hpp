@@ -87,7 +87,7 @@ class TreeKeeper {
         TreeRecord record = {};
         bool is_staged = false;
         bool needs_reload = false;  // if it is taken back
-        bool was_running = false;
+        bool was_running = false;   // without a break since before the switch
         std::optional<MonoTime> passed = {};
         std::string refusal = {};
     };
@@ -141,6 +141,7 @@ class TreeKeeper {
     bool is_recovered_ = false;
     std::string not_recovered_;
     std::optional<std::uint64_t> loaded_;  // the digest of the first look, or of the last reload
+    bool owes_reload_ = false;             // the service may have read files that are gone
     MonoTime changed_at_{};
 
     bool is_working_ = false;

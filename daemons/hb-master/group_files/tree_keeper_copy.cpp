@@ -112,8 +112,11 @@ void TreeKeeper::reload(bool is_needed, Then then) {
     };
     if (!is_needed) return then({});
     if (std::ranges::none_of(lines_, is_due)) {
-        // A start that is under way may have read other files.
-        if (!use().is_starting) loaded_ = state_.digest;
+        // A start that is under way may have read other files, unless a hold has come before it.
+        if (!use().is_starting)
+            loaded_ = state_.digest;
+        else if (!trial_ || !trial_->is_staged)
+            owes_reload_ = true;
         return then({});
     }
     run({.kind = TreeJob::Kind::kReload}, [this, then = std::move(then)](const TreeResult& done) {

@@ -10,9 +10,14 @@ constexpr Duration kRepeatParcel = 100ms;
 constexpr unsigned kMostRepeatFactor = 10;
 // With the head of its frame, such a parcel passes every MTU.
 constexpr std::size_t kLeastParcelBytes = 512;
+constexpr std::size_t kRememberedLetters = 8;
 
 bool is_same_letter(const auto& a, const auto& b) {
     return a.about == b.about && a.talk == b.talk && a.is_answer == b.is_answer;
+}
+
+Parcel receipt_for(const Parcel& piece, std::uint32_t arrived) {
+    return {piece.node, piece.about, piece.talk, piece.is_answer, true, piece.whole, arrived};
 }
 
 }  // namespace
@@ -67,9 +72,9 @@ void Post::arrived(const Parcel& parcel) {
 }
 
 void Post::take_receipt(Way& way, const Parcel& receipt) {
-    if (way.leaving.empty() || !is_same_letter(way.leaving.front(), receipt) ||
-        receipt.offset <= way.sent)
-        return;
+    if (way.leaving.empty() || !is_same_letter(way.leaving.front(), receipt)) return;
+    if (receipt.offset == 0) way.sent = 0;  // the peer has lost the beginning
+    if (receipt.offset <= way.sent) return;
     way.progress = way.waits_since = clock_.now();
     // Slowly, because the losses may come from a small MTU.
     if (std::exchange(way.losses, 0) == 0)
@@ -81,8 +86,11 @@ void Post::take_receipt(Way& way, const Parcel& receipt) {
 }
 
 void Post::take_piece(Way& way, const Parcel& piece) {
+    // A late copy must neither push the present letter aside, nor be delivered again.
+    for (const Parcel& receipt : way.whole)
+        if (is_same_letter(receipt, piece)) return send_(receipt);
     if (!way.coming || !is_same_letter(*way.coming, piece)) {
-        if (piece.offset != 0) return;
+        if (piece.offset != 0) return send_(receipt_for(piece, 0));
         way.coming = piece;
         way.coming->bytes.clear();
     }
@@ -96,11 +104,13 @@ void Post::take_piece(Way& way, const Parcel& piece) {
         letter.offset = static_cast<std::uint32_t>(end);
         way.progress = clock_.now();
     }
-    send_({letter.node, letter.about, letter.talk, letter.is_answer, true, letter.whole,
-           letter.offset});
-    if (is_news && letter.offset == letter.whole)
-        deliver_({letter.node, letter.about, letter.talk, letter.is_answer,
-                  std::exchange(letter.bytes, {})});
+    const Parcel receipt = receipt_for(letter, letter.offset);
+    send_(receipt);
+    if (!is_news || letter.offset < letter.whole) return;
+    way.whole.push_back(receipt);
+    if (way.whole.size() > kRememberedLetters) way.whole.pop_front();
+    deliver_({letter.node, letter.about, letter.talk, letter.is_answer,
+              std::exchange(letter.bytes, {})});
 }
 
 void Post::repeat() noexcept {

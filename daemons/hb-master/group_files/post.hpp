@@ -47,6 +47,7 @@ class Post {
         MonoTime again = kForever;
         MonoTime waits_since{};
         std::optional<Parcel> coming;  // `bytes` has all that has come, and `offset` its length
+        std::deque<Parcel> whole;      // the last receipts of the newest letters that have come
         MonoTime progress = kNever;
     };
 

@@ -81,6 +81,8 @@ MonoTime FilesAgreement::Offer::ends() const {
 }
 
 bool FilesAgreement::group_files_are(const GroupFilesReport& own) {
+    // hb-master repeats a wish that an earlier process has not fulfilled.
+    if (group_files_.groups.empty()) wishes_followed_ = own.wishes;
     return std::exchange(group_files_, own) != own;
 }
 
@@ -445,9 +447,10 @@ void FilesAgreement::look_at_offer(MonoTime now, std::vector<FilesAction>& out) 
             refused.findings.push_back({.severity = Severity::kError, .at = name, .text = problem});
     }
     if (!refusing.empty()) {
-        refused.text = fmt::format("{} did not accept these files. {}", fmt::join(refusing, " and "),
-                                   offer_->is_of_group() ? "Every node keeps the files that it had"
-                                                         : "Nothing has changed on any node");
+        refused.text =
+            fmt::format("{} did not accept these files. {}", fmt::join(refusing, " and "),
+                        offer_->is_of_group() ? "Every node keeps the files that it had"
+                                              : "Nothing has changed on any node");
         return answer(std::move(refused), out);
     }
     if (!silent.empty()) {

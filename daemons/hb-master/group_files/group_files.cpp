@@ -108,7 +108,7 @@ void GroupFiles::update() {
         if (keeper->lines().empty()) continue;
         report.groups.push_back(keeper->state());
         if (offering_ != nullptr || !keeper->take_wish()) continue;
-        wished_ = key;
+        if (std::ranges::count(wished_, key) == 0) wished_.push_back(key);
         ++wishes_;
     }
     if (standings != standing_.groups) {
@@ -126,8 +126,12 @@ void GroupFiles::update() {
 void GroupFiles::offer(std::optional<config::GroupOffer> proposal, FilesNumber number,
                        std::function<void(Result<config::GroupOffer>)> then) {
     withdraw();
-    if (!proposal && wished_)
-        proposal = {.key = *std::exchange(wished_, std::nullopt), .urge = Urge::kUnasked};
+    if (!proposal && !wished_.empty()) {
+        proposal = {.key = wished_.front(), .urge = Urge::kUnasked};
+        wished_.pop_front();
+        // hb-membership makes one offer for all wishes that it has heard of.
+        if (!wished_.empty()) ++wishes_;
+    }
     TreeKeeper* const keeper = proposal ? find(proposal->key) : nullptr;
     if (keeper == nullptr) return then(failure(kNoSuchLine));
     for (const ipc::PeerFiles& peer : world_.peers)

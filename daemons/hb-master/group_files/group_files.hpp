@@ -2,6 +2,7 @@
 // what the daemons say, and tells the daemons what they report. It makes no system call.
 #pragma once
 
+#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -52,7 +53,7 @@ class GroupFiles final : public GroupOrders {
     TreeKeeper* offering_ = nullptr;
     bool is_committing_ = false;
     std::uint64_t offer_ = 0;
-    std::optional<std::uint64_t> wished_;
+    std::deque<std::uint64_t> wished_;  // the keys of groups
     std::uint64_t wishes_ = 0;
     GroupFilesReport report_;
     ipc::FilesStanding standing_;

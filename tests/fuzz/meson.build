@@ -38,7 +38,7 @@ foreach folder, names : {
 endforeach
 readers_dep = [tool_dep, drbd_dep, health_dep, postgresql_dep]
 if get_option('fuzz')
-  readers_dep = declare_dependency(dependencies: [common_dep, cares_dep],
+  readers_dep = declare_dependency(dependencies: [common_dep, cares_dep, group_files_dep],
     link_with: static_library('hb_readers', readers, dependencies: [common_dep, cares_dep, fuzzed_dep]))
 endif
 

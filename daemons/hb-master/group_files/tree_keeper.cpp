@@ -292,14 +292,22 @@ void TreeKeeper::note(const TreeResult& found) {
 }
 
 void TreeKeeper::keep(TreeRecord record, Then then) {
-    run({.kind = JobKind::kKeep, .record = record},
-        [this, record, then = std::move(then)](const TreeResult& result) {
-            if (!result.problem.empty()) return then(failure(result.problem));
-            record_ = record;
-            state_.not_copied.clear();
-            agreeing_ = copying_ = {};
-            then({});
-        });
+    const auto end = [this, record, then = std::move(then)](const std::string& problem) {
+        if (!problem.empty()) return then(failure(problem));
+        record_ = record;
+        state_.not_copied.clear();
+        agreeing_ = copying_ = {};
+        then({});
+    };
+    run({.kind = JobKind::kKeep, .record = record}, [this, record, end](const TreeResult& kept) {
+        if (kept.problem.empty() || (trial_ && trial_->is_staged)) return end(kept.problem);
+        // The record may be on disk all the same. The files of an apply that was called refused
+        // would then spread after the next restart. Without a journal, this job only reads.
+        run({.kind = JobKind::kRecover},
+            [record, end, problem = kept.problem](const TreeResult& read) {
+                end(read.record == record ? "" : problem);
+            });
+    });
 }
 
 // S3: files that are equal count as agreed, however they came to be so. A new serial needs all

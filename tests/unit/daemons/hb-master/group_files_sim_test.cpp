@@ -291,7 +291,7 @@ class FilesHistory {
             const auto urge = std::array{Urge::kAmongAll, Urge::kAmongAll, Urge::kAsked,
                                          Urge::kAsked, Urge::kForced}[prng_.index(5)];
             if (what >= 10) apply(n, urge, prng_.chance(200));
-        } else if (what < 60) {
+        } else if (what < 60 || (what >= 88 && node.journal)) {
             move_group(n);
         } else if (what < 72) {
             crash(n);
@@ -304,8 +304,6 @@ class FilesHistory {
             node.fails_test = !node.fails_test;
         } else if (what < 88) {
             node.fails_reload = !node.fails_reload;
-        } else if (node.journal) {
-            move_group(n);
         } else if (what < 92) {
             node.saved_files = node.files;
             node.saved_record = node.record;
@@ -793,6 +791,56 @@ TEST(GroupFilesHistories, KeepEveryRule) {
     }
     EXPECT_GT(switches, 100);
     EXPECT_GT(undone, 10);
+}
+
+// In these a service has read files that are then taken back, or a child is killed just after it
+// has stored the record.
+TEST(GroupFilesHistories, KeepEveryRuleInRareCases) {
+    for (const std::uint64_t seed : {399U, 492U, 833U, 1052U, 3537U})
+        EXPECT_EQ(FilesHistory(seed, Without::kNothing).play(), "") << "HB_FILES_SEED=" << seed;
+}
+
+// Every group has an edit that passes its test.
+class EditedHost final : public TreeHost {
+  public:
+    explicit EditedHost(Agenda& time) : time_(time) {}
+    void run(TreeJob, Done done) override {
+        time_.at(time_.now(), [done = std::move(done)] {
+            done({.problem = {}, .digest = 11, .test_failure = "", .record = {{{1, 10}}}});
+        });
+    }
+    void log(const Event&) override {}
+    [[nodiscard]] std::uint64_t random() override { return 1; }
+
+  private:
+    Agenda& time_;
+};
+
+TEST(GroupFilesWishes, GroupsThatChangeTogetherAreAllOffered) {
+    Agenda time;
+    EditedHost host(time);
+    config::Settings settings;
+    settings.nodes = {"node0", "node1"};
+    ipc::FilesUse use;
+    for (const char* name : {"web", "mail"}) {
+        settings.groups.push_back({.name = name, .resources = {}, .position = {}});
+        settings.files.push_back({.group = name, .is_automatic = true});
+        use.groups.push_back({.group = name, .is_running = true});
+    }
+    GroupFiles files(time, host, "key", [](ipc::Program, const ipc::MasterToDaemon&) {}, [] {});
+    files.configure(settings);
+    files.hear(use);
+    time.go_on(TreeKeeper::kAtRestFor);
+    std::set<GroupName> offered;
+    for (std::uint64_t count = 1, followed = 0; count <= 2; ++count) {
+        ASSERT_GT(files.report().wishes, followed);
+        followed = files.report().wishes;
+        files.offer(std::nullopt, {count, node_id(0)}, [&](const Result<config::GroupOffer>& made) {
+            if (made) offered.insert(files.name_of(*made));
+        });
+        time.go_on(10ms);
+    }
+    EXPECT_EQ(offered.size(), 2U);
 }
 
 TEST(GroupFilesHistories, ShowWhenARuleIsDropped) {

@@ -7,6 +7,7 @@
 
 #include "common/base/cluster_status.hpp"
 #include "common/base/fields.hpp"
+#include "common/base/file_tree.hpp"
 #include "common/base/frame.hpp"
 #include "common/base/ipc/comm_membership.hpp"
 #include "common/base/ipc/comm_resource.hpp"
@@ -213,6 +214,13 @@ class Random {
         s.bytes += '.';
         s.offset %= 5000;
         s.whole = s.offset + static_cast<std::uint32_t>(s.bytes.size() + below(5000));
+    }
+    void mend(Parcel& p) {
+        p.offset %= 5000;
+        p.whole = p.offset + static_cast<std::uint32_t>(p.bytes.size() + below(5000));
+    }
+    void mend(TreeStep& s) {
+        if (!s.before && !s.after) fill(s.after.emplace());
     }
     void mend(Heard& h) {
         if (coin()) h.has.push_back({Topic::kIpfail, {}});  // nothing published yet

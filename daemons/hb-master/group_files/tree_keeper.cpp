@@ -61,6 +61,7 @@ void TreeKeeper::touched() {
 }
 
 void TreeKeeper::wake() {
+    if (trial_ && !use().is_running) trial_->was_running = false;
     timer_.arm(world_.clock.now());
 }
 
@@ -166,6 +167,10 @@ void TreeKeeper::choose(MonoTime now) {
     if (order_) return std::exchange(order_, nullptr)();
     if (is_recovered_ && !lines_.empty() && !offered_) {
         if (now >= look_at_) return look(false, [this] { finish(); });
+        if (owes_reload_ && world_.is_obeyed && !use().is_starting) {
+            owes_reload_ = false;
+            return reload(true, [this](const Result<void>&) { finish(); });
+        }
         if (state_.digest != 0 && !is_touched_ && (agree(now) || catch_up(now) || compare(now)))
             return;
     }
@@ -220,6 +225,9 @@ void TreeKeeper::recover() {
         if (result.count > 0)
             say("group-files-taken-back", Level::kNotice,
                 fmt::format("this node has its earlier files of {} again", shown_));
+        // No trial is left that knows what the service has read, and it may have outlived a crash.
+        if (trial_ ? !is_recovered_ : result.count > 0 || !not_recovered_.empty())
+            owes_reload_ = true;
         not_recovered_ = std::move(result.problem);
         held_since_.reset();
         look_at_ = kNever;
@@ -284,14 +292,22 @@ void TreeKeeper::note(const TreeResult& found) {
 }
 
 void TreeKeeper::keep(TreeRecord record, Then then) {
-    run({.kind = JobKind::kKeep, .record = record},
-        [this, record, then = std::move(then)](const TreeResult& result) {
-            if (!result.problem.empty()) return then(failure(result.problem));
-            record_ = record;
-            state_.not_copied.clear();
-            agreeing_ = copying_ = {};
-            then({});
-        });
+    const auto end = [this, record, then = std::move(then)](const std::string& problem) {
+        if (!problem.empty()) return then(failure(problem));
+        record_ = record;
+        state_.not_copied.clear();
+        agreeing_ = copying_ = {};
+        then({});
+    };
+    run({.kind = JobKind::kKeep, .record = record}, [this, record, end](const TreeResult& kept) {
+        if (kept.problem.empty() || (trial_ && trial_->is_staged)) return end(kept.problem);
+        // The record may be on disk all the same. The files of an apply that was called refused
+        // would then spread after the next restart. Without a journal, this job only reads.
+        run({.kind = JobKind::kRecover},
+            [record, end, problem = kept.problem](const TreeResult& read) {
+                end(read.record == record ? "" : problem);
+            });
+    });
 }
 
 // S3: files that are equal count as agreed, however they came to be so. A new serial needs all

@@ -89,7 +89,7 @@ void HaCfParser::take_files(const Statement& s) {
         const std::string_view name = take_until(value, '=');
         if (!word.text.contains('=') || std::ranges::count(kFilesOptions, name) == 0)
             refuse(word, fmt::format("'{}' is neither a path that begins with / nor one of the "
-                                     "options {}={}. Put a command with spaces in quotes",
+                                     "options {}= (a command with spaces needs quotes){}",
                                      printable(name), fmt::join(kFilesOptions, "=, "),
                                      did_you_mean(name, kFilesOptions)));
         else if (const auto wanted = take_files_option(name, unquoted(value), line);

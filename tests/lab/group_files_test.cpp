@@ -217,7 +217,7 @@ TEST_F(FilesOfGroup, a_fault_during_an_apply_leaves_a_whole_set_and_delays_no_fa
 
 TEST_F(FilesOfGroup, the_largest_tree_travels_and_no_heartbeat_is_missed) {
     run_web();
-    sh(1, "mkdir /etc/certs; cd /etc/certs; head -c 33000000 /dev/urandom | split -a 4 -n 4999");
+    sh(1, "mkdir /etc/certs; cd /etc/certs; head -c 32993400 /dev/urandom | split -a 4 -b 6600");
     node(2).lose_packets(Cable::kHeartbeat, or_a_sample(1, 0));
     hactl(1, {"apply"});
     EXPECT_EQ(sh(2, "cat /etc/certs/* | cksum"), sh(1, "cat /etc/certs/* | cksum"));

@@ -214,10 +214,12 @@ class TreeWork {
 
     // A directory says less than a file in it.
     [[nodiscard]] static std::string first_path(const std::vector<TreeStep>& steps) {
-        const auto file = std::ranges::find_if(steps, [](const TreeStep& step) {
-            return (step.after ? step.after : step.before)->kind != TreeEntry::Kind::kDirectory;
+        const auto first = std::ranges::min_element(steps, {}, [](const TreeStep& step) {
+            const TreeEntry& entry = step.after ? *step.after : *step.before;
+            return std::pair(entry.kind == TreeEntry::Kind::kDirectory,
+                             std::string_view(entry.path));
         });
-        return steps.empty() ? "" : (file != steps.end() ? *file : steps.front()).path();
+        return first == steps.end() ? "" : first->path();
     }
 
     [[nodiscard]] Result<void> compare() {

@@ -50,8 +50,8 @@ MasterDaemon::MasterDaemon(Prepared prepared, log::Logger& log)
       files_(suite_),
       keeper_(suite_.loop, *this, files_, supervisor_, suite_.prepared.change,
               [this] { troubles_.update(); }),
-      trees_(suite_,
-             [this](std::uint64_t key, const std::string& name) { group_files_.touched(key, name); }),
+      trees_(suite_, [this](std::uint64_t key,
+                            const std::string& name) { group_files_.touched(key, name); }),
       group_files_(
           suite_.loop, trees_, trees_.public_key(),
           [this](Program to, const ipc::MasterToDaemon& message) { send(to, message); },

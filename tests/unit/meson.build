@@ -99,7 +99,8 @@ pure_tests = files(
   'common/log/secret_values_test.cpp', 'tools/hactl/known_services_test.cpp',
   'daemons/hb-bgp/dialect_test.cpp', 'common/status/route_problems_test.cpp',
   'common/status/files_problems_test.cpp', 'daemons/hb-comm/comm_parcels_test.cpp',
-  'daemons/hb-master/group_files_sim_test.cpp', 'daemons/hb-master/post_test.cpp',
+  'daemons/hb-master/group_files_sim_test.cpp', 'daemons/hb-master/group_wishes_test.cpp',
+  'daemons/hb-master/post_test.cpp',
   'daemons/hb-master/tree_rules_test.cpp', 'daemons/hb-membership/group_offer_test.cpp',
   'daemons/hb-resource/ownership_files_test.cpp',
 )

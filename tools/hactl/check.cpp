@@ -140,7 +140,8 @@ void probe_this_host(const CheckOptions& options, const config::Loaded& loaded,
         check_drivers(loaded, options.config_dir, to);
         config::check_exposure(loaded, options.config_dir, to);
         if (loaded.ok())
-            suggest_files_lines(loaded.settings, {config::agent_directories(options.config_dir)}, to);
+            suggest_files_lines(loaded.settings, {config::agent_directories(options.config_dir)},
+                                to);
     }
     if (options.agents && loaded.ok() && loaded.self)
         check_agents(loaded.settings, *loaded.self, options.config_dir,

@@ -87,7 +87,8 @@ std::string difference_of(const config::SharedFile& theirs, const std::string& o
 }
 
 std::string text_of(const PathDifference& found, const std::string& here) {
-    std::string text = found.summary.empty() ? "" : fmt::format("{} {}\n", found.path, found.summary);
+    std::string text =
+        found.summary.empty() ? "" : fmt::format("{} {}\n", found.path, found.summary);
     if (found.texts)
         text += difference_of_texts(found.path, found.texts->first, found.texts->second,
                                     {here, found.node});

@@ -139,8 +139,8 @@ class FirstHost {
     [[nodiscard]] bool is_new() const { return files_.empty(); }
 
     void plan_files_lines(const std::string& older_host) {
-        files_lines_ = first_files_lines(settings_, {config::agent_directories(options_.config_dir)},
-                                         older_host);
+        files_lines_ = first_files_lines(
+            settings_, {config::agent_directories(options_.config_dir)}, older_host);
     }
 
     // An earlier `hactl join` may have marked this host's files as the ones to be replaced.

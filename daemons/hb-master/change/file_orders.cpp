@@ -273,8 +273,9 @@ void FileOrders::tried(const ReloadOutcome& outcome) {
         for (ReloadChange& change : done_.outcome.changes)
             change.refused.clear();
     }
-    write(FilesHost::Write::kTrial, plan_.to_store,
-          [this] { order_.task == FilesTask::kTake ? take() : remember_number(plan_.to_store.seen); });
+    write(FilesHost::Write::kTrial, plan_.to_store, [this] {
+        order_.task == FilesTask::kTake ? take() : remember_number(plan_.to_store.seen);
+    });
 }
 
 // F1: no later apply has this number, whatever happens to this node.
@@ -351,7 +352,8 @@ void FileOrders::follow_group_offer() {
             done ? answer({.ok = true}) : refuse(done.error().text);
         });
     // F6: an offer that was recorded cannot be played again.
-    if (order_.number <= stored_.seen) return refuse("another 'hactl apply' has come first; try again");
+    if (order_.number <= stored_.seen)
+        return refuse("another 'hactl apply' has come first; try again");
     stored_.seen = order_.number;
     groups_->check(*group_, order_.number, [this](const Result<void>& done) {
         if (!done) return refuse(done.error().text);

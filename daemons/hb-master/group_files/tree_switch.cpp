@@ -20,6 +20,7 @@
 #include "common/base/text.hpp"
 #include "common/config/files_lines.hpp"
 #include "common/runtime/state_file.hpp"
+#include "common/runtime/system_clock.hpp"
 #include "daemons/hb-master/group_files/tree_access.hpp"
 #include "daemons/hb-master/group_files/tree_scan.hpp"
 #include "proto/codec.hpp"
@@ -331,11 +332,11 @@ Result<void> TreeStore::stage(TreeChange change, const FilesLines& lines, bool k
     // The staging directory must be empty, because the steps are known there by their numbers.
     if (const Result<bool> ended = recover(); !ended) return std::unexpected(ended.error());
     if (Result<void> placed = place_steps(change.steps, lines, key_); !placed) return placed;
-    const auto now = std::chrono::system_clock::now();
+    const runtime::WallTime now = runtime::wall_time();
     if (keeps_copies)
-        change.kept = fmt::format("{}/{:%Y-%m-%dT%H:%M:%S}.{:06}Z", copies_directory(),
-                                  fmt::gmtime(std::chrono::system_clock::to_time_t(now)),
-                                  now.time_since_epoch() / 1us % 1'000'000);
+        change.kept =
+            fmt::format("{}/{:%Y-%m-%dT%H:%M:%S}.{:06}Z", copies_directory(),
+                        fmt::gmtime(static_cast<std::time_t>(now.seconds)), now.nanoseconds / 1000);
     TreeChange noted = change;
     for (TreeStep& step : noted.steps)
         if (step.after) step.after->content.reset();
@@ -394,10 +395,11 @@ void TreeStore::remove_old_copies() const {
     std::set<fs::path> all;
     for (const fs::directory_entry& one : fs::directory_iterator(copies_directory(), ignored))
         all.insert(one.path());
-    const auto oldest = fs::file_time_type::clock::now() - std::chrono::days(kKeptDays);
+    const std::int64_t oldest = runtime::wall_time().seconds - (std::chrono::days(kKeptDays) / 1s);
     std::size_t newer = 0;
     for (const fs::path& one : std::views::reverse(all))
-        if (++newer > kMostKept || fs::last_write_time(one, ignored) < oldest)
+        if (struct stat made{};
+            ++newer > kMostKept || (::stat(one.c_str(), &made) == 0 && made.st_mtime < oldest))
             fs::remove_all(one, ignored);
 }
 

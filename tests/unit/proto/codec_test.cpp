@@ -89,7 +89,7 @@ TEST(Codec, EveryFieldOfTheProtoFilesIsCarried) {
         return std::ranges::all_of(message.second,
                                    [](const auto& field) { return field.second.is_written; });
     };
-    for (std::uint64_t seed = 0; seed < 200 && !std::ranges::all_of(all, is_carried); ++seed)
+    for (std::uint64_t seed = 0; seed < 1000 && !std::ranges::all_of(all, is_carried); ++seed)
         for (const test::Codec& codec : test::all_codecs()) {
             test::Random random(seed);
             note_fields(codec.message, codec.make(random).value(), all);

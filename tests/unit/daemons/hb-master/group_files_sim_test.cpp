@@ -17,53 +17,19 @@
 #include "daemons/hb-membership/membership_core.hpp"
 #include "daemons/hb-membership/peer.hpp"
 #include "tests/sim/prng.hpp"
+#include "tests/unit/daemons/hb-master/agenda.hpp"
 #include "tests/unit/daemons/hb-master/tree_values.hpp"
 
 namespace hb::master {
 namespace {
 
-using Act = std::function<void()>;
+using Act = Agenda::Act;
 using Work = TreeJob::Kind;
 
 constexpr const char* kWeb = "web";
 constexpr const char* kBrokenText = "broken";
 
 enum class Without : std::uint8_t { kNothing, kS3, kS4, kS5, kS6 };
-
-class Agenda final : public runtime::Clock {
-  public:
-    [[nodiscard]] MonoTime now() const override { return now_; }
-    [[nodiscard]] runtime::WallTime wall_time() const override {
-        runtime::WallTime time{};
-        time.seconds = static_cast<decltype(time.seconds)>(unix_ns() / 1'000'000'000);
-        time.nanoseconds = static_cast<decltype(time.nanoseconds)>(unix_ns() % 1'000'000'000);
-        return time;
-    }
-    [[nodiscard]] std::uint64_t unix_ns() const {
-        return static_cast<std::uint64_t>((now_ - MonoTime{}) / std::chrono::nanoseconds(1));
-    }
-    void at(MonoTime when, Act act) { acts_.emplace(when, std::move(act)); }
-    // Returns false if something keeps the time from passing.
-    bool go_on(Duration length) {
-        const MonoTime end = now_ + length;
-        for (int turns = 0; turns < 10'000; ++turns) {
-            const MonoTime act = acts_.empty() ? kForever : acts_.begin()->first;
-            const MonoTime next = std::min(act, next_deadline());
-            if (next > now_) turns = 0;
-            now_ = std::clamp(next, now_, end);
-            if (next > end) return true;
-            if (act == next)
-                acts_.extract(acts_.begin()).mapped()();
-            else
-                fire_due([] { return true; });
-        }
-        return false;
-    }
-
-  private:
-    MonoTime now_{1h};
-    std::multimap<MonoTime, Act> acts_;
-};
 
 struct Journal {
     TreeChange change;
@@ -798,49 +764,6 @@ TEST(GroupFilesHistories, KeepEveryRule) {
 TEST(GroupFilesHistories, KeepEveryRuleInRareCases) {
     for (const std::uint64_t seed : {399U, 492U, 833U, 1052U, 3537U})
         EXPECT_EQ(FilesHistory(seed, Without::kNothing).play(), "") << "HB_FILES_SEED=" << seed;
-}
-
-// Every group has an edit that passes its test.
-class EditedHost final : public TreeHost {
-  public:
-    explicit EditedHost(Agenda& time) : time_(time) {}
-    void run(TreeJob, Done done) override {
-        time_.at(time_.now(), [done = std::move(done)] {
-            done({.problem = {}, .digest = 11, .test_failure = "", .record = {{{1, 10}}}});
-        });
-    }
-    void log(const Event&) override {}
-    [[nodiscard]] std::uint64_t random() override { return 1; }
-
-  private:
-    Agenda& time_;
-};
-
-TEST(GroupFilesWishes, GroupsThatChangeTogetherAreAllOffered) {
-    Agenda time;
-    EditedHost host(time);
-    config::Settings settings;
-    settings.nodes = {"node0", "node1"};
-    ipc::FilesUse use;
-    for (const char* name : {"web", "mail"}) {
-        settings.groups.push_back({.name = name, .resources = {}, .position = {}});
-        settings.files.push_back({.group = name, .is_automatic = true});
-        use.groups.push_back({.group = name, .is_running = true});
-    }
-    GroupFiles files(time, host, "key", [](ipc::Program, const ipc::MasterToDaemon&) {}, [] {});
-    files.configure(settings);
-    files.hear(use);
-    time.go_on(TreeKeeper::kAtRestFor);
-    std::set<GroupName> offered;
-    for (std::uint64_t count = 1, followed = 0; count <= 2; ++count) {
-        ASSERT_GT(files.report().wishes, followed);
-        followed = files.report().wishes;
-        files.offer(std::nullopt, {count, node_id(0)}, [&](const Result<config::GroupOffer>& made) {
-            if (made) offered.insert(files.name_of(*made));
-        });
-        time.go_on(10ms);
-    }
-    EXPECT_EQ(offered.size(), 2U);
 }
 
 TEST(GroupFilesHistories, ShowWhenARuleIsDropped) {

@@ -32,8 +32,8 @@ constexpr const char* kOldTree = R"(mkdir -p site/gone/deep site/to-file site/mo
     echo x >site/to-file/inner; echo x >site/to-directory; ln -s same site/link)";
 constexpr const char* kNewTree = R"(mkdir -p site/added/deep site/to-directory site/mode second
     echo new >site/changed; echo same >site/same; echo y >site/added/deep/file; echo own >site/local
-    echo y >site/to-file; echo y >site/to-directory/inner; ln -s changed site/link; echo k >second/key
-    chmod 750 site/mode; chown daemon:daemon second/key; chmod 600 second/key)";
+    echo y >site/to-file; echo y >site/to-directory/inner; ln -s changed site/link
+    echo k >second/key; chmod 750 site/mode; chown daemon:daemon second/key; chmod 600 second/key)";
 
 // Runs `work` in a child, and kills that before its system call number `last`, of those that can
 // change a disk. Returns true if the child has ended before.
@@ -134,7 +134,8 @@ TEST_F(TreeOnDisk, a_switch_brings_the_new_set_and_keeps_what_it_replaces) {
     play(change);
     EXPECT_EQ(digest(), change.to.digest);
     shell(
-        R"sh(test "$(stat -c %U:%a etc/second/key)" = daemon:600; test -z "$(find etc -name '.ha-*')"
+        R"sh(test "$(stat -c %U:%a etc/second/key)" = daemon:600
+        test -z "$(find etc -name '.ha-*')"
         cd state/replaced-files/*"$PWD"/etc/site; grep -qx old changed; test -f gone/deep/file)sh");
     store_.remove_old_copies();
     shell("ls -d state/replaced-files/*; touch -d '31 days ago' state/replaced-files/*");

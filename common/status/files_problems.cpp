@@ -84,9 +84,9 @@ class FilesSearch {
             add("group-files-test-fails",
                 fmt::format("{} would fail to start on {}, because the test of its files fails: {}",
                             shown_, side.name, side.state.test_failure),
-                fmt::format(
-                    "repair the cause on {}, or run 'hactl apply' on a node with good files",
-                    side.name),
+                fmt::format("repair the cause on {}, or run 'hactl apply --files {} --force' on a "
+                            "node with good files",
+                            side.name, shell_word(shown_)),
                 {}, {});
     }
 

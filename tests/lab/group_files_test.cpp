@@ -12,8 +12,9 @@ class FilesOfGroup : public ClusterTest {
 
     // The service notes in /run/loaded what it has read. The word "broken" fails the test
     // everywhere, and so does the name of a node on that node.
-    void prepare_web(const std::string& options = "", ClusterConfig config = {}) {
-        config.auto_failback = "off";
+    void prepare_web(const std::string& options = "", ClusterConfig config = {},
+                     const char* auto_failback = "off") {
+        config.auto_failback = auto_failback;
         config.groups = {{.resources = "web = 10.77.0.100/24/eth0 web"}};
         config.more.push_back(
             "files web /etc/web /etc/certs except=local test='! grep -x -e broken -e $(uname -n) "
@@ -30,8 +31,9 @@ esac
         for (unsigned n = 1; n <= config.nodes; ++n)
             sh(n, fmt::format("mkdir /etc/web; cd /etc/web; echo one >site; echo {} >local", n));
     }
-    void run_web(const std::string& options = "", ClusterConfig config = {}) {
-        prepare_web(options, std::move(config));
+    void run_web(const std::string& options = "", ClusterConfig config = {},
+                 const char* auto_failback = "off") {
+        prepare_web(options, std::move(config), auto_failback);
         start_cluster();
         wait_agreed();
     }
@@ -143,6 +145,24 @@ TEST_F(FilesOfGroup, a_failing_test_refuses_a_planned_move_but_stops_nothing) {
     sh(2, "echo one >/etc/web/site");
     cluster().wait("the move is accepted",
                    [&] { return cluster().hactl(1, {"move", "web", "node2"}).exit_code == 0; });
+}
+
+TEST_F(FilesOfGroup, no_group_fails_back_to_a_node_before_its_test_has_passed) {
+    ClusterConfig config;
+    config.more = {"files web /etc/slow test='while [ -e /etc/wait ]; do sleep 0.1; done'"};
+    run_web("", config, "on");
+    sh(1, "touch /etc/wait; echo broken >/etc/web/site");
+    node(1).power_off();
+    cluster().wait_owner(2);
+    begin();
+    cluster().boot(1);
+    cluster().wait_all_active();
+    EXPECT_TRUE(stays([&] { return node(2).holds(kVip); }, 1s));
+    sh(1, "rm /etc/wait");
+    wait_problem(2, "group-files-test-fails");
+    nothing_moved();
+    sh(1, "echo one >/etc/web/site");
+    cluster().wait_owner(1);
 }
 
 TEST_F(FilesOfGroup, changes_on_both_sides_and_an_emptied_tree_need_force) {

@@ -183,19 +183,21 @@ control::Outcome<ReloadOutcome> apply_group_files(const ApplyOptions& options,
         outcome.text += "; the files of groups were not sent, because only root may send them";
         return outcome;
     }
+    // The refusals come first, because the whole text then follows the word "refused".
+    std::vector<std::string> refused;
+    std::vector<std::string> done;
+    if (!outcome.text.empty())
+        done.push_back((groups.empty() ? "" : "the suite's own files: ") + outcome.text);
     for (const GroupName& group : groups) {
-        const auto sent = send_files(options, *status, group);
+        auto sent = send_files(options, *status, group);
         if (!sent) return sent;
-        outcome.ok = outcome.ok && sent->ok;
-        outcome.findings.insert(outcome.findings.end(), sent->findings.begin(),
-                                sent->findings.end());
-        outcome.text += fmt::format("{}the files of {}{} {}", outcome.text.empty() ? "" : "; ",
-                                    shown_name(*status, group),
-                                    !sent->ok         ? " were not applied:"
-                                    : options.dry_run ? ":"
-                                                      : " are",
-                                    sent->text);
+        std::ranges::move(sent->findings, std::back_inserter(outcome.findings));
+        (sent->ok ? done : refused)
+            .push_back(fmt::format("the files of {}: {}", shown_name(*status, group), sent->text));
     }
+    outcome.ok = refused.empty();
+    std::ranges::move(done, std::back_inserter(refused));
+    outcome.text = fmt::format("{}", fmt::join(refused, "\n"));
     return outcome;
 }
 

@@ -31,8 +31,9 @@ struct GroupStanding {
     std::string no_files = {};
     std::string failed_test = {};
     std::string old_files = {};
+    bool is_unchecked = false;  // the files have not been tested and compared yet
     HB_FIELDS(GroupStanding, HB_F(group, Name{limits::kGroupNameBytes}), HB_F(is_held),
-              HB_F(no_files), HB_F(failed_test), HB_F(old_files))
+              HB_F(no_files), HB_F(failed_test), HB_F(old_files), HB_F(is_unchecked))
 };
 
 // hb-master to hb-resource.

@@ -89,6 +89,8 @@ ipc::GroupStanding TreeKeeper::standing() const {
     if (lines_.empty()) return standing;
     if (is_new()) standing.no_files = "the host has just joined";
     standing.failed_test = state_.test_failure;
+    standing.is_unchecked =
+        (state_.digest == 0 && state_.unusable.empty()) || world_.peers.empty() || trial_;
     for (const ipc::PeerFiles& peer : world_.peers)
         if (const GroupFilesState* const there = peer.report.find(group());
             there != nullptr && state_.digest != 0 && !trial_ &&

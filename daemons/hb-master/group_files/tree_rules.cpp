@@ -114,8 +114,8 @@ std::string why_not_allowed(const TreeEntry& entry, const config::FilesLine& lin
     // Root can safely copy a foreign file in its own directory, but its test would obey that file.
     if (line.user.empty() && others_can_write(entry) && (is_directory(entry) || !line.test.empty()))
         return entry.path +
-               " can be written by a user other than root. Change that with chown or chmod, or "
-               "name that user with user= in the files line";
+               " can be written by a user other than root. Give it to root with chown and chmod, "
+               "leave it out with except=, or name that user with user= in the files line";
     return {};
 }
 

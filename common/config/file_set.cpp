@@ -68,8 +68,8 @@ std::optional<GroupOffer> read_group_offer(std::string_view line) {
     }
     const auto [key, urge, is_dry_run, serial, digest, life] = numbers;
     if (urge > std::to_underlying(GroupOffer::Urge::kForced)) return std::nullopt;
-    return GroupOffer{key, static_cast<GroupOffer::Urge>(urge), is_dry_run != 0, {serial, digest},
-                      life};
+    return GroupOffer{
+        key, static_cast<GroupOffer::Urge>(urge), is_dry_run != 0, {serial, digest}, life};
 }
 
 // For ha-suite 0.1.0, which copies every file with a greater count.

@@ -37,8 +37,9 @@ void check_group_of(const FilesLine& line, const Settings& settings, Diagnostics
     for (const Group& group : settings.groups)
         names.emplace_back(group.shown());
     diagnostics.error(line.position,
-                      fmt::format("files: haresources has no group '{}'{}", printable(line.group),
-                                  did_you_mean(line.group, names)));
+                      fmt::format("files: haresources has no group '{}' (to rename a group, run "
+                                  "'hactl edit ha.cf haresources'){}",
+                                  printable(line.group), did_you_mean(line.group, names)));
 }
 
 // Only the owner sees such files, and they move with the group anyway.

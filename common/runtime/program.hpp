@@ -29,8 +29,8 @@ struct Invocation {
     Bond bond = Bond::kShares;
     std::optional<std::vector<std::string>> environment = {};  // none: that of this process
     std::string directory = ".";
-    int output = -1;  // -1: that of this process
-    int errors = -1;  // -1: where the output goes
+    int output = -1;                     // -1: that of this process
+    int errors = -1;                     // -1: where the output goes
     std::function<bool()> prepare = {};  // runs in the new process; false keeps it from starting
 };
 

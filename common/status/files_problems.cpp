@@ -66,7 +66,7 @@ class FilesSearch {
                 ? "run 'hactl diff', and give all nodes the same files lines in ha.cf"
                 : fmt::format("upgrade {}, which runs ha-suite {}", node.name,
                               node.release.version),
-            kLongCall, checking(node.name));
+            keeps_group_files(node.release) ? kLongCall : Duration(), checking(node.name));
     }
 
     void look_at(const Side& side) {

@@ -51,12 +51,12 @@ using FilesAction = std::variant<ipc::FilesOrder, FilesAnswer, Event, ipc::Peers
 
 class FilesAgreement {
   public:
-    static constexpr Duration kAnswerWithin = 25s;     // of all nodes, to an offer
+    static constexpr Duration kAnswerWithin = 25s;        // of all nodes, to an offer
     static constexpr Duration kGroupAnswerWithin = 120s;  // they fetch the files, and test them
-    static constexpr Duration kSpreadWithin = 10s;     // until all have what was decided
-    static constexpr Duration kShowWithin = 3s;        // of all nodes, to hactl diff
-    static constexpr Duration kTakeFirstWithin = 20s;  // F5
-    static constexpr Duration kTakeAgain = 1s;         // after a failure; then ever later
+    static constexpr Duration kSpreadWithin = 10s;        // until all have what was decided
+    static constexpr Duration kShowWithin = 3s;           // of all nodes, to hactl diff
+    static constexpr Duration kTakeFirstWithin = 20s;     // F5
+    static constexpr Duration kTakeAgain = 1s;            // after a failure; then ever later
     static constexpr Duration kTakeAgainMost = 60s;
 
     FilesAgreement(const MembershipSettings& settings, const std::vector<Peer>& peers);

@@ -65,7 +65,7 @@ void try_letter(TreeLetter letter) {
     Tree whole;
     for (const auto& [path, entry] : meant)
         whole.entries.push_back(entry);
-    letter.digest = digest_of(whole);
+    letter.digest = tree_digest(whole);
     if (const Result<Tree> theirs = tree_of_peer(letter, kOwn, kLines)) check_steps(kOwn, *theirs);
 
     // S3: nothing in a letter overrides an edit.

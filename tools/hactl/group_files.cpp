@@ -18,6 +18,7 @@
 #include "common/runtime/system_clock.hpp"
 #include "proto/codec.hpp"
 #include "tools/control/names.hpp"
+#include "tools/hactl/known_services.hpp"
 #include "tools/hactl/proposal.hpp"
 
 namespace hb::hactl {
@@ -150,6 +151,18 @@ control::Outcome<ReloadOutcome> send_files(const ApplyOptions& options, const Cl
     return apply_proposal(*client, options.run_dir, proposal, options.dry_run, {});
 }
 
+// certbot may have been installed after the line was written, and its files would stay behind.
+void name_files_left_out(const ApplyOptions& options, const ClusterStatus& status) {
+    const config::Loaded loaded =
+        config::load_directory(options.config_dir, status.nodes.at(rank(status.self)).name, {});
+    config::Diagnostics found;
+    if (loaded.ok())
+        suggest_files_lines(loaded.settings, {config::agent_directories(options.config_dir)},
+                            found);
+    for (const config::Diagnostic& note : found.sorted())
+        fmt::print(stderr, "{}: note: {}\n", to_string(note.at), note.text);
+}
+
 }  // namespace
 
 std::string why_no_files_lines(const config::Settings& settings, const ClusterStatus& status) {
@@ -195,6 +208,7 @@ control::Outcome<ReloadOutcome> apply_group_files(const ApplyOptions& options,
         (sent->ok ? done : refused)
             .push_back(fmt::format("the files of {}: {}", shown_name(*status, group), sent->text));
     }
+    if (!groups.empty() && !options.json) name_files_left_out(options, *status);
     outcome.ok = refused.empty();
     std::ranges::move(done, std::back_inserter(refused));
     outcome.text = fmt::format("{}", fmt::join(refused, "\n"));

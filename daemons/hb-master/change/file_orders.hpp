@@ -70,11 +70,11 @@ class FileOrders {
     GroupOrders* groups_;
     std::optional<ipc::FilesOrder> next_;
     ipc::FilesOrder order_;
-    bool is_busy_ = false;        // with order_
-    FilesPlan plan_;              // of order_
+    bool is_busy_ = false;                     // with order_
+    FilesPlan plan_;                           // of order_
     std::optional<config::GroupOffer> group_;  // what order_ has in place of files
-    bool needs_restart_ = false;  // a reload cannot bring the plan into effect
-    ipc::FilesDone done_;         // the answer, as far as it is known
+    bool needs_restart_ = false;               // a reload cannot bring the plan into effect
+    ipc::FilesDone done_;                      // the answer, as far as it is known
     Step waiting_;
     MonoTime waits_until_{};
     runtime::Timer timer_;

@@ -69,7 +69,7 @@ std::uint64_t fingerprint_of(const TreeEntry& entry) {
                                      entry.group, entry.size, entry.mark));
 }
 
-std::uint64_t digest_of(const Tree& tree) {
+std::uint64_t tree_digest(const Tree& tree) {
     std::string all;
     for (const TreeEntry& entry : tree.entries)
         all += fmt::format("{:016x}", fingerprint_of(entry));
@@ -133,7 +133,7 @@ TreeLetter answer_to(const TreeLetter& question, const Tree& own) {
     TreeLetter answer{.about = question.about,
                       .talk = question.talk,
                       .is_answer = true,
-                      .digest = digest_of(own)};
+                      .digest = tree_digest(own)};
     std::set<std::uint64_t> theirs(question.fingerprints.begin(), question.fingerprints.end());
     for (const TreeEntry& entry : own.entries)
         if (theirs.erase(fingerprint_of(entry)) == 0) answer.entries.push_back(entry);
@@ -154,7 +154,7 @@ Result<Tree> tree_of_peer(const TreeLetter& answer, const Tree& own, const Files
     Tree theirs;
     for (auto& [path, entry] : all)
         theirs.entries.push_back(std::move(entry));
-    if (digest_of(theirs) != answer.digest)
+    if (tree_digest(theirs) != answer.digest)
         return failure("the files of this node have changed meanwhile; try again");
     return theirs;
 }

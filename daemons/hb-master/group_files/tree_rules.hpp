@@ -20,7 +20,7 @@ using Urge = config::GroupOffer::Urge;
 
 [[nodiscard]] std::string hash_of(std::string_view content);
 [[nodiscard]] std::uint64_t fingerprint_of(const TreeEntry& entry);
-[[nodiscard]] std::uint64_t digest_of(const Tree& tree);  // never 0
+[[nodiscard]] std::uint64_t tree_digest(const Tree& tree);  // never 0
 [[nodiscard]] std::vector<TreeRoot> roots_of(const Tree& tree, const FilesLines& lines);
 
 struct TreePlace {

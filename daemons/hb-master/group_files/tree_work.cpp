@@ -124,7 +124,7 @@ class TreeWork {
     [[nodiscard]] Result<void> look() {
         const Result<Tree> tree = scan();
         if (!tree) return std::unexpected(tree.error());
-        result_.digest = digest_of(*tree);
+        result_.digest = tree_digest(*tree);
         result_.roots = roots_of(*tree, job_.lines);
         for (const TreeEntry& entry : tree->entries)
             result_.newest = std::max(result_.newest, entry.modified);
@@ -225,7 +225,7 @@ class TreeWork {
     [[nodiscard]] Result<void> compare() {
         Result<Both> both = read_both();
         if (!both) return std::unexpected(both.error());
-        TreeChange change{.from = digest_of(both->own),
+        TreeChange change{.from = tree_digest(both->own),
                           .to = {0, both->answer.digest},
                           .steps = steps_between(both->own, std::move(both->theirs))};
         std::vector<TreeEntry*> own;
@@ -247,7 +247,7 @@ class TreeWork {
         if (!both) return std::unexpected(both.error());
         const Taking& taking = job_.taking;
         std::vector<TreeRoot> roots = roots_of(both->theirs, job_.lines);
-        TreeChange change{.from = digest_of(both->own),
+        TreeChange change{.from = tree_digest(both->own),
                           .to = taking.version,
                           .steps = steps_between(both->own, std::move(both->theirs))};
         std::string why = why_not_replaced(job_.record, change.from, both->answer, taking);

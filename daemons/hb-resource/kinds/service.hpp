@@ -31,7 +31,7 @@ class Service : public ResourceKind {
                     const config::FoundAgent& agent);
 
     Result<config::FoundAgent> agent_;  // of the last call
-    std::string unit_;  // that ran it last; empty if a script did
+    std::string unit_;                  // that ran it last; empty if a script did
     bool has_status_ = true;  // a script that does not know the word `status` may do anything
     bool has_word_for_running_ = false;
 };

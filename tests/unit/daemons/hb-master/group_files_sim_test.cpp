@@ -230,7 +230,7 @@ class FilesHistory {
             expect(was_accepted_, sender, "S5: a good apply is refused");
             for (std::size_t n = 0; n < nodes_.size(); ++n) {
                 const SimNode& node = nodes_[n];
-                expect(node.digest == digest_of(files) &&
+                expect(node.digest == tree_digest(files) &&
                            node.record.agreed() == nodes_[sender].record.agreed(),
                        n, "S5: an accepted apply has not arrived");
                 expect(node.use.is_running == (n == owner_), n, "rest: the group does not start");
@@ -358,7 +358,7 @@ class FilesHistory {
     void set_files(std::size_t n, Tree files) {
         SimNode& node = nodes_[n];
         node.files = std::move(files);
-        node.digest = digest_of(node.files);
+        node.digest = tree_digest(node.files);
         node.has_had.insert(node.digest);
         if (node.master) node.master->touched(key_, "");
     }

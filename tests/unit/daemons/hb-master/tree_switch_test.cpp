@@ -96,7 +96,7 @@ class TreeOnDisk : public testing::Test {
     [[nodiscard]] Result<Tree> scan(const Tree& earlier = {}) const {
         return scan_tree(lines_, earlier, -1);
     }
-    [[nodiscard]] std::uint64_t digest() const { return digest_of(scan().value()); }
+    [[nodiscard]] std::uint64_t digest() const { return tree_digest(scan().value()); }
 
     // Leaves the old tree on disk.
     [[nodiscard]] TreeChange change_to(const char* tree) const {
@@ -106,7 +106,7 @@ class TreeOnDisk : public testing::Test {
         for (TreeEntry& entry : after.entries)
             all.push_back(&entry);
         EXPECT_TRUE(read_contents(lines_, all));
-        const TreeVersion version{2, digest_of(after)};
+        const TreeVersion version{2, tree_digest(after)};
         make(kOldTree);
         return {digest(), version, steps_between(scan().value(), after), {.versions = {version}}};
     }
@@ -244,7 +244,7 @@ TEST_F(TreeOnDisk, a_look_at_unchanged_files_opens_none_of_them) {
     EXPECT_EQ(::read(watch.get(), events.data(), events.size()), ssize_t{sizeof(inotify_event)});
 
     shell("cd etc/site; touch -r xaaaa ../time; echo 2 >xaaaa; touch -r ../time xaaaa");
-    EXPECT_NE(digest_of(scan(known).value()), digest_of(known));
+    EXPECT_NE(tree_digest(scan(known).value()), tree_digest(known));
     shell("touch etc/site/one-too-many");
     EXPECT_FALSE(scan(known));
 }

@@ -665,6 +665,29 @@ def the_first_five_minutes_work_as_the_readme_says(cluster):
 
 
 @case
+def a_new_site_survives_a_failover_unless_the_service_dies_of_it(cluster):
+    owner, standby = sorted(cluster.nodes.values(), key=lambda node: node.show('nginx', 'ActiveState'))
+    site, dies = '/etc/nginx/conf.d/added.conf', '/run/systemd/system/nginx.service.d/dies.conf'
+    # The standby cannot bind to this address, and its test must pass all the same.
+    recipes.append(owner, site, f'server {{ listen {c.ADDRESS}:80; return 200 added; }}')
+    owner.run('mkdir', '-p', dies.rpartition('/')[0])
+    recipes.append(owner, dies, '[Service]\nExecReload=\nExecReload=/usr/bin/systemd-run --on-active=200ms '
+                   '--timer-property=AccuracySec=1ms /bin/kill $MAINPID')
+    owner.run('systemctl', 'daemon-reload')
+    code, said = owner.call('hactl', 'apply', '--files', 'nginx')
+    check(code == 3 and standby.call('test', '-e', site)[0] != 0, f'{code}: {said}')
+    owner.run('sh', '-c', f'rm {dies}; systemctl daemon-reload')
+    recipes.wait_for_page(cluster, standby, '/', 'added')
+    owner.run('hactl', 'apply')
+    owner.power_off()
+    recipes.wait_for_page(cluster, standby, '/', 'added')
+    cluster.boot(owner.name)
+    standby.run(*everyday.WAIT_UNTIL_WELL)
+    standby.run('sh', '-c', f'rm {site}; hactl apply')
+    check(owner.call('test', '-e', site)[0] != 0, 'the removal has not travelled')
+
+
+@case
 def init_names_the_files_of_nginx_and_join_marks_its_own_as_new(cluster):
     first, second = cluster.nodes.values()
     recipes.forget_pair(cluster)

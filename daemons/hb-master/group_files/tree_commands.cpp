@@ -9,10 +9,12 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <thread>
 #include <utility>
 
 #include "common/base/text.hpp"
 #include "common/runtime/program.hpp"
+#include "common/runtime/system_clock.hpp"
 #include "daemons/hb-master/clients.hpp"
 #include "daemons/hb-master/group_files/tree_access.hpp"
 
@@ -22,6 +24,7 @@ namespace {
 constexpr int kCommandSeconds = 30;
 constexpr int kTimedOut = 124;  // the exit code of timeout(1)
 constexpr std::size_t kMostSaidBytes = 4000;
+constexpr Duration kSurvivesReload = 2s;
 
 // Every bind() to an IP address succeeds, and does nothing.
 bool pretend_binds() {
@@ -74,6 +77,36 @@ std::string failure_of(std::vector<std::string> words, const std::string& user,
     return said.empty() ? fmt::format("the command has exited with {}", WEXITSTATUS(status)) : said;
 }
 
+// Returns the empty text unless the unit runs. Each start gives it another one.
+std::string invocation_of(const std::string& unit) {
+    std::string said;
+    runtime::run_program({"systemctl", "show", "--property=ActiveState,InvocationID", "--", unit},
+                         &said);
+    const std::vector<std::string_view> lines = split(said, '\n');
+    const auto runs = [](std::string_view line) {
+        return line == "ActiveState=active" || line == "ActiveState=reloading";
+    };
+    const auto id = std::ranges::find_if(
+        lines, [](std::string_view line) { return line.starts_with("InvocationID="); });
+    return id != lines.end() && std::ranges::any_of(lines, runs) ? std::string(*id) : "";
+}
+
+// Apache passes its test with a certificate that does not fit the key, reports the reload as done,
+// and ends a moment later. The other nodes must not keep such files.
+std::string reload_unit(const std::string& unit, bool may_be_stopped) {
+    const std::string before = invocation_of(unit);
+    if (may_be_stopped && before.empty()) return {};
+    if (std::string failure = failure_of({"systemctl", "reload", "--", unit}, {}); !failure.empty())
+        return failure;
+    for (const MonoTime end = runtime::now() + kSurvivesReload; runtime::now() < end;) {
+        std::this_thread::sleep_for(100ms);
+        if (invocation_of(unit) != before)
+            return fmt::format("{0} has ended after it read the files: see 'journalctl -u {0}'",
+                               unit);
+    }
+    return {};
+}
+
 }  // namespace
 
 std::string run_tests(const TreeJob& job) {
@@ -95,9 +128,7 @@ std::string run_reloads(const TreeJob& job) {
         if (line.reload.empty() || !(job.is_owner || line.reloads_everywhere)) continue;
         const bool is_unit = line.reload.ends_with(".service") &&
                              line.reload.find_first_of(" \t/") == std::string::npos;
-        // With `on=all` the unit may be stopped on this node, and then stays so.
-        const char* const verb = line.reloads_everywhere ? "try-reload-or-restart" : "reload";
-        std::string failure = is_unit ? failure_of({"systemctl", verb, "--", line.reload}, {})
+        std::string failure = is_unit ? reload_unit(line.reload, line.reloads_everywhere)
                                       : failure_of({"/bin/sh", "-c", line.reload}, line.user);
         if (!failure.empty()) return failure;
     }

@@ -293,7 +293,7 @@ void TreeKeeper::note(const TreeResult& found) {
             fmt::format("the files of {} fail their test: {}", shown_, state_.test_failure));
 }
 
-void TreeKeeper::keep(TreeRecord record, Then then) {
+void TreeKeeper::keep(const TreeRecord& record, Then then) {
     const auto end = [this, record, then = std::move(then)](const std::string& problem) {
         if (!problem.empty()) return then(failure(problem));
         record_ = record;

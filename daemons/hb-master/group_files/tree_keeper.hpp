@@ -103,7 +103,7 @@ class TreeKeeper {
     void recover();
     void look(bool must_test, Step then);
     void note(const TreeResult& found);
-    void keep(TreeRecord record, Then then);
+    void keep(const TreeRecord& record, Then then);
     [[nodiscard]] bool agree(MonoTime now);
     [[nodiscard]] bool compare(MonoTime now);
     void ask(NodeId peer, bool is_to_compare, std::function<void(Result<Letter>)> then);

@@ -29,7 +29,7 @@ class FilesProblems : public testing::Test {
         return all;
     }
     bool advises(const char* words) {
-        return ids() == "files-differ" && found[0].remedy.contains(words);
+        return ids() == "group-files-differ" && found[0].remedy.contains(words);
     }
 
     ClusterStatus status;
@@ -39,7 +39,7 @@ class FilesProblems : public testing::Test {
 TEST_F(FilesProblems, EqualFilesOrNoneAreNoProblem) {
     EXPECT_EQ(ids(), "");
     status.nodes[1].record = {};
-    EXPECT_EQ(ids(), "files-unchecked");
+    EXPECT_EQ(ids(), "group-files-unchecked");
     status.nodes[1].in_view = false;
     EXPECT_EQ(ids(), "");
     status.nodes[0].record = {};
@@ -49,12 +49,12 @@ TEST_F(FilesProblems, EqualFilesOrNoneAreNoProblem) {
 TEST_F(FilesProblems, ADifferenceNamesAPathAndWaitsUnlessACopyHasFailed) {
     of(1).digest = 11;
     of(0).differences = {{node_id(1), 11, 1, "/etc/web/a"}};
-    ASSERT_EQ(ids(), "files-differ");
+    ASSERT_EQ(ids(), "group-files-differ");
     EXPECT_TRUE(found[0].text.contains("/etc/web/a"));
     EXPECT_GT(found[0].grace, 0s);
     of(1).digest = 12;
     of(1).not_copied = "the disk is full";
-    ASSERT_EQ(ids(), "files-differ");
+    ASSERT_EQ(ids(), "group-files-differ");
     EXPECT_FALSE(found[0].text.contains("/etc/web/a")) << "that comparison is out of date";
     EXPECT_TRUE(found[0].text.contains(of(1).not_copied));
     EXPECT_EQ(found[0].grace, 0s);
@@ -75,13 +75,13 @@ TEST_F(FilesProblems, TheRemedyNamesTheNodeThatIsAhead) {
 
 TEST_F(FilesProblems, FilesThatFailOrCannotBeRead) {
     of(1).test_failure = "no certificate";
-    EXPECT_EQ(ids(), "files-test-fails");
+    EXPECT_EQ(ids(), "group-files-test-fails");
     of(1).is_on_trial = true;
     EXPECT_EQ(ids(), "");
     of(1).digest = 0;
-    EXPECT_EQ(ids(), "files-unchecked");
+    EXPECT_EQ(ids(), "group-files-unchecked");
     of(1).unusable = "a setuid file";
-    EXPECT_EQ(ids(), "files-unusable");
+    EXPECT_EQ(ids(), "group-files-unusable");
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ using skeleton::Role;
 
 // Each copy of sleep has a name of its own, by which its process is found.
 constexpr const char* kSleepers = R"(mkdir -m 755 /run/bin; cd /run/bin
-for name in of-check of-user-check of-notify of-hook of-agent of-fence of-driver; do
+for name in of-check of-user-check of-notify of-hook of-agent of-fence of-driver of-test; do
     cp /bin/sleep $name
 done
 )";
@@ -110,6 +110,8 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
                    "respawn hacluster /usr/lib/heartbeat/ipfail",
                    "stonith_host * /run/bin/fence nodes=node2",
                    "status_page 127.0.0.1:80",
+                   "files 10.77.0.100/24/eth0 /etc/web "
+                   "test='[ ! -e /etc/web ] || /run/bin/of-test 29'",
                    "health all interval=600s script /run/bin/of-check 500",
                    "health all interval=600s user=daemon script /run/bin/of-user-check 500",
                    "notify /run/bin/of-notify 600",
@@ -137,9 +139,11 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
     node(1).spawn({"flock", "/run/ha-suite/rehearsal.lock", "sh", "-c",
                    "touch /run/ha-suite/rehearsal; pkill -URG -x hb-master; sleep 600"},
                   "rehearsal");
+    shell("touch /etc/web");
     const auto fence_test = node(1).spawn({"/media/bin/hactl", "fence", "test", "node2"}, "hactl");
-    for (const char* name : {"of-check", "of-user-check", "of-notify", "of-hook", "of-agent",
-                             "of-fence", "of-driver", "hb-finish", "hb-web-file", "hb-message"})
+    for (const char* name :
+         {"of-check", "of-user-check", "of-notify", "of-hook", "of-agent", "of-fence", "of-driver",
+          "hb-finish", "hb-web-file", "hb-message", "of-test"})
         cluster().wait(fmt::format("{} runs", name),
                        [&] { return node(1).pid_of(name).has_value(); });
     cluster().wait("the page answers on a low port", [&] {
@@ -169,6 +173,7 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
                                                  {"hb-ipfail", Role::kIpfail},
                                                  {"hb-bgp", Role::kBgp},
                                                  {"hb-selftest", Role::kSelfTest},
+                                                 {"hb-files", Role::kGroupFiles},
                                                  {"hb-fence", Role::kFence},
                                                  {"of-fence", Role::kFence},
                                                  {"of-check", Role::kCheck},

@@ -53,6 +53,7 @@ class StatusPage : public ClusterTest {
         EXPECT_TRUE(shows(2, kAfterwards)) << get(2, "/");
     }
     void restart_page(unsigned n) {
+        cluster().wait("hb-web runs", [&] { return node(n).pid_of("hb-web").has_value(); });
         ASSERT_GE(node(n).kill("hb-web"), 1U);  // perhaps with the process that writes
         EXPECT_TRUE(shows(n, "<h1"));
     }

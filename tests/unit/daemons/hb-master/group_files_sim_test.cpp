@@ -104,6 +104,7 @@ class FilesHistory {
         }
         repair();
         pass(5min);
+        if (!wrong_.empty()) return wrong_;  // time has stood still since then
         check_rest();
         check_applies();
         return wrong_;

@@ -122,6 +122,8 @@ TEST_F(GroupAgentsTest, SaysWhereAGroupIsOrWhyItHasNoPlace) {
     ASSERT_EQ(places_[0].places.size(), 2U);
     EXPECT_EQ(places_[0].places[1].interface, "eth0");
     EXPECT_EQ(places_[0].problem, "");
+    // A missing script bars only a group that is known to be stopped.
+    EXPECT_EQ(ask().answer, Answer::kStopped);
     must("ip link del eth0");
     until([&] { return places_.size() > 1; });
     EXPECT_EQ(places_[1].problem, "the interface eth0 does not exist");

@@ -157,7 +157,7 @@ daemon_sources += files(
 common_deps = [
   fmt_dep, dependency('libsodium', static: is_portable), dependency('nettle'), dependency('zlib'), nlohmann_dep,
 ]
-# hb-health and hb-witness need little of these: what they do not use is left out, also while developing.
+# Each program needs only some of these: what they do not use is left out, also while developing.
 in_sections = ['-ffunction-sections', '-fdata-sections']
 only_used = ['-Wl,--gc-sections']
 core_lib = static_library('hb_core', core_sources, cpp_pch: pch, include_directories: root_inc,
@@ -198,7 +198,7 @@ daemon_dep = declare_dependency(link_with: daemon_lib, dependencies: daemon_deps
 
 # One program file with the names of all daemons (programs.hpp). In the build directory each name is in
 # its daemon's folder.
-hb_suite = executable('hb-suite', 'programs.cpp', dependencies: daemon_dep,
+hb_suite = executable('hb-suite', 'programs.cpp', dependencies: daemon_dep, link_args: only_used,
   install: true, install_dir: libexec_dir)
 link_to = [find_program('ln'), '-sfr', '@INPUT@', '@OUTPUT@']
 

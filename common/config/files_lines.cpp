@@ -8,6 +8,7 @@
 #include <set>
 
 #include "common/base/fingerprint.hpp"
+#include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/suggest.hpp"
 
@@ -64,7 +65,21 @@ std::vector<FilesLine> files_of(const Settings& settings, const Group& group) {
     std::vector<FilesLine> lines;
     for (const FilesLine& line : settings.files)
         if (is_line_of(line, group)) lines.push_back(line);
+    if (lines.empty()) return lines;
+    for (const DataSpec& spec : data_specs(settings))
+        for (FilesLine& line : lines)
+            if (spec.group == group.name && has_files_of(line, spec))
+                spec.row().complete_files_line(spec, line);
     return lines;
+}
+
+bool has_files_of(const FilesLine& line, const DataSpec& spec) {
+    if (spec.row().files == nullptr) return false;
+    return std::ranges::any_of(spec.row().files(spec.instance), [&](const std::string& file) {
+        return std::ranges::any_of(line.paths, [&](const std::string& path) {
+            return is_below(path, file) || is_below(file, path);
+        });
+    });
 }
 
 std::string line_of(const FilesLine& line) {

@@ -15,7 +15,11 @@ namespace hb::config {
 // New and replaced files wait in a directory with this prefix, on their own file system.
 inline constexpr std::string_view kStagingPrefix = ".ha-suite-";
 
+struct DataSpec;
+
+// A line for the files of a database has the options that its driver implies.
 [[nodiscard]] std::vector<FilesLine> files_of(const Settings& settings, const Group& group);
+[[nodiscard]] bool has_files_of(const FilesLine& line, const DataSpec& spec);
 // As it follows `files` in ha.cf.
 [[nodiscard]] std::string line_of(const FilesLine& line);
 

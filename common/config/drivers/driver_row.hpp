@@ -11,6 +11,7 @@
 namespace hb::config {
 
 struct DataSpec;
+struct FilesLine;
 
 // A script has the default of every member. Each function may be null.
 struct DriverRow {
@@ -31,6 +32,10 @@ struct DriverRow {
     // by.
     Result<std::string> (*only_instance)() = nullptr;
     std::string (*unit)(const std::string& instance) = nullptr;
+    // The paths of the instance's settings and access rules, for a `files` line (docs/files.md),
+    // and the options that such a line has without saying so. Both are pure.
+    std::vector<std::string> (*files)(const std::string& instance) = nullptr;
+    void (*complete_files_line)(const DataSpec& spec, FilesLine& line) = nullptr;
 
     [[nodiscard]] bool is_built_in() const { return !name.empty(); }
 };

@@ -15,8 +15,8 @@
 namespace hb::config {
 namespace {
 
-constexpr std::array<std::string_view, 8> kPostgresqlOptions = {
-    "copies", "failover", "link", "nodes", "patience", "bindir", "port", "user"};
+constexpr std::array<std::string_view, 9> kPostgresqlOptions = {
+    "copies", "failover", "link", "nodes", "patience", "bindir", "port", "user", "upgrade"};
 constexpr const char* kDebianClusters = "/etc/postgresql";
 // The rpms of PGDG keep their data in VERSION/data, and those of RHEL itself in data.
 constexpr const char* kRpmClusters = "/var/lib/pgsql";
@@ -46,6 +46,8 @@ Result<void> check_postgresql_option(const std::string& key, const std::string& 
     if (key == "bindir" && !value.starts_with('/')) return failure("write an absolute path");
     if (key == "user" && value == "root")
         return failure("PostgreSQL cannot run as root; choose another user");
+    if (key == "upgrade" && value != "auto" && value != "manual")
+        return failure("write upgrade=auto or upgrade=manual");
     if (key != "port") return {};
     if (const auto port = parse_number(value, 1, UINT16_MAX); !port)
         return std::unexpected(port.error());
@@ -112,6 +114,31 @@ std::string postgresql_unit(const std::string& instance) {
     return fmt::format("postgresql-{}.service", home.filename().string());
 }
 
+std::vector<std::string> postgresql_files(const std::string& instance) {
+    if (!instance.starts_with('/')) return {fmt::format("{}/{}", kDebianClusters, instance)};
+    std::vector<std::string> files;
+    for (const char* name : {"postgresql.conf", "pg_hba.conf", "pg_ident.conf"})
+        files.push_back((std::filesystem::path(instance) / name).lexically_normal());
+    return files;
+}
+
+void complete_postgresql_line(const DataSpec& spec, FilesLine& line) {
+    const auto command = [&](const char* action) {
+        std::string text;
+        for (const auto& [key, value] : spec.options)
+            text += fmt::format("HA_DATA_OPTION_{}={} ", key, shell_word(value));
+        return text + fmt::format("{} {} {}", shell_word(driver_path(spec.driver, {})), action,
+                                  shell_word(spec.instance));
+    };
+    const auto user = spec.options.find("user");
+    if (line.user.empty()) line.user = user == spec.options.end() ? "postgres" : user->second;
+    if (line.test.empty()) line.test = command("test");
+    if (line.reload.empty()) line.reload = command("reload");
+    line.reloads_everywhere = true;
+    // The driver changes start.conf, and its drafts have the third name.
+    line.exceptions.insert(line.exceptions.end(), {"host.conf", "start.conf", "pgsql_tmp.*"});
+}
+
 }  // namespace
 
 constexpr DriverRow kPostgresqlRow{.name = "postgresql",
@@ -123,6 +150,8 @@ constexpr DriverRow kPostgresqlRow{.name = "postgresql",
                                    .identity = postgresql_directory,
                                    .host_warnings = postgresql_warnings,
                                    .only_instance = only_postgresql,
-                                   .unit = postgresql_unit};
+                                   .unit = postgresql_unit,
+                                   .files = postgresql_files,
+                                   .complete_files_line = complete_postgresql_line};
 
 }  // namespace hb::config

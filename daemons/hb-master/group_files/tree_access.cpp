@@ -11,6 +11,7 @@
 #include <csignal>
 #include <utility>
 
+#include "common/base/own_lines.hpp"
 #include "common/base/text.hpp"
 #include "common/runtime/privileges.hpp"
 #include "common/runtime/trusted_path.hpp"
@@ -129,6 +130,12 @@ Result<std::string> read_entry(int directory, const std::string& path, TreeEntry
     if (!S_ISREG(found.st_mode)) return errno_failure(path);
     Result<std::string> content = read_rest(file.get(), limits::kTreeBytes);
     if (!content) return errno_failure(path);
+    return content;
+}
+
+Result<std::string> read_shared_part(int directory, const std::string& path, TreeEntry::Kind kind) {
+    Result<std::string> content = read_entry(directory, path, kind);
+    if (content && kind == TreeEntry::Kind::kFile) return part_own_lines(*content).others;
     return content;
 }
 

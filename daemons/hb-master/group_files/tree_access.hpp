@@ -54,5 +54,8 @@ class ActingUser {
 // The content of a file, or the target of a link. After a failure errno is set.
 [[nodiscard]] Result<std::string> read_entry(int directory, const std::string& path,
                                              TreeEntry::Kind kind);
+// The same without the lines that a driver has added, which are neither compared nor copied.
+[[nodiscard]] Result<std::string> read_shared_part(int directory, const std::string& path,
+                                                   TreeEntry::Kind kind);
 
 }  // namespace hb::master

@@ -158,6 +158,7 @@ class TreeScan {
         if (known != earlier_.entries.end() && known->path == path && entry.stamp != 0 &&
             known->stamp == entry.stamp) {
             entry.mark = known->mark;
+            entry.size = known->size;
             return entry;
         }
         // A copy without the list would give its rights to the file's group.
@@ -251,11 +252,12 @@ Result<void> read_contents(const FilesLines& lines, const std::vector<TreeEntry*
             directory = std::move(*next);
             opened = std::move(parent);
         }
-        Result<std::string> content = read_entry(directory.get(), entry->path, entry->kind);
+        Result<std::string> content = read_shared_part(directory.get(), entry->path, entry->kind);
         if (!content) return std::unexpected(content.error());
         std::string hash = hash_of(*content);
-        if (content->size() != entry->size || (!entry->mark.empty() && entry->mark != hash))
+        if (content->size() > entry->size || (!entry->mark.empty() && entry->mark != hash))
             return failure(entry->path + " keeps changing");
+        entry->size = content->size();
         entry->mark = std::move(hash);
         entry->content = std::move(*content);
     }

@@ -17,6 +17,7 @@
 #include <set>
 #include <utility>
 
+#include "common/base/own_lines.hpp"
 #include "common/base/text.hpp"
 #include "common/config/files_lines.hpp"
 #include "common/runtime/state_file.hpp"
@@ -203,11 +204,19 @@ class StepPlaces {
         return {};
     }
 
+    [[nodiscard]] std::string present_text() const {
+        if (!step_.before) return {};
+        const Result<UniqueFd> place = open_parent(step_.root, step_.path());
+        return place ? read_entry(place->get(), step_.path(), EntryKind::kFile).value_or("") : "";
+    }
+
     [[nodiscard]] Result<void> write_file(const TreeEntry& entry, const Flushes& flushes) const {
         if (!entry.content) return failure(entry.path + " has arrived without its content");
+        // A database that read its settings without these lines would stop waiting for its replica.
+        const std::string text = with_own_lines_of(present_text(), *entry.content);
         const UniqueFd file(::openat(staging_.get(), fresh_.c_str(),
                                      O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600));
-        if (!file || !write_whole(file.get(), *entry.content)) return checked(false);
+        if (!file || !write_whole(file.get(), text)) return checked(false);
         if (Result<void> given = give_access(file.get(), entry); !given) return given;
         const timespec modified{static_cast<time_t>(entry.modified / 1'000'000'000),
                                 static_cast<long>(entry.modified % 1'000'000'000)};
@@ -229,7 +238,7 @@ class StepPlaces {
     [[nodiscard]] bool holds(const TreeEntry& entry) const {
         if (entry.kind == EntryKind::kDirectory)
             return open_directory(place_.get(), entry.path).has_value();
-        const Result<std::string> text = read_entry(place_.get(), entry.path, entry.kind);
+        const Result<std::string> text = read_shared_part(place_.get(), entry.path, entry.kind);
         return text && (entry.kind == EntryKind::kLink ? *text : hash_of(*text)) == entry.mark;
     }
 

@@ -5,12 +5,11 @@
 #include <algorithm>
 #include <optional>
 
+#include "common/base/own_lines.hpp"
 #include "common/base/text.hpp"
 
 namespace hb::postgresql {
 namespace {
-
-constexpr std::string_view kOwnLineEnd = " # managed by ha-suite";
 
 std::string lower_case(std::string_view text) {
     std::string lower(text);
@@ -47,12 +46,8 @@ std::optional<Setting> parse_setting(std::string_view line) {
 }
 
 std::string without_own_lines(std::string_view text) {
-    std::string kept;
-    while (!text.empty()) {
-        const auto line = take_until(text, '\n');
-        if (!line.contains(kOwnLineEnd)) kept.append(line) += '\n';
-    }
-    return kept;
+    auto kept = part_own_lines(text).others;
+    return kept.empty() || kept.ends_with('\n') ? kept : kept + '\n';
 }
 
 // A line of the driver would take away the admin's own way in as that user, such as `trust`. So it
@@ -72,6 +67,8 @@ bool admits_local_user(std::string_view text, std::string_view user) {
     return false;
 }
 
+}  // namespace
+
 bool is_only_loopback(std::string_view addresses) {
     return std::ranges::all_of(split(addresses, ','), [](std::string_view address) {
         const auto word = take_word(address);
@@ -79,7 +76,10 @@ bool is_only_loopback(std::string_view addresses) {
     });
 }
 
-}  // namespace
+bool is_of_one_host(std::string_view name) {
+    return name == "listen_addresses" || name == "cluster_name" || name.starts_with("primary_") ||
+           name == "synchronous_standby_names" || name.starts_with("recovery_target");
+}
 
 std::vector<Setting> parse_settings(std::string_view text) {
     std::vector<Setting> settings;
@@ -135,7 +135,7 @@ Settings own_settings(const Settings& admin, const Part& part, const std::string
         {"wal_log_hints", "on"},
         {"restart_after_crash", "off"},
         // WAL and history files from an archive would bypass the comparison of `follow`.
-        {"restore_command", ""},
+        {"restore_command", part.restore_command},
         {"recovery_target_timeline", "latest"},
         {"recovery_min_apply_delay", "0"},
         // The server logs each retry, also when it has no primary to try.
@@ -172,7 +172,7 @@ std::string without_overrides(std::string_view text, const Settings& own) {
     while (!text.empty()) {
         const auto line = take_until(text, '\n');
         const auto setting = parse_setting(line);
-        if (setting && own.contains(setting->first)) edited += "# disabled by ha-suite: ";
+        if (setting && own.contains(setting->first)) edited += kDisabledLine;
         edited.append(line) += '\n';
     }
     return edited;
@@ -189,7 +189,8 @@ std::string with_access_lines(std::string_view text, std::string_view user,
     const auto admit = [&](const std::string& from) {
         if (stream_role.empty()) return;
         add(fmt::format("host postgres,replication {} {} scram-sha-256", kPeerRole, from));
-        add(fmt::format("host replication {} {} scram-sha-256", stream_role, from));
+        // A replica copies logical slots through a session in the database.
+        add(fmt::format("host postgres,replication {} {} scram-sha-256", stream_role, from));
     };
     if (peers) {
         for (const auto& address : *peers)
@@ -201,7 +202,8 @@ std::string with_access_lines(std::string_view text, std::string_view user,
     return lines + rest;
 }
 
-std::string with_manual_start(std::string_view start_conf) {
+std::string with_start_mode(std::string_view start_conf, std::string_view from,
+                            std::string_view to) {
     std::string edited;
     bool has_mode = false;
     while (!start_conf.empty()) {
@@ -209,9 +211,9 @@ std::string with_manual_start(std::string_view start_conf) {
         auto rest = line;
         const auto mode = take_word(rest);
         has_mode = has_mode || !mode.empty();
-        edited.append(mode == "auto" ? "manual" : line) += '\n';
+        edited.append(mode == from ? to : line) += '\n';
     }
-    return has_mode ? edited : edited + "manual\n";
+    return has_mode ? edited : fmt::format("{}{}\n", edited, to);
 }
 
 }  // namespace hb::postgresql

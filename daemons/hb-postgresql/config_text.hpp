@@ -17,6 +17,10 @@ namespace hb::postgresql {
 inline constexpr std::string_view kPeerRole = "ha_suite";
 // No NAME has a hyphen, so no replica confirms under this one.
 inline constexpr std::string_view kNobody = "no-replica";
+// A configuration file of this name has the settings of one host, and is not compared or copied.
+inline constexpr std::string_view kHostFile = "host.conf";
+// without_overrides() puts this before a line.
+inline constexpr std::string_view kDisabledLine = "# disabled by ha-suite: ";
 
 using Setting = std::pair<std::string, std::string>;  // the name is in lower case
 using Settings = std::map<std::string, std::string, std::less<>>;
@@ -31,14 +35,18 @@ using PeerAddresses = std::optional<std::vector<std::string>>;
 [[nodiscard]] std::string single_quoted(std::string_view value);
 
 [[nodiscard]] bool is_on(std::string_view value);
+[[nodiscard]] bool is_only_loopback(std::string_view addresses);
+// Such a setting may differ between the nodes without harm.
+[[nodiscard]] bool is_of_one_host(std::string_view name);
 // The value would let a commit be acknowledged before it is on both disks.
 [[nodiscard]] bool weakens_commits(std::string_view name, std::string_view value);
 
 // The part that a server plays. By default it acknowledges nothing and talks to no peer.
 struct Part {
-    std::string waits_for{kNobody};  // empty: for no replica
-    std::string stream_role;         // of a primary: the role with which replicas may stream
-    std::string upstream;            // of a replica: primary_conninfo
+    std::string waits_for{kNobody};    // empty: for no replica
+    std::string stream_role;           // of a primary: the role with which replicas may stream
+    std::string upstream;              // of a replica: primary_conninfo
+    std::string restore_command = {};  // of a copy that is rejoining
 };
 
 [[nodiscard]] std::string standby_names(std::string_view waits_for);
@@ -56,6 +64,7 @@ struct Part {
 [[nodiscard]] std::string with_access_lines(std::string_view text, std::string_view user,
                                             std::string_view stream_role,
                                             const PeerAddresses& peers);
-[[nodiscard]] std::string with_manual_start(std::string_view start_conf);
+[[nodiscard]] std::string with_start_mode(std::string_view start_conf, std::string_view from,
+                                          std::string_view to);
 
 }  // namespace hb::postgresql

@@ -1,34 +1,50 @@
 #include "daemons/hb-postgresql/configuration.hpp"
 
+#include "common/base/own_lines.hpp"
+#include "common/base/text.hpp"
+#include "daemons/hb-postgresql/archive.hpp"
 #include "daemons/hb-postgresql/failure.hpp"
 #include "daemons/hb-postgresql/server.hpp"
+#include "daemons/hb-postgresql/slots.hpp"
 
 namespace hb::postgresql {
 namespace {
 
-void read_settings(const Path& file, bool with_own, int depth, Settings& settings) {
-    if (depth > 10) return;  // PostgreSQL has the same limit, and reports it
+enum class Sources { kShared, kOfAdmin, kAll };
+
+struct ReadSettings {
+    Settings settings;
+    std::vector<Path> files;
+};
+
+void read_settings(const Path& file, Sources sources, int depth, ReadSettings& read) {
+    // PostgreSQL has the same limit, and reports it.
+    if (depth > 10 || (sources == Sources::kShared && file.filename() == kHostFile)) return;
+    read.files.push_back(file);
     for (const auto& [name, value] : parse_settings(read_text(file).value_or(""))) {
         if (name == "include" || name == "include_if_exists") {
-            if (with_own || !value.ends_with(".ha-suite/settings.conf"))
-                read_settings(file.parent_path() / value, with_own, depth + 1, settings);
+            if (sources == Sources::kAll || !value.ends_with(".ha-suite/settings.conf"))
+                read_settings(file.parent_path() / value, sources, depth + 1, read);
         } else if (name == "include_dir") {
             for (const auto& entry : names_in(file.parent_path() / value))
                 if (entry.ends_with(".conf") && !entry.starts_with('.'))
-                    read_settings(file.parent_path() / value / entry, with_own, depth + 1,
-                                  settings);
+                    read_settings(file.parent_path() / value / entry, sources, depth + 1, read);
         } else {
-            settings[name] = value;
+            read.settings[name] = value;
         }
     }
 }
 
-Settings read_all_settings(const Instance& instance, bool with_own) {
-    Settings settings;
-    read_settings(instance.config / "postgresql.conf", with_own, 0, settings);
-    if (!instance.data.empty())
-        read_settings(instance.data / "postgresql.auto.conf", with_own, 0, settings);
-    return settings;
+ReadSettings read_all_settings(const Instance& instance, Sources sources) {
+    ReadSettings read;
+    read_settings(instance.config / "postgresql.conf", sources, 0, read);
+    if (!instance.data.empty() && sources != Sources::kShared)
+        read_settings(instance.data / "postgresql.auto.conf", sources, 0, read);
+    return read;
+}
+
+Path access_lines_file(const Instance& instance) {
+    return instance.own / "access-lines";
 }
 
 std::string required_text(const Path& file) {
@@ -41,14 +57,71 @@ std::string required_text(const Path& file) {
     return std::move(*text);
 }
 
+// Returns true if a file has changed.
+bool write_settings(const Instance& instance, const Settings& admin, const Part& part) {
+    const auto main_file = instance.config / "postgresql.conf";
+    const auto main_text = required_text(main_file);
+    auto own = own_settings(admin, part, instance.options.port, instance.own);
+    if (!admin.contains("max_slot_wal_keep_size"))
+        own["max_slot_wal_keep_size"] = slot_limit(instance);
+    if (shares_unarchived(instance) && is_on(value_of(admin, "wal_recycle", "on")))
+        own["wal_recycle"] = "off";
+    if (is_on(value_of(admin, "archive_mode")))
+        own["recovery_end_command"] =
+            command_to_hide_history(instance) + "; " + value_of(admin, "recovery_end_command");
+    for (const auto& [name, value] : failover_settings(instance, part))
+        if (own.contains(name) || !admin.contains(name) ||
+            (value == "on" && !is_on(admin.at(name))))
+            own[name] = value;
+    bool changed = write_text(instance.settings_file(), settings_text(own));
+    changed |= write_text(main_file, with_include(main_text, instance.settings_file().string()));
+    const auto auto_file = instance.data / "postgresql.auto.conf";
+    if (const auto text = read_text(auto_file))
+        changed |= write_text(auto_file, without_overrides(*text, own));
+    return changed;
+}
+
 }  // namespace
 
 Settings admin_settings(const Instance& instance) {
-    return read_all_settings(instance, false);
+    return read_all_settings(instance, Sources::kOfAdmin).settings;
 }
 
 Settings effective_settings(const Instance& instance) {
-    return read_all_settings(instance, true);
+    return read_all_settings(instance, Sources::kAll).settings;
+}
+
+Settings shared_settings(const Instance& instance) {
+    return read_all_settings(instance, Sources::kShared).settings;
+}
+
+std::vector<Path> configuration_files(const Instance& instance) {
+    return read_all_settings(instance, Sources::kOfAdmin).files;
+}
+
+std::vector<Path> access_files(const Instance& instance, const Settings& settings) {
+    return {instance.config / value_of(settings, "hba_file", "pg_hba.conf"),
+            instance.config / value_of(settings, "ident_file", "pg_ident.conf")};
+}
+
+std::vector<Path> tls_files(const Instance& instance, const Settings& settings) {
+    std::vector<Path> files{instance.data / value_of(settings, "ssl_cert_file", "server.crt"),
+                            instance.data / value_of(settings, "ssl_key_file", "server.key")};
+    for (const auto* name : {"ssl_ca_file", "ssl_crl_file", "ssl_dh_params_file"})
+        if (const auto file = value_of(settings, name); !file.empty())
+            files.push_back(instance.data / file);
+    return files;
+}
+
+std::string restore_command_of(const Instance& instance) {
+    auto command = value_of(admin_settings(instance), "restore_command");
+    const auto altered = read_text(instance.data / "postgresql.auto.conf").value_or("");
+    for (auto line : split(altered, '\n')) {
+        if (line.starts_with(kDisabledLine)) line.remove_prefix(kDisabledLine.size());
+        for (const auto& [name, value] : parse_settings(line))
+            if (name == "restore_command") command = value;
+    }
+    return command;
 }
 
 std::string port_of(const Instance& instance) {
@@ -64,29 +137,52 @@ void make_standby(const Instance& instance) {
 }
 
 bool configure(const Instance& instance, const Part& part) {
-    const auto main_file = instance.config / "postgresql.conf";
-    const auto main_text = required_text(main_file);
+    const Lock only_one(instance.own);
+    std::ignore = required_text(instance.config / "postgresql.conf");
     make_standby(instance);
     const auto admin = admin_settings(instance);
-    const auto own = own_settings(admin, part, instance.options.port, instance.own);
-    bool changed = write_text(instance.settings_file(), settings_text(own));
-    changed |= write_text(main_file, with_include(main_text, instance.settings_file().string()));
-    const auto auto_file = instance.data / "postgresql.auto.conf";
-    if (const auto text = read_text(auto_file))
-        changed |= write_text(auto_file, without_overrides(*text, own));
-    const auto access_file = instance.config / value_of(admin, "hba_file", "pg_hba.conf");
-    changed |= write_text(access_file, with_access_lines(required_text(access_file), instance.user,
-                                                         part.stream_role, instance.options.peers));
+    bool changed = write_settings(instance, admin, part);
+    const auto access_file = access_files(instance, admin)[0];
+    const auto rules = with_access_lines(required_text(access_file), instance.user,
+                                         part.stream_role, instance.options.peers);
+    changed |= write_text(access_file, rules);
+    try {
+        write_text(access_lines_file(instance), part_own_lines(rules).first, Lasting::kUntilReboot);
+    } catch (const Failure&) {
+        ::unlink(access_lines_file(instance).c_str());  // older lines must not come back
+    }
     if (!instance.cluster.empty()) {
         const auto start_file = instance.config / "start.conf";
         try {
-            write_text(start_file, with_manual_start(read_text(start_file).value_or("")));
+            write_text(start_file,
+                       with_start_mode(read_text(start_file).value_or(""), "auto", "manual"));
         } catch (const Failure& trouble) {
             // A server that starts at boot is only a standby, so this is worth no failed promotion.
             fmt::print("{}\n", trouble.what());
         }
     }
     return changed;
+}
+
+bool refresh_configuration(const Instance& instance) {
+    const Lock only_one(instance.own);
+    const auto own = read_record(instance.settings_file());
+    if (own.empty()) return false;
+    Part part{.waits_for = value_of(own, "synchronous_standby_names"),
+              .upstream = value_of(own, "primary_conninfo"),
+              .restore_command = value_of(own, "restore_command")};
+    std::erase(part.waits_for, '"');
+    const auto admin = admin_settings(instance);
+    const bool changed = write_settings(instance, admin, part);
+    if (!lacks_access_lines(instance)) return changed;
+    const auto access_file = access_files(instance, admin)[0];
+    return write_text(access_file, required_text(access_lines_file(instance)) +
+                                       part_own_lines(required_text(access_file)).others);
+}
+
+bool lacks_access_lines(const Instance& instance) {
+    const auto rules = read_text(access_files(instance, admin_settings(instance))[0]);
+    return rules && !rules->starts_with(read_text(access_lines_file(instance)).value_or(""));
 }
 
 void store_password(const Instance& instance, const std::string& password) {

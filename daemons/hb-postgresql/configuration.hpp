@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "daemons/hb-postgresql/config_text.hpp"
 #include "daemons/hb-postgresql/instance.hpp"
@@ -13,6 +14,17 @@ namespace hb::postgresql {
 // The settings that a server would get from the files now.
 [[nodiscard]] Settings effective_settings(const Instance& instance);
 
+// The admin's settings without those of ALTER SYSTEM and of kHostFile.
+[[nodiscard]] Settings shared_settings(const Instance& instance);
+
+// All files that the server reads for its settings.
+[[nodiscard]] std::vector<Path> configuration_files(const Instance& instance);
+// pg_hba.conf, and then pg_ident.conf.
+[[nodiscard]] std::vector<Path> access_files(const Instance& instance, const Settings& settings);
+[[nodiscard]] std::vector<Path> tls_files(const Instance& instance, const Settings& settings);
+
+// The admin's command, which the driver keeps from the server; empty if there is none.
+[[nodiscard]] std::string restore_command_of(const Instance& instance);
 [[nodiscard]] std::string port_of(const Instance& instance);
 
 // Writes standby.signal, and notes if the database has been used without the suite.
@@ -20,6 +32,11 @@ void make_standby(const Instance& instance);
 
 // Writes all files for this part, and standby.signal. Returns true if the server has to reload.
 bool configure(const Instance& instance, const Part& part);
+
+// The same for the part that the server has now, beside any other action.
+bool refresh_configuration(const Instance& instance);
+// Another program has written pg_hba.conf without the driver's lines at the top.
+[[nodiscard]] bool lacks_access_lines(const Instance& instance);
 
 void store_password(const Instance& instance, const std::string& password);
 

@@ -40,10 +40,8 @@ std::string connection_string(const Settings& parameters) {
     return text;
 }
 
-Connection::Connection(const Settings& parameters, std::string peer, Milliseconds limit)
-    : handle_(PQconnectStart(connection_string(parameters).c_str()), PQfinish),
-      peer_(std::move(peer)),
-      limit_(limit) {
+Connection::Connection(const std::string& parameters, std::string peer, Milliseconds limit)
+    : handle_(PQconnectStart(parameters.c_str()), PQfinish), peer_(std::move(peer)), limit_(limit) {
     if (PQstatus(handle_.get()) == CONNECTION_BAD) fail_with(PQerrorMessage(handle_.get()));
     PQsetNoticeReceiver(handle_.get(), note_warning, warning_.get());
     const Deadline deadline(limit);
@@ -53,7 +51,7 @@ Connection::Connection(const Settings& parameters, std::string peer, Millisecond
                             step == PGRES_POLLING_READING ? POLLIN : POLLOUT))
             fail("{} did not answer within {} s{}", peer_, limit_ / 1s,
                  PQstatus(handle_.get()) == CONNECTION_STARTED ? kFirewallHint : "");
-        if (parameters.contains("passfile") && asks_for_bare_password(handle_.get()))
+        if (parameters.contains("passfile=") && asks_for_bare_password(handle_.get()))
             fail("{} asks for the password without SCRAM, which no primary of ha-suite does",
                  peer_);
         step = PQconnectPoll(handle_.get());

@@ -20,7 +20,9 @@ using Rows = std::vector<Row>;
 class Connection {
   public:
     // `peer` names the server in messages. The limit holds for connecting, and for each answer.
-    Connection(const Settings& parameters, std::string peer, Milliseconds limit);
+    Connection(const std::string& parameters, std::string peer, Milliseconds limit);
+    Connection(const Settings& parameters, std::string peer, Milliseconds limit)
+        : Connection(connection_string(parameters), std::move(peer), limit) {}
 
     // Returns the rows of the last statement.
     Rows ask(const std::string& statements);

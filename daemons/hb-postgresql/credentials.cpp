@@ -48,9 +48,13 @@ std::string base64_of(Bytes bytes) {
 
 }  // namespace
 
+std::string digest_text(std::string_view text) {
+    const auto digest = digest_of(bytes_of(text));
+    return fmt::format("{:02x}", fmt::join(digest.begin(), digest.begin() + 8, ""));
+}
+
 std::string stream_role_of(std::string_view token) {
-    const auto digest = digest_of(bytes_of(token));
-    return fmt::format("{}_{:02x}", kPeerRole, fmt::join(digest.begin(), digest.begin() + 8, ""));
+    return fmt::format("{}_{}", kPeerRole, digest_text(token));
 }
 
 std::string scram_verifier(std::string_view password, std::string_view salt) {

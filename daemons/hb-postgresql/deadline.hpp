@@ -8,6 +8,7 @@
 #include <chrono>
 #include <thread>
 
+#include "common/runtime/system_clock.hpp"
 #include "common/runtime/unique_fd.hpp"
 #include "daemons/hb-postgresql/failure.hpp"
 
@@ -19,6 +20,10 @@ using std::chrono_literals::operator""s;
 
 // The suite ends an action that takes too long, so most waits need no limit of their own.
 inline constexpr Milliseconds kUnlimited = std::chrono::days(365);
+
+[[nodiscard]] inline std::int64_t seconds_since_boot() {
+    return runtime::now().time_since_epoch() / 1s;
+}
 
 class Deadline {
   public:

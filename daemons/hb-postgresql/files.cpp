@@ -1,12 +1,13 @@
 #include "daemons/hb-postgresql/files.hpp"
 
 #include <fcntl.h>
+#include <sys/file.h>
 #include <sys/stat.h>
 
 #include <algorithm>
 #include <array>
 
-#include "common/runtime/unique_fd.hpp"
+#include "common/runtime/system_clock.hpp"
 #include "daemons/hb-postgresql/failure.hpp"
 
 namespace hb::postgresql {
@@ -56,18 +57,25 @@ bool write_text(const Path& file, std::string_view text, Lasting lasting) {
     return true;
 }
 
-void copy_into(const Path& directory, const Path& file) {
-    const auto copy = directory / file.filename();
+void duplicate(const Path& file, const Path& twin, Twin how) {
+    const auto draft = twin.parent_path() / ("pgsql_tmp." + twin.filename().string());
+    ::unlink(draft.c_str());
     std::error_code error;
-    std::filesystem::copy_file(file, copy, std::filesystem::copy_options::overwrite_existing,
-                               error);
-    if (error) {
-        ::unlink(copy.c_str());
-        fail("cannot copy {} to {}: {}", file.string(), directory.string(), error.message());
+    if (std::filesystem::is_symlink(file)) {
+        std::filesystem::copy_symlink(file, draft, error);
+    } else if (how == Twin::kCopy || ::link(file.c_str(), draft.c_str()) != 0) {
+        std::filesystem::copy_file(file, draft, error);
+        const runtime::UniqueFd fd(::open(draft.c_str(), O_RDONLY | O_CLOEXEC));
+        if (!error && (!fd || ::fsync(fd.get()) != 0)) error.assign(errno, std::generic_category());
     }
-    const runtime::UniqueFd fd(::open(copy.c_str(), O_RDONLY | O_CLOEXEC));
-    if (!fd || ::fsync(fd.get()) != 0) fail_with_errno("sync", copy);
-    sync_directory(directory);
+    if (!error) std::filesystem::rename(draft, twin, error);
+    ::unlink(draft.c_str());  // a rename between two names of one file leaves both
+    if (error) fail("cannot copy {} to {}: {}", file.string(), twin.string(), error.message());
+    sync_directory(twin.parent_path());
+}
+
+void copy_into(const Path& directory, const Path& file) {
+    duplicate(file, directory / file.filename(), Twin::kCopy);
 }
 
 void remove_file(const Path& file) {
@@ -107,6 +115,28 @@ std::vector<std::string> names_in(const Path& directory) {
 std::uint64_t free_bytes(const Path& path) {
     std::error_code unknown;  // the result is then the largest number
     return std::filesystem::space(path, unknown).available;
+}
+
+std::uint64_t bytes_below(const Path& directory) {
+    std::uint64_t sum = 0;
+    std::error_code gone;
+    for (std::filesystem::recursive_directory_iterator at(directory, gone), end; at != end;
+         at.increment(gone))
+        if (struct stat found{}; ::lstat(at->path().c_str(), &found) == 0 && S_ISREG(found.st_mode))
+            sum += static_cast<std::uint64_t>(found.st_size);
+    return sum;
+}
+
+std::chrono::seconds age_of(const Path& file) {
+    struct stat found{};
+    if (::stat(file.c_str(), &found) != 0) return std::chrono::seconds::max();
+    // The clock may have been set back.
+    return std::chrono::seconds(std::abs(runtime::wall_time().seconds - found.st_mtime));
+}
+
+Lock::Lock(const Path& path) : file_(::open(path.c_str(), O_RDONLY | O_CLOEXEC)) {
+    if (!file_) file_.reset(::open(path.c_str(), O_RDONLY | O_CREAT | O_CLOEXEC, 0600));
+    if (!file_ || ::flock(file_.get(), LOCK_EX) != 0) fail_with_errno("lock", path);
 }
 
 std::string identity_of(const Path& path) {

@@ -2,12 +2,15 @@
 // the caller says otherwise. Errors are thrown as a Failure that names the file.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <filesystem>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
+
+#include "common/runtime/unique_fd.hpp"
 
 namespace hb::postgresql {
 
@@ -21,8 +24,10 @@ enum class Lasting { kOnDisk, kUntilReboot };
 
 // Returns false, and needs no room, if the file has this text already. Keeps its mode.
 bool write_text(const Path& file, std::string_view text, Lasting lasting = Lasting::kOnDisk);
-// This is not atomic.
 void copy_into(const Path& directory, const Path& file);
+enum class Twin { kMayLink, kCopy };
+// Makes `twin` equal to the file or symbolic link, in one step.
+void duplicate(const Path& file, const Path& twin, Twin how);
 void remove_file(const Path& file);
 void make_directory(const Path& directory);
 void sync_directory(const Path& directory);
@@ -31,9 +36,21 @@ void sync_directory(const Path& directory);
 // The names are sorted. A missing directory has none.
 [[nodiscard]] std::vector<std::string> names_in(const Path& directory);
 [[nodiscard]] std::uint64_t free_bytes(const Path& path);
+[[nodiscard]] std::uint64_t bytes_below(const Path& directory);
+// A missing file is very old.
+[[nodiscard]] std::chrono::seconds age_of(const Path& file);
 // A word that a rename keeps and a restore changes. It is empty if the path is missing.
 [[nodiscard]] std::string identity_of(const Path& path);
 // rename() works between the two.
 [[nodiscard]] bool on_one_mount(const Path& one, const Path& other);
+
+// Waits until no other process has this lock. It makes the file if that is missing.
+class Lock {
+  public:
+    explicit Lock(const Path& path);
+
+  private:
+    runtime::UniqueFd file_;
+};
 
 }  // namespace hb::postgresql

@@ -103,6 +103,12 @@ bool is_before_suite(const History& history) {
     return std::ranges::all_of(history, [](const Timeline& one) { return one.token.empty(); });
 }
 
+bool is_before_restore(const History& copy, const History& primary) {
+    return std::ranges::any_of(primary, [&](const Timeline& one) {
+        return one.token.starts_with(kRestoreToken) && one.number > copy.back().number;
+    });
+}
+
 Relation relate(const History& copy, Lsn copy_end, const History& primary, Lsn primary_end) {
     const auto shared = shared_timelines(copy, primary);
     const bool primary_went_on = shared < primary.size();

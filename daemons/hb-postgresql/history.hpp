@@ -53,6 +53,11 @@ using History = std::vector<Timeline>;
 // The suite has begun none of these timelines, so a clone may have others that look the same.
 [[nodiscard]] bool is_before_suite(const History& history);
 
+// The token of a timeline that `hactl data restore` has begun starts like this.
+inline constexpr std::string_view kRestoreToken = "restore_";
+// An admin has had the primary restored since this copy last followed it.
+[[nodiscard]] bool is_before_restore(const History& copy, const History& primary);
+
 enum class Relation {
     kContained,    // the primary has everything that the copy has
     kDiverged,     // the copy has WAL, or knows a timeline, that the primary lacks

@@ -1,10 +1,13 @@
 #include "daemons/hb-postgresql/installation.hpp"
 
+#include <fcntl.h>
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <array>
 
 #include "common/runtime/package_manager.hpp"
+#include "common/runtime/program.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -57,6 +60,28 @@ std::string why_unsupported(const std::string& who, int version) {
             "PostgreSQL {} to {}, or upgrade ha-suite",
             who, version, kOldestVersion, kNewestVersion);
     return "";
+}
+
+bool packages_change() {
+    constexpr std::array kLocks{"/var/lib/dpkg/lock-frontend", "/var/lib/dpkg/lock",
+                                "/var/lib/rpm/.rpm.lock"};
+    return std::ranges::any_of(kLocks, [](const char* path) {
+        const runtime::UniqueFd file(::open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK));
+        struct flock wanted{};
+        wanted.l_type = F_RDLCK;
+        return file && ::fcntl(file.get(), F_GETLK, &wanted) == 0 && wanted.l_type != F_UNLCK;
+    });
+}
+
+bool is_half_installed(const Path& program) {
+    const auto version = program.parent_path().parent_path();
+    std::string state;
+    return version.parent_path() == kDebianVersions &&
+           runtime::run_program(
+               {"/usr/bin/dpkg-query", "--show", "--showformat=${db:Status-Status}",
+                "postgresql-" + version.filename().string()},
+               &state) == 0 &&
+           !state.starts_with("installed") && !state.starts_with("triggers");
 }
 
 }  // namespace hb::postgresql

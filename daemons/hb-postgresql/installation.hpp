@@ -21,4 +21,9 @@ inline constexpr int kNewestVersion = 18;  // the last whose files server_files.
 // Returns the empty text for a supported version. `who` is an instance or a host.
 [[nodiscard]] std::string why_unsupported(const std::string& who, int version);
 
+// Is dpkg or rpm at work? Only root can tell.
+[[nodiscard]] bool packages_change();
+// Has dpkg been interrupted before it has configured the package of this program?
+[[nodiscard]] bool is_half_installed(const Path& program);
+
 }  // namespace hb::postgresql

@@ -20,6 +20,10 @@ struct Options {
     std::string bindir;
     std::string port;
     std::string user;
+    std::string upgrade;
+    unsigned copies = 0;  // 0: the suite has not said it
+    bool deletes_first = false;
+    bool packages_change = false;
     PeerAddresses peers;
     bool knows_all_peers = false;  // a session from any other address belongs to no node
     bool primary_has_tls = false;

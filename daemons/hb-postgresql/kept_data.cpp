@@ -65,8 +65,9 @@ std::string lineage_of_data(const Instance& instance) {
 }
 
 // A clone that has had a life of its own is no older copy, so `discard` must not find it.
-std::string name_for_keeping(const Instance& instance, std::uint64_t new_lineage) {
+std::string name_for_keeping(const Instance& instance, std::uint64_t new_lineage, Keeping keeping) {
     const auto lineage = lineage_of_data(instance);
+    if (keeping == Keeping::kUntilDeleted) return "kept-newer";
     const bool is_clone =
         lineage == std::to_string(new_lineage) && is_present(instance.outside_marker()) &&
         std::ranges::none_of(names_in(instance.data / "pg_wal"),
@@ -130,12 +131,12 @@ void clear_killed_swap(const Instance& instance) {
     record_stage(instance, "cleared");
 }
 
-void swap_in(const Instance& instance, const Path& copy, std::uint64_t lineage) {
+void swap_in(const Instance& instance, const Path& copy, std::uint64_t lineage, Keeping keeping) {
     if (!instance.data_entries().empty()) {
         Path kept;
         for (int number = 1; kept.empty() || is_present(kept); ++number)
             kept = copy.parent_path() /
-                   fmt::format("{}-{}", name_for_keeping(instance, lineage), number);
+                   fmt::format("{}-{}", name_for_keeping(instance, lineage, keeping), number);
         record_stage(instance, "moving out", {{"kept", kept}});
         move_aside(instance, kept);
     }
@@ -145,6 +146,13 @@ void swap_in(const Instance& instance, const Path& copy, std::uint64_t lineage) 
     std::filesystem::remove_all(copy / "lost+found");
     move_entries(copy, names_in(copy), instance.data);
     std::filesystem::remove(copy);
+}
+
+void delete_data(const Instance& instance) {
+    mark_broken(instance);
+    if (const auto wal = linked_wal(instance, instance.data)) remove_wal(*wal);
+    for (const auto& name : instance.data_entries())
+        std::filesystem::remove_all(instance.data / name);
 }
 
 void discard_kept_data(const Instance& instance) {

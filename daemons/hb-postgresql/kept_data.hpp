@@ -21,7 +21,10 @@ void remove_copy(const Instance& instance, const Path& copy);
 void mark_broken(const Instance& instance);
 // Finishes moving old data aside, and deletes the parts of a new copy that never worked.
 void clear_killed_swap(const Instance& instance);
-void swap_in(const Instance& instance, const Path& copy, std::uint64_t lineage);
+enum class Keeping { kUntilInSync, kUntilDeleted };
+void swap_in(const Instance& instance, const Path& copy, std::uint64_t lineage, Keeping keeping);
+// The server must be stopped. The data is broken from now on.
+void delete_data(const Instance& instance);
 
 // The action `discard`.
 void discard_kept_data(const Instance& instance);

@@ -2,19 +2,26 @@
 #include <arpa/inet.h>
 #include <sys/stat.h>
 
+#include <algorithm>
+#include <array>
 #include <cstdlib>
 #include <iostream>
 
 #include "common/base/text.hpp"
 #include "common/base/version_option.hpp"
+#include "daemons/hb-postgresql/config_check.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/installation.hpp"
 #include "daemons/hb-postgresql/kept_data.hpp"
 #include "daemons/hb-postgresql/primary.hpp"
 #include "daemons/hb-postgresql/rejoin.hpp"
+#include "daemons/hb-postgresql/release.hpp"
 #include "daemons/hb-postgresql/replica.hpp"
+#include "daemons/hb-postgresql/restore.hpp"
 #include "daemons/hb-postgresql/server_proof.hpp"
 #include "daemons/hb-postgresql/stamp.hpp"
 #include "daemons/hb-postgresql/status.hpp"
+#include "daemons/hb-postgresql/upkeep.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -23,7 +30,8 @@ constexpr const char* kUsage =
     "usage: hb-postgresql ACTION INSTANCE [ARGUMENT]... The actions are status, check, promote "
     "TOKEN "
     "NAME, wait NAME, probe, demote clean|now, follow [HOST NAME], stop, rejoin HOST [full], "
-    "discard and stamp OLD NEW [POSITION]. INSTANCE is a cluster name (such as 15/main) or a data "
+    "discard, stamp OLD NEW [POSITION], restart, tend, test and reload. INSTANCE is a cluster name "
+    "(such as 15/main) or a data "
     "directory. HOST is the "
     "primary's address. NAME identifies the replica, and TOKEN identifies the promotion. Both have "
     "up to 63 lower-case letters, digits and underscores";
@@ -36,6 +44,25 @@ struct Call {
     std::string unknown_option;
 };
 
+// These actions have no arguments, and make their own checks of the data.
+struct PlainAction {
+    std::string_view name;
+    void (*run)(const Instance&);
+};
+constexpr auto kPlainActions = std::to_array<PlainAction>({{"restart", restart_primary},
+                                                           {"tend", tend},
+                                                           {"test", test_configuration},
+                                                           {"reload", reload_configuration},
+                                                           {"use-restored", use_restored},
+                                                           {"drop-restored", drop_restored},
+                                                           {"release", release},
+                                                           {"forget", forget_suite}});
+
+const PlainAction* plain_action(std::string_view name) {
+    const auto* const found = std::ranges::find(kPlainActions, name, &PlainAction::name);
+    return found == kPlainActions.end() ? nullptr : found;
+}
+
 // libpq would take a list of hosts, or the path of a socket, too.
 bool is_host(std::string_view text) {
     return !text.empty() && is_plain_text(text) && text.find_first_of(",/@ ") == text.npos;
@@ -44,6 +71,8 @@ bool is_host(std::string_view text) {
 bool is_well_formed(const Call& call) {
     const auto& action = call.action;
     const auto& words = call.arguments;
+    if (plain_action(action) != nullptr) return words.empty();
+    if (action == "restore") return words.size() == 2;
     if (action == "stamp")
         return (words.size() == 2 || (words.size() == 3 && parse_data_position(words[2]))) &&
                whole_number<std::uint64_t>(words[0]) && whole_number<std::uint64_t>(words[1]);
@@ -80,6 +109,9 @@ void take_environment(Call& call) {
         if (name == "HA_DATA_PEERS") call.options.peers = addresses_in(value);
         if (name == "HA_DATA_PEERS_COMPLETE") call.options.knows_all_peers = value == "yes";
         if (name == "HA_DATA_TLS") call.options.primary_has_tls = value == "yes";
+        if (name == "HA_DATA_COPIES")
+            call.options.copies = whole_number<unsigned>(value).value_or(0);
+        if (name == "HA_DATA_DELETE_FIRST") call.options.deletes_first = value == "yes";
         if (!name.starts_with(kPrefix)) continue;
         name.remove_prefix(kPrefix.size());
         if (name == "bindir")
@@ -88,6 +120,8 @@ void take_environment(Call& call) {
             call.options.port = value;
         else if (name == "user")
             call.options.user = value;
+        else if (name == "upgrade")
+            call.options.upgrade = value;
         else
             call.unknown_option = name;
     }
@@ -99,7 +133,7 @@ std::string option_problem(const Call& call) {
     const auto& options = call.options;
     if (!call.unknown_option.empty())
         return fmt::format(
-            "the driver has no option {}; the valid options are bindir, port and user",
+            "the driver has no option {}; the valid options are bindir, port, upgrade and user",
             call.unknown_option);
     if (!options.port.empty() && whole_number<std::uint16_t>(options.port).value_or(0) == 0)
         return fmt::format("port={} is not a number from 1 to 65535", options.port);
@@ -165,6 +199,11 @@ void change(const Call& call, const Instance& instance) {
 
 // A lost connection says nothing, so the log of a replica that has ended is asked for the reason.
 void change_or_explain(const Call& call, const Instance& instance) {
+    if (const auto* const plain = plain_action(call.action)) return plain->run(instance);
+    if (call.action == "restore") {
+        if (const auto why = instance.missing_volume(); !why.empty()) fail("{}", why);
+        return recover_backup(instance, call.arguments[0], call.arguments[1]);
+    }
     require_not_held(call, instance);
     try {
         change(call, instance);
@@ -184,8 +223,10 @@ void carry_out(Call call) {
     const auto mistake = option_problem(call);
     if (!mistake.empty() && !looks && !ends) fail("{}", mistake);
     if (!mistake.empty()) call.options.port.clear();
-    const auto instance =
-        enter_instance(call.instance, call.options, looks ? Access::kLook : Access::kChange);
+    call.options.packages_change = packages_change();
+    const bool needs_no_files = looks || call.action == "test" || call.action == "reload";
+    const auto instance = enter_instance(call.instance, call.options,
+                                         needs_no_files ? Access::kLook : Access::kChange);
     const auto problem = instance.missing.empty() ? mistake : instance.missing;
     if (call.action == "check")
         fmt::print("{}", problem.empty() ? proof_warning(instance) : problem + "\n");

@@ -3,10 +3,15 @@
 #include <csignal>
 
 #include "common/base/text.hpp"
+#include "daemons/hb-postgresql/archive.hpp"
+#include "daemons/hb-postgresql/config_check.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/credentials.hpp"
 #include "daemons/hb-postgresql/own_writes.hpp"
+#include "daemons/hb-postgresql/readers.hpp"
 #include "daemons/hb-postgresql/roles.hpp"
+#include "daemons/hb-postgresql/slots.hpp"
+#include "daemons/hb-postgresql/upkeep.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -36,18 +41,14 @@ void end_other_probes(Connection& session) {
                     kProbeName));
 }
 
-void commit_probe(Connection& session) {
-    session.ask(kProbeWrite);
-    // A commit whose wait was cancelled succeeds with a warning.
-    if (!session.warning().empty())
-        fail("the replica sent no confirmation. PostgreSQL reported '{}'", session.warning());
-}
-
 // Each sender of WAL decides for itself whether its replica counts, when it has read the reload.
 void await_standby_name(Connection& session, const Instance& instance, const std::string& name) {
     const auto has_name = [&] {
         return session.value("SHOW synchronous_standby_names") == standby_names(name);
     };
+    if (!wait_until(1s, has_name))
+        if (const auto why = check_configuration(instance).mistake; !why.empty() && !has_name())
+            fail("PostgreSQL ignores every reload, because {}", why);
     if (!wait_until(30s, has_name))
         fail("PostgreSQL has not loaded the settings in {}; look for configuration errors in {}",
              instance.settings_file().string(), instance.log.string());
@@ -86,23 +87,49 @@ void mark_new_timeline(const Instance& instance) {
     const auto history = instance.history();
     const auto& newest = history.back();
     const auto before = whole_number<std::uint32_t>(value_of(marker, "timeline"));
-    if (!before || newest.number <= *before || !newest.token.empty()) return;
+    if (!before || newest.number <= *before) return;
+    if (!newest.token.empty()) return show_history(instance, newest.number);
     const auto file = instance.data / "pg_wal" / history_file_name(newest.number);
     const auto outside = outside_from(instance, history.at(history.size() - 2));
     write_text(file, read_text(file).value_or("") + (outside ? outside_mark(*outside) : "") +
                          promotion_mark(instance.options.node, value_of(marker, "token")));
     remove_file(instance.outside_marker());
+    show_history(instance, newest.number);
+}
+
+// With archive_mode = always, the archiver would take the history file before it has its mark. If
+// the promotion fails, the next action ends the whole server.
+std::vector<int> hold_archiver(const Server& server, const Instance& instance) {
+    std::vector<int> held;
+    if (value_of(effective_settings(instance), "archive_mode") == "always")
+        wait_until(1s, [&] {
+            held = server.children(Child::kArchiver);
+            return !held.empty() || !server.find();
+        });
+    for (const int pid : held)
+        ::kill(pid, SIGSTOP);
+    return held;
+}
+
+void write_promotion_marker(const Instance& instance, const std::string& token) {
+    write_text(instance.promotion_marker(),
+               settings_text({{"token", token},
+                              {"base", identity_of(instance.data / "base")},
+                              {"own", identity_of(instance.own)},
+                              {"timeline", std::to_string(instance.history().back().number)}}));
 }
 
 // This needs no connection, which a standby may be unable to give. The request is repeated because
 // each one also wakes the startup process from its pause between two searches for WAL.
 bool end_recovery(const Server& server, const Instance& instance) {
     const auto request = instance.data / "promote";
+    BlockingReaders readers(server);
     wait_until(kUnlimited, [&] {
         const auto running = server.find();
         if (!running || (running->phase == Phase::kOpen && server.is_primary())) return true;
         write_text(request, "", Lasting::kUntilReboot);
         server.signal(SIGUSR1);
+        readers.end();
         return false;
     });
     ::unlink(request.c_str());
@@ -128,23 +155,31 @@ void begin_timeline(const Server& server, const Instance& instance, const std::s
     if (is_ready && changed) server.signal(SIGHUP);
     // No standby starts from WAL that was written with wal_level = minimal.
     if (instance.control().value().minimal_wal) server.recover_alone();
-    write_text(instance.promotion_marker(),
-               settings_text({{"token", token},
-                              {"base", identity_of(instance.data / "base")},
-                              {"own", identity_of(instance.own)},
-                              {"timeline", std::to_string(instance.history().back().number)}}));
+    write_promotion_marker(instance, token);
+    hide_history(instance, instance.history().back().number + 1);
+    auto held = is_ready ? hold_archiver(server, instance) : std::vector<int>();
     if (!is_ready || !end_recovery(server, instance)) {
         server.restart(Purpose::kPromotion);
+        held = hold_archiver(server, instance);
         if (!end_recovery(server, instance)) server.require_running();
     }
     write_text(instance.data / "standby.signal", "");
     mark_new_timeline(instance);
+    for (const int pid : held)
+        ::kill(pid, SIGCONT);
     if (instance.history().back().token != token)
         fail("a program other than ha-suite has already promoted the server in {}",
              instance.data.string());
 }
 
 }  // namespace
+
+void commit_probe(Connection& session) {
+    session.ask(kProbeWrite);
+    // A commit whose wait was cancelled succeeds with a warning.
+    if (!session.warning().empty())
+        fail("the replica sent no confirmation. PostgreSQL reported '{}'", session.warning());
+}
 
 void settle_killed_promotion(const Instance& instance) {
     if (!is_present(instance.promotion_marker())) return;
@@ -220,6 +255,34 @@ void probe(const Instance& instance) {
     commit_probe(session);
 }
 
+void restart_primary(const Instance& instance) {
+    const Server server(instance);
+    auto note = server.note();
+    if (!note || note->token.empty())
+        fail("ha-suite has not promoted the server in {}", instance.data.string());
+    if (const auto why = why_no_restart(instance, check_configuration(instance).mistake);
+        !why.empty())
+        fail("{}", why);
+    try {
+        server.connect(5s).ask("CHECKPOINT");  // so that the clients wait for a short one only
+    } catch (const Failure& trouble) {
+        fmt::print("{}\n", trouble.what());
+    }
+    // The marker explains the missing standby.signal, if this action is killed.
+    write_promotion_marker(instance, note->token);
+    server.stop(Stop::kClean);
+    if (instance.control().value().state != ClusterState::kShutDown)
+        fail("PostgreSQL has not shut down cleanly: {}", server.complaint());
+    refresh_configuration(instance);
+    remove_file(instance.data / "standby.signal");
+    note->limits.clear();
+    note->log_start = server.start({});
+    wait_until(kUnlimited, [&] { return server.require_running().phase == Phase::kOpen; });
+    write_text(instance.data / "standby.signal", "");
+    remove_file(instance.promotion_marker());
+    server.keep(*note);
+}
+
 void demote(const Instance& instance, Stop how) {
     if (!Server(instance).is_own_replica()) stop_instance(instance, how);
 }
@@ -233,6 +296,8 @@ void stop_instance(const Instance& instance, Stop how) {
     make_standby(instance);
     try {
         settle_killed_promotion(instance);
+        set_unarchived_aside(instance);
+        remove_own_slots(instance);
         configure(instance, {});
         if (was_own_primary) note_end_of_primary(instance);
     } catch (const Failure& trouble) {

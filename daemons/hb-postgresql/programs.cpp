@@ -22,7 +22,7 @@ pid_t launch(const Words& command, const Words& environment, const Path& directo
 }
 
 void run_tool(const Words& command, const Words& environment,
-              const std::function<void(std::string_view)>& take_line) {
+              const std::function<void(std::string_view)>& take_line, const Path& directory) {
     std::string tail;
     const auto keep_line = [&](std::string_view line) {
         if (take_line) take_line(line);
@@ -31,8 +31,8 @@ void run_tool(const Words& command, const Words& environment,
         return true;
     };
     if (runtime::follow_program(
-            {command, runtime::Invocation::Bond::kDiesWithCaller, environment, "/"}, keep_line) !=
-        0)
+            {command, runtime::Invocation::Bond::kDiesWithCaller, environment, directory},
+            keep_line) != 0)
         fail("{} failed: {}", Path(command[0]).filename().string(), last_complaint(tail));
 }
 

@@ -21,7 +21,8 @@ using Words = std::vector<std::string>;
 // Runs a tool to its end and hands over each line that it prints. A tool that fails is thrown as a
 // Failure with its own complaint.
 void run_tool(const Words& command, const Words& environment,
-              const std::function<void(std::string_view)>& take_line = {});
+              const std::function<void(std::string_view)>& take_line = {},
+              const Path& directory = "/");
 
 // The last error in the output of a tool or in a server's log, with its detail.
 [[nodiscard]] std::string last_complaint(std::string_view output);

@@ -1,11 +1,11 @@
 #include "daemons/hb-postgresql/rejoin.hpp"
 
-#include <array>
-
 #include "common/base/text.hpp"
+#include "daemons/hb-postgresql/archive.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/installation.hpp"
 #include "daemons/hb-postgresql/kept_data.hpp"
+#include "daemons/hb-postgresql/node_files.hpp"
 #include "daemons/hb-postgresql/own_writes.hpp"
 #include "daemons/hb-postgresql/primary.hpp"
 #include "daemons/hb-postgresql/replica.hpp"
@@ -15,9 +15,6 @@
 
 namespace hb::postgresql {
 namespace {
-
-constexpr std::array kNodeFiles{"postgresql.conf", "postgresql.auto.conf", "pg_hba.conf",
-                                "pg_ident.conf"};
 
 void report_progress(const Instance& instance, int percent) {
     try {
@@ -42,34 +39,46 @@ void run_with_progress(const Instance& instance, const Words& command) {
     });
 }
 
-// Both tools bring the peer's configuration along, which may name the peer's addresses.
-void save_node_files(const Instance& instance) {
-    for (const auto* name : kNodeFiles)
-        if (const auto text = read_text(instance.data / name))
-            write_text(instance.own / fmt::format("saved-{}", name), *text);
+// An archive may have WAL of another branch under the same names. The WAL that the copy has taken
+// from there is the right one only if the primary's own records follow it.
+void replay_beyond_archive(const Server& server, Connection& sql) {
+    auto session = server.connect(kUnlimited);
+    const auto replay_until = [&](const std::string& condition) {
+        std::string replayed;
+        std::optional<Deadline> standstill;
+        wait_until(kUnlimited, [&] {
+            const auto now = session.row("SELECT pg_last_wal_replay_lsn(), " + condition, 2);
+            if (std::exchange(replayed, now[0]) != now[0]) standstill.emplace(20s);
+            if (standstill && standstill->has_passed())
+                fail("neither the archive nor the primary has the WAL at position {}", replayed);
+            return now[1] == "t";
+        });
+    };
+    replay_until(kIsReceiving);
+    sql.ask("CHECKPOINT");
+    replay_until(fmt::format("pg_last_wal_replay_lsn() > '{}'",
+                             sql.value("SELECT checkpoint_lsn FROM pg_control_checkpoint()")));
 }
 
-void restore_node_files(const Instance& instance) {
-    for (const auto* name : kNodeFiles)
-        if (const auto text = read_text(instance.own / fmt::format("saved-{}", name)))
-            write_text(instance.data / name, *text);
-}
-
-void forget_node_files(const Instance& instance) {
-    for (const auto* name : kNodeFiles)
-        remove_file(instance.own / fmt::format("saved-{}", name));
+// Returns empty if the admin has set no restore_command. Only the primary's histories are sure to
+// have their marks.
+std::string command_for_archived_wal(const Instance& instance) {
+    const auto command = restore_command_of(instance);
+    return command.empty() ? "" : "case %f in *.history) exit 1;; esac; " + command;
 }
 
 // A rewound copy is consistent only when it has replayed the WAL up to the end of the rewind. It
 // fetches that under a name which is no NAME, and must then pass the test of `follow`.
-void prove_and_finish(const Instance& instance, const Upstream& primary) {
+void prove_and_finish(const Instance& instance, const Upstream& primary, Connection& sql,
+                      const std::string& restore_command = "") {
     const Server server(instance);
-    restore_node_files(instance);
     clear_copy_number(instance);
     remove_file(instance.data / "recovery.signal");  // of the primary
-    server.restart(Purpose::kTrial, {.upstream = primary.for_streaming("ha-suite rejoin")});
+    server.restart(Purpose::kTrial, {.upstream = primary.for_streaming("ha-suite rejoin"),
+                                     .restore_command = restore_command});
     if (!server.await_open())
         fail("PostgreSQL failed to start on the new copy of the database: {}", server.complaint());
+    if (!restore_command.empty()) replay_beyond_archive(server, sql);
     const auto end = end_of_local_wal(instance);
     if (!end)
         fail("the new copy of the database cannot start without a connection to the primary {}",
@@ -87,12 +96,23 @@ void prove_and_finish(const Instance& instance, const Upstream& primary) {
     forget_node_files(instance);
 }
 
-void rewind_copy(const Instance& instance, const Upstream& primary, Connection& sql) {
+void catch_up_from_archive(const Instance& instance, const Upstream& primary, Connection& sql) {
+    Server(instance).stop(Stop::kClean);
+    mark_broken(instance);
+    write_text(instance.data / "pg_wal" / history_file_name(primary.history().back().number),
+               primary.history_text());
+    prove_and_finish(instance, primary, sql, command_for_archived_wal(instance));
+}
+
+void rewind_copy(const Instance& instance, const Upstream& primary, Connection& sql, Lsn fork) {
     const Server server(instance);
     server.stop(Stop::kClean);
+    rescue_unarchived(instance, fork);
+    save_node_files(instance, true);
     mark_broken(instance);
     // pg_rewind would do this itself, but fails on standby.signal and on Debian's layout.
     server.recover_alone();
+    unlink_node_files(instance);
     run_with_progress(
         instance, {instance.program("pg_rewind"), "--target-pgdata", instance.data,
                    "--source-server", primary.for_tools(), "--no-ensure-shutdown", "--progress"});
@@ -102,11 +122,31 @@ void rewind_copy(const Instance& instance, const Upstream& primary, Connection& 
         fail("pg_rewind found no point at which the timelines diverge");
     // The copy needs a record behind the end of the rewind, which an idle primary does not write.
     sql.ask("CHECKPOINT");
-    prove_and_finish(instance, primary);
+    restore_node_files(instance);
+    try {
+        prove_and_finish(instance, primary, sql);
+    } catch (const Failure& trouble) {
+        if (command_for_archived_wal(instance).empty()) throw;
+        fmt::print("{}\n", trouble.what());
+        catch_up_from_archive(instance, primary, sql);
+    }
+}
+
+bool is_filled_from_archive(const Instance& instance, const Upstream& primary, Connection& sql) {
+    if (command_for_archived_wal(instance).empty()) return false;
+    try {
+        catch_up_from_archive(instance, primary, sql);
+        fmt::print("the copy has caught up from the archive\n");
+        return true;
+    } catch (const Failure& trouble) {
+        fmt::print("catching up from the archive failed: {}\n", trouble.what());
+        Server(instance).stop(Stop::kNow);
+        return false;
+    }
 }
 
 // Returns true if the copy can follow now, with or without a rewind.
-bool repair_in_place(const Instance& instance, Upstream& primary, Connection& sql) {
+bool repair_in_place(const Instance& instance, Upstream& primary, Connection& sql, Lsn fork) {
     std::optional<Lsn> end;
     History history;
     try {
@@ -129,7 +169,8 @@ bool repair_in_place(const Instance& instance, Upstream& primary, Connection& sq
     } catch (const Failure& refusal) {
         if (refusal.code() == Exit::kFailed) throw;
         fmt::print("{}\n", refusal.what());
-        if (relate(history, *end, primary.history(), ~Lsn{0}) == Relation::kContained) return false;
+        if (relate(history, *end, primary.history(), ~Lsn{0}) == Relation::kContained)
+            return is_filled_from_archive(instance, primary, sql);
     }
     if (!rewind_finds_fork(history, primary.history())) {
         fmt::print(
@@ -143,7 +184,7 @@ bool repair_in_place(const Instance& instance, Upstream& primary, Connection& sq
     // pg_rewind reads the primary's timeline from its last checkpoint.
     sql.ask("CHECKPOINT");
     try {
-        rewind_copy(instance, primary, sql);
+        rewind_copy(instance, primary, sql, fork);
         fmt::print("the copy was rewound\n");
         return true;
     } catch (const Failure& trouble) {
@@ -167,11 +208,14 @@ void require_copy_fits(const Instance& instance, const Upstream& primary, Connec
             "the tables to pg_default, then drop the tablespace",
             primary.host(), source[0]);
     const auto needed = whole_number<std::uint64_t>(source[1]).value_or(0);
-    if (const auto room = free_bytes(spare); room < needed)
+    const auto room = free_bytes(spare);
+    const bool fits_alone = room + bytes_below(instance.data) >= needed;
+    if (room < needed && !(fits_alone && instance.options.deletes_first))
         fail(
             "not enough disk space in {} to copy the database from {}: {} MB are needed, but only "
-            "{} MB are free",
-            spare.string(), primary.host(), needed >> 20U, room >> 20U);
+            "{} MB are free{}",
+            spare.string(), primary.host(), needed >> 20U, room >> 20U,
+            fits_alone ? ". Make room, or run 'hactl data rebuild --delete-first'" : "");
     for (const auto& name : instance.data_entries()) {
         const auto entry = instance.data / name;
         if (!std::filesystem::is_symlink(entry) && !on_one_mount(entry, instance.data))
@@ -179,7 +223,19 @@ void require_copy_fits(const Instance& instance, const Upstream& primary, Connec
     }
 }
 
-void copy_again(const Instance& instance, const Upstream& primary, Connection& sql) {
+void require_test_write(const Upstream& primary) {
+    auto session = primary.connect_for_sql();
+    session.set_limit(10s);
+    try {
+        commit_probe(session);
+    } catch (const Failure& trouble) {
+        fail("the local copy is not deleted, because the primary has failed a test write: {}",
+             trouble.what());
+    }
+}
+
+void copy_again(const Instance& instance, const Upstream& primary, Connection& sql,
+                Keeping keeping) {
     make_directory(instance.data);
     const auto copy = spare_directory(instance) / "new";
     remove_copy(instance, copy);
@@ -196,11 +252,18 @@ void copy_again(const Instance& instance, const Upstream& primary, Connection& s
                      "--progress"};
     if (const auto wal = new_wal_directory(instance))
         command.insert(command.end(), {"--waldir", *wal});
+    if (instance.options.deletes_first) {
+        require_test_write(primary);
+        rescue_unarchived(instance);
+        delete_data(instance);
+    }
     run_with_progress(instance, command);
     Server(instance).stop(Stop::kClean);
-    swap_in(instance, copy, primary.lineage());
+    rescue_unarchived(instance);
+    swap_in(instance, copy, primary.lineage(), keeping);
     ::rmdir((instance.data / kInnerSpare).c_str());
-    prove_and_finish(instance, primary);
+    restore_node_files(instance);
+    prove_and_finish(instance, primary, sql);
     fmt::print("the database was copied from {}\n", primary.host());
 }
 
@@ -225,6 +288,11 @@ void rejoin(Instance instance, const std::string& host, bool full) {
              host);
     settle_killed_promotion(instance);
     clear_killed_swap(instance);
+    // The admin has given the newer writes up, but may still want some of them.
+    const bool is_newer = instance.data_state() == Data::kGood &&
+                          instance.control().value().lineage == primary.lineage() &&
+                          is_before_restore(instance.history(), primary.history());
+    full = full || is_newer;
     // A server that an admin has started might write on.
     if (!full && server.is_primary()) stop_instance(instance, Stop::kClean);
     const auto fork = full ? std::nullopt : require_expendable_writes(instance, primary);
@@ -232,15 +300,19 @@ void rejoin(Instance instance, const std::string& host, bool full) {
     bool is_repaired = false;
     if (instance.data_state() == Data::kGood) {
         const bool is_related = instance.control().value().lineage == primary.lineage();
-        forget_node_files(instance);
-        if (is_related) save_node_files(instance);
-        is_repaired = is_related && !full && repair_in_place(instance, primary, sql);
+        save_node_files(instance, is_related);
+        is_repaired =
+            is_related && !full && repair_in_place(instance, primary, sql, fork.value_or(0));
         stop_instance(instance, Stop::kClean);
+        // The server may have begun another log since.
+        if (!is_repaired && instance.data_state() == Data::kGood)
+            save_node_files(instance, is_related);
     }
     if (is_repaired)
         forget_node_files(instance);
     else
-        copy_again(instance, primary, sql);
+        copy_again(instance, primary, sql,
+                   is_newer ? Keeping::kUntilDeleted : Keeping::kUntilInSync);
     if (fork) fmt::print("{}\n", account);  // the suite logs the last line
 }
 

@@ -6,7 +6,9 @@
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/own_writes.hpp"
 #include "daemons/hb-postgresql/primary.hpp"
+#include "daemons/hb-postgresql/readers.hpp"
 #include "daemons/hb-postgresql/server_proof.hpp"
+#include "daemons/hb-postgresql/slots.hpp"
 #include "daemons/hb-postgresql/upstream.hpp"
 #include "daemons/hb-postgresql/wal_files.hpp"
 
@@ -51,7 +53,8 @@ std::optional<Connection> detach(const Instance& instance) {
 }
 
 // Returns nothing if the standby has received WAL that it does not replay.
-std::optional<Lsn> replay_everything(Connection& session) {
+std::optional<Lsn> replay_everything(const Server& server, Connection& session) {
+    BlockingReaders readers(server);
     std::string replayed;
     std::optional<Deadline> standstill;
     bool is_complete = false;
@@ -63,7 +66,10 @@ std::optional<Lsn> replay_everything(Connection& session) {
             4);
         if (now[3] == "t") session.ask("SELECT pg_wal_replay_resume()");
         if (std::exchange(replayed, now[1]) != now[1]) standstill.emplace(300ms);
-        if (now[0].empty()) return false;
+        if (now[0].empty()) {
+            readers.end();
+            return false;
+        }
         is_complete = now[2] != "t";
         if (!is_complete) wake_startup(now[0]);
         return is_complete || standstill->has_passed();
@@ -95,6 +101,7 @@ bool streams_already(const Instance& instance, const std::string& host, const st
 void attach(const Instance& instance, const Upstream& primary, const std::string& name) {
     const Server server(instance);
     auto session = server.connect(kUnlimited);
+    forget_failover_slot(instance);
     configure(instance, {.upstream = primary.for_streaming(name)});
     server.signal(SIGHUP);
     const Deadline eager(1s);  // after that, each attempt would only add a line to both logs
@@ -121,7 +128,7 @@ std::optional<Lsn> end_of_local_wal(const Instance& instance) {
     for (;;) {
         auto session = detach(instance);
         if (!session) return std::nullopt;
-        if (const auto end = replay_everything(*session)) return end;
+        if (const auto end = replay_everything(Server(instance), *session)) return end;
         // The rest is probably half a record. A new server reads all WAL before its first pause,
         // and so leaves no doubt.
         Server(instance).restart(Purpose::kReplica);
@@ -151,6 +158,9 @@ void follow(const Instance& instance, const std::string& host, const std::string
         throw Failure(fmt::format("the primary {} has a different database. The system identifiers "
                                   "are {} (local) and {} (primary)",
                                   host, lineage, primary.lineage()),
+                      Exit::kNeedsRejoin);
+    if (is_before_restore(instance.history(), primary.history()))
+        throw Failure(fmt::format("an admin has restored the database on {}", host),
                       Exit::kNeedsRejoin);
     require_expendable_writes(instance, primary);
     if (!end)

@@ -112,6 +112,13 @@ void end_sessions_of_strangers(Connection& session, const Instance& instance) {
                      fmt::format("client_addr <> ALL ('{{{}}}'::inet[])", fmt::join(*peers, ",")));
 }
 
+void drop_roles(Connection& session) {
+    for (const auto& role : own_roles(session, ""))
+        std::ignore = session.attempt(fmt::format("{} DROP OWNED BY {}", kForPeers, role.name));
+    for (const auto& role : own_roles(session, ""))
+        retire(session, role);
+}
+
 std::string role_trouble(const Instance& instance) {
     const auto refusal = read_text(trouble_file(instance));
     if (!refusal) return "";

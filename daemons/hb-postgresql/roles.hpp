@@ -17,6 +17,9 @@ void set_up_roles(Connection& session, const Instance& instance, const std::stri
 // Ends the sessions of these roles that come from no node. pg_hba.conf must be in force already.
 void end_sessions_of_strangers(Connection& session, const Instance& instance);
 
+// A role that still has a privilege in some database only loses its login.
+void drop_roles(Connection& session);
+
 // What the last set_up_roles() could not do for the peers; empty if nothing is left.
 [[nodiscard]] std::string role_trouble(const Instance& instance);
 

@@ -7,6 +7,7 @@
 
 #include "common/base/text.hpp"
 #include "common/runtime/process_stat.hpp"
+#include "daemons/hb-postgresql/archive.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/strays.hpp"
 
@@ -26,13 +27,6 @@ std::uint64_t size_of(const Path& file) {
     std::error_code missing;
     const auto size = std::filesystem::file_size(file, missing);
     return missing ? 0 : size;
-}
-
-// With logging_collector the server's own output has only its first lines.
-Path current_log(const Instance& instance) {
-    const auto text = read_text(instance.data / "current_logfiles").value_or("");
-    const auto line = split(text, '\n')[0];  // such as "stderr log/postgresql.log"
-    return line.empty() ? instance.log : instance.data / line.substr(line.find(' ') + 1);
 }
 
 bool is_server_process(int pid) {
@@ -78,6 +72,41 @@ std::vector<int> Server::processes() const {
     auto found = server_processes();
     std::erase_if(found, [this](int pid) { return !runs_here(pid, false); });
     return found;
+}
+
+std::vector<int> Server::children(Child kind) const {
+    auto found = processes();
+    std::erase_if(found, [kind](int pid) {
+        const auto title = read_text(fmt::format("/proc/{}/cmdline", pid)).value_or("");
+        // A session has its client in the title, as in "10.0.0.7(40312)".
+        const auto port = title.find('(');
+        const bool is_session =
+            title.contains("[local]") || (port != title.npos && std::isdigit(title[port + 1]) != 0);
+        if (!title.starts_with("postgres: ")) return true;
+        return kind == Child::kSession ? !is_session : is_session || !title.contains(": archiver");
+    });
+    return found;
+}
+
+std::string Server::identity() const {
+    const auto running = find();
+    return running ? process_identity(running->pid) : "";
+}
+
+bool Server::has_old_programs() const {
+    const auto running = find();
+    std::error_code hidden;
+    return running &&
+           std::filesystem::read_symlink(fmt::format("/proc/{}/exe", running->pid), hidden)
+               .native()
+               .ends_with(" (deleted)");
+}
+
+// With logging_collector the server's own output has only its first lines.
+Path Server::current_log() const {
+    const auto text = read_text(instance_.data / "current_logfiles").value_or("");
+    const auto line = split(text, '\n')[0];  // such as "stderr log/postgresql.log"
+    return line.empty() ? instance_.log : instance_.data / line.substr(line.find(' ') + 1);
 }
 
 std::optional<PidFile> Server::find() const {
@@ -208,6 +237,7 @@ void Server::remove_stale_locks() const {
 void Server::restart(Purpose purpose, const Part& part) const {
     if (const auto why = instance_.pending_recovery(); !why.empty()) fail("{}", why);
     stop(Stop::kClean);
+    set_unarchived_aside(instance_);
     configure(instance_, part);
     // When the server of Debian's unit has ended, systemd still runs the unit's stop command, which
     // would hit the new server. This link exists until the unit is inactive.
@@ -215,7 +245,7 @@ void Server::restart(Purpose purpose, const Part& part) const {
     wait_until(10s, [&] { return !is_present(unit); });
 
     ServerNote started{.commits_wait = true};
-    auto words = command();
+    Words words;
     const auto limits = raised_limits();
     if (purpose == Purpose::kPromotion && !limits.empty()) {
         // Otherwise an admin could never lower a limit: only a hot standby insists on the old one.
@@ -229,26 +259,35 @@ void Server::restart(Purpose purpose, const Part& part) const {
     if (purpose == Purpose::kTrial)
         words.insert(words.end(), {"--logging_collector=off", "--log_destination=stderr",
                                    "--log_min_messages=warning"});
-    started.log_start = size_of(instance_.log);
+    started.log_start = start(words);
+    keep(started);
+}
+
+std::uint64_t Server::start(const Words& options) const {
+    auto words = command();
+    words.insert(words.end(), options.begin(), options.end());
+    const auto log_start = size_of(instance_.log);
     const pid_t child = launch(words, environment(), instance_.data, instance_.log);
     wait_until(kUnlimited, [&] {
         if (::waitpid(child, nullptr, WNOHANG) != 0)
             fail("PostgreSQL failed to start ({}). See {}",
-                 last_complaint(read_text(instance_.log, started.log_start).value_or("")),
+                 last_complaint(read_text(instance_.log, log_start).value_or("")),
                  instance_.log.string());
         const auto running = find();
         return running && running->phase != Phase::kLaunching;
     });
-    keep(started);
+    return log_start;
 }
 
 std::string Server::complaint() const {
     constexpr std::uint64_t kTail = 16384;
-    const auto log = current_log(instance_);
+    const auto log = current_log();
     auto start = std::max(size_of(log), kTail) - kTail;
     const auto noted = value_of(read_record(instance_.own / "server"), "log_start");
-    if (log == instance_.log)
-        start = std::max(start, whole_number<std::uint64_t>(noted).value_or(0));
+    // The log may have been rotated since.
+    if (const auto begin = whole_number<std::uint64_t>(noted).value_or(0);
+        log == instance_.log && begin <= size_of(log))
+        start = std::max(start, begin);
     return fmt::format("{} (see {})", last_complaint(read_text(log, start).value_or("")),
                        log.string());
 }
@@ -264,7 +303,7 @@ bool Server::await_open() const {
     // The server writes this line, in every language, at least every 5 s while it has no WAL to
     // replay. A single one only says that it has begun to stream.
     for (int idle_periods = 0; idle_periods < 2;) {
-        const auto log = current_log(instance_);
+        const auto log = current_log();
         const auto start = size_of(log);
         if (wait_until(6s, is_open)) return true;
         const bool was_idle =
@@ -278,6 +317,38 @@ void Server::signal(int number) const {
     if (const auto running = find()) ::kill(running->pid, number);
 }
 
+void Server::shut_down(const std::function<bool()>& has_ended) const {
+    // With this signal the archiver ends after its present file. `tend` archives the others.
+    std::vector<int> archivers;
+    try {
+        if (is_own_primary() && !archive_command_of(admin_settings(instance_)).empty())
+            archivers = children(Child::kArchiver);
+    } catch (const Failure&) {
+        archivers.clear();  // a server on a failing disk must still be stopped
+    }
+    for (const int pid : archivers)
+        ::kill(pid, SIGTERM);
+    const Deadline last_file(1s);
+    signal(SIGINT);
+    signal(SIGCONT);
+    // The last checkpoint may take long. After it the server only waits for its replicas and its
+    // archive, which may be cut off.
+    wait_until(kUnlimited, [&] {
+        const auto control = instance_.control();
+        return has_ended() || !control || control->state == ClusterState::kShutDown ||
+               control->state == ClusterState::kShutDownInRecovery;
+    });
+    wait_until(5s, [&] {
+        // Its command lives on, and so leaves no half file in the archive.
+        if (!archivers.empty() && last_file.has_passed() && children(Child::kSession).empty()) {
+            for (const int pid : children(Child::kArchiver))
+                ::kill(pid, SIGKILL);
+            archivers.clear();
+        }
+        return has_ended();
+    });
+}
+
 void Server::stop(Stop how) const {
     stop_strays(instance_);
     // A process loses its directory before it has let go of its shared memory and its sockets.
@@ -288,18 +359,7 @@ void Server::stop(Stop how) const {
             return process.second.empty() || process_identity(process.first) != process.second;
         });
     };
-    if (how == Stop::kClean && find()) {
-        signal(SIGINT);
-        signal(SIGCONT);
-        // The last checkpoint may take long. After it the server only waits for its replicas and
-        // its archive, which may be cut off.
-        wait_until(kUnlimited, [&] {
-            const auto control = instance_.control();
-            return has_ended() || !control || control->state == ClusterState::kShutDown ||
-                   control->state == ClusterState::kShutDownInRecovery;
-        });
-        wait_until(5s, has_ended);
-    }
+    if (how == Stop::kClean && find()) shut_down(has_ended);
     signal(SIGQUIT);
     signal(SIGCONT);
     if (!wait_until(500ms, has_ended)) signal(SIGKILL);
@@ -330,19 +390,19 @@ void Server::recover_alone() const {
     write_text(instance_.data / "standby.signal", "");
 }
 
-Connection Server::connect(Milliseconds limit, const std::string& name) const {
+Connection Server::connect(Milliseconds limit, const std::string& name,
+                           const std::string& database) const {
     const auto running = require_running();
     if (running.socket_directory.empty()) fail("the local server has no Unix socket");
     const bool is_abstract = running.socket_directory.starts_with('@');
-    return {{{"host", is_abstract ? running.socket_directory
-                                  : (instance_.data / running.socket_directory).string()},
-             {"port", running.port},
-             {"user", instance_.user},
-             {"dbname", "postgres"},
-             {"application_name", name},
-             {"options", kSessionOptions}},
-            "the local server",
-            limit};
+    return {Settings{{"host", is_abstract ? running.socket_directory
+                                          : (instance_.data / running.socket_directory).string()},
+                     {"port", running.port},
+                     {"user", instance_.user},
+                     {"dbname", database},
+                     {"application_name", name},
+                     {"options", kSessionOptions}},
+            "the local server", limit};
 }
 
 }  // namespace hb::postgresql

@@ -33,6 +33,8 @@ enum class Purpose {
 
 enum class Stop { kClean, kNow };
 
+enum class Child { kArchiver, kSession };
+
 class Server {
   public:
     explicit Server(const Instance& instance) : instance_(instance) {}
@@ -46,6 +48,13 @@ class Server {
     // A standby pauses when its primary raises a shared limit, until it is started with that limit.
     [[nodiscard]] bool needs_higher_limits() const;
 
+    // A word for this life of the server; it is empty if none runs.
+    [[nodiscard]] std::string identity() const;
+    // A package has replaced them, so the libraries that the server loads may not fit any more.
+    [[nodiscard]] bool has_old_programs() const;
+    // They are told apart by their titles, which needs no connection.
+    [[nodiscard]] std::vector<int> children(Child kind) const;
+
     // The data has run as a primary that the driver did not start.
     [[nodiscard]] bool ran_outside() const;
     // Says why the data must be neither started nor replaced unasked; empty if it may.
@@ -56,6 +65,8 @@ class Server {
 
     // Stops what runs, and returns when the new server takes signals.
     void restart(Purpose purpose, const Part& part = {}) const;
+    // Starts a server on the files as they are. Returns where its output begins in the log.
+    [[nodiscard]] std::uint64_t start(const Words& options) const;
     // Returns false if the server keeps waiting for WAL that it needs before it can open.
     [[nodiscard]] bool await_open() const;
     void stop(Stop how) const;
@@ -63,20 +74,22 @@ class Server {
     // Recovers the stopped database without clients, and leaves it cleanly shut down.
     void recover_alone() const;
 
-    [[nodiscard]] Connection connect(Milliseconds limit,
-                                     const std::string& name = "ha-suite") const;
+    [[nodiscard]] Connection connect(Milliseconds limit, const std::string& name = "ha-suite",
+                                     const std::string& database = "postgres") const;
     // Throws, with the reason from the log, if the server has ended.
     PidFile require_running() const;
     // The server's last error, and the name of its log.
     [[nodiscard]] std::string complaint() const;
+    [[nodiscard]] Path current_log() const;
+    [[nodiscard]] Words environment() const;
 
   private:
     [[nodiscard]] bool runs_here(int pid, bool if_hidden) const;
     [[nodiscard]] std::vector<int> processes() const;
     [[nodiscard]] Words command() const;
-    [[nodiscard]] Words environment() const;
     [[nodiscard]] Words raised_limits() const;
     void remove_stale_locks() const;
+    void shut_down(const std::function<bool()>& has_ended) const;
 
     const Instance& instance_;
 };

@@ -125,6 +125,7 @@ std::optional<ControlData> parse_control_data(std::string_view bytes) {
     return ControlData{.lineage = raw.system_identifier,
                        .state = static_cast<ClusterState>(raw.state),
                        .checkpoint = raw.checkpoint,
+                       .redo = raw.checkpoint_copy.redo,
                        .recovered_to = raw.min_recovery_point,
                        .next_oid = raw.checkpoint_copy.next_oid,
                        .minimal_wal = raw.wal_level == 0,

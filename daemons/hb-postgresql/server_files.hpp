@@ -41,6 +41,7 @@ struct ControlData {
     std::uint64_t lineage = 0;  // the system identifier
     ClusterState state = ClusterState::kStartingUp;
     Lsn checkpoint = 0;
+    Lsn redo = 0;  // where the replay of that checkpoint begins
     Lsn recovered_to = 0;
     std::uint32_t next_oid = 0;
     bool minimal_wal = false;

@@ -12,6 +12,7 @@
 #include "daemons/hb-postgresql/server_proof.hpp"
 #include "daemons/hb-postgresql/stamp.hpp"
 #include "daemons/hb-postgresql/strays.hpp"
+#include "daemons/hb-postgresql/upkeep.hpp"
 #include "daemons/hb-postgresql/volume.hpp"
 
 namespace hb::postgresql {
@@ -29,6 +30,7 @@ struct ServerView {
     bool has_tls = false;
     Rows replicas;
     std::optional<Lsn> confirmed;  // on a primary: no commit before this waits any longer
+    std::optional<Replay> replay;
 };
 
 // Returns 0 for a file that belongs to no database or relation.
@@ -94,10 +96,16 @@ Result<ServerView> ask_server(const Server& server, const std::string& token, bo
                 "FROM pg_db_role_setting, unnest(setconfig) s WHERE setrole = 0 AND s ~* "
                 "'^synchronous_commit=(of|f|n|0|local|remote_write)'), (SELECT min(slot_name) FROM "
                 "pg_replication_slots WHERE NOT active AND restart_lsn IS NOT NULL AND "
-                "pg_is_in_recovery()), current_setting('ssl')",
-                token.empty() ? kIsReceiving : "false", may_be_empty ? objects : "true"),
-            6);
+                "pg_is_in_recovery() AND slot_name !~ '^{}' AND {}), current_setting('ssl'), "
+                "pg_last_wal_replay_lsn(), greatest(pg_last_wal_receive_lsn() - "
+                "pg_last_wal_replay_lsn(), 0), CASE WHEN pg_is_in_recovery() THEN "
+                "pg_is_wal_replay_paused() END",
+                token.empty() ? kIsReceiving : "false", may_be_empty ? objects : "true", kPeerRole,
+                session.major_version() >= 17 ? "NOT failover" : "true"),
+            9);
         ServerView view{row[0], row[1] == "t", row[2] == "t", row[3], row[4], row[5] == "on"};
+        if (!row[8].empty())
+            view.replay = {row[6], whole_number<std::uint64_t>(row[7]).value_or(0), row[8] == "t"};
         // After a lost connection the primary may still have the old sender beside the new one.
         if (!token.empty())
             view.replicas = session.ask(fmt::format(
@@ -186,6 +194,9 @@ std::string role_lines(const Instance& instance, const Server& server,
     auto text = fmt::format("role=primary\nwaits={}\n", awaited_name(instance, note, view));
     if (note && !note->token.empty()) text += fmt::format("token={}\n", note->token);
     if (!view) return text + "replicas=unknown\n";
+    if (note && !note->token.empty() && !view->standby_names.empty() &&
+        value_of(read_record(instance.settings_file()), "synchronous_standby_names", "?").empty())
+        text += "blocked=yes\n";
     for (const auto& replica : view->replicas)
         if (is_name(replica[0])) text += fmt::format("replica={}\n", fmt::join(replica, " "));
     return text;
@@ -290,6 +301,8 @@ std::string status_text(const Instance& instance, const std::string& problem) {
         const auto lines = copy_lines(instance, view, note.has_value());
         text += lines.value_or("");
         if (!lines) problems.push_back(lines.error().text);
+        text +=
+            upkeep_lines(instance, view.has_value(), view ? view->replay : std::nullopt, problems);
     }
     if (!silence.empty()) problems.insert(problems.begin(), silence);
     if (!problem.empty()) problems.insert(problems.begin(), problem);

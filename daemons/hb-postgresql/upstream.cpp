@@ -107,10 +107,9 @@ Upstream::Upstream(const Instance& instance, std::string host, Milliseconds conn
     const auto timeline = whole_number<std::uint32_t>(system[1]);
     if (!lineage || !timeline) fail("{} gave a malformed answer to IDENTIFY_SYSTEM", host_);
     lineage_ = *lineage;
-    auto history = parse_history(
-        *timeline, *timeline == 1
-                       ? ""
-                       : replication_->row(fmt::format("TIMELINE_HISTORY {}", *timeline), 2)[1]);
+    if (*timeline > 1)
+        history_text_ = replication_->row(fmt::format("TIMELINE_HISTORY {}", *timeline), 2)[1];
+    auto history = parse_history(*timeline, history_text_);
     if (!history)
         fail("the timeline history file on {} is invalid, because {}", host_, history.error().text);
     history_ = std::move(*history);
@@ -163,7 +162,7 @@ void Upstream::require_can_serve(const History& copy, Lsn copy_end) {
         !primary.streams(fmt::format("START_REPLICATION {} TIMELINE {}", lsn_text(start),
                                      timeline_at(history_, copy_end))))
         throw Failure(fmt::format("the local replica is too far behind: {} no longer has the WAL "
-                                  "at position {}. Consider increasing wal_keep_size",
+                                  "at position {}",
                                   host_, lsn_text(start)),
                       Exit::kNeedsRejoin);
 }
@@ -173,6 +172,7 @@ std::string Upstream::for_streaming(const std::string& name) const {
     parameters.merge(proof_for_programs(options_, version_));
     parameters["user"] = stream_role_of(history_.back().token);
     parameters["application_name"] = name;
+    parameters["dbname"] = "postgres";  // for the copies of logical slots
     return connection_string(parameters);
 }
 

@@ -23,6 +23,7 @@ class Upstream {
     [[nodiscard]] int version() const { return version_; }
     [[nodiscard]] std::uint64_t lineage() const { return lineage_; }
     [[nodiscard]] const History& history() const { return history_; }
+    [[nodiscard]] const std::string& history_text() const { return history_text_; }
 
     // Throws the exit code of `follow` unless a copy with this WAL can stream from here. It uses up
     // the connection, so it can be called once.
@@ -46,6 +47,7 @@ class Upstream {
     int version_ = 0;
     std::uint64_t lineage_ = 0;
     History history_;
+    std::string history_text_;
 };
 
 }  // namespace hb::postgresql

@@ -96,13 +96,6 @@ Lsn checkpoint_of(const Instance& instance) {
     return control->checkpoint;
 }
 
-std::uint64_t bytes_in(const Path& directory) {
-    std::uint64_t sum = 0;
-    for (const auto& entry : std::filesystem::directory_iterator(directory))
-        if (entry.is_regular_file()) sum += entry.file_size();
-    return sum;
-}
-
 // The database itself needs the disk more, so the kept WAL takes at most half of the free room.
 void make_room_for_wal(const Instance& instance, const Path& wanted, std::uint64_t bytes) {
     std::vector<Path> earlier;
@@ -112,14 +105,14 @@ void make_room_for_wal(const Instance& instance, const Path& wanted, std::uint64
                                                    path != wanted &&
                                                    std::filesystem::is_directory(path)) {
             earlier.push_back(path);
-            kept += bytes_in(path);
+            kept += bytes_below(path);
         }
     std::ranges::sort(earlier, {},
                       [](const Path& path) { return std::filesystem::last_write_time(path); });
     const auto limit = std::min(kKeptOfAllRewinds, (free_bytes(instance.own) / 2) + (kept / 2));
     for (const auto& oldest : earlier) {
         if (kept + bytes <= limit) break;
-        kept -= bytes_in(oldest);
+        kept -= bytes_below(oldest);
         std::filesystem::remove_all(oldest);
     }
 }

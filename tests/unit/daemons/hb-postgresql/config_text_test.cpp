@@ -69,9 +69,10 @@ TEST(PostgresqlConfig, TheDriverLetsItselfInWhereItMust) {
 }
 
 TEST(PostgresqlConfig, DebianNoLongerStartsTheCluster) {
-    EXPECT_EQ(with_manual_start("# auto: starts\nauto\n"), "# auto: starts\nmanual\n");
-    EXPECT_EQ(with_manual_start("disabled\n"), "disabled\n");
-    EXPECT_EQ(with_manual_start(""), "manual\n");
+    EXPECT_EQ(with_start_mode("# auto: starts\nauto\n", "auto", "manual"),
+              "# auto: starts\nmanual\n");
+    EXPECT_EQ(with_start_mode("disabled\n", "auto", "manual"), "disabled\n");
+    EXPECT_EQ(with_start_mode("", "auto", "manual"), "manual\n");
 }
 
 TEST(PostgresqlCredentials, TheVerifierIsThatOfScram) {

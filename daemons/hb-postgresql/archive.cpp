@@ -1,0 +1,256 @@
+#include "daemons/hb-postgresql/archive.hpp"
+
+#include <algorithm>
+#include <array>
+
+#include "common/base/text.hpp"
+#include "daemons/hb-postgresql/configuration.hpp"
+#include "daemons/hb-postgresql/server.hpp"
+#include "daemons/hb-postgresql/wal_files.hpp"
+
+namespace hb::postgresql {
+namespace {
+
+constexpr const char* kArchiveStatus = "archive_status";
+constexpr auto kArchiveRetry = 10s;
+
+// It is on the volume of the WAL, as a link needs. pg_rewind does not copy such a name.
+Path linked_place(const Instance& instance) {
+    return instance.data / "pg_wal/pgsql_tmp.unarchived";
+}
+
+Path rescued_place(const Instance& instance) {
+    return instance.own / "unarchived";
+}
+
+Path archive_trouble_file(const Instance& instance) {
+    return instance.own / "archive-trouble";
+}
+
+Path status_file(const Path& directory, const std::string& name, const char* state) {
+    return directory / kArchiveStatus / fmt::format("{}.{}", name, state);
+}
+
+Words files_in_place(const Path& place) {
+    auto names = names_in(place);
+    std::erase_if(names, [](const std::string& name) {
+        return name == kArchiveStatus || name.starts_with("pgsql_tmp");
+    });
+    return names;
+}
+
+// A crash or a base backup can leave a full segment without its flag, and PostgreSQL then archives
+// it at a later checkpoint.
+Words waiting_for_archiver(const Instance& instance) {
+    const auto wal = instance.data / "pg_wal";
+    const auto local = read_local_wal(instance);
+    const auto last = wal_file_name(0, local.end, read_wal_tail(instance, local).segment_bytes);
+    auto names = names_in(wal);
+    std::erase_if(names, [&](const std::string& name) {
+        if (is_present(status_file(wal, name, "ready"))) return false;
+        return name.size() != last.size() || name.substr(8) >= last.substr(8) ||
+               is_present(status_file(wal, name, "done"));
+    });
+    return names;
+}
+
+std::string with_file(std::string_view command, const Path& file, const std::string& name) {
+    std::string text;
+    for (std::size_t at = 0; at < command.size(); ++at) {
+        const auto escape = command.substr(at, 2);
+        if (escape == "%p")
+            text += file.string();
+        else if (escape == "%f")
+            text += name;
+        else
+            text += command[at];
+        if (escape == "%p" || escape == "%f" || escape == "%%") ++at;
+    }
+    return text;
+}
+
+void run_archive_shell(const Instance& instance, const std::string& command) {
+    run_tool({"/bin/sh", "-c", command}, Server(instance).environment(), {}, instance.data);
+}
+
+// The archiver may have been stopped just after it had stored the file, and the usual commands
+// refuse to store it again.
+bool is_in_archive(const Instance& instance, const Path& file) {
+    const auto command = restore_command_of(instance);
+    if (command.empty()) return false;
+    const auto fetched = file.parent_path() / "pgsql_tmp.fetched";
+    bool is_equal = false;
+    try {
+        run_archive_shell(instance, with_file(command, fetched, file.filename()));
+        run_tool({"/usr/bin/cmp", fetched, file}, {});
+        is_equal = true;
+    } catch (const Failure&) {
+        is_equal = false;
+    }
+    ::unlink(fetched.c_str());
+    return is_equal;
+}
+
+// Returns why it has failed, or the empty text.
+std::string archive_one(const Instance& instance, const std::string& command, const Path& file) {
+    const std::string name = file.filename();
+    try {
+        // pgBackRest's asynchronous mode looks for this flag beside the file.
+        make_directory(file.parent_path() / kArchiveStatus);
+        write_text(status_file(file.parent_path(), name, "ready"), "", Lasting::kUntilReboot);
+        run_archive_shell(instance, with_file(command, file, name));
+    } catch (const Failure& refusal) {
+        if (!is_present(file)) return "";  // a rejoin has moved it meanwhile
+        if (!is_in_archive(instance, file)) return refusal.what();
+    }
+    // With this order, rescue_unarchived() cannot leave a second copy behind.
+    for (const auto& place : {linked_place(instance), rescued_place(instance)}) {
+        remove_file(place / name);
+        ::unlink(status_file(place, name, "ready").c_str());
+    }
+    return "";
+}
+
+}  // namespace
+
+std::string archive_command_of(const Settings& admin) {
+    if (!is_on(value_of(admin, "archive_mode"))) return "";
+    const auto library = value_of(admin, "archive_library");
+    if (library.empty()) return value_of(admin, "archive_command");
+    if (library != "basic_archive") return "";
+    return fmt::format(
+        "cd {} && if test -e %f; then cmp %p %f; else cp %p archtemp.%f && sync archtemp.%f && mv "
+        "archtemp.%f %f && sync .; fi",
+        shell_word(value_of(admin, "basic_archive.archive_directory")));
+}
+
+void set_unarchived_aside(const Instance& instance) {
+    const auto control = instance.control();
+    // With archive_mode = always, the replica has archived everything that it has received.
+    if (!control || !is_on(value_of(admin_settings(instance), "archive_mode"))) return;
+    // Such a database is either about to be promoted, or has nothing to do with the archive.
+    if (is_before_suite(instance.history())) return;
+    const auto wal = instance.data / "pg_wal";
+    const auto names = waiting_for_archiver(instance);
+    if (names.empty()) return;
+    // What a replica has, also from a rejoin, is the primary's to archive.
+    if (control->state != ClusterState::kInArchiveRecovery &&
+        control->state != ClusterState::kShutDownInRecovery &&
+        !is_present(instance.data / "backup_label")) {
+        make_directory(linked_place(instance));
+        for (const auto& name : names)
+            if (::link((wal / name).c_str(), (linked_place(instance) / name).c_str()) != 0 &&
+                errno != EEXIST)
+                fail_with_errno("link", wal / name);
+        sync_directory(linked_place(instance));
+    }
+    // Otherwise this server would archive them as well once it is the primary, and the usual
+    // commands refuse a file that the archive has.
+    for (const auto& name : names) {
+        const auto done = status_file(wal, name, "done");
+        if (::rename(status_file(wal, name, "ready").c_str(), done.c_str()) != 0)
+            write_text(done, "", Lasting::kUntilReboot);
+    }
+    sync_directory(wal / kArchiveStatus);
+}
+
+bool shares_unarchived(const Instance& instance) {
+    return !files_in_place(linked_place(instance)).empty();
+}
+
+bool has_unarchived(const Instance& instance) {
+    return shares_unarchived(instance) || !files_in_place(rescued_place(instance)).empty();
+}
+
+void rescue_unarchived(const Instance& instance, std::optional<Lsn> rewinds_to) {
+    const auto names = files_in_place(linked_place(instance));
+    if (names.empty()) return;
+    // pg_rewind overwrites files in place, and reads the WAL from the last checkpoint before the
+    // fork. Only what it reads has to be copied.
+    std::string first_needed;
+    if (const auto control = instance.control(); control && control->checkpoint < rewinds_to)
+        first_needed =
+            wal_file_name(0, control->redo,
+                          read_wal_tail(instance, read_local_wal(instance)).segment_bytes)
+                .substr(8);
+    make_directory(rescued_place(instance));
+    for (const auto& name : names) {
+        const auto file = linked_place(instance) / name;
+        const auto rescued = rescued_place(instance) / name;
+        const bool is_unneeded = name.size() == 24 && name.substr(8) < first_needed;
+        if (is_unneeded) ::unlink((instance.data / "pg_wal" / name).c_str());
+        try {
+            duplicate(file, rescued, is_unneeded || !rewinds_to ? Twin::kMayLink : Twin::kCopy);
+        } catch (const Failure&) {
+            if (is_present(file)) throw;
+        }
+        if (::unlink(file.c_str()) != 0 && errno == ENOENT) remove_file(rescued);  // it is archived
+    }
+}
+
+void return_unarchived(const Instance& instance) {
+    const auto wal = instance.data / "pg_wal";
+    for (const auto& place : {linked_place(instance), rescued_place(instance)}) {
+        for (const auto& name : files_in_place(place)) {
+            if (!is_present(wal / name)) duplicate(place / name, wal / name, Twin::kMayLink);
+            remove_file(status_file(wal, name, "done"));
+            write_text(status_file(wal, name, "ready"), "");
+        }
+        std::filesystem::remove_all(place);
+    }
+}
+
+void archive_unarchived(const Instance& instance) {
+    const auto admin = admin_settings(instance);
+    const auto command = archive_command_of(admin);
+    const Deadline deadline(8s);
+    std::string trouble;
+    int failures = 0;
+    for (const auto& place : {rescued_place(instance), linked_place(instance)})
+        for (const auto& name : files_in_place(place)) {
+            // One file that the archive refuses must not hold the others up.
+            if (deadline.has_passed() || failures == 3) break;
+            const auto why = command.empty() ? "no archive_command is in force"
+                                             : archive_one(instance, command, place / name);
+            if (!why.empty() && failures++ == 0)
+                trouble = fmt::format(
+                    "{} has not been archived since this node was the primary ({}). If the archive "
+                    "has it or does not need it, delete it",
+                    (place / name).string(), plain_text(why, 150));
+        }
+    remove_file(archive_trouble_file(instance));
+    if (!trouble.empty())
+        write_text(archive_trouble_file(instance), trouble, Lasting::kUntilReboot);
+}
+
+bool is_archiving_due(const Instance& instance) {
+    return has_unarchived(instance) && age_of(archive_trouble_file(instance)) >= kArchiveRetry;
+}
+
+std::string archiving_trouble(const Instance& instance) {
+    return has_unarchived(instance) ? read_text(archive_trouble_file(instance)).value_or("") : "";
+}
+
+std::string command_to_hide_history(const Instance& instance) {
+    std::string file;
+    for (const char c : shell_word(instance.own / "next-history"))
+        file.append(c == '%' ? 2 : 1, c);
+    return fmt::format("test ! -s {0} || rm -f pg_wal/{1}/$(cat {0}).ready", file, kArchiveStatus);
+}
+
+void hide_history(const Instance& instance, std::uint32_t timeline) {
+    if (is_on(value_of(admin_settings(instance), "archive_mode")))
+        write_text(instance.own / "next-history", history_file_name(timeline),
+                   Lasting::kUntilReboot);
+}
+
+void show_history(const Instance& instance, std::uint32_t timeline) {
+    if (!is_on(value_of(admin_settings(instance), "archive_mode"))) return;
+    const auto wal = instance.data / "pg_wal";
+    const auto name = history_file_name(timeline);
+    if (!is_present(status_file(wal, name, "done")))
+        write_text(status_file(wal, name, "ready"), "");
+    ::unlink((instance.own / "next-history").c_str());
+}
+
+}  // namespace hb::postgresql

@@ -1,0 +1,26 @@
+// The care of a running server: the action `tend`, and the lines of the status about its readiness
+// and its restart (docs/drivers.md).
+#pragma once
+
+#include <string>
+
+#include "daemons/hb-postgresql/server.hpp"
+
+namespace hb::postgresql {
+
+// What a replica says about its replay.
+struct Replay {
+    std::string position;
+    std::uint64_t unapplied = 0;
+    bool is_paused = false;
+};
+
+// `answers`: the server is open and takes connections. It adds to `problems`.
+[[nodiscard]] std::string upkeep_lines(const Instance& instance, bool answers,
+                                       const std::optional<Replay>& replay, Words& problems);
+// Empty if a restart is safe now.
+[[nodiscard]] std::string why_no_restart(const Instance& instance, const std::string& mistake);
+
+void tend(const Instance& instance);
+
+}  // namespace hb::postgresql

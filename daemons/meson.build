@@ -34,6 +34,7 @@ core_sources += files(
   'hb-resource/data/database_set.cpp', 'hb-resource/data/mirror_rules.cpp', 'hb-resource/data/mirror_set.cpp',
   'hb-resource/data/copy_check.cpp', 'hb-resource/data/local_copy.cpp', 'hb-resource/data/peer_ends.cpp', 'hb-resource/data/primary_side.cpp',
   'hb-resource/data/record_wishes.cpp', 'hb-resource/data/replica_side.cpp',
+  'hb-resource/data/chores.cpp', 'hb-resource/data/restarts.cpp',
   'hb-resource/ownership/replicas.cpp', 'hb-resource/ownership/route_serials.cpp',
   'hb-resource/groups/call_pacer.cpp', 'hb-resource/groups/copy_watch.cpp',
   'hb-resource/groups/group_agents.cpp',

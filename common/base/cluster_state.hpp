@@ -226,6 +226,7 @@ struct GroupReport {
     std::string failed_test;
     std::string old_files;
     std::string no_unit;
+    std::string unready;  // the copy of the data is in sync, but would not serve properly
     HB_FIELDS(GroupReport, HB_F(bar), HB_F(state), HB_F(start_failed), HB_F(move_away),
               HB_F(wanted), HB_F(pinned), HB_F(pinned_generation), HB_F(reason, Shared{}),
               HB_F(gate_reason, Shared{}), HB_F(weak_evidence), HB_F(given_up), HB_F(failures),
@@ -238,7 +239,7 @@ struct GroupReport {
               HB_F(sick, Shared{}), HB_F(full_disk, Shared{}), HB_F(has_stepped_aside),
               HB_F(no_route), HB_F(is_unsteady), HB_F(ports, OrNone{}),
               HB_F(no_files, Shared{}), HB_F(failed_test, Shared{}), HB_F(old_files, Shared{}),
-              HB_F(no_unit, Shared{}))
+              HB_F(no_unit, Shared{}), HB_F(unready, Shared{}))
 };
 
 // Topic `report`, by hb-resource.

@@ -139,6 +139,8 @@ struct DataRulesDropped {
     bool d23_ahead = false;      // a member starts although the other one has more
     bool d23_fork = false;       // ... or although an unexplained fork lies between them
     bool d24_split = false;      // records with one id are taken for equal
+    bool d26_order = false;      // the primary restarts without waiting for its replica
+    bool d27_part = false;       // a database is removed with its replica in the in-sync set
 };
 
 // D3: may this node write the record after its present one? `of_other` is the entry that the other
@@ -174,6 +176,30 @@ struct DataEnds {
               HB_F(sources, Most{limits::kDataSources}), HB_F(has_tls))
 };
 
+// Something that has to be equal on all copies, such as a setting. Its value may be a secret.
+struct DataTrait {
+    std::string name;
+    std::uint32_t mark = 0;
+    HB_FIELDS(DataTrait, HB_F(name, Name{limits::kDataWordBytes}), HB_F(mark))
+};
+
+// What a driver says about its server, apart from the data (docs/drivers.md). Release 0.2.0 says
+// nothing of this.
+struct DataServer {
+    std::uint64_t id = 0;  // of the running server; 0: none runs, or it cannot be restarted
+    std::string unready = {};
+    std::uint64_t unapplied = 0;  // the bytes that a replica has stored, and not replayed yet
+    std::string restart_due = {};
+    std::string no_restart = {};
+    bool has_old_programs = false;
+    bool restarts_unasked = false;
+    std::vector<DataTrait> traits = {};
+    HB_FIELDS(DataServer, HB_F(id), HB_F(unready, Sentence{limits::kDataProblemBytes}),
+              HB_F(unapplied), HB_F(restart_due, Sentence{limits::kDataProblemBytes}),
+              HB_F(no_restart, Sentence{limits::kDataProblemBytes}), HB_F(has_old_programs),
+              HB_F(restarts_unasked), HB_F(traits, Most{limits::kDataTraits}))
+};
+
 struct DataReport {
     DataEntry entry;  // as hb-resource knows it
     DataRole role{};
@@ -194,7 +220,7 @@ struct DataReport {
     // Only a mirror has these.
     std::optional<MirrorState> mirror;
     bool wants_alone = false;  // the owner asks the other member to outdate its copy (D15)
-    std::string weakness;      // a setting with which acknowledged writes can be lost
+    std::string weakness;      // what a failover can lose; a database may say this too
     // Only a database has these, and not in release 0.2.0.
     DataEnds ends = {};
     bool has_weak_key = false;  // its password comes from a key that might be guessed
@@ -203,6 +229,8 @@ struct DataReport {
     std::optional<bool> is_empty;              // of good data: it holds nothing of a user
     std::string caution;                       // what a start would destroy; an admin has to agree
     bool is_stalled = false;                   // H2: a test write on this primary is overdue
+    DataServer server = {};
+    std::vector<std::uint64_t> restarts = {};  // D26: the servers that an admin wants restarted
     HB_FIELDS(DataReport, HB_F(entry), HB_F(role, OrUnknown{}), HB_F(state, OrUnknown{}),
               HB_F(lineage, NameOrNone{limits::kDataWordBytes}),
               HB_F(token, NameOrNone{limits::kDataWordBytes}),
@@ -213,7 +241,8 @@ struct DataReport {
               HB_F(weakness, Sentence{limits::kDataProblemBytes}), HB_F(acknowledged),
               HB_F(history), HB_F(is_empty, YesOrNo{}),
               HB_F(caution, Sentence{limits::kDataProblemBytes}), HB_F(ends, OrNone{}),
-              HB_F(has_weak_key), HB_F(is_stalled))
+              HB_F(has_weak_key), HB_F(is_stalled), HB_F(server, OrNone{}),
+              HB_F(restarts, Most{limits::kNodes}))
 };
 [[nodiscard]] const DataReport* find_report(const std::vector<DataReport>& reports,
                                             const DataName& name);

@@ -66,6 +66,8 @@ inline constexpr std::size_t kDataHosts = 4;       // the links that a replica t
 inline constexpr std::size_t kDataSources = 16;    // the addresses from which one node may log in
 inline constexpr std::size_t kDataWordBytes = 63;  // PostgreSQL's limit for a replica's name
 inline constexpr std::size_t kDataProblemBytes = 400;  // a driver's last line
+inline constexpr std::size_t kDataTraits = 32;         // they travel with every report
+inline constexpr std::size_t kLeastLagBytes = std::size_t{1} << 20U;  // less is reported as none
 
 inline constexpr std::size_t kRoutedAddresses = 256;  // the routing daemon is asked for each
 inline constexpr std::size_t kBgpSessions = 32;       // of one node, in its report

@@ -63,6 +63,7 @@ constexpr auto kObstacleTable = [] {
          {},
          {},
          &G::failed_test},
+        {kUnready, kRanksLast, "has a database that is not ready", {}, {}, {}, &G::unready},
         {kOldFiles, kRanksLast, "has outdated files of the group", {}, {}, {}, &G::old_files},
         {kSick, kRanksLast, "fails its self-test", {}, {}, {}, &G::sick},
         {kFullDisk, kRanksLast, "has a full disk", {}, {}, {}, &G::full_disk},

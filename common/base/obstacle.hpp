@@ -36,8 +36,9 @@ enum class Obstacle : std::uint8_t {
     kFailedTest,
     kOldFiles,
     kNoUnit,
+    kUnready,
 };
-HB_VALUES(Obstacle, kUnknown, kNoUnit)
+HB_VALUES(Obstacle, kUnknown, kUnready)
 
 // What an obstacle does to the placement (T3, T4). Each effect is stronger than the one before it.
 enum class Hindrance : std::uint8_t {
@@ -90,7 +91,8 @@ class Obstacles {
 
 // A service that runs on such a node may be healthy all the same.
 [[nodiscard]] inline bool would_fail_to_start(Obstacles found) {
-    return found.has(Obstacle::kFailedTest) || found.has(Obstacle::kNoUnit);
+    return found.has(Obstacle::kFailedTest) || found.has(Obstacle::kNoUnit) ||
+           found.has(Obstacle::kUnready);
 }
 
 // "has a failing health check (no answer)"

@@ -158,6 +158,10 @@ std::vector<ControlDesk::Waiting> ControlDesk::end_all(Of of) {
 
 void ControlDesk::ask(ClientId id, Client& client, const ipc::AdminRequest& request, MonoTime now,
                       std::vector<DeskAction>& out) {
+    if (request.kind == ipc::RequestKind::kDataRebuildInPlace && client.caller.uid != 0) {
+        out.emplace_back(refusal(id, request.id, "this command must be run as root"));
+        return;
+    }
     const std::uint64_t ours = admit(id, client, request.id, Of::kResource, out);
     if (ours == 0) return;
     ipc::AdminRequest passed = request;

@@ -148,7 +148,10 @@ void Cluster::wish(NodeId n, ipc::RequestKind kind, ipc::Scope scope, const Grou
                                              "maintenance on",
                                              "maintenance off",
                                              "data rebuild",
-                                             "data force"};
+                                             "data force",
+                                             "data restart",
+                                             "data part",
+                                             "data rebuild in place"};
     world_.say(config_.node_name(n), "WISH {}{} {}{}", kNames[static_cast<std::size_t>(kind)],
                stay ? " --stay" : "", group, target ? " to " + config_.node_name(*target) : "");
     disturbed();

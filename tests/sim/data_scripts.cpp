@@ -63,6 +63,7 @@ Profile random_faults(std::optional<Arbiter> arbiter) {
                         {F::kDataFails, 2},
                         {F::kDataLost, 1},
                         {F::kDataRebuild, 2},
+                        {F::kDataRestart, 4},
                         {F::kStateDisk, 3}});
     p.nodes_low = p.nodes_high = 3;
     p.quorum = p.ping_nodes = p.fencing = false;

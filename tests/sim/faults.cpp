@@ -37,7 +37,8 @@ Weights all_weights() {
           FaultKind::kWitnessDisk, FaultKind::kWitnessLine, FaultKind::kIll, FaultKind::kApply,
           FaultKind::kDataCrash, FaultKind::kDataCut, FaultKind::kDataSlow, FaultKind::kDataFails,
           FaultKind::kDataLost, FaultKind::kDataRebuild, FaultKind::kStateDisk,
-          FaultKind::kSickHost, FaultKind::kOldData, FaultKind::kByHand, FaultKind::kNoVolume})
+          FaultKind::kSickHost, FaultKind::kOldData, FaultKind::kByHand, FaultKind::kNoVolume,
+          FaultKind::kDataRestart})
         set(kind, 0);
     return w;
 }
@@ -169,6 +170,7 @@ void Faults::inject(FaultKind kind) {
         case FaultKind::kDataFails:
         case FaultKind::kDataLost:
         case FaultKind::kDataRebuild:
+        case FaultKind::kDataRestart:
         case FaultKind::kStateDisk:
         case FaultKind::kSickHost:
             return data(kind);

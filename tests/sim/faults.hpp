@@ -86,8 +86,9 @@ enum class FaultKind : std::uint8_t {
     kNoVolume,     // ... or, once, without its volume
     kStateDisk,    // the disk of one node's records is slow or full
     kSickHost,     // disks of one node hang
+    kDataRestart,  // an admin asks for it, or apt replaces the programs of a database
 };
-inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kSickHost) + 1;
+inline constexpr std::size_t kFaultKinds = static_cast<std::size_t>(FaultKind::kDataRestart) + 1;
 
 using Weights = std::array<unsigned, kFaultKinds>;
 [[nodiscard]] Weights weights(std::initializer_list<std::pair<FaultKind, unsigned>> chosen);

@@ -70,6 +70,13 @@ void Faults::data(FaultKind kind) {
     } else if (kind == FaultKind::kDataRebuild) {
         cluster_.wish(node.id(), ipc::RequestKind::kDataRebuild, ipc::Scope::kGroup,
                       cluster_.config().groups[data.group()].name);
+    } else if (kind == FaultKind::kDataRestart && database != nullptr) {
+        if (world.prng().chance(500))
+            return cluster_.wish(node.id(), ipc::RequestKind::kDataRestart, ipc::Scope::kGroup,
+                                 cluster_.config().groups[data.group()].name);
+        world.say("world", "the programs of {} are REPLACED", data.name());
+        for (std::size_t r = 0; r < cluster_.size(); r++)
+            if (world.prng().chance(800)) database->replace_programs(node_id(r));
     } else if (kind == FaultKind::kSickHost) {
         node.set_illness(static_cast<Illness>(1 + world.prng().index(3)));
         undo(lasts * 4, [&node] { node.set_illness(Illness::kNone); });

@@ -73,6 +73,38 @@ Profile data_primary_leaves() {
     });
 }
 
+Profile data_programs_are_replaced() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        SimData& data = cluster.data().front();
+        cluster.disturbed();
+        data.replace_programs(kReplicaNode);
+        data.replace_programs(kPrimaryNode);
+        cluster.wish(kPrimaryNode, ipc::RequestKind::kDataRestart, ipc::Scope::kGroup,
+                     cluster.config().groups.front().name);
+        const bool is_done = wait_until(cluster, [&] {
+            return !data.copy(kPrimaryNode).has_old_programs &&
+                   !data.copy(kReplicaNode).has_old_programs;
+        });
+        if (!is_done || data.restarts() != 1 || data.restarts_before_replica() != 0)
+            cluster.violated("D26 the replica restarts first", "the order of restarts is wrong");
+        expect_writes(cluster, kPrimaryNode);
+    });
+}
+
+Profile data_is_removed() {
+    return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
+        cluster.wish(kPrimaryNode, ipc::RequestKind::kDataPart, ipc::Scope::kGroup,
+                     cluster.config().groups.front().name);
+        const auto is_named = [&] {
+            return cluster.node(kReplicaNode).disk().data.front().record.names(kReplicaNode);
+        };
+        if (!wait_until(cluster, [&] { return !is_named(); }))
+            cluster.violated("D27 the replica is dropped", "it still counts as in sync");
+        // The admin does not go on, so the replica has to come back.
+        if (!wait_until(cluster, is_named)) cluster.violated("rest", "the data has one copy");
+    });
+}
+
 Profile data_primary_dies() {
     return scripted_data(Arbiter::kVote, [](Cluster& cluster) {
         cluster.node(kPrimaryNode).power_off();

@@ -14,6 +14,8 @@ namespace hb::sim::profiles {
 
 [[nodiscard]] Profile data_replica_dies();
 [[nodiscard]] Profile data_primary_leaves();
+[[nodiscard]] Profile data_programs_are_replaced();
+[[nodiscard]] Profile data_is_removed();
 [[nodiscard]] Profile data_primary_dies();
 [[nodiscard]] Profile data_nodes_are_cut();
 [[nodiscard]] Profile data_cut_without_witness();

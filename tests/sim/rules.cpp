@@ -521,6 +521,10 @@ const std::vector<Rule>& data_rules() {
              &D::d23_fork, p::data_is_recovered_by_hand),
         rule("d24", "the cluster alternates between two databases", kOlder, &D::d24_split,
              p::data_witness_votes_twice),
+        rule("d26", "the primary restarts while its replica could not connect again",
+             "D26 the replica restarts first", &D::d26_order, p::data_programs_are_replaced),
+        rule("d27", "the stale copy of a removed database passes for in sync",
+             "D27 the replica is dropped", &D::d27_part, p::data_is_removed),
     };
     return all;
 }

@@ -30,6 +30,8 @@ void SimCopy::stop() {
     role = DataRole::kStopped;
     source.reset();
     token = waits = name = "";
+    server = 0;
+    has_old_programs = false;
 }
 
 // Writes are numbered as they are made, so every log is sorted.
@@ -158,6 +160,11 @@ std::optional<std::string> SimData::not_at_rest() const {
     return data_not_at_rest(cluster_, *this);
 }
 
+void SimData::replace_programs(NodeId node) {
+    SimCopy& own = copies_.at(rank(node));
+    own.has_old_programs = own.role != DataRole::kStopped;
+}
+
 void SimData::lose(NodeId node) {
     has_lost_ = true;
     note_death(node);
@@ -217,11 +224,15 @@ std::optional<DriverDone::End> SimData::act(Call& call) {
     switch (action.verb) {
         case Verb::kStatus:
         case Verb::kDiscard:
+        case Verb::kTend:
             return kOk;
+        case Verb::kRestart:
+            return restart(call);
         case Verb::kPromote:
             if (own.data != CopyState::kGood && !cluster_.config().drop_resource.data.d2_good)
                 return kFailed;
             own.stop();
+            own.server = ++servers_;
             own.role = DataRole::kPrimary;
             own.token = action.token;
             begin_timeline(own, action.token);
@@ -283,6 +294,22 @@ DriverDone::End SimData::verdict_on_rewind(NodeId node, NodeId primary) const {
                                                                     : DriverDone::End::kDiverged;
 }
 
+// The promotion goes on, and waits for the same replica.
+std::optional<DriverDone::End> SimData::restart(const Call& call) {
+    SimCopy& own = copies_.at(rank(call.node));
+    if (own.role != DataRole::kPrimary) return DriverDone::End::kFailed;
+    if (failing_ == call.node) {
+        crash(call.node);
+        return DriverDone::End::kFailed;
+    }
+    ++restarts_;
+    for (const SimCopy& other : copies_)
+        if (other.source == call.node && other.has_old_programs) ++restarts_before_replica_;
+    own.server = ++servers_;
+    own.has_old_programs = false;
+    return DriverDone::End::kOk;
+}
+
 std::optional<DriverDone::End> SimData::probe(Call& call) {
     SimCopy& own = copies_.at(rank(call.node));
     if (own.role != DataRole::kPrimary) return DriverDone::End::kFailed;
@@ -301,7 +328,9 @@ std::optional<DriverDone::End> SimData::follow(const Call& call) {
     if (own.role == DataRole::kReplica && own.name == action.name && own.source &&
         reaches(call.node, *own.source))
         return kOk;
-    own.stop();
+    if (own.role != DataRole::kReplica) own.server = ++servers_;
+    own.source.reset();
+    own.name.clear();
     own.role = DataRole::kReplica;
     if (action.host.empty()) return kOk;
     const NodeId primary = node_at(action.host);
@@ -340,6 +369,8 @@ std::string SimData::copy_lines(NodeId node) const {
     const SimCopy& own = copy(node);
     std::string text = fmt::format("contract=2\nvolume={}\n", bare_.contains(node) ? "/" : "/srv");
     if (own.data != CopyState::kGood) return text;
+    if (own.server != 0) text += fmt::format("server={}\n", own.server);
+    if (own.has_old_programs) text += "upgraded=auto\nrestart=its programs are old\nchores=yes\n";
     text += fmt::format("stamp={}\n{}", own.stamp, history_lines(history_of(own)));
     if (!can_acknowledge(node) || hides_positions_) return text;
     const SimCopy* const replica = awaited_replica(node);

@@ -31,6 +31,8 @@ struct SimCopy {
     std::optional<NodeId> source;
     std::string name;          // under which it confirms
     std::size_t timeline = 0;  // on which a primary writes
+    std::uint64_t server = 0;
+    bool has_old_programs = false;
 
     resource::Admission admission = {};  // of a primary
 
@@ -60,6 +62,9 @@ class SimData final : public SimStore {
     void power_off(NodeId node) override { crash(node); }
     void crash(NodeId node);
     void lose(NodeId node);
+    void replace_programs(NodeId node);
+    [[nodiscard]] unsigned restarts() const { return restarts_; }  // of primaries
+    [[nodiscard]] unsigned restarts_before_replica() const { return restarts_before_replica_; }
     void create(NodeId node);  // an admin makes a new database
     [[nodiscard]] bool has_lost_a_copy() const { return has_lost_; }
     // The next four are for a node that is off.
@@ -98,6 +103,7 @@ class SimData final : public SimStore {
     [[nodiscard]] std::optional<resource::DriverDone::End> act(Call& call) override;
     [[nodiscard]] std::optional<resource::DriverDone::End> follow(const Call& call);
     [[nodiscard]] std::optional<resource::DriverDone::End> rejoin(Call& call);
+    [[nodiscard]] std::optional<resource::DriverDone::End> restart(const Call& call);
     [[nodiscard]] std::optional<resource::DriverDone::End> probe(Call& call);
     [[nodiscard]] std::string status(NodeId node) const override;
 
@@ -112,6 +118,9 @@ class SimData final : public SimStore {
     bool hides_positions_ = false;
     bool has_gone_back_ = false;
     unsigned lineages_ = 0;
+    std::uint64_t servers_ = 0;
+    unsigned restarts_ = 0;
+    unsigned restarts_before_replica_ = 0;
     bool has_lost_ = false;
 };
 

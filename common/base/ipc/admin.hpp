@@ -31,8 +31,11 @@ enum class RequestKind : std::uint8_t {
     kDataRebuild,  // replace this node's copy of the group's data
     kDataForce,    // make this node's copy the only member (D12); without `force`, say what is at
                    // stake
+    kDataRestart,  // D26
+    kDataPart,     // D27: the primary goes on alone for a while, because it is about to be removed
+    kDataRebuildInPlace,  // as kDataRebuild, but the old copy is deleted first; only for root
 };
-HB_VALUES(RequestKind, kStandby, kDataForce)
+HB_VALUES(RequestKind, kStandby, kDataRebuildInPlace)
 enum class Scope : std::uint8_t { kAll = 1, kLocal, kForeign, kGroup };
 HB_VALUES(Scope, kAll, kGroup)
 

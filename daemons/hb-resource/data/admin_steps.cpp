@@ -36,8 +36,6 @@ std::string stake_at(const DataFacts& facts, const DataReport& own, const DataPe
             : std::string());
 }
 
-}  // namespace
-
 Result<std::string> stake_of_rebuild(const DataFacts& facts, const DataReport& own) {
     const DataName& name = facts.spec.name;
     if (own.role == DataRole::kPrimary && !own.token.empty())
@@ -123,6 +121,66 @@ Result<std::string> stake_of_force(const DataFacts& facts, const DataReport& own
         text +=
             " Because copies=2 is set, writes will stay blocked until a second copy is in sync.";
     return text;
+}
+
+// The driver asks the primary for a test write once more, just before it deletes.
+Result<std::string> stake_of_rebuild_in_place(const DataFacts& facts, const DataReport& own) {
+    if (const Result<std::string> usual = stake_of_rebuild(facts, own); !usual) return usual;
+    if (facts.spec.driver != config::kPostgresqlRow.name)
+        return failure("only the driver for PostgreSQL can delete a copy before it has a new one");
+    if (facts.record().names(facts.self))
+        return failure("the copy on this node is recorded as in sync, so it is not deleted");
+    const DataPeer& primary = *facts.primary();
+    if (primary.report->is_blocked || primary.report->is_stalled)
+        return failure(fmt::format("the primary on {} does not pass a test write", primary.name));
+    return fmt::format(
+        "The copy of {0} on this node will be DELETED, with any data that only this node has, and "
+        "then copied from {1}. If {1} loses its data meanwhile, only your backups are left.",
+        facts.spec.name, primary.name);
+}
+
+Result<std::string> stake_of_restart(const DataFacts& facts, const DataReport& own) {
+    if (facts.in_maintenance)
+        return failure("the group is in maintenance: run 'hactl maintenance off' first");
+    std::vector<DataPeer> all = facts.peers;
+    all.push_back({.name = "this node", .report = &own});
+    std::string primary;
+    for (const DataPeer& node : all) {
+        const DataReport* const said = node.report;
+        if (said == nullptr || said->role < DataRole::kReplica) continue;
+        if (said->server.id == 0 && (said->role == DataRole::kPrimary || !said->is_down))
+            return failure(fmt::format(
+                "the server on {} is still starting, or its driver or its version of ha-suite "
+                "cannot restart it",
+                node.name));
+        if (!said->server.no_restart.empty())
+            return failure(fmt::format("the server on {} cannot be restarted, because {}",
+                                       node.name, said->server.no_restart));
+        if (said->role == DataRole::kPrimary && !said->is_blocked) primary = node.name;
+    }
+    if (primary.empty())
+        return failure(fmt::format("{} has no primary that accepts writes", facts.spec.name));
+    return fmt::format(
+        "Each replica of {} is restarted first, and then the primary on {}, which interrupts its "
+        "clients once.",
+        facts.spec.name, primary);
+}
+
+Result<std::string> stake_of_parting(const DataFacts& facts, const DataReport& own) {
+    if (own.role != DataRole::kPrimary || own.token.empty())
+        return failure(fmt::format("this node is not the primary of {}", facts.spec.name));
+    return fmt::format("The primary of {} stops waiting for its replica.", facts.spec.name);
+}
+
+}  // namespace
+
+Result<std::string> stake_of(ipc::RequestKind step, const DataFacts& facts, const DataReport& own) {
+    using enum ipc::RequestKind;
+    if (step == kDataForce) return stake_of_force(facts, own);
+    if (step == kDataRebuild) return stake_of_rebuild(facts, own);
+    if (facts.spec.is_mirror()) return failure("this command is for databases, and not for DRBD");
+    if (step == kDataRebuildInPlace) return stake_of_rebuild_in_place(facts, own);
+    return step == kDataRestart ? stake_of_restart(facts, own) : stake_of_parting(facts, own);
 }
 
 }  // namespace hb::resource

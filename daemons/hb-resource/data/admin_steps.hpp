@@ -1,15 +1,16 @@
-// Whether an admin may rebuild the copy on this node, or make it the only member (D12), and what is
-// at stake then. Each function returns the sentences that the admin reads first, or the refusal.
+// Whether an admin may take a step with replicated data on this node, and what is at stake then.
 #pragma once
 
 #include <string>
 
+#include "common/base/ipc/admin.hpp"
 #include "common/base/result.hpp"
 #include "daemons/hb-resource/data/data_facts.hpp"
 
 namespace hb::resource {
 
-[[nodiscard]] Result<std::string> stake_of_rebuild(const DataFacts& facts, const DataReport& own);
-[[nodiscard]] Result<std::string> stake_of_force(const DataFacts& facts, const DataReport& own);
+// Returns the sentences that the admin reads first, or the refusal.
+[[nodiscard]] Result<std::string> stake_of(ipc::RequestKind step, const DataFacts& facts,
+                                           const DataReport& own);
 
 }  // namespace hb::resource

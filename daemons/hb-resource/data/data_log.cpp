@@ -32,6 +32,7 @@ void log_call(const LocalCopy::Ended& ended, const DataFacts& facts, DataOutput&
     if (action.verb == Verb::kPromote) text = "is the primary now";
     if (action.verb == Verb::kDemote) text = "is no longer the primary";
     if (action.verb == Verb::kStop) text = "is stopped";
+    if (action.verb == Verb::kRestart) text = "was restarted, and is still the primary";
     if (action.verb == Verb::kRejoin) text = "was resynchronized from " + action.host;
     if (std::string_view said = ended.text; action.verb == Verb::kRejoin && !said.empty())
         text += ": " + plain_text(take_until(said, '\n'), limits::kDataProblemBytes);

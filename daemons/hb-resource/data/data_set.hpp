@@ -31,8 +31,10 @@ class DataSet {
     virtual void password_changed() {}
     // The group is stopped, so a primary that was found here is not wanted.
     virtual void disown() {}
-    virtual void rebuild() = 0;
+    virtual void rebuild(bool deletes_first) = 0;
     virtual void force(const DataFacts& facts) = 0;
+    virtual void restart(const DataFacts& /*facts*/) {}
+    virtual void part(MonoTime /*now*/) {}
 
     // ---- conclusions. wish() comes first, because act() has to know whether it is answered.
     [[nodiscard]] virtual std::optional<ipc::DataWish> wish(const DataFacts& facts) = 0;
@@ -43,6 +45,8 @@ class DataSet {
     [[nodiscard]] virtual std::string unfit(const DataFacts& facts) const = 0;
     // D2: why it may not be promoted yet, although it is fit; empty if it may.
     [[nodiscard]] virtual std::string start_waits(const DataFacts& facts) const = 0;
+    // Why the copy would not serve properly, even if it is in sync; empty if nothing is known.
+    [[nodiscard]] virtual std::string unready() const { return {}; }
     // D23: has the copy less or more than the other member's? DRBD compares mirrors by itself.
     [[nodiscard]] virtual std::optional<Kinship> beside_partner(const DataFacts& /*facts*/) const {
         return std::nullopt;

@@ -13,6 +13,7 @@ namespace {
 
 constexpr Duration kLongestStatusPause = 1s;
 constexpr int kStatusesInPatience = 5;
+constexpr Duration kPartingTime = 30s;
 constexpr const char* kWaitsForAdmin = "its copy waits for an admin";
 
 }  // namespace
@@ -40,6 +41,10 @@ void DatabaseSet::force(const DataFacts& facts) {
     check_.agree();
 }
 
+void DatabaseSet::part(MonoTime now) {
+    if (primary_) primary_->part(now + kPartingTime);
+}
+
 void DatabaseSet::password_changed() {
     if (primary_) primary_->repeat_wait(copy_.runs(Verb::kPromote) || copy_.runs(Verb::kWait));
     replica_.repeat_follow(copy_.runs(Verb::kFollow));
@@ -48,6 +53,7 @@ void DatabaseSet::password_changed() {
 void DatabaseSet::take(const DriverDone& done, const DataFacts& facts, DataOutput& out) {
     using enum OperationDone::Outcome;
     if (check_.take(done, facts, out)) copy_.look_again();
+    if (chores_.take(done, facts, out)) copy_.look_again();
     const std::optional<LocalCopy::Ended> ended = copy_.take(done, facts.now);
     if (!ended) return;
     log_call(*ended, facts, out);
@@ -58,6 +64,7 @@ void DatabaseSet::take(const DriverDone& done, const DataFacts& facts, DataOutpu
     if (verb == Verb::kProbe && ended->ok()) commits_.test_passed(facts.pace, facts.now);
     if (ended->was_cancelled) return;
     if (verb == Verb::kDiscard) has_discarded_ = true;
+    if (verb == Verb::kDemote && ended->ok()) chores_.primary_has_ended();
     if (verb == Verb::kRejoin && ended->ok()) check_.forget_volume();
     const auto outcome = ended->ok()                                ? kOk
                          : ended->end == DriverDone::End::kTimedOut ? kTimeout
@@ -84,6 +91,8 @@ void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& fa
         primary_.emplace(status.token);
     }
     check_.see_status(facts);
+    chores_.see(status);
+    if (turn_ == Turn::kChecking) turn_ = Turn::kChecked;
     if (status.data == CopyState::kGood) {
         volumes_ = {status.volume, status.log_volume};
         std::erase_if(volumes_, [](const std::string& path) { return !path.starts_with('/'); });
@@ -239,7 +248,13 @@ bool DatabaseSet::may_stop_replica(const DataFacts& facts) const {
     return facts.now >= *leaves_until_ || (!has_to_yield && !is_awaited);
 }
 
-bool DatabaseSet::has_left(const DataFacts& facts) const {
+// D26. The primary drops such a replica, so that no write waits for its restart.
+bool DatabaseSet::steps_out(const DataFacts& facts) const {
+    return turn_ == Turn::kChecked && !is_owner_ &&
+           restarts_.is_turn_of_replica(facts, copy_.status());
+}
+
+bool DatabaseSet::has_stopped(const DataFacts& facts) const {
     if (is_owner_) return facts.in_maintenance;
     if (!may_stop_replica(facts) || copy_.running() != nullptr) return false;
     // No suite will look after this replica again, so it is stopped even in maintenance.
@@ -268,8 +283,10 @@ std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) con
         const bool has_two_copies = facts.record().set.size() == 2 && !primary_->is_blocked(facts);
         if (has_two_copies && !has_discarded_ && !facts.is_leaving)
             return DriverAction{Verb::kDiscard};
-        return wants_probe(facts) && !primary_->is_blocked(facts)
-                   ? std::optional(DriverAction{Verb::kProbe})
+        if (primary_->is_blocked(facts)) return std::nullopt;
+        if (wants_probe(facts)) return DriverAction{Verb::kProbe};
+        return restarts_.is_turn_of_primary(facts, copy_.status())
+                   ? std::optional(DriverAction{Verb::kRestart})
                    : std::nullopt;
     }
     if (is_owner_) {
@@ -286,9 +303,11 @@ std::optional<DriverAction> DatabaseSet::next_action(const DataFacts& facts) con
     if (facts.has_stepped_aside && !facts.is_leaving) return std::nullopt;
     if (facts.in_maintenance && !facts.is_dismissed) return action_in_maintenance(facts);
     if (facts.is_leaving)
-        return may_stop_replica(facts) && !has_left(facts)
+        return may_stop_replica(facts) && !has_stopped(facts)
                    ? std::optional(DriverAction{Verb::kStop})
                    : std::nullopt;
+    if (steps_out(facts) && (!facts.is_member() || facts.spec.needs_two))
+        return DriverAction{Verb::kStop};
     if (auto action = replica_.next_action(facts, copy_)) return action;
     const bool may_discard =
         !has_discarded_ && facts.is_member() && !replica_.followed_token().empty();
@@ -319,6 +338,7 @@ bool DatabaseSet::must_cancel(const DriverAction& running, const DataFacts& fact
         case Verb::kStatus:
         case Verb::kStop:
         case Verb::kStamp:
+        case Verb::kTend:
         case Verb::kWatch:
         case Verb::kBringUp:
         case Verb::kOutdate:
@@ -329,6 +349,9 @@ bool DatabaseSet::must_cancel(const DriverAction& running, const DataFacts& fact
         case Verb::kPromote:
         case Verb::kWait:
             return demotes;
+        case Verb::kRestart:
+            // A planned stop takes less time if it lets the restart end.
+            return demotes && next->is_drastic;
         case Verb::kProbe:
             return next && next != running;
         case Verb::kDiscard:
@@ -376,6 +399,7 @@ void DatabaseSet::answer_the_rest(const DataFacts& facts, DataOutput& out) {
     using enum OperationDone::Outcome;
     if (copy_.is_certain() && !copy_.may_be_primary())
         operations_.answer(Operation::kStop, kOk, "", out);
+    if (copy_.runs(Verb::kRestart)) operations_.answer(Operation::kStatus, kRunning, "", out);
     // The first table needs to know whether this node is eligible.
     if (!is_owner_ && copy_.is_known() && (facts.record().exists() || facts.is_settled))
         operations_.answer(Operation::kStatus, kNotRunning, "", out);
@@ -391,6 +415,13 @@ void DatabaseSet::answer_the_rest(const DataFacts& facts, DataOutput& out) {
 
 void DatabaseSet::act(const DataFacts& facts, DataOutput& out) {
     peer_ends_.learn(facts);
+    restarts_.judge(facts, copy_.status().server);
+    if (!restarts_.is_turn_of_replica(facts, copy_.status())) {
+        turn_ = Turn::kNotYet;
+    } else if (turn_ == Turn::kNotYet) {
+        turn_ = Turn::kChecking;
+        copy_.look_again();
+    }
     if (!facts.is_member()) has_discarded_ = false;
     if (!facts.is_leaving)
         leaves_until_.reset();
@@ -406,7 +437,7 @@ void DatabaseSet::act(const DataFacts& facts, DataOutput& out) {
     answer_the_rest(facts, out);
     // The wait counts also if another call hangs in front of the test write. Discarding a large
     // copy is the only call that may take long.
-    if (!serves() || facts.in_maintenance) commits_ = {};
+    if (!serves() || facts.in_maintenance || copy_.runs(Verb::kRestart)) commits_ = {};
     if (wants_probe(facts) && facts.now >= commits_.test_due() && !copy_.runs(Verb::kDiscard))
         commits_.test_begins(facts.now);
     if (const DriverAction* const running = copy_.running()) {
@@ -421,7 +452,8 @@ void DatabaseSet::act(const DataFacts& facts, DataOutput& out) {
                         out);
         replica_.judge(facts, copy_);
     }
-    if (copy_.is_known() && operations_.is_empty() && !is_owner_ && has_left(facts)) return;
+    chores_.act(facts, copy_, out);
+    if (copy_.is_known() && operations_.is_empty() && !is_owner_ && has_stopped(facts)) return;
     Duration interval = std::min(kLongestStatusPause, facts.spec.patience / kStatusesInPatience);
     if (serves() && primary_->expects_candidate(facts)) interval /= 4;
     if (copy_.poll(facts.spec, interval, facts.now, out, peer_ends_.hosts()))
@@ -443,7 +475,11 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
                       .ends = copy_.ends(),
                       .has_weak_key = facts.has_weak_key,
                       .acknowledged = check_.acknowledged(facts),
-                      .history = facts.is_member() ? check_.resting_history() : std::nullopt};
+                      .history = facts.is_member() ? check_.resting_history() : std::nullopt,
+                      .server = status.server,
+                      .restarts = restarts_.asked()};
+    report.weakness = status.weakness;
+    report.server.unapplied = shown_lag(status.server.unapplied);
     if (status.data == CopyState::kGood) report.is_empty = status.is_empty;
     if (!facts.record().exists() && is_unused(status.is_empty, status.history))
         report.history = status.history;
@@ -457,7 +493,7 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
     if (serves()) {
         report.token = primary_->token();
         report.host = copy_.host();
-        report.is_blocked = facts.has_view && primary_->is_blocked(facts);
+        report.is_blocked = status.is_blocked || (facts.has_view && primary_->is_blocked(facts));
         report.lags = primary_->lags(facts);
         report.is_stalled =
             commits_.waits_since().value_or(kForever) <= facts.now - facts.pace.interval;
@@ -473,6 +509,7 @@ DataReport DatabaseSet::report(const DataFacts& facts) const {
     const bool is_resting = facts.in_maintenance && status.role == DataRole::kStopped;
     report.is_down =
         facts.is_leaving || facts.has_stepped_aside ||
+        (steps_out(facts) && !facts.spec.needs_two) ||
         (!is_owner_ && (!is_usable || is_resting || own.is_held || replica_.has_failed(facts) ||
                         (facts.record().names(self_) && !facts.is_member())));
     return report;
@@ -485,6 +522,7 @@ MonoTime DatabaseSet::next_deadline(const config::DataSpec& spec, MonoTime from)
     if (leaves_until_) next.at(*leaves_until_);
     next.at(operations_.next_deadline(from));
     next.at(commits_.test_due());
+    next.at(chores_.next_deadline());
     return next.get();
 }
 

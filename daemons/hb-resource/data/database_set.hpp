@@ -1,5 +1,5 @@
 // DatabaseSet: a set of data whose driver is told whom to follow and for whom to wait
-// (docs/drivers.md; docs/protocol.md, D1 to D12 and D20 to D24).
+// (docs/drivers.md; docs/protocol.md, D1 to D12 and D20 to D27).
 #pragma once
 
 #include <cstdint>
@@ -7,6 +7,7 @@
 #include <string>
 #include <utility>
 
+#include "daemons/hb-resource/data/chores.hpp"
 #include "daemons/hb-resource/data/commit_watch.hpp"
 #include "daemons/hb-resource/data/data_set.hpp"
 #include "daemons/hb-resource/data/local_copy.hpp"
@@ -14,6 +15,7 @@
 #include "daemons/hb-resource/data/primary_side.hpp"
 #include "daemons/hb-resource/data/record_wishes.hpp"
 #include "daemons/hb-resource/data/replica_side.hpp"
+#include "daemons/hb-resource/data/restarts.hpp"
 
 namespace hb::resource {
 
@@ -29,8 +31,10 @@ class DatabaseSet final : public DataSet {
     void take(const DriverDone& done, const DataFacts& facts, DataOutput& out) override;
     void password_changed() override;
     void disown() override { is_owner_ = is_owner_ && !operations_.is_empty(); }
-    void rebuild() override { replica_.rebuild(); }
+    void rebuild(bool deletes_first) override { replica_.rebuild(deletes_first); }
     void force(const DataFacts& facts) override;
+    void restart(const DataFacts& facts) override { restarts_.ask(facts, copy_.status().server); }
+    void part(MonoTime now) override;
 
     [[nodiscard]] std::optional<ipc::DataWish> wish(const DataFacts& facts) override;
     void act(const DataFacts& facts, DataOutput& out) override;
@@ -38,6 +42,7 @@ class DatabaseSet final : public DataSet {
     [[nodiscard]] DataReport report(const DataFacts& facts) const override;
     [[nodiscard]] std::string unfit(const DataFacts& facts) const override;
     [[nodiscard]] std::string start_waits(const DataFacts& facts) const override;
+    [[nodiscard]] std::string unready() const override { return copy_.status().server.unready; }
     [[nodiscard]] std::optional<Kinship> beside_partner(const DataFacts& facts) const override;
     [[nodiscard]] bool commits_wait() const override { return commits_.waits_since().has_value(); }
     [[nodiscard]] std::set<std::string> volumes() const override { return volumes_; }
@@ -46,9 +51,12 @@ class DatabaseSet final : public DataSet {
         return copy_.status().data != CopyState::kUnknown;
     }
     [[nodiscard]] bool is_owner() const override { return is_owner_; }
-    [[nodiscard]] bool has_left(const DataFacts& facts) const override;
+    [[nodiscard]] bool has_left(const DataFacts& facts) const override {
+        return has_stopped(facts) && !chores_.delay_leaving(facts.now);
+    }
     [[nodiscard]] bool is_idle() const override {
-        return operations_.is_empty() && copy_.is_idle() && !check_.is_stamping();
+        return operations_.is_empty() && copy_.is_idle() && !check_.is_stamping() &&
+               !chores_.is_running();
     }
     [[nodiscard]] MonoTime next_deadline(const config::DataSpec& spec,
                                          MonoTime from) const override;
@@ -59,6 +67,8 @@ class DatabaseSet final : public DataSet {
     [[nodiscard]] bool wants_probe(const DataFacts& facts) const;
     [[nodiscard]] bool is_ours(const DataFacts& facts) const;
     [[nodiscard]] bool must_demote(const DataFacts& facts) const;
+    [[nodiscard]] bool has_stopped(const DataFacts& facts) const;
+    [[nodiscard]] bool steps_out(const DataFacts& facts) const;
     [[nodiscard]] bool may_stop_replica(const DataFacts& facts) const;
     [[nodiscard]] std::optional<DriverAction> next_action(const DataFacts& facts) const;
     [[nodiscard]] std::optional<DriverAction> action_in_maintenance(const DataFacts& facts) const;
@@ -76,6 +86,10 @@ class DatabaseSet final : public DataSet {
     ReplicaSide replica_{check_};
     PeerEnds peer_ends_;
     CommitWatch commits_;
+    Restarts restarts_;
+    // A replica is stopped only on the word of a status that began after its turn had come.
+    enum class Turn : std::uint8_t { kNotYet, kChecking, kChecked } turn_ = Turn::kNotYet;
+    Chores chores_;
     std::set<std::string> volumes_;  // as last known: a failing disk may hide them
     DataOperations operations_;
     bool is_owner_ = false;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "common/base/fingerprint.hpp"
 #include "common/base/text.hpp"
 #include "common/base/words.hpp"
 
@@ -76,9 +77,29 @@ void read_copy_line(std::string_view key, std::string_view value,
     if (key == "caution") status.caution = plain_text(value, limits::kDataProblemBytes);
 }
 
-// A driver of release 0.2.0 may print these keys with another meaning.
-bool knows_copy_lines(std::string_view text) {
-    return std::ranges::count(split(text, '\n'), "contract=2") != 0;
+void read_server_line(std::string_view key, std::string_view value, DriverStatus& status) {
+    DataServer& server = status.server;
+    const auto sentence = [&] { return plain_text(value, limits::kDataProblemBytes); };
+    if (key == "server" && !value.empty()) server.id = fingerprint64(value) | 1U;
+    if (key == "unready") server.unready = sentence();
+    if (key == "unapplied") server.unapplied = whole_number<std::uint64_t>(value).value_or(0);
+    if (key == "restart") server.restart_due = sentence();
+    if (key == "no_restart") server.no_restart = sentence();
+    if (key == "upgraded") {
+        server.has_old_programs = value == "manual" || value == "auto";
+        server.restarts_unasked = value == "auto";
+    }
+    if (key == "blocked") status.is_blocked = value == "yes";
+    if (key == "chores") status.has_chores = value == "yes";
+    if (key != "trait" || server.traits.size() == limits::kDataTraits) return;
+    // A short mark tells values apart, and is of little use for guessing a secret.
+    if (const std::string_view name = take_until(value, ' '); !name.empty() && is_data_word(name))
+        server.traits.push_back(
+            {std::string(name), static_cast<std::uint32_t>(fingerprint64(value) & 0xffffffU)});
+}
+
+bool has_line(std::string_view text, std::string_view line) {
+    return std::ranges::count(split(text, '\n'), line) != 0;
 }
 
 void read_mirror_line(std::string_view key, std::string_view value, DriverStatus& status) {
@@ -109,6 +130,8 @@ const char* to_string(Verb verb) {
                           {kRejoin, "rejoin"},
                           {kDiscard, "discard"},
                           {kStamp, "stamp"},
+                          {kRestart, "restart"},
+                          {kTend, "tend"},
                           {kWatch, "watch"},
                           {kBringUp, "up"},
                           {kOutdate, "outdate"},
@@ -127,6 +150,8 @@ const char* purpose_of(Verb verb) {
                           {kRejoin, "be resynchronized"},
                           {kDiscard, "delete the backup of its old data"},
                           {kStamp, "store its number and its acknowledged position"},
+                          {kRestart, "be restarted"},
+                          {kTend, "do its housekeeping"},
                           {kWatch, "be monitored for changes"},
                           {kBringUp, "be brought up"},
                           {kOutdate, "be marked as outdated"},
@@ -149,11 +174,12 @@ std::vector<std::string> arguments_of(const DriverAction& action) {
 std::vector<std::string> driver_environment(const config::DataSpec& spec, const std::string& node,
                                             const DriverAction& action) {
     std::vector<std::string> all = {
-        "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
-        "HA_DATA_NODE=" + node};
+        "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "HA_DATA_NODE=" + node,
+        fmt::format("HA_DATA_COPIES={}", spec.nodes.size())};
     for (const auto& [key, value] : spec.options)
         all.push_back(fmt::format("HA_DATA_OPTION_{}={}", key, value));
     if (action.needs_tls) all.emplace_back("HA_DATA_TLS=yes");
+    if (action.deletes_first) all.emplace_back("HA_DATA_DELETE_FIRST=yes");
     if (!action.admission || action.admission->is_open) return all;
     std::string peers;
     for (const IpAddress& source : action.admission->sources)
@@ -177,15 +203,22 @@ DriverDone::End end_of(Verb verb, int exit_code) {
 
 Result<DriverStatus> parse_driver_status(std::string_view text) {
     DriverStatus status;
-    const bool has_copy_lines = knows_copy_lines(text);
+    // A driver of release 0.2.0 may print the later keys with another meaning.
+    const bool has_later_lines = has_line(text, "contract=2");
+    const bool says_ready = has_later_lines && has_line(text, "ready=yes");
     std::vector<DataTimeline> timelines;
     while (!text.empty()) {
         std::string_view line = take_until(text, '\n');
         const std::string_view key = take_until(line, '=');
         read_status_line(key, line, status);
         read_mirror_line(key, line, status);
-        if (has_copy_lines) read_copy_line(key, line, timelines, status);
+        if (!has_later_lines) continue;
+        read_copy_line(key, line, timelines, status);
+        read_server_line(key, line, status);
     }
+    // A driver that does not tell the two apart may mean a replica that cannot be promoted.
+    if (status.role == DataRole::kReplica && !says_ready && status.server.unready.empty())
+        status.server.unready = status.problem;
     if (status.role == DataRole::kUnknown)
         return failure(
             "the driver's status output must include role=stopped, role=replica or role=primary");

@@ -30,6 +30,8 @@ enum class Verb : std::uint8_t {
     kRejoin,
     kDiscard,
     kStamp,
+    kRestart,
+    kTend,
     // The rest is for mirrors only.
     kWatch,
     kBringUp,
@@ -59,6 +61,7 @@ struct DriverAction {
     std::optional<Admission> admission = {};  // of kPromote and kWait
     bool needs_tls = false;                   // of kFollow and kRejoin
     std::vector<std::string> stamp = {};      // the arguments of kStamp
+    bool deletes_first = false;               // of kRejoin
     bool operator==(const DriverAction&) const = default;
 };
 // The words that follow the instance on the command line.
@@ -120,11 +123,14 @@ struct DriverStatus {
     std::string log_volume;
     bool is_held = false;
     std::string caution;
+    DataServer server;
+    bool is_blocked = false;  // commits wait, although the last `wait` has said that they need not
+    bool has_chores = false;
+    std::string weakness;
     // Only a mirror has these.
     MirrorState mirror;
     std::uint64_t behind = 0;  // the bytes that a resync has to copy
     std::string state;         // a word that changes whenever `role` or `mirror` does
-    std::string weakness;
 
     [[nodiscard]] bool is_growing() const { return !token.empty() || is_receiving; }
 };

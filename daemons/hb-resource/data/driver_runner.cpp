@@ -41,7 +41,8 @@ void DriverRunner::run(const DriverCall& asked, const Surroundings& surroundings
     call.done = {.id = asked.id, .end = DriverDone::End::kFailed, .ends = surroundings.ends};
     // These calls start no server. They run all the time, and making a control group can wait for a
     // lock of the whole kernel.
-    if (call.verb != Verb::kStatus && call.verb != Verb::kWatch && call.verb != Verb::kStamp)
+    if (call.verb != Verb::kStatus && call.verb != Verb::kWatch && call.verb != Verb::kStamp &&
+        call.verb != Verb::kTend)
         call.place = cgroups_.make();
     runtime::ChildSpec spec = driver_process(asked, surroundings);
     spec.cgroup = call.place.cgroup;

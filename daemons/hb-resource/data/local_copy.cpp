@@ -16,6 +16,7 @@ constexpr Duration kLongestRejoinPause = 60s;  // each try may copy the whole da
 
 Duration limit_of(Verb verb, const config::CallTimes& times) {
     if (verb == Verb::kRejoin || verb == Verb::kDiscard) return Duration::zero();
+    if (verb == Verb::kRestart) return times.stop + times.start;
     return verb == Verb::kDemote || verb == Verb::kStop ? times.stop : times.start;
 }
 
@@ -102,6 +103,8 @@ void LocalCopy::note_effect(const DriverAction& action) {
         status_.history.reset();
         status_.acknowledged.reset();
     }
+    // The next status says which server runs now.
+    if (changes_role && action.verb != Verb::kFollow) status_.server.id = 0;
     if (action.verb == Verb::kPromote) {
         status_.role = DataRole::kPrimary;
         status_.token = action.token;

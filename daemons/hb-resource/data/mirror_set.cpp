@@ -41,7 +41,7 @@ void MirrorSet::take(const DataOperationCancelled& cancelled, DataOutput& out) {
     operations_.cancel(cancelled, out);
 }
 
-void MirrorSet::rebuild() {
+void MirrorSet::rebuild(bool /*deletes_first*/) {
     memory_.is_rebuild_asked = true;
     has_rejoined_ = false;
 }

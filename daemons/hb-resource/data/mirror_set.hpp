@@ -18,7 +18,7 @@ class MirrorSet final : public DataSet {
     void take(const DataOperation& operation, MonoTime now) override;
     void take(const DataOperationCancelled& cancelled, DataOutput& out) override;
     void take(const DriverDone& done, const DataFacts& facts, DataOutput& out) override;
-    void rebuild() override;
+    void rebuild(bool deletes_first) override;
     void force(const DataFacts& facts) override { forced_on_ = facts.record().id; }
 
     [[nodiscard]] std::optional<ipc::DataWish> wish(const DataFacts& facts) override;

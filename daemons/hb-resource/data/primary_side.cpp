@@ -1,5 +1,6 @@
 #include "daemons/hb-resource/data/primary_side.hpp"
 
+#include <algorithm>
 #include <bit>
 
 #include "daemons/hb-resource/ownership/soonest.hpp"
@@ -9,8 +10,6 @@ namespace {
 
 // Writes wait while a new member receives this much.
 constexpr std::uint64_t kNearlyCaughtUp = std::uint64_t{4} << 20;
-// A smaller lag is reported as none, or each status would make a new report.
-constexpr std::uint64_t kLeastLagShown = std::uint64_t{1} << 20;
 constexpr Duration kUnfinishedPause = 10s;
 
 bool needs_new_copy(const DataReport& report, const DataMember& named) {
@@ -21,6 +20,11 @@ bool needs_new_copy(const DataReport& report, const DataMember& named) {
 }
 
 }  // namespace
+
+// Otherwise each status would make a new report.
+std::uint64_t shown_lag(std::uint64_t bytes) {
+    return bytes < limits::kLeastLagBytes ? 0 : std::bit_floor(bytes);
+}
 
 void PrimarySide::see(const DriverStatus& status, MonoTime now) {
     if (applied_ != status.waits) applied_.reset();
@@ -45,6 +49,7 @@ void PrimarySide::ended(const LocalCopy::Ended& ended, MonoTime now) {
         confirmed_at_ = now;
         if (growth_ && growth_->is_awaited) growth_->is_confirmed = true;
     }
+    if (action.verb == Verb::kRestart) confirmed_at_ = now;  // the replica has to connect again
     if (action.verb != Verb::kPromote && action.verb != Verb::kWait) return;
     if (applied_ != action.name) confirmed_at_ = now;
     applied_ = ended.ok() ? std::optional(action.name) : std::nullopt;
@@ -95,7 +100,7 @@ void PrimarySide::judge(const DataFacts& facts) {
     }
     // Writes that wait are acknowledged first, and no earlier call is taken for one of D7.
     const bool is_at_rest = facts.is_settled && applied_ && applied_ == awaited(facts);
-    if (!is_at_rest || facts.now < pause_.ends()) return;
+    if (!is_at_rest || facts.now < std::max(pause_.ends(), parts_until_)) return;
     if (const DataPeer* const peer = candidate(facts))
         growth_ = Growth{.candidate = {peer->node, peer->report->entry.copy}, .since = facts.now};
 }
@@ -127,6 +132,7 @@ bool PrimarySide::wants_drop(const DataFacts& facts) const {
     const DataPeer* const other = facts.partner();
     const DataReport* const report = other == nullptr ? nullptr : other->report;
     if (report != nullptr && report->state == CopyState::kAhead) return false;
+    if (facts.now < parts_until_ && !facts.dropped.d27_part) return true;
     const bool is_missing = other == nullptr || other->is_absent ||
                             (report != nullptr && report->is_down) ||
                             silence() >= facts.spec.patience;
@@ -157,8 +163,7 @@ bool PrimarySide::expects_candidate(const DataFacts& facts) const {
 std::map<NodeId, std::uint64_t> PrimarySide::lags(const DataFacts& facts) const {
     std::map<NodeId, std::uint64_t> all;
     for (const DataPeer& peer : facts.peers)
-        if (const Seen* const seen = seen_of(peer))
-            all[peer.node] = seen->lag < kLeastLagShown ? 0 : std::bit_floor(seen->lag);
+        if (const Seen* const seen = seen_of(peer)) all[peer.node] = shown_lag(seen->lag);
     return all;
 }
 
@@ -166,6 +171,7 @@ MonoTime PrimarySide::next_deadline(const config::DataSpec& spec, MonoTime from)
     Soonest next(from);
     if (growth_) next.at(growth_->since + spec.patience);
     next.at(pause_.ends());
+    next.at(parts_until_);
     return next.get();
 }
 

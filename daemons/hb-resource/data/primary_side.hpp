@@ -14,6 +14,8 @@
 
 namespace hb::resource {
 
+[[nodiscard]] std::uint64_t shown_lag(std::uint64_t bytes);
+
 class PrimarySide {
   public:
     explicit PrimarySide(std::string token) : token_(std::move(token)) {}
@@ -27,6 +29,8 @@ class PrimarySide {
     }
     // Begins or gives up the steps of D7.
     void judge(const DataFacts& facts);
+    // D27: until then the primary wants no other member.
+    void part(MonoTime until) { parts_until_ = until; }
 
     [[nodiscard]] const std::string& token() const { return token_; }
     // The name for `promote` and `wait`. Returns nothing while the record may be about to change.
@@ -75,6 +79,7 @@ class PrimarySide {
     MonoTime confirmed_at_{};             // the awaited replica was last known to confirm
     std::optional<Admission> admitted_;   // as the driver was last told
     MonoTime told_at_{};
+    MonoTime parts_until_ = kNever;
     bool is_call_outdated_ = false;  // the running call has the old password
     bool is_unfinished_ = false;
     std::optional<Growth> growth_;

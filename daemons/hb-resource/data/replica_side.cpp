@@ -46,6 +46,8 @@ void ReplicaSide::note_link(const LocalCopy::Ended& ended) {
 void ReplicaSide::ended(const LocalCopy::Ended& ended, MonoTime now) {
     const DriverAction& action = ended.action;
     if (action.verb == Verb::kStatus || action.verb == Verb::kDiscard) return;
+    // The admin has agreed to one try, and not to a deletion at some later time.
+    if (action.deletes_first) deletes_first_ = false;
     note_link(ended);
     const bool is_outdated = std::exchange(is_call_outdated_, false);
     followed_.reset();
@@ -151,7 +153,8 @@ std::optional<DriverAction> ReplicaSide::next_action(const DataFacts& facts,
             .token = primary->report->token,
             .is_drastic =
                 is_rebuild_asked_ || (is_unused_ && state(facts, copy) == CopyState::kDiverged),
-            .needs_tls = primary->report->ends.has_tls};
+            .needs_tls = primary->report->ends.has_tls,
+            .deletes_first = is_rebuild_asked_ && deletes_first_};
     }
     const CopyState now = state(facts, copy);
     if (!facts.record().exists() || check_.is_held(facts) ||

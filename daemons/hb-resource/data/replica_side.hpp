@@ -28,7 +28,11 @@ class ReplicaSide {
         is_call_outdated_ = is_following;
     }
     [[nodiscard]] bool has_old_password() const { return has_old_password_; }
-    void rebuild() { is_rebuild_asked_ = true; }  // by an admin
+    // An admin asks for it.
+    void rebuild(bool deletes_first) {
+        is_rebuild_asked_ = true;
+        deletes_first_ = deletes_first;
+    }
 
     [[nodiscard]] CopyState state(const DataFacts& facts, const LocalCopy& copy) const;
     [[nodiscard]] std::optional<DriverAction> next_action(const DataFacts& facts,
@@ -71,6 +75,7 @@ class ReplicaSide {
     bool is_unused_ = false;         // D1
     bool has_crashed_ = false;
     bool is_rebuild_asked_ = false;
+    bool deletes_first_ = false;
 };
 
 }  // namespace hb::resource

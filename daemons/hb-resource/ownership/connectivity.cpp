@@ -39,6 +39,7 @@ void Connectivity::describe(const Group& g, GroupReport& r) const {
         });
     if (const auto ill = ill_.find(g.settings.name); ill != ill_.end()) r.ill = ill->second;
     r.no_unit = g.addresses.no_unit;
+    r.unready = g.copies.unready;
     r.no_route = routes_.lacks_route(g);
     if (g.sickness.is_sick()) r.sick = g.sickness.finding.text;
     r.full_disk = g.sickness.full_disk;

@@ -87,6 +87,7 @@ struct GroupCopies {
     NodeSet outdated = {};        // nodes that the newest known record does not name
     bool keeps_asking = false;    // the gate has to be open at the moment when `waits` ends
     bool holds_failback = false;  // the preferred node does not follow the owner's primary
+    std::string unready = {};     // the copy would not serve properly
     // ---- for Sickness
     bool commits_wait = false;  // H2: a test write is due, and has not passed
     bool waits_for_replica = false;

@@ -316,6 +316,9 @@ void Impl::on(const ipc::AdminRequest& r, MonoTime now) {
             return maintenance.request(r, false);
         case ipc::RequestKind::kDataRebuild:
         case ipc::RequestKind::kDataForce:
+        case ipc::RequestKind::kDataRestart:
+        case ipc::RequestKind::kDataPart:
+        case ipc::RequestKind::kDataRebuildInPlace:
             return replicas.request(r, now);
     }
 }

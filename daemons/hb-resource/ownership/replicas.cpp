@@ -76,7 +76,7 @@ void Replicas::take(const DriverDone& done, MonoTime now) {
 }
 
 void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
-    const bool is_force = r.kind == ipc::RequestKind::kDataForce;
+    using enum ipc::RequestKind;
     std::vector<Set*> meant;
     std::string text;
     for (auto& [name, set] : sets_) {
@@ -84,21 +84,28 @@ void Replicas::request(const ipc::AdminRequest& r, MonoTime now) {
         if (set.is_retired || r.scope != ipc::Scope::kGroup || set.spec.group != r.group) continue;
         const DataFacts facts = facts_of(set, now);
         const DataReport own = set.data->report(facts);
-        const Result<std::string> stake =
-            is_force ? stake_of_force(facts, own) : stake_of_rebuild(facts, own);
+        const Result<std::string> stake = stake_of(r.kind, facts, own);
         if (!stake) return outbox_.answer(r, false, stake.error().text);
         text += (text.empty() ? "" : " ") + *stake;
         meant.push_back(&set);
     }
     if (meant.empty())
         return outbox_.answer(r, false, "this node holds no replicated data for that group");
-    if (is_force && contact_.has_no_majority())
+    if (r.kind == kDataForce && contact_.has_no_majority())
         text +=
             " To start the group, you must also run 'hactl quorum ignore', because this node has "
             "no quorum and no vote from the witness.";
     if (!r.force) return outbox_.after_publish(ipc::AdminAnswer{r.id, true, std::move(text), {}});
-    for (Set* const set : meant)
-        is_force ? set->data->force(facts_of(*set, now)) : set->data->rebuild();
+    for (Set* const set : meant) {
+        if (r.kind == kDataForce)
+            set->data->force(facts_of(*set, now));
+        else if (r.kind == kDataRestart)
+            set->data->restart(facts_of(*set, now));
+        else if (r.kind == kDataPart)
+            set->data->part(now);
+        else
+            set->data->rebuild(r.kind == kDataRebuildInPlace);
+    }
     outbox_.answer(r, true, std::move(text));
 }
 
@@ -354,6 +361,7 @@ void Replicas::judge(MonoTime now) {
         const bool can_judge = data.knows_copy() || g->second.state() == GroupState::kStopped;
         if (copies.no_data.empty() && can_judge) copies.no_data = data.unfit(facts);
         if (copies.no_data.empty()) copies.no_data = why_other_starts(g->second, now);
+        if (copies.unready.empty()) copies.unready = data.unready();
         if (copies.waits.empty()) copies.waits = data.start_waits(facts);
         if (spec.is_mirror() && !copies.waits.empty())
             copies.keeps_asking =

@@ -27,14 +27,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer: the host, ha-suite or its status page is down"
       - alert: HaSuiteNoReserve
-        expr: max by (id) (ha_suite_problems{id=~"node-dead|node-stopped|node-apart|node-no-ping|no-takeover|unit-missing|no-spare|no-carrier|not-ready|health-fails"}) > 0
+        expr: max by (id) (ha_suite_problems{id=~"node-dead|node-stopped|node-apart|node-no-ping|no-takeover|unit-missing|data-not-ready|no-spare|no-carrier|not-ready|health-fails"}) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "No other node can take over now ({{ $labels.id }}): hactl status"
       - alert: HaSuiteWeakened
         expr: >-
-          max by (id) (ha_suite_problems{id!~"group-down|group-failed|group-retrying|group-slow|group-unreachable|no-quorum|data-waits|data-one-copy|group-twice|node-dead|node-stopped|node-apart|node-no-ping|no-takeover|unit-missing|no-spare|no-carrier|not-ready|health-fails|maintenance|node-standby|quorum-ignored"}) > 0
+          max by (id) (ha_suite_problems{id!~"group-down|group-failed|group-retrying|group-slow|group-unreachable|no-quorum|data-waits|data-one-copy|group-twice|node-dead|node-stopped|node-apart|node-no-ping|no-takeover|unit-missing|data-not-ready|no-spare|no-carrier|not-ready|health-fails|maintenance|node-standby|quorum-ignored"}) > 0
         for: 5m
         labels: { severity: warning }
         annotations:

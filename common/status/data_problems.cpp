@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "common/base/words.hpp"
+#include "common/status/server_problems.hpp"
 
 namespace hb {
 namespace {
@@ -22,6 +23,7 @@ class DataSearch {
         if (data_.record.set.size() == 1 || has_lone_mirror()) has_one_copy();
         for (const CopySummary& copy : data_.copies)
             if (copy.report) look_at(copy, *copy.report);
+        add_server_problems(status_, data_, out_);
         if (data_.copies.size() > 1) look_at_failover(primary);
         if (std::ranges::any_of(data_.copies, [](const CopySummary& copy) {
                 return copy.report && copy.report->has_weak_key;
@@ -52,7 +54,11 @@ class DataSearch {
         const std::string text =
             fmt::format("writes to {} are blocked while the primary waits for {}", shown_, whom);
         warn("data-waits", text,
-             data_.needs_two
+             other == nullptr && !data_.needs_two
+                 ? fmt::format("correct the database's configuration on {}, which keeps it from "
+                               "going on alone",
+                               name(primary.node))
+             : data_.needs_two
                  ? "repair the copy that the primary is waiting for. To allow writes "
                    "with only one copy, remove copies=2 from haresources and run 'hactl reload'"
                  : fmt::format("bring {0} back. If {0} is powered off, you can unblock "
@@ -316,18 +322,19 @@ std::string copy_text(const DataSummary& data, const CopySummary& copy) {
         return fmt::format("{}, may be missing data written on the unreachable node",
                            to_string(report.role));
     const bool catches_up = report.role == DataRole::kReplica && !report.token.empty();
-    return fmt::format("{}, {}{}", to_string(report.role),
+    const bool is_unready = report.role == DataRole::kReplica && !report.server.unready.empty();
+    return fmt::format("{}, {}{}{}", to_string(report.role),
                        is_in_sync   ? "in sync"
                        : catches_up ? "catching up"
                                     : "not in sync",
-                       lag_text(data, copy));
+                       lag_text(data, copy), is_unready ? ", but not ready" : "");
 }
 
 std::vector<std::string> not_covered(const DataSummary& data) {
     std::vector<std::string> all;
     for (const CopySummary& copy : data.copies) {
-        if (!copy.report || !copy.report->mirror) continue;
-        if (all.empty() && data.failover == DataFailover::kRisky)
+        if (!copy.report) continue;
+        if (all.empty() && copy.report->mirror && data.failover == DataFailover::kRisky)
             all.emplace_back(
                 "the cluster has no witness and no fencing, so a split brain will occur if all "
                 "links between the nodes fail");

@@ -39,6 +39,24 @@ TEST_F(DataProblems, TwoCopiesInSyncAreWell) {
     EXPECT_THAT(found(), ElementsAre());
 }
 
+TEST_F(DataProblems, ServersThatAreUnreadyUnequalOrDueForARestartAreNamed) {
+    using testing::AllOf;
+    using testing::HasSubstr;
+    using testing::StartsWith;
+    report(0).server.traits = {{"files:pg_hba.conf", 1}, {"work_mem", 2}};
+    EXPECT_THAT(found(), ElementsAre()) << "an older release says nothing";
+    report(1).server.traits = {{"files:pg_hba.conf", 1}};
+    EXPECT_THAT(found(),
+                ElementsAre(AllOf(StartsWith("data-settings-differ"), HasSubstr("work_mem"))));
+    report(1).server.traits = {{"files:pg_hba.conf", 3}, {"work_mem", 2}};
+    EXPECT_THAT(found(), ElementsAre(HasSubstr("pg_hba.conf")));
+    status_.nodes[0].record.group_files.groups = {{.group = "g"}};
+    EXPECT_THAT(found(), ElementsAre());
+    report(0).server.restart_due = "new programs";
+    report(1).server.unready = "a typo";
+    EXPECT_THAT(found(), ElementsAre(StartsWith("data-restart-due"), StartsWith("data-not-ready")));
+}
+
 TEST_F(DataProblems, ABlockedPrimaryNamesItsReplica) {
     report(0).is_blocked = true;
     data_.copies[1].report.reset();

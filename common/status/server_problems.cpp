@@ -1,0 +1,103 @@
+#include "common/status/server_problems.hpp"
+
+#include <fmt/format.h>
+#include <fmt/ranges.h>
+
+#include <algorithm>
+#include <set>
+
+#include "common/status/data_problems.hpp"
+
+namespace hb {
+namespace {
+
+constexpr Duration kUpgradeTakes = 3min;
+constexpr Duration kEditOfAllNodesTakes = 10s;
+// The name of a trait that stands for files begins like this (docs/drivers.md).
+constexpr std::string_view kFilesTrait = "files:";
+
+const std::string& host_of(const ClusterStatus& status, const CopySummary& copy) {
+    return status.nodes.at(rank(copy.node)).name;
+}
+
+void add_unready(const ClusterStatus& status, const DataSummary& data, const CopySummary& copy,
+                 const DataReport& report, Problems& out) {
+    const std::string& why = report.server.unready;
+    const auto* const files = status.nodes.at(rank(copy.node)).record.group_files.find(data.group);
+    // `data-trouble` or `group-files-test-fails` may have the same text.
+    if (why.empty() || why == report.problem || (files != nullptr && files->test_failure == why))
+        return;
+    const std::string& node = host_of(status, copy);
+    const std::string text = fmt::format(
+        "{} on {} is not ready to {}, because {}", shown_name(status, data), node,
+        report.role == DataRole::kPrimary ? "start again" : "take over", report.server.unready);
+    out.push_back(
+        {.id = "data-not-ready",
+         .about = data.group,
+         .text = text,
+         .remedy = fmt::format("repair that on {}. ha-suite notices the repair by itself", node)});
+}
+
+void add_due_restart(const ClusterStatus& status, const DataSummary& data, const CopySummary& copy,
+                     const DataServer& server, Problems& out) {
+    if (server.restart_due.empty()) return;
+    const std::string shown = shown_name(status, data);
+    const std::string text = fmt::format("{} on {} has to be restarted, because {}", shown,
+                                         host_of(status, copy), server.restart_due);
+    out.push_back({.id = "data-restart-due",
+                   .about = data.group,
+                   .text = text,
+                   .remedy = fmt::format("run 'hactl data restart {}'", shown),
+                   .grace = server.restarts_unasked ? kUpgradeTakes : kStepTime,
+                   .progress = text});
+}
+
+void add_differences(const ClusterStatus& status, const DataSummary& data, const CopySummary& one,
+                     const CopySummary& other, Problems& out) {
+    if (!one.report || !other.report || one.report->lineage != other.report->lineage) return;
+    const std::vector<DataTrait>& ours = one.report->server.traits;
+    const std::vector<DataTrait>& theirs = other.report->server.traits;
+    if (ours.empty() || theirs.empty()) return;
+    std::set<std::string_view> files;
+    std::set<std::string_view> others;
+    for (const auto& [these, those] : {std::pair(&ours, &theirs), std::pair(&theirs, &ours)})
+        for (const DataTrait& trait : *these) {
+            if (std::ranges::count(*those, trait) > 0) continue;
+            const std::string_view name = trait.name;
+            if (name.starts_with(kFilesTrait))
+                files.insert(name.substr(kFilesTrait.size()));
+            else
+                others.insert(name);
+        }
+    const auto add = [&](const std::set<std::string_view>& names, std::string remedy) {
+        const std::string text =
+            fmt::format("the settings of {} differ between {} and {}: {}", shown_name(status, data),
+                        host_of(status, one), host_of(status, other), fmt::join(names, ", "));
+        out.push_back({"data-settings-differ", data.group, text, std::move(remedy), false,
+                       kEditOfAllNodesTakes, text});
+    };
+    // With a `files` line, `group-files-differ` says more.
+    if (!files.empty() &&
+        status.nodes.at(rank(one.node)).record.group_files.find(data.group) == nullptr)
+        add(files,
+            "add the 'files' line that 'hactl check' suggests to ha.cf, and run 'hactl apply'. "
+            "'hactl diff' then shows each difference");
+    if (!others.empty())
+        add(others,
+            "give both servers the same value. If ALTER SYSTEM has set it, run that on both");
+}
+
+}  // namespace
+
+void add_server_problems(const ClusterStatus& status, const DataSummary& data, Problems& out) {
+    const CopySummary* const primary = data.primary();
+    for (const CopySummary& copy : data.copies) {
+        if (!copy.report) continue;
+        add_unready(status, data, copy, *copy.report, out);
+        add_due_restart(status, data, copy, copy.report->server, out);
+        if (primary != nullptr && primary != &copy)
+            add_differences(status, data, *primary, copy, out);
+    }
+}
+
+}  // namespace hb

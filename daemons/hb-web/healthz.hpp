@@ -4,12 +4,17 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <string_view>
 
 #include "common/base/cluster_status.hpp"
 #include "daemons/hb-web/page.hpp"
 
 namespace hb::web {
+
+// Answers GROUP/replica and GROUP/replica/LAG. Returns nothing for any other path.
+[[nodiscard]] std::optional<HealthAnswer> replica_health(const ClusterStatus& status,
+                                                         std::string_view path);
 
 class Healthz {
   public:

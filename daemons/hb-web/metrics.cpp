@@ -303,6 +303,13 @@ void write_data(const ClusterStatus& status, Exposition& out) {
                   return data.lag_of(copy).transform(
                       [](std::uint64_t bytes) { return static_cast<double>(bytes); });
               });
+    each_copy("data_replay_lag_bytes",
+              "Bytes that the replica has stored and not yet replayed, rounded down.",
+              [](const DataSummary&, const CopySummary& copy) {
+                  return copy.report && copy.report->role == DataRole::kReplica
+                             ? std::optional(static_cast<double>(copy.report->server.unapplied))
+                             : std::nullopt;
+              });
     each_copy("data_rebuild_ratio", "Progress of rebuilding the node's copy of the data.",
               [](const DataSummary&, const CopySummary& copy) {
                   const auto percent = copy.report ? copy.report->progress : std::nullopt;

@@ -25,6 +25,26 @@ class HealthzOverTime : public testing::Test {
     Healthz healthz_;
 };
 
+TEST_F(HealthzOverTime, AnswersForAReplicaWithinItsLimit) {
+    EXPECT_EQ(code("web/replica"), 404);
+    const DataRecord record{.id = {64, 2}, .set = {{node_id(0), 1}, {node_id(1), 1}}};
+    const DataReport replica{.entry = {.record = record, .copy = 1},
+                             .role = DataRole::kReplica,
+                             .state = CopyState::kGood,
+                             .server = {.unapplied = 8U << 20U}};
+    status_.data = {{.group = "g", .record = record, .copies = {{node_id(0), replica}}}};
+    EXPECT_EQ(code("web/replica"), 200);
+    EXPECT_EQ(code("web/replica/16MB"), 200);
+    EXPECT_EQ(code("web/replica/15MB"), 503) << "the true lag may be almost twice the reported one";
+    EXPECT_EQ(code("web/replica/16"), 400);
+    EXPECT_EQ(code("other/replica"), 404);
+    status_.data[0].record.set.erase(status_.data[0].record.set.begin());
+    EXPECT_EQ(code("web/replica"), 503);
+    status_.data[0].record = record;
+    status_.data[0].copies[0].report.value().role = DataRole::kPrimary;
+    EXPECT_EQ(code("web/replica"), 503);
+}
+
 TEST_F(HealthzOverTime, StaysWhileASuccessorDoesNotKnowYet) {
     status_.nodes.at(0).in_view = false;
     const MonoTime began = now_;

@@ -7,7 +7,7 @@ tool_sources += files(
 tool_sources += files(
   'hactl/check.cpp', 'hactl/check_agents.cpp', 'hactl/check_pings.cpp', 'hactl/commands.cpp',
   'hactl/ask_driver.cpp', 'hactl/data.cpp', 'hactl/diff.cpp', 'hactl/group_files.cpp', 'hactl/wanted_data.cpp', 'hactl/explain.cpp', 'hactl/first_files.cpp', 'hactl/init.cpp', 'hactl/join.cpp', 'hactl/journal.cpp', 'hactl/json.cpp', 'hactl/key_rotate.cpp', 'hactl/keygen.cpp', 'hactl/main.cpp', 'hactl/net.cpp', 'hactl/net_filter.cpp',
-  'hactl/apply.cpp', 'hactl/edit.cpp', 'hactl/check_rights.cpp', 'hactl/bgp.cpp', 'hactl/bgp_lines.cpp',
+  'hactl/data_remove.cpp', 'hactl/data_restore.cpp', 'hactl/apply.cpp', 'hactl/edit.cpp', 'hactl/check_rights.cpp', 'hactl/bgp.cpp', 'hactl/bgp_lines.cpp',
   'hactl/address_in_use.cpp', 'hactl/link_trial.cpp', 'hactl/link_verdict.cpp', 'hactl/wanted_checks.cpp',
   'hactl/notify.cpp', 'hactl/candidate.cpp', 'hactl/change_run.cpp', 'hactl/consent.cpp', 'hactl/invitation.cpp',
   'hactl/known_services.cpp', 'hactl/log_file.cpp', 'hactl/node.cpp', 'hactl/node_edits.cpp',

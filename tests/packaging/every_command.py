@@ -23,6 +23,7 @@ CALLS = [
     (0, 'import /root/keepalived.conf --peer node2 --print'), (6, 'bgp frr'),
     (0, 'init --peer node2 --address 10.77.0.9/24 --config-dir /root/other'), (3, 'join 127.0.0.1 secret'),
     (0, 'data'), (3, 'data rebuild nginx --yes'), (3, 'data force nginx --yes'), (0, 'quorum ignore'),
+    (3, 'data restart nginx'), (3, 'data restore nginx true --yes'), (3, 'data remove nginx --yes'),
     (3, 'fence node2'), (3, 'fence test node2'), (3, 'fence confirm node2'), (3, 'fence history'),
     (0, 'standby nginx'), (0, 'takeover --group nginx'), (0, 'standby --stay'), (0, 'active'),
     (0, 'move nginx node2'), (0, 'move nginx --back'), (0, 'failback'), (2, 'standby all --group nginx'),

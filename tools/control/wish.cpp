@@ -128,6 +128,9 @@ bool Wish::is_fulfilled(const GroupSummary& group, NodeId self) const {
         case ipc::RequestKind::kFenceHistory:
         case ipc::RequestKind::kDataRebuild:
         case ipc::RequestKind::kDataForce:
+        case ipc::RequestKind::kDataRestart:
+        case ipc::RequestKind::kDataPart:
+        case ipc::RequestKind::kDataRebuildInPlace:
             return true;
     }
     return true;

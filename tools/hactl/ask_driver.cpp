@@ -9,6 +9,7 @@
 #include "common/config/data_guards.hpp"
 #include "common/config/find_agent.hpp"
 #include "common/runtime/child_process.hpp"
+#include "common/runtime/program.hpp"
 #include "common/runtime/state_file.hpp"
 #include "daemons/hb-master/state/data_file.hpp"
 #include "daemons/hb-resource/data/driver.hpp"
@@ -46,6 +47,20 @@ Result<std::string> ask_driver(const char* action, const config::DataSpec& spec,
                                                   end.signalled ? "was " : "", end.to_string())
                                     : last);
     return lines;
+}
+
+bool run_driver(std::vector<std::string> words, const config::DataSpec& spec) {
+    words.insert(words.begin() + 1, spec.instance);
+    words.insert(words.begin(), config::driver_path(spec.driver, {}));
+    const auto show = [](std::string_view line) {
+        fmt::print("{}\n", line);
+        std::fflush(stdout);
+        return true;
+    };
+    return runtime::follow_program(
+               {std::move(words), runtime::Invocation::Bond::kDiesWithCaller,
+                resource::driver_environment(spec, config::own_node_name(kConfigDir))},
+               show) == 0;
 }
 
 void check_drivers(const config::Loaded& loaded, const std::string& config_dir,

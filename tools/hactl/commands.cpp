@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
@@ -265,6 +266,22 @@ ExitCode run_log_level(const LogLevelOptions& options) {
     return ExitCode::kDone;
 }
 
+namespace {
+
+void warn_of_what_stays(const ipc::AdminRequest& request, const ClusterStatus& status) {
+    using enum ipc::RequestKind;
+    if (std::ranges::count(std::array{kStandby, kTakeover, kMove, kMoveBack}, request.kind) == 0)
+        return;
+    for (const DataSummary& data : status.data) {
+        const CopySummary* const primary = data.primary();
+        if (primary != nullptr && !primary->report->mirror && !primary->report->weakness.empty() &&
+            (request.group.empty() || request.group == data.group))
+            fmt::print(stderr, "warning: {}\n", primary->report->weakness);
+    }
+}
+
+}  // namespace
+
 ExitCode run_request(const RequestOptions& options) {
     bool has_changed = false;
     const auto failed = [&](const Trouble& trouble) {
@@ -298,6 +315,7 @@ ExitCode run_request(const RequestOptions& options) {
                                     .stay = options.stay,
                                     .target = target,
                                     .force = options.force};
+    warn_of_what_stays(request, *before);
     const auto answer = client->request(request, patience);
     if (!answer) return failed(answer.error());
     if (options.kind == ipc::RequestKind::kFenceTest && !answer->ok)

@@ -1,11 +1,13 @@
 #include "tools/hactl/data.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cstdio>
 #include <thread>
 
+#include "common/config/load.hpp"
 #include "common/runtime/system_clock.hpp"
 #include "common/status/data_problems.hpp"
 #include "daemons/control/client.hpp"
@@ -20,21 +22,6 @@ namespace {
 using control::ExitCode;
 
 constexpr Duration kLookAtDataAgain = 50ms;
-
-ExitCode data_fails(const control::Trouble& trouble) {
-    std::fflush(stdout);
-    fmt::print(stderr, "hactl data: {}\n", trouble.text);
-    return trouble.code;
-}
-
-// Has every set of the group's data begun a new era on this node?
-bool is_forced(const ClusterStatus& before, const ClusterStatus& now, const GroupName& group) {
-    return std::ranges::all_of(now.data, [&](const DataSummary& data) {
-        const auto old = std::ranges::find(before.data, data.name, &DataSummary::name);
-        return data.group != group || old == before.data.end() ||
-               (data.record.id.era != old->record.id.era && data.record.names(now.self));
-    });
-}
 
 ExitCode wait_for_force(control::Client& client, const ClusterStatus& before,
                         const GroupSummary& group, Duration patience) {
@@ -60,7 +47,108 @@ ExitCode wait_for_force(control::Client& client, const ClusterStatus& before,
     }
 }
 
+// A wish that has expired leaves the servers as they were.
+ExitCode wait_for_restart(const DataOptions& options, const ClusterStatus& before,
+                          const GroupName& group) {
+    const auto was_running = [&](std::uint64_t server) {
+        return std::ranges::any_of(before.data, [&](const DataSummary& data) {
+            return std::ranges::any_of(data.copies, [&](const CopySummary& copy) {
+                return server != 0 && copy.report && copy.report->server.id == server;
+            });
+        });
+    };
+    const auto is_restarted = [&](const DataSummary& data) {
+        const CopySummary* const primary = data.primary();
+        return data.group != group ||
+               (primary != nullptr && primary->report->server.id != 0 &&
+                !primary->report->is_blocked &&
+                std::ranges::none_of(data.copies, [&](const CopySummary& copy) {
+                    return copy.report && was_running(copy.report->server.id);
+                }));
+    };
+    std::string refused;  // a node may find a mistake only after the suite has accepted the wish
+    const auto is_over = [&](const ClusterStatus& now) {
+        for (const DataSummary& data : now.data)
+            for (const CopySummary& copy : data.copies)
+                if (data.group == group && copy.report && !copy.report->server.no_restart.empty())
+                    refused = fmt::format("the server on {} cannot be restarted, because {}",
+                                          name_of(now, copy.node), copy.report->server.no_restart);
+        return !refused.empty() || std::ranges::all_of(now.data, is_restarted);
+    };
+    if (!await_status(options.run_dir, std::chrono::seconds(options.timeout), is_over))
+        return data_fails({ExitCode::kNotYet,
+                           "the restart is not complete. The primary waits until the replica is in "
+                           "sync again, for five minutes at most: see 'hactl data'"});
+    if (!refused.empty()) return data_fails(refusal(refused).error());
+    fmt::print("The servers have been restarted.\n");
+    return ExitCode::kDone;
+}
+
 }  // namespace
+
+ExitCode data_fails(const control::Trouble& trouble) {
+    std::fflush(stdout);
+    fmt::print(stderr, "hactl data: {}\n", trouble.text);
+    return trouble.code;
+}
+
+bool is_forced(const ClusterStatus& before, const ClusterStatus& now, const GroupName& group) {
+    return std::ranges::all_of(now.data, [&](const DataSummary& data) {
+        const auto old = std::ranges::find(before.data, data.name, &DataSummary::name);
+        return data.group != group || old == before.data.end() ||
+               (data.record.id.era != old->record.id.era && data.record.names(now.self));
+    });
+}
+
+std::unexpected<control::Trouble> refusal(const std::string& why) {
+    return std::unexpected(control::Trouble{ExitCode::kRefused, "refused: " + why});
+}
+
+ipc::AdminRequest request_about(const GroupName& group, ipc::RequestKind kind, bool acts) {
+    return {.kind = kind, .scope = ipc::Scope::kGroup, .group = group, .target = {}, .force = acts};
+}
+
+control::Outcome<std::string> ask_suite(const std::string& run_dir,
+                                        const ipc::AdminRequest& request) {
+    auto client = control::Client::connect(run_dir);
+    if (!client) return std::unexpected(client.error());
+    const auto answer = client->request(request);
+    if (!answer) return std::unexpected(answer.error());
+    if (!answer->ok) return refusal(answer->text);
+    return answer->text;
+}
+
+bool await_status(const std::string& run_dir, Duration patience,
+                  const std::function<bool(const ClusterStatus&)>& is_wanted) {
+    std::fflush(stdout);
+    for (const MonoTime end = runtime::now() + patience; runtime::now() < end;
+         std::this_thread::sleep_for(kLookAtDataAgain))
+        if (const auto now = control::present_status(run_dir); now && is_wanted(*now)) return true;
+    return false;
+}
+
+control::Outcome<OwnDatabase> own_database(const DataOptions& options) {
+    if (::geteuid() != 0) return refusal("this command must be run as root");
+    auto client = control::Client::connect(options.run_dir);
+    if (!client) return std::unexpected(client.error());
+    const auto status = client->status();
+    if (!status) return std::unexpected(status.error());
+    const auto group = control::find_group(*status, options.group);
+    if (!group) return refusal(group.error());
+    const config::Loaded loaded =
+        config::load_directory(options.config_dir, name_of(*status, status->self));
+    std::vector<config::DataSpec> specs = config::data_specs(loaded.settings);
+    std::erase_if(specs,
+                  [&](const config::DataSpec& spec) { return spec.group != (*group)->name; });
+    if (specs.size() != 1 || &specs.front().row() != &config::kPostgresqlRow)
+        return refusal(fmt::format(
+            "this command needs a group whose only replicated data is a PostgreSQL database, and "
+            "{} in {}/haresources is none",
+            (*group)->shown(), options.config_dir));
+    if (!specs.front().nodes.contains(status->self))
+        return refusal("this node keeps no copy of the database");
+    return OwnDatabase{*status, loaded.settings, specs.front()};
+}
 
 ExitCode run_data(const DataOptions& options) {
     auto client = control::Client::connect(options.run_dir);
@@ -86,14 +174,15 @@ ExitCode run_data_change(const DataOptions& options, ipc::RequestKind kind) {
     if (std::ranges::find(before->data, (*group)->name, &DataSummary::group) == before->data.end())
         return data_fails({ExitCode::kRefused,
                            fmt::format("refused: {} has no replicated data", (*group)->shown())});
-    ipc::AdminRequest request{
-        .kind = kind, .scope = ipc::Scope::kGroup, .group = (*group)->name, .target = {}};
+    ipc::AdminRequest request = request_about((*group)->name, kind, false);
     const auto stake = client->request(request);
     if (!stake) return data_fails(stake.error());
     if (!stake->ok) return data_fails({ExitCode::kRefused, "refused: " + stake->text});
     fmt::print("{}\n", stake->text);
     if (options.dry_run) return ExitCode::kDone;
-    if (const auto agreed = ask_admin(options.is_sure); !agreed) return data_fails(agreed.error());
+    const bool is_restart = kind == ipc::RequestKind::kDataRestart;
+    if (const auto agreed = ask_admin(options.is_sure || is_restart); !agreed)
+        return data_fails(agreed.error());
     // The admin may have thought for long, and agreed to something else than is at stake now.
     const auto again = client->request(request);
     if (!again) return data_fails(again.error());
@@ -107,6 +196,7 @@ ExitCode run_data_change(const DataOptions& options, ipc::RequestKind kind) {
     if (!done->ok) return data_fails({ExitCode::kRefused, "refused: " + done->text});
     if (kind == ipc::RequestKind::kDataForce)
         return wait_for_force(*client, *before, **group, std::chrono::seconds(options.timeout));
+    if (is_restart) return wait_for_restart(options, *before, (*group)->name);
     fmt::print("The rebuild has begun; 'hactl data' shows its progress.\n");
     return ExitCode::kDone;
 }

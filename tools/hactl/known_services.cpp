@@ -2,6 +2,8 @@
 
 #include <fmt/format.h>
 #include <fmt/ranges.h>
+#include <pwd.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <array>
@@ -13,6 +15,7 @@
 #include "common/base/limits.hpp"
 #include "common/base/text.hpp"
 #include "common/config/check_target.hpp"
+#include "common/config/data_spec.hpp"
 #include "common/config/files_lines.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/script_facts.hpp"
@@ -147,6 +150,26 @@ void suggest_certificates(const config::Settings& settings, const ServicePlaces&
     }
 }
 
+// A `files` line reaches all nodes, so it does not suit a database that only some of them keep.
+std::optional<config::FilesLine> line_of_database(const config::DataSpec& spec,
+                                                  config::Settings settings) {
+    if (spec.row().files == nullptr || spec.nodes.size() != settings.nodes.size())
+        return std::nullopt;
+    const auto group = std::ranges::find(settings.groups, spec.group, &config::Group::name);
+    config::FilesLine line{.group = group->shown(),
+                           .paths = spec.row().files(spec.instance),
+                           .position = group->position};
+    struct stat found{};
+    const passwd* const owner =
+        ::stat(line.paths.front().c_str(), &found) == 0 ? ::getpwuid(found.st_uid) : nullptr;
+    if (owner == nullptr) return std::nullopt;
+    line.user = found.st_uid == 0 ? "postgres" : owner->pw_name;
+    settings.files.push_back(line);
+    config::Diagnostics overlaps;
+    config::check_files_lines(settings, overlaps);
+    return overlaps.has_errors() ? std::nullopt : std::optional(line);
+}
+
 }  // namespace
 
 std::vector<config::FilesLine> missing_files_lines(const config::Settings& settings,
@@ -167,6 +190,11 @@ std::vector<config::FilesLine> missing_files_lines(const config::Settings& setti
             with_certificates(wider, wider.files.size() - 1, places).value_or(*line);
         missing.push_back(wider.files.back());
     }
+    for (const config::DataSpec& spec : config::data_specs(settings))
+        if (auto line = line_of_database(spec, wider)) {
+            wider.files.push_back(*line);
+            missing.push_back(std::move(*line));
+        }
     return missing;
 }
 

@@ -1,5 +1,5 @@
-// The services whose `files` line hactl can write by itself: nginx, HAProxy and Apache. These
-// functions look at this host's file system, and change nothing.
+// The services whose `files` line hactl can write by itself: nginx, HAProxy, Apache and a
+// replicated PostgreSQL. These functions look at this host's file system, and change nothing.
 #pragma once
 
 #include <string>

@@ -287,30 +287,46 @@ void add_data(CLI::App& app, DataOptions& o) {
         "data", "show whether each node's copy of the replicated data is in sync");
     data->require_subcommand(0, 1);
     data->add_flag("--json", o.json, "print JSON (docs/hactl-status-json.md)");
-    for (CLI::App* command :
-         {data->add_subcommand("rebuild",
-                               "replace this node's data with a fresh copy from the primary"),
-          data->add_subcommand("force",
-                               "force the cluster to continue with only this node's copy of the "
-                               "data; recent writes may be lost")}) {
+    const auto add = [&](const char* name, const char* purpose, const char* dry_run) {
+        CLI::App* command = data->add_subcommand(name, purpose);
         command->add_option("group", o.group, "the group that contains the replicated data")
             ->required();
         CLI::Option* yes = command->add_flag("--yes", o.is_sure, "do not ask for confirmation");
-        command
-            ->add_flag("--dry-run", o.dry_run, "only show which data may be lost; change nothing")
-            ->excludes(yes);
-    }
-    data->get_subcommand("force")
-        ->add_option("--timeout", o.timeout, "the maximum time to wait, in seconds")
-        ->capture_default_str()
-        ->check(CLI::Range(1U, 86400U));
+        command->add_flag("--dry-run", o.dry_run, dry_run)->excludes(yes);
+        return command;
+    };
+    constexpr const char* kShowsLoss = "only show which data may be lost; change nothing";
+    constexpr const char* kShowsPlan = "only show what would happen; change nothing";
+    add("rebuild", "replace this node's data with a fresh copy from the primary", kShowsLoss)
+        ->add_flag("--delete-first", o.deletes_first,
+                   "delete the old copy first, because two copies do not fit on the disk");
+    CLI::App* force = add("force",
+                          "force the cluster to continue with only this node's copy of the data; "
+                          "recent writes may be lost",
+                          kShowsLoss);
+    CLI::App* restart = add("restart", "restart the replica, and then the primary", kShowsPlan);
+    CLI::App* restore = add("restore", "replace the database on all nodes with a backup",
+                            "recover the backup beside the database, and delete it again");
+    restore
+        ->add_option("command", o.command,
+                     "a shell command that puts the backup into its current directory")
+        ->required();
+    restore->add_option("--to", o.time, "recover up to this time, such as '2026-05-01 14:30+02'");
+    add("remove", "give the database back to the distribution, running on this node", kShowsPlan);
+    for (CLI::App* command : {force, restart, restore})
+        command->add_option("--timeout", o.timeout, "the maximum time to wait, in seconds")
+            ->capture_default_str()
+            ->check(CLI::Range(1U, 86400U));
 }
 
 ExitCode run_data_command(const CLI::App& data, const DataOptions& options) {
+    using enum ipc::RequestKind;
     if (data.got_subcommand("rebuild"))
-        return run_data_change(options, ipc::RequestKind::kDataRebuild);
-    if (data.got_subcommand("force")) return run_data_change(options, ipc::RequestKind::kDataForce);
-    return run_data(options);
+        return run_data_change(options, options.deletes_first ? kDataRebuildInPlace : kDataRebuild);
+    if (data.got_subcommand("force")) return run_data_change(options, kDataForce);
+    if (data.got_subcommand("restart")) return run_data_change(options, kDataRestart);
+    if (data.got_subcommand("restore")) return run_data_restore(options);
+    return data.got_subcommand("remove") ? run_data_remove(options) : run_data(options);
 }
 
 void add_force(CLI::App& command, Arguments& arguments) {

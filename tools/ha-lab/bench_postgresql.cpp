@@ -1,16 +1,21 @@
 // Replicated PostgreSQL: the time without writes beside Patroni's, and the throughput beside
 // synchronous replication that is set up by hand. With --beside, a release takes the place of both.
-// The disks of the lab are memory for all of them.
+// The disks of the lab are memory for all of them, except in the rows about a busy database.
+#include <fcntl.h>
 #include <fmt/format.h>
+#include <sys/sysmacros.h>
 
 #include <algorithm>
+#include <csignal>
 #include <filesystem>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
 #include <thread>
 #include <utility>
 
+#include "tests/lab/loop_device.hpp"
 #include "tests/lab/replicated_postgresql.hpp"
 #include "tests/lab/sql_session.hpp"
 #include "tools/ha-lab/bench_table.hpp"
@@ -23,6 +28,7 @@ constexpr CommitWriters::Pace kBenchPace = {.between_commits = 10ms, .before_ret
 // The clients need this time to connect to a host that has come back.
 constexpr Duration kCalmBeforeFault = 3s;
 constexpr Duration kWritesAfterFault = 1s;
+constexpr Duration kLoadBeforeFault = 10s;
 
 // The tests make their databases small. These are PostgreSQL's defaults, but for wal_keep_size.
 constexpr const char* kUsualSettings = R"(
@@ -35,6 +41,38 @@ autovacuum = on
 )";
 
 enum class DatabaseEvent : std::uint8_t { kPrimaryDies, kReplicaDies, kPlannedMove };
+enum class DatabaseSize : std::uint8_t { kSmallInMemory, kLargeOnDisk };
+
+// For a large database, each node gets an ext4 in a file on this machine's disk.
+class DatabaseDisks {
+  public:
+    DatabaseDisks(DatabaseSize size, std::string mount_point)
+        : size_(size), mount_point_(std::move(mount_point)) {}
+
+    void mount(Node& node) {
+        if (size_ == DatabaseSize::kSmallInMemory) return;
+        auto& disk = disks_[node.number()];
+        if (!disk) {
+            const Fd image(
+                must(::open("/var/tmp", O_TMPFILE | O_RDWR | O_CLOEXEC, 0600), "a disk"));
+            must(::ftruncate(image.get(), off_t{12} << 30U), "a disk of 12 GB");
+            disk = std::make_unique<LoopDevice>(image);
+            run_command({"mkfs.ext4", "-q", disk->path()});
+        }
+        const CommandResult mounted = node.run(
+            {"sh", "-ec",
+             fmt::format("mkdir -p {0} /run/disk; mount -t tmpfs none /run/disk; mknod /run/disk/d "
+                         "b {1} {2}; mount /run/disk/d {0}; chown postgres {0}",
+                         mount_point_, major(disk->number()), minor(disk->number()))},
+            ReplicatedPostgresql::kGenerous);
+        if (mounted.exit_code != 0) throw LabError("the disk cannot be mounted: " + mounted.err);
+    }
+
+  private:
+    DatabaseSize size_;
+    std::string mount_point_;
+    std::map<unsigned, std::unique_ptr<LoopDevice>> disks_;
+};
 
 std::vector<std::string> ask_database(Lab& lab, unsigned node, const std::string& sql) {
     SqlAnswer answer;
@@ -63,10 +101,14 @@ class ManagedDatabase {
 
 class SuiteDatabase final : public ManagedDatabase {
   public:
-    explicit SuiteDatabase(const LabOptions& options)
-        : lab_(options),
+    explicit SuiteDatabase(const LabOptions& options,
+                           DatabaseSize size = DatabaseSize::kSmallInMemory)
+        : disks_(size, ReplicatedPostgresql::kDisk),
+          lab_(options),
           cluster_(lab_, ReplicatedPostgresql::config(Arbiter::kWitness)),
           database_(cluster_, Arbiter::kWitness) {
+        for (const unsigned n : {1U, 2U})
+            disks_.mount(lab_.node(n));
         database_.make_database(1, CommitWriters::kTable, kUsualSettings);
         database_.start(kBenchPace);
     }
@@ -76,6 +118,7 @@ class SuiteDatabase final : public ManagedDatabase {
     unsigned wait_two_copies() override { return database_.wait_whole().primary; }
     void boot(unsigned node) override {
         database_.power_on(node);
+        disks_.mount(lab_.node(node));
         cluster_.start(node);
     }
     void move(unsigned from, unsigned to) override {
@@ -98,6 +141,7 @@ class SuiteDatabase final : public ManagedDatabase {
     }
 
   private:
+    DatabaseDisks disks_;
     Lab lab_;
     Cluster cluster_;
     ReplicatedPostgresql database_;
@@ -105,8 +149,11 @@ class SuiteDatabase final : public ManagedDatabase {
 
 class PatroniDatabase final : public ManagedDatabase {
   public:
-    explicit PatroniDatabase(const LabOptions& options)
-        : lab_(options), patroni_(lab_, ReplicatedPostgresql::programs()) {
+    PatroniDatabase(const LabOptions& options, DatabaseSize size)
+        : disks_(size, Patroni::kHome),
+          lab_(options),
+          patroni_(lab_, ReplicatedPostgresql::programs(),
+                   [this](Node& node) { disks_.mount(node); }) {
         ask_database(lab_, patroni_.wait_two_copies(), CommitWriters::kTable);
         writers_ = std::make_unique<CommitWriters>(lab_, kVip, kBenchPace);
     }
@@ -120,6 +167,7 @@ class PatroniDatabase final : public ManagedDatabase {
     bool was_reachable(const AcknowledgedCommit& /*commit*/) override { return true; }
 
   private:
+    DatabaseDisks disks_;
     Lab lab_;
     Patroni patroni_;
     std::unique_ptr<CommitWriters> writers_;
@@ -128,7 +176,15 @@ class PatroniDatabase final : public ManagedDatabase {
 // Measures one event after the other in one database.
 class WriteGaps {
   public:
-    WriteGaps(ManagedDatabase& database, unsigned runs) : database_(database), runs_(runs) {}
+    WriteGaps(ManagedDatabase& database, unsigned runs, DatabaseSize size)
+        : database_(database), runs_(runs), is_busy_(size == DatabaseSize::kLargeOnDisk) {
+        if (!is_busy_) return;
+        Node& primary = database_.lab().node(database_.wait_two_copies());
+        // This scale makes 2 GB.
+        const CommandResult made =
+            primary.run(client_on(primary, "pgbench", {"--initialize", "--scale=137"}), 20min);
+        if (made.exit_code != 0) throw LabError("pgbench cannot fill the database: " + made.err);
+    }
 
     void measure(DatabaseEvent event, Comparison::Side& side) {
         database_.wait_two_copies();
@@ -137,6 +193,7 @@ class WriteGaps {
         const unsigned primary = database_.wait_two_copies();
         const unsigned replica = 3 - primary;
         const unsigned next = event == DatabaseEvent::kReplicaDies ? primary : replica;
+        const auto report = is_busy_ ? begin_load(primary, replica) : nullptr;
         const LabTime begin = wait_commit(primary);
         if (event == DatabaseEvent::kPlannedMove)
             database_.move(primary, replica);
@@ -147,10 +204,32 @@ class WriteGaps {
         std::this_thread::sleep_for(kWritesAfterFault);
         side.runs.values.push_back(to_ms(longest_gap(begin, wait_commit(next))));
         count_commits(next, side);
+        if (report) database_.lab().node(replica).signal(*report, SIGINT);
         if (event != DatabaseEvent::kPlannedMove) database_.boot(3 - next);
     }
 
   private:
+    static Argv client_on(const Node& node, const char* program, Argv words) {
+        words.insert(words.begin(),
+                     fmt::format("{}/{}", ReplicatedPostgresql::programs(), program));
+        words.push_back(fmt::format("hostaddr={} user=postgres dbname=postgres",
+                                    node.address(Cable::kService)));
+        return words;
+    }
+
+    // pgbench ends with its primary. Returns the client of the long query.
+    std::shared_ptr<Process> begin_load(unsigned primary, unsigned replica) {
+        Node& writes = database_.lab().node(primary);
+        Node& reads = database_.lab().node(replica);
+        writes.spawn(client_on(writes, "pgbench", {"--client=4", "--time=120"}), "pgbench");
+        std::this_thread::sleep_for(kLoadBeforeFault / 2);
+        auto report = reads.spawn(
+            client_on(reads, "psql", {"-c", "SELECT count(*), pg_sleep(120) FROM pgbench_tellers"}),
+            "report");
+        std::this_thread::sleep_for(kLoadBeforeFault / 2);
+        return report;
+    }
+
     // Returns the time at which the node has acknowledged a commit that began after this call.
     LabTime wait_commit(unsigned node) {
         const LabTime since = LabClock::now();
@@ -190,6 +269,7 @@ class WriteGaps {
 
     ManagedDatabase& database_;
     const unsigned runs_;
+    const bool is_busy_;
     std::size_t acknowledged_ = 0;
     std::set<long> lost_;
 };
@@ -205,34 +285,35 @@ std::optional<LabOptions> lab_of_release(const BenchTable& table) {
 // The database is made within the first run, so that a failure of its start is kept in the row.
 template <typename Database>
 void measure_write_gaps(BenchTable& table, const LabOptions& lab, DatabaseEvent event,
-                        Comparison::Side& side) {
+                        DatabaseSize size, Comparison::Side& side) {
     std::optional<Database> database;
     std::optional<WriteGaps> gaps;
     table.repeat({&side.runs}, [&] {
-        if (!gaps) gaps.emplace(database.emplace(lab), table.runs());
+        if (!gaps) gaps.emplace(database.emplace(lab, size), table.runs(), size);
         gaps->measure(event, side);
     });
 }
 
 void compare_write_gaps(BenchTable& table, const std::string& name, DatabaseEvent event,
-                        double promised_ratio) {
+                        double promised_ratio, DatabaseSize size = DatabaseSize::kSmallInMemory) {
     if (!table.wanted(name)) return;
     Comparison row{.name = name,
                    .unit = "ms without writes",
                    .other = "Patroni, ttl 5",
                    .promised_ratio = promised_ratio};
     row.ours.runs.name = name;
-    measure_write_gaps<SuiteDatabase>(table, table.lab(), event, row.ours);
+    measure_write_gaps<SuiteDatabase>(table, table.lab(), event, size, row.ours);
     if (const auto release = lab_of_release(table)) {
         row.other = release->programs;
         row.promised_ratio = 0;
         row.theirs = Comparison::Side{};
         row.theirs->runs.name = "the same with the release";
-        measure_write_gaps<SuiteDatabase>(table, *release, event, *row.theirs);
+        measure_write_gaps<SuiteDatabase>(table, *release, event, size, *row.theirs);
     } else if (Patroni::is_installed()) {
         row.theirs = Comparison::Side{};
         row.theirs->runs.name = "the same with Patroni";
-        measure_write_gaps<PatroniDatabase>(table, table.lab(Patroni::kNodes), event, *row.theirs);
+        measure_write_gaps<PatroniDatabase>(table, table.lab(Patroni::kNodes), event, size,
+                                            *row.theirs);
     }
     table.keep(std::move(row));
 }
@@ -319,6 +400,10 @@ void measure_postgresql(BenchTable& table) {
     compare_write_gaps(table, "postgresql: the primary's host dies", kPrimaryDies, 0.25);
     compare_write_gaps(table, "postgresql: the replica's host dies", kReplicaDies, 0.25);
     compare_write_gaps(table, "postgresql: a planned move", kPlannedMove, 0.5);
+    compare_write_gaps(table, "busy database: the primary's host dies", kPrimaryDies, 0.25,
+                       DatabaseSize::kLargeOnDisk);
+    compare_write_gaps(table, "busy database: a planned move", kPlannedMove, 0.5,
+                       DatabaseSize::kLargeOnDisk);
     compare_throughput(table);
 }
 

@@ -15,7 +15,6 @@ constexpr const char* kPatroniProgram = "/usr/bin/patroni";
 constexpr const char* kEtcdProgram = "/usr/bin/etcd";
 constexpr const char* kCurlProgram = "/usr/bin/curl";
 constexpr const char* kPatroniFile = "/etc/patroni/bench.yml";
-constexpr const char* kPatroniHome = "/var/lib/patroni-bench";
 constexpr unsigned kPatroniDatabases = 2;
 constexpr Duration kPatroniPatience = 180s;
 
@@ -30,7 +29,8 @@ bool Patroni::is_installed() {
                                [](const char* path) { return std::filesystem::exists(path); });
 }
 
-Patroni::Patroni(Lab& lab, std::string programs) : lab_(lab), programs_(std::move(programs)) {
+Patroni::Patroni(Lab& lab, std::string programs, std::function<void(Node&)> prepare)
+    : lab_(lab), programs_(std::move(programs)), prepare_(std::move(prepare)) {
     for (unsigned n = 1; n <= kNodes; ++n)
         boot(n);
 }
@@ -40,12 +40,13 @@ void Patroni::boot(unsigned n) {
     node.boot();
     start_etcd(node);
     if (n > kPatroniDatabases) return;
+    prepare_(node);
     node.write_file(kPatroniFile, configuration(node));
-    node.run({"install", "-d", "-o", "postgres", kPatroniHome, "/run/postgresql"});
+    node.run({"install", "-d", "-o", "postgres", kHome, "/run/postgresql"});
     // A node numbers its processes from 1 at each boot, so the old number may be in use again.
-    node.remove_file(fmt::format("{}/data/postmaster.pid", kPatroniHome));
+    node.run({"rm", "-f", fmt::format("{}/data/postmaster.pid", kHome)});
     node.spawn({"setpriv", "--reuid=postgres", "--regid=postgres", "--init-groups", "env", "-i",
-                fmt::format("--chdir={}", kPatroniHome), fmt::format("HOME={}", kPatroniHome),
+                fmt::format("--chdir={}", kHome), fmt::format("HOME={}", kHome),
                 "PATH=/usr/bin:/bin", kPatroniProgram, kPatroniFile},
                "patroni");
 }
@@ -82,7 +83,7 @@ std::string Patroni::configuration(const Node& node) const {
     Json& server = all["postgresql"];
     server = {{"listen", at_port(node, 5432)},
               {"connect_address", at_port(node, 5432)},
-              {"data_dir", fmt::format("{}/data", kPatroniHome)},
+              {"data_dir", fmt::format("{}/data", kHome)},
               {"bin_dir", programs_}};
     server["pg_hba"] = Json::array({"local all all trust", "host all all 10.77.0.0/24 trust",
                                     "host replication all 10.77.0.0/24 trust"});

@@ -3,6 +3,7 @@
 // retry_timeout 2.
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -13,11 +14,13 @@ namespace hb::lab {
 class Patroni {
   public:
     static constexpr unsigned kNodes = 3;
+    static constexpr const char* kHome = "/var/lib/patroni-bench";
 
     [[nodiscard]] static bool is_installed();
 
-    // Boots all nodes. `programs` is the directory of PostgreSQL's programs.
-    Patroni(Lab& lab, std::string programs);
+    // Boots all nodes. `programs` is the directory of PostgreSQL's programs. `prepare` is called
+    // after each boot of a node with a database.
+    Patroni(Lab& lab, std::string programs, std::function<void(Node&)> prepare);
 
     void boot(unsigned node);
     // Waits until a primary has a synchronous replica, and returns the primary. Throws LabError.
@@ -33,6 +36,7 @@ class Patroni {
 
     Lab& lab_;
     const std::string programs_;
+    const std::function<void(Node&)> prepare_;
 };
 
 }  // namespace hb::lab

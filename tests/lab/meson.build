@@ -110,6 +110,7 @@ lab_stories = {
   'rehearsal': {'file': 'rehearsal_test.cpp', 'cases': 'Rehearsal.*', 'timeout': 1500, 'parts': 3, 'long': true},
   'replace keepalived': {'file': 'replace_keepalived_test.cpp', 'cases': 'ReplaceKeepalived.*'},
   'reload': {'file': 'reload_test.cpp', 'cases': 'Reload*.*', 'timeout': 300, 'parts': 2, 'long': true},
+  'database care': {'file': 'database_care_test.cpp', 'cases': 'DatabaseCare.*', 'timeout': 900, 'parts': 2, 'long': true},
   'replica care': {'file': 'replica_care_test.cpp', 'cases': 'ReplicaCare.*', 'timeout': 900, 'parts': 2, 'long': true},
   'rollback': {'file': 'rollback_test.cpp', 'cases': 'Rollback.*', 'timeout': 900, 'parts': 2, 'long': true},
   'routed': {'file': 'routed_test.cpp', 'cases': 'With/Routed.*:RoutedFiles.*', 'timeout': 600, 'parts': 4, 'long': true},

@@ -86,6 +86,7 @@ pure_tests = files(
   'daemons/hb-membership/witness_test.cpp', 'daemons/hb-resource/witness_support_test.cpp',
   'daemons/hb-resource/letting_go_test.cpp', 'common/status/slow_stops_test.cpp',
   'daemons/hb-drbd/events_test.cpp', 'daemons/hb-drbd/options_test.cpp', 'daemons/hb-drbd/orders_test.cpp',
+  'daemons/hb-resource/data/database_set_test.cpp',
   'daemons/hb-resource/data/mirror_rules_test.cpp', 'daemons/hb-resource/data/restarts_test.cpp',
   'common/base/own_lines_test.cpp',
   'common/config/data_guards_test.cpp', 'daemons/hb-resource/peer_ends_test.cpp',

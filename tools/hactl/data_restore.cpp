@@ -30,7 +30,7 @@ control::Outcome<void> expect_place_for_restore(const ClusterStatus& status, con
     return {};
 }
 
-// The suite accepts this once it has seen that the data is not the copy that was in sync.
+// The suite accepts this once it has seen that the primary has stopped.
 control::Outcome<void> declare_wanted(const DataOptions& options, const OwnDatabase& database) {
     const auto request = request_about(database.spec.group, ipc::RequestKind::kDataForce, true);
     std::string refused;

@@ -36,8 +36,12 @@ void DatabaseSet::take(const DataOperationCancelled& cancelled, DataOutput& out)
     operations_.cancel(cancelled, out);
 }
 
+// The data may have been exchanged since the last status. The new record must be about what is
+// on the disk now, or the copy that the admin has chosen would count as outdated.
 void DatabaseSet::force(const DataFacts& facts) {
     forced_on_ = facts.record().id;
+    force_awaits_status_ = true;
+    copy_.look_again();
     check_.agree();
 }
 
@@ -80,6 +84,7 @@ void DatabaseSet::take(const DriverDone& done, const DataFacts& facts, DataOutpu
 void DatabaseSet::take_status(const LocalCopy::Ended& ended, const DataFacts& facts,
                               DataOutput& out) {
     using enum OperationDone::Outcome;
+    force_awaits_status_ = false;
     if (!ended.ok())
         return operations_.answer(Operation::kStatus,
                                   ended.end == DriverDone::End::kTimedOut ? kTimeout : kUnknown,
@@ -219,8 +224,9 @@ OwnStanding DatabaseSet::standing(const DataFacts& facts) const {
 std::optional<ipc::DataWish> DatabaseSet::wish(const DataFacts& facts) {
     replica_.judge(facts, copy_);
     if (serves()) primary_->judge(facts);
-    if (forced_on_ != facts.record().id) forced_on_.reset();
+    if (forced_on_ != facts.record().id || copy_.status().lineage.empty()) forced_on_.reset();
     if (!forced_on_) return next_wish(facts, standing(facts));
+    if (force_awaits_status_) return std::nullopt;
     return ipc::DataWish{.name = facts.spec.name,
                          .on = *forced_on_,
                          .step = ipc::DataStep::kForce,

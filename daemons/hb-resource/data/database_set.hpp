@@ -95,6 +95,7 @@ class DatabaseSet final : public DataSet {
     bool is_owner_ = false;
     bool has_looked_ = false;     // a primary that an earlier life has left was taken over
     bool has_discarded_ = false;  // since the copy became a member
+    bool force_awaits_status_ = false;
     std::optional<RecordId> forced_on_;
     std::optional<MonoTime> leaves_until_;  // it waits so long for its yield to take effect
 };

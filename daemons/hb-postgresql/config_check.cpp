@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 #include <netdb.h>
+#include <sys/stat.h>
 
 #include <algorithm>
 #include <csignal>
@@ -60,12 +61,41 @@ bool is_address_of_other_host(const std::string& address) {
     return is_missing && address != "::1";
 }
 
+// A running server keeps its old certificate after such a mistake, but it does not start again.
+std::string mistake_in_tls(const Instance& instance, const Settings& settings) {
+    constexpr const char* kOpenssl = "/usr/bin/openssl";
+    const auto files = tls_files(instance, settings);
+    for (const auto& file : files)
+        if (::access(file.c_str(), R_OK) != 0)
+            return fmt::format("ssl is on, but the user {} cannot read {}", instance.user,
+                               file.string());
+    const std::string certificate = files[0];
+    const std::string key = files[1];
+    if (struct stat found{};
+        ::stat(key.c_str(), &found) == 0 &&
+        (found.st_uid == 0 ? (found.st_mode & 037U) != 0
+                           : found.st_uid != ::geteuid() || (found.st_mode & 077U) != 0))
+        return fmt::format("{} must belong to {} with mode 0600, or to root with mode 0640", key,
+                           instance.user);
+    if (!is_present(kOpenssl) || !value_of(settings, "ssl_passphrase_command").empty()) return "";
+    const auto public_key = [](const Words& command) {
+        std::string text;
+        run_tool(command, {}, [&](std::string_view line) { text += line; });
+        return text.substr(std::min(text.find("-----BEGIN"), text.size()));
+    };
+    try {
+        if (public_key({kOpenssl, "x509", "-noout", "-pubkey", "-in", certificate}) ==
+            public_key({kOpenssl, "pkey", "-pubout", "-passin", "pass:", "-in", key}))
+            return "";
+        return fmt::format("the certificate {} does not belong to the key {}", certificate, key);
+    } catch (const Failure& refusal) {
+        return fmt::format("{} or {} cannot be loaded: {}", certificate, key, refusal.what());
+    }
+}
+
 std::string missing_on_host(const Instance& instance, const Settings& settings) {
-    if (is_on(value_of(settings, "ssl")))
-        for (const auto& file : tls_files(instance, settings))
-            if (::access(file.c_str(), R_OK) != 0 && instance.data_state() == Data::kGood)
-                return fmt::format("ssl is on, but the user {} cannot read {}", instance.user,
-                                   file.string());
+    if (is_on(value_of(settings, "ssl")) && instance.data_state() == Data::kGood)
+        if (auto why = mistake_in_tls(instance, settings); !why.empty()) return why;
     const auto addresses = list_in(settings, "listen_addresses");
     if (const auto wrong = std::ranges::find_if(addresses, is_address_of_other_host);
         wrong != addresses.end())
@@ -140,6 +170,8 @@ ConfigVerdict check_configuration(const Instance& instance) {
     ConfigVerdict verdict;
     // A rejoin takes the files of a plain data directory away for a moment.
     if (!is_present(instance.config / "postgresql.conf")) return verdict;
+    verdict.mistake = unreadable_file(instance);
+    if (!verdict.mistake.empty()) return verdict;
     const Server server(instance);
     const auto settings = effective_settings(instance);
     if (const auto running = server.find(); running && running->phase == Phase::kOpen) {

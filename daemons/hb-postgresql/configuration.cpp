@@ -1,5 +1,7 @@
 #include "daemons/hb-postgresql/configuration.hpp"
 
+#include <algorithm>
+
 #include "common/base/own_lines.hpp"
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/archive.hpp"
@@ -17,14 +19,24 @@ struct ReadSettings {
     std::vector<Path> files;
 };
 
+Path data_note_file(const Instance& instance) {
+    return instance.own / "data-directory";
+}
+
+bool is_forbidden(const Path& path) {
+    return ::access(path.c_str(), R_OK) != 0 && errno == EACCES;
+}
+
 void read_settings(const Path& file, Sources sources, int depth, ReadSettings& read) {
     // PostgreSQL has the same limit, and reports it.
     if (depth > 10 || (sources == Sources::kShared && file.filename() == kHostFile)) return;
     read.files.push_back(file);
-    for (const auto& [name, value] : parse_settings(read_text(file).value_or(""))) {
+    for (const auto& [name, value] : parse_settings(text_for_server(file))) {
         if (name == "include" || name == "include_if_exists") {
             if (sources == Sources::kAll || !value.ends_with(".ha-suite/settings.conf"))
                 read_settings(file.parent_path() / value, sources, depth + 1, read);
+        } else if (name == "include_dir" && is_forbidden(file.parent_path() / value)) {
+            read.files.push_back(file.parent_path() / value);
         } else if (name == "include_dir") {
             for (const auto& entry : names_in(file.parent_path() / value))
                 if (entry.ends_with(".conf") && !entry.starts_with('.'))
@@ -82,6 +94,30 @@ bool write_settings(const Instance& instance, const Settings& admin, const Part&
 }
 
 }  // namespace
+
+std::string text_for_server(const Path& file) {
+    return is_forbidden(file) ? "" : read_text(file).value_or("");
+}
+
+std::string unreadable_file(const Instance& instance) {
+    auto read = read_all_settings(instance, Sources::kOfAdmin);
+    std::ranges::copy(access_files(instance, read.settings), std::back_inserter(read.files));
+    const auto found = std::ranges::find_if(read.files, is_forbidden);
+    return found == read.files.end()
+               ? ""
+               : fmt::format("the user {} cannot read {}", instance.user, found->string());
+}
+
+// A file that cannot be read might name another directory. A guess could make a running server
+// pass for stopped.
+Path data_directory_of(const Instance& instance, const std::string& usual) {
+    const auto read = read_all_settings(instance, Sources::kOfAdmin);
+    if (std::ranges::none_of(read.files, is_forbidden))
+        return instance.config / value_of(read.settings, "data_directory", usual);
+    const auto noted = read_text(data_note_file(instance)).value_or("");
+    if (noted.empty()) fail("{}", unreadable_file(instance));
+    return noted;
+}
 
 Settings admin_settings(const Instance& instance) {
     return read_all_settings(instance, Sources::kOfAdmin).settings;
@@ -146,10 +182,14 @@ bool configure(const Instance& instance, const Part& part) {
     const auto rules = with_access_lines(required_text(access_file), instance.user,
                                          part.stream_role, instance.options.peers);
     changed |= write_text(access_file, rules);
-    try {
-        write_text(access_lines_file(instance), part_own_lines(rules).first, Lasting::kUntilReboot);
-    } catch (const Failure&) {
-        ::unlink(access_lines_file(instance).c_str());  // older lines must not come back
+    for (const auto& [file, text] :
+         {std::pair(access_lines_file(instance), part_own_lines(rules).first),
+          std::pair(data_note_file(instance), instance.data.string())}) {
+        try {
+            write_text(file, text, Lasting::kUntilReboot);
+        } catch (const Failure&) {
+            ::unlink(file.c_str());  // an older text must not be used
+        }
     }
     if (!instance.cluster.empty()) {
         const auto start_file = instance.config / "start.conf";
@@ -167,7 +207,7 @@ bool configure(const Instance& instance, const Part& part) {
 bool refresh_configuration(const Instance& instance) {
     const Lock only_one(instance.own);
     const auto own = read_record(instance.settings_file());
-    if (own.empty()) return false;
+    if (own.empty() || !unreadable_file(instance).empty()) return false;
     Part part{.waits_for = value_of(own, "synchronous_standby_names"),
               .upstream = value_of(own, "primary_conninfo"),
               .restore_command = value_of(own, "restore_command")};
@@ -181,7 +221,8 @@ bool refresh_configuration(const Instance& instance) {
 }
 
 bool lacks_access_lines(const Instance& instance) {
-    const auto rules = read_text(access_files(instance, admin_settings(instance))[0]);
+    const auto file = access_files(instance, admin_settings(instance))[0];
+    const auto rules = is_forbidden(file) ? std::nullopt : read_text(file);
     return rules && !rules->starts_with(read_text(access_lines_file(instance)).value_or(""));
 }
 

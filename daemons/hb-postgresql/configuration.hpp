@@ -9,6 +9,13 @@
 
 namespace hb::postgresql {
 
+// A file that root has made for itself is a mistake in the configuration. It counts as empty, so
+// that the server can still be watched and stopped.
+[[nodiscard]] std::string text_for_server(const Path& file);
+// Names such a file; empty if there is none.
+[[nodiscard]] std::string unreadable_file(const Instance& instance);
+[[nodiscard]] Path data_directory_of(const Instance& instance, const std::string& usual);
+
 // The settings in postgresql.conf, its includes and postgresql.auto.conf, without the driver's.
 [[nodiscard]] Settings admin_settings(const Instance& instance);
 // The settings that a server would get from the files now.

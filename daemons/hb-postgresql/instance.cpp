@@ -69,9 +69,7 @@ void enter_cluster(Instance& instance, const std::string& name, Access access) {
     }
     instance.is_entered = enter_user(instance, to_make({instance.own}, access));
     if (!instance.is_entered) return;
-    instance.data =
-        without_last_slash(instance.config / value_of(admin_settings(instance), "data_directory",
-                                                      "/var/lib/postgresql/" + name));
+    instance.data = without_last_slash(data_directory_of(instance, "/var/lib/postgresql/" + name));
     // pg_createcluster --logfile leaves a link.
     instance.log = is_present(instance.config / "log")
                        ? instance.config / "log"

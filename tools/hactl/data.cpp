@@ -76,9 +76,10 @@ ExitCode wait_for_restart(const DataOptions& options, const ClusterStatus& befor
         return !refused.empty() || std::ranges::all_of(now.data, is_restarted);
     };
     if (!await_status(options.run_dir, std::chrono::seconds(options.timeout), is_over))
-        return data_fails({ExitCode::kNotYet,
-                           "the restart is not complete. The primary waits until the replica is in "
-                           "sync again, for five minutes at most: see 'hactl data'"});
+        return data_fails(
+            {ExitCode::kNotYet,
+             "the restart is not complete: see 'hactl status'. A primary that has "
+             "not been restarted yet waits for its replica, for five minutes at most"});
     if (!refused.empty()) return data_fails(refusal(refused).error());
     fmt::print("The servers have been restarted.\n");
     return ExitCode::kDone;

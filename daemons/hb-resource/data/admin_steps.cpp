@@ -160,6 +160,13 @@ Result<std::string> stake_of_restart(const DataFacts& facts, const DataReport& o
     }
     if (primary.empty())
         return failure(fmt::format("{} has no primary that accepts writes", facts.spec.name));
+    if (std::ranges::none_of(all, [](const DataPeer& node) {
+            return node.report != nullptr && node.report->role == DataRole::kReplica;
+        }))
+        return fmt::format(
+            "The primary of {} on {} is restarted. No replica runs, so none can show first that a "
+            "server starts, or take over if it does not.",
+            facts.spec.name, primary);
     return fmt::format(
         "Each replica of {} is restarted first, and then the primary on {}, which interrupts its "
         "clients once.",

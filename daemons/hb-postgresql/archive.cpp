@@ -13,6 +13,7 @@ namespace {
 
 constexpr const char* kArchiveStatus = "archive_status";
 constexpr auto kArchiveRetry = 10s;
+constexpr auto kFormerPrimaryTakes = 20s;
 
 // It is on the volume of the WAL, as a link needs. pg_rewind does not copy such a name.
 Path linked_place(const Instance& instance) {
@@ -25,6 +26,11 @@ Path rescued_place(const Instance& instance) {
 
 Path archive_trouble_file(const Instance& instance) {
     return instance.own / "archive-trouble";
+}
+
+// It has a file for each promotion before which the archive may have a gap.
+Path unproven_place(const Instance& instance) {
+    return instance.own / "archive-gaps";
 }
 
 Path status_file(const Path& directory, const std::string& name, const char* state) {
@@ -73,17 +79,39 @@ void run_archive_shell(const Instance& instance, const std::string& command) {
     run_tool({"/bin/sh", "-c", command}, Server(instance).environment(), {}, instance.data);
 }
 
+bool can_fetch(const Instance& instance, const std::string& name, const Path& to) {
+    ::unlink(to.c_str());
+    try {
+        run_archive_shell(instance, with_file(restore_command_of(instance), to, name));
+    } catch (const Failure&) {
+        return false;
+    }
+    return is_present(to);
+}
+
+// An archiver works in order, so the last full segment before a promotion stands for all of them.
+// Returns the empty text if no recovery needs that segment.
+std::string last_segment_before(const Instance& instance, const std::string& history_name) {
+    const auto history = instance.history();
+    const auto begun = std::ranges::find(
+        history, history_name, [](const Timeline& one) { return history_file_name(one.number); });
+    if (begun == history.end() || begun == history.begin() || std::prev(begun)->token.empty())
+        return "";
+    for (const auto& name : names_in(instance.data / "pg_wal"))
+        if (name.ends_with(".backup") && name >= history_name.substr(0, 8)) return "";
+    const Lsn size = read_wal_tail(instance, read_local_wal(instance)).segment_bytes;
+    if (begun->begin < 2 * size) return "";
+    const Lsn last_byte = begun->begin - (begun->begin % size) - 1;
+    return wal_file_name(timeline_at(history, last_byte), last_byte, size);
+}
+
 // The archiver may have been stopped just after it had stored the file, and the usual commands
 // refuse to store it again.
 bool is_in_archive(const Instance& instance, const Path& file) {
-    const auto command = restore_command_of(instance);
-    if (command.empty()) return false;
     const auto fetched = file.parent_path() / "pgsql_tmp.fetched";
-    bool is_equal = false;
+    bool is_equal = can_fetch(instance, file.filename(), fetched);
     try {
-        run_archive_shell(instance, with_file(command, fetched, file.filename()));
-        run_tool({"/usr/bin/cmp", fetched, file}, {});
-        is_equal = true;
+        if (is_equal) run_tool({"/usr/bin/cmp", fetched, file}, {});
     } catch (const Failure&) {
         is_equal = false;
     }
@@ -231,6 +259,24 @@ std::string archiving_trouble(const Instance& instance) {
     return has_unarchived(instance) ? read_text(archive_trouble_file(instance)).value_or("") : "";
 }
 
+std::string gap_in_archive(const Instance& instance) {
+    const auto fetched = instance.own / "fetched";
+    for (const auto& name : names_in(unproven_place(instance))) {
+        const auto note = unproven_place(instance) / name;
+        if (age_of(note) < kFormerPrimaryTakes) continue;
+        const auto segment = last_segment_before(instance, name);
+        if (!segment.empty() && !restore_command_of(instance).empty() &&
+            !can_fetch(instance, segment, fetched))
+            return fmt::format(
+                "the archive lacks {}, so no backup can be recovered to the present. Start the "
+                "former primary, or take a base backup here, or delete {}",
+                segment, note.string());
+        ::unlink(fetched.c_str());
+        remove_file(note);
+    }
+    return "";
+}
+
 std::string command_to_hide_history(const Instance& instance) {
     std::string file;
     for (const char c : shell_word(instance.own / "next-history"))
@@ -250,6 +296,10 @@ void show_history(const Instance& instance, std::uint32_t timeline) {
     const auto name = history_file_name(timeline);
     if (!is_present(status_file(wal, name, "done")))
         write_text(status_file(wal, name, "ready"), "");
+    std::error_code ignored;  // a missing note is worth no failed promotion
+    std::filesystem::create_directory(unproven_place(instance), ignored);
+    std::filesystem::rename(instance.own / "next-history", unproven_place(instance) / name,
+                            ignored);
     ::unlink((instance.own / "next-history").c_str());
 }
 

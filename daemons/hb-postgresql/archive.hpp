@@ -29,6 +29,8 @@ void archive_unarchived(const Instance& instance);
 [[nodiscard]] bool is_archiving_due(const Instance& instance);
 // Why the last try has failed; empty if nothing waits.
 [[nodiscard]] std::string archiving_trouble(const Instance& instance);
+// Asks the archive for the WAL from before this node's promotions. Empty if it has all of it.
+[[nodiscard]] std::string gap_in_archive(const Instance& instance);
 
 // The driver adds its mark to the history file of a new timeline, so no archiver may see the file
 // before that. With archive_mode = on, the server runs this command just before its archiver

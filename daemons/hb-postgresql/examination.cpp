@@ -4,6 +4,7 @@
 
 #include "common/base/own_lines.hpp"
 #include "common/base/text.hpp"
+#include "daemons/hb-postgresql/archive.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/credentials.hpp"
 #include "daemons/hb-postgresql/slots.hpp"
@@ -34,11 +35,12 @@ std::string server_and_part(const Instance& instance) {
 // It changes with everything that check_configuration() reads from the configuration.
 std::string configuration_digest(const Instance& instance) {
     const auto settings = effective_settings(instance);
-    std::string all = Server(instance).identity();
-    for (const auto& file : configuration_files(instance))
-        all += read_text(file).value_or("");
-    for (const auto& file : access_files(instance, settings))
-        all += read_text(file).value_or("");
+    std::error_code unknown;
+    std::string all = Server(instance).identity() + unreadable_file(instance);
+    for (const auto& files : {configuration_files(instance), access_files(instance, settings),
+                              tls_files(instance, settings)})
+        for (const auto& file : files)
+            all += std::filesystem::is_directory(file, unknown) ? "" : text_for_server(file);
     return digest_text(all);
 }
 
@@ -125,7 +127,7 @@ std::string archiver_trouble(const Instance& instance, Connection& session) {
 }
 
 std::string rules_in(const Path& file) {
-    const auto text = part_own_lines(read_text(file).value_or("")).others;
+    const auto text = part_own_lines(text_for_server(file)).others;
     std::string rules;
     for (const auto line : split(text, '\n'))
         for (const char c : line.substr(0, line.find('#')))
@@ -186,6 +188,7 @@ void examine(const Instance& instance, const ServerNote& note) {
     }
     if (!note.token.empty() || value_of(admin_settings(instance), "archive_mode") == "always")
         problems.push_back(archiver_trouble(instance, session));
+    problems.push_back(gap_in_archive(instance));
     std::erase(problems, "");
     record["mistake"] = config.mistake;
     record["pending"] = config.pending;

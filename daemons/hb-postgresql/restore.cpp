@@ -1,8 +1,13 @@
 #include "daemons/hb-postgresql/restore.hpp"
 
+#include <fcntl.h>
 #include <pwd.h>
+#include <sys/file.h>
 
+#include <algorithm>
 #include <csignal>
+#include <map>
+#include <ranges>
 
 #include "common/base/text.hpp"
 #include "daemons/hb-postgresql/archive.hpp"
@@ -14,6 +19,11 @@
 
 namespace hb::postgresql {
 namespace {
+
+// This comment in a history file is followed by the time of a restore in microseconds, and by the
+// timeline that the restore has ended. The latest timeline does not lead through that one.
+constexpr std::string_view kEndedMark = "# ha-suite ended ";
+constexpr auto kRestoreIsForgotten = 10min;
 
 Instance restored_beside(const Instance& instance) {
     Instance restored = instance;
@@ -72,9 +82,61 @@ void require_usable_backup(const Instance& instance, const Instance& restored) {
             "write into the running database");
 }
 
+std::map<std::int64_t, std::uint32_t> timelines_ended_by_restores(const Instance& restored) {
+    std::map<std::int64_t, std::uint32_t> ended;
+    for (const auto& name : names_in(restored.data / "pg_wal")) {
+        if (!name.ends_with(".history")) continue;
+        const auto text = read_text(restored.data / "pg_wal" / name).value_or("");
+        for (auto line : split(text, '\n')) {
+            if (!line.starts_with(kEndedMark)) continue;
+            line.remove_prefix(kEndedMark.size());
+            const auto time = whole_number<std::int64_t>(take_until(line, ' '));
+            if (const auto timeline = whole_number<std::uint32_t>(line); time && timeline)
+                ended[*time] = *timeline;
+        }
+    }
+    return ended;
+}
+
+// No server may be running that could read the time.
+std::int64_t microseconds_of(const std::string& time, const std::string& zone) {
+    std::optional<std::int64_t> value;
+    run_tool({"/bin/date", "--date=" + time, "+%s%6N"},
+             zone.empty() ? Words{} : Words{"TZ=" + zone},
+             [&](std::string_view line) { value = whole_number<std::int64_t>(line); });
+    if (!value) fail("write the time {} like 2026-05-01 14:30:00+02", time);
+    return *value;
+}
+
+// An admin who has restored too far back tries a later time, or takes the data that was kept.
+// `own_timeline` is that of such data. Returns 0 if no earlier restore is in the way.
+std::uint32_t ended_timeline_to_follow(const Instance& restored, const std::string& given_time,
+                                       std::uint32_t own_timeline) {
+    const auto ended = timelines_ended_by_restores(restored);
+    const auto settings = admin_settings(restored);
+    if (ended.empty() || value_of(settings, "recovery_target_timeline", "latest") != "latest")
+        return 0;
+    const auto time = given_time.empty() ? value_of(settings, "recovery_target_time") : given_time;
+    if (time.empty())
+        return std::ranges::count(ended | std::views::values, own_timeline) > 0 ? own_timeline : 0;
+    const auto next = ended.upper_bound(microseconds_of(time, value_of(settings, "timezone")));
+    return next == ended.end() ? 0 : next->second;
+}
+
+// The server would keep them as settings that differ from those of its replica.
+void remove_recovery_targets(const Instance& restored) {
+    const auto file = restored.data / "postgresql.auto.conf";
+    const auto text = read_text(file).value_or("");
+    std::string kept;
+    for (std::string_view rest = text; !rest.empty();)
+        if (const auto line = take_until(rest, '\n'); !line.starts_with("recovery_target"))
+            kept.append(line) += '\n';
+    write_text(file, kept);
+}
+
 // The options keep this server from clients, peers, subscriptions and the archive. Its WAL stays
 // marked as unarchived, and is archived once the data is in use.
-void run_recovery(const Instance& restored, const std::string& time) {
+void run_recovery(const Instance& restored, const std::string& time, std::uint32_t timeline) {
     const auto fetch = restore_command_of(restored);
     if (fetch.empty() && !time.empty())
         fail("a recovery up to a time needs the archive. Set restore_command in postgresql.conf");
@@ -103,6 +165,10 @@ void run_recovery(const Instance& restored, const std::string& time) {
                      {"log_min_messages", "warning"},
                      {"lc_messages", "C"}};
     if (fetch.empty()) options["recovery_target_timeline"] = "current";
+    if (timeline != 0) {
+        options["recovery_target_timeline"] = std::to_string(timeline);
+        fmt::print("Following timeline {}, which an earlier restore has ended.\n", timeline);
+    }
     if (!time.empty()) options["recovery_target_time"] = time;
     Words command{restored.program("postgres"), "-D", restored.data};
     for (const auto& [name, value] : options)
@@ -137,13 +203,16 @@ void recover_beside(const Instance& instance, Instance restored, const std::stri
         remove_file(restored.data / name);
     const auto wal = restored.data / "pg_wal";
     make_directory(wal);
+    const auto own_timeline =
+        is_present(restored.data / "backup_label") ? 0 : restored.history().back().number;
     // The new timeline needs a number that the archive and the replicas have not seen.
     if (instance.data_state() == Data::kGood &&
         instance.control().value().lineage == restored.control().value().lineage)
         for (const auto& name : names_in(instance.data / "pg_wal"))
             if (name.ends_with(".history")) copy_into(wal, instance.data / "pg_wal" / name);
     write_text(restored.data / "recovery.signal", "");
-    run_recovery(restored, time);
+    run_recovery(restored, time, ended_timeline_to_follow(restored, time, own_timeline));
+    remove_recovery_targets(restored);
     const auto history = history_file_name(restored.history().back().number);
     for (const Path flag : names_in(wal / "archive_status"))
         if (flag.extension() == ".ready" && !flag.string().starts_with(history.substr(0, 8)))
@@ -170,6 +239,15 @@ void move_wal_home(const Instance& instance, const Instance& restored) {
 }
 
 }  // namespace
+
+std::string forgotten_restore(const Instance& instance) {
+    const auto place = spare_directory(instance) / "restored";
+    if (!is_present(place) || age_of(place) < kRestoreIsForgotten) return "";
+    const runtime::UniqueFd lock(
+        ::open((instance.own / "restoring").c_str(), O_RDONLY | O_CLOEXEC));
+    if (lock && ::flock(lock.get(), LOCK_EX | LOCK_NB) != 0) return "";
+    return fmt::format("a restore was not completed. Run it again, or delete {}", place.string());
+}
 
 void drop_restored(const Instance& instance) {
     const auto restored = restored_beside(instance);
@@ -213,11 +291,19 @@ void use_restored(const Instance& instance) {
         fail("{} has no recovered backup", restored.data.string());
     const auto lineage = restored.control().value().lineage;
     const bool is_good = instance.data_state() == Data::kGood;
-    if (is_good && instance.control().value().lineage == lineage &&
-        restored.history().back().number <= newest_timeline(instance))
+    const auto ended =
+        is_good && instance.control().value().lineage == lineage ? newest_timeline(instance) : 0;
+    if (restored.history().back().number <= ended)
         fail("the database has been promoted during the restore. Run the command again");
     move_wal_home(instance, restored);
     stop_instance(instance, Stop::kClean);
+    if (ended != 0) {
+        const auto file =
+            restored.data / "pg_wal" / history_file_name(restored.history().back().number);
+        const auto now = std::chrono::system_clock::now().time_since_epoch();
+        write_text(file, fmt::format("{}{}{} {}\n", read_text(file).value_or(""), kEndedMark,
+                                     now / 1us, ended));
+    }
     clear_killed_swap(instance);
     rescue_unarchived(instance);
     if (!instance.data_entries().empty()) save_node_files(instance, true);

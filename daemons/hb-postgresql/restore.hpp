@@ -13,5 +13,7 @@ void recover_backup(const Instance& instance, const std::string& command, const 
 // Stops the server, keeps its data, and puts the recovered backup in its place.
 void use_restored(const Instance& instance);
 void drop_restored(const Instance& instance);
+// Names a recovered backup that was neither used nor dropped; empty if there is none.
+[[nodiscard]] std::string forgotten_restore(const Instance& instance);
 
 }  // namespace hb::postgresql

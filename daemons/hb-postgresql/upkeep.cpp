@@ -7,6 +7,7 @@
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/examination.hpp"
 #include "daemons/hb-postgresql/installation.hpp"
+#include "daemons/hb-postgresql/restore.hpp"
 
 namespace hb::postgresql {
 namespace {
@@ -67,8 +68,10 @@ std::string upkeep_lines(const Instance& instance, bool answers,
     bool has_chores = is_archiving_due(instance);
     if (auto trouble = archiving_trouble(instance); !trouble.empty())
         problems.push_back(std::move(trouble));
+    if (auto left = forgotten_restore(instance); !left.empty()) problems.push_back(std::move(left));
     std::string text;
     std::string unready;
+    std::string weakness;
     if (const auto running = server.find();
         running && running->phase == Phase::kOpen && server.note()) {
         const auto found = last_examination(instance);
@@ -76,9 +79,14 @@ std::string upkeep_lines(const Instance& instance, bool answers,
         unready = found.config.mistake.empty() ? found.unready : found.config.mistake;
         if (unready.empty() && replay) unready = replay_trouble(*replay, found);
         if (!found.problem.empty()) problems.push_back(found.problem);
+        weakness = found.weakness;
         text = status_line("server", server.identity()) + restart_lines(instance, found.config) +
-               status_line("weakness", found.weakness) + trait_lines(instance);
+               trait_lines(instance);
     }
+    if (weakness.empty() && has_unarchived(instance))
+        weakness = fmt::format("{} has WAL from its time as the primary that is not archived yet",
+                               instance.options.node);
+    text += status_line("weakness", weakness);
     if (replay) text += fmt::format("unapplied={}\n", replay->unapplied);
     return text + (unready.empty() ? "ready=yes\n" : status_line("unready", unready)) +
            (has_chores ? "chores=yes\n" : "");

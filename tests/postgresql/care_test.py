@@ -70,6 +70,36 @@ def mistakes_and_differences_in_the_configuration_are_named():
 
 
 @case
+def a_file_that_only_root_can_read_is_a_mistake_and_no_more():
+    pair("include_if_exists 'host.conf'\n")
+    for host in a, b:
+        host.sh(f'umask 077; echo "work_mem = 9MB" > {host.data}/host.conf')
+        has(host.shows(ready=None)['unready'], 'host.conf')
+    a.do('probe')
+    a.do('demote', 'clean')
+    b.do('stop')
+    b.shows(role='stopped')
+
+
+@case
+def a_certificate_must_fit_its_key():
+    def certify(key):
+        b.sh(f'cd {b.data}; openssl req -new -x509 -nodes -subj /CN=db -keyout {key} -out server.crt',
+             as_postgres=True)
+
+    pair()
+    append(b.file('postgresql.conf'), 'ssl = on\n')
+    certify('server.key')
+    b.do('test')
+    b.file('server.key').chmod(0o644)
+    has(b.refuses('test'), 'server.key', '0600')
+    b.file('server.key').chmod(0o600)
+    finds(b, 'ready', 'yes')
+    certify('other.key')
+    has(b.shows(ready=None)['no_restart'], 'server.crt', 'server.key')
+
+
+@case
 def commits_that_hang_behind_a_mistake_are_reported():
     pair()
     before = a.file('postgresql.conf').read_text()
@@ -203,6 +233,21 @@ def a_former_primary_archives_its_wal_whatever_happens_to_its_data():
 
 
 @case
+def the_new_primary_names_a_gap_in_the_archive():
+    pair(archive_settings())
+    (ARCHIVE / 'off').touch()
+    a.sql(*SWITCH * 2)
+    move(a, b, 't2')
+    assert a.status()['weakness']
+    (ARCHIVE / 'off').unlink()
+    b.sh(f'touch -d -1min {b.data}.ha-suite/archive-gaps/*')
+    finds(b, 'problem', 'archive-gaps')
+    archive_all(a)
+    until(lambda: not tended(b).get('problem') or b.sql(*SWITCH) and None, pause=0.5)
+    same(a.status().get('weakness'), None)
+
+
+@case
 def a_history_file_is_archived_only_with_its_mark():
     archive_settings()
     pair(f"archive_mode = always\narchive_command = 'cp %p {ARCHIVE}/$$-%f'\n")
@@ -277,7 +322,8 @@ def a_restore_reaches_its_target_and_both_nodes_keep_their_newer_data():
     archive_all(a)
     b.sql('insert into t values (2)')
     before_mistake = b.sql('select now()')
-    b.sql('delete from t')
+    b.sql('delete from t', 'insert into t values (5)')
+    after_mistake = b.sql('select now()')
     copy = f'cp -a {BACKUP}/. .'
     for command, time, part in [('false', '', 'failed'), ('true', '', 'data directory'), (copy, 'noon', 'noon'),
                                 (f'cp -a {BACKUP}/. {b.data}', '', b.data), (copy, '2200-01-01', 'target')]:
@@ -285,7 +331,7 @@ def a_restore_reaches_its_target_and_both_nodes_keep_their_newer_data():
     b.refuses('use-restored')
     b.do('restore', copy, before_mistake)
     b.sql('insert into t values (3)')
-    same(b.sql(ROWS), '3')
+    same(b.sql(ROWS), '3 5')
     b.do('use-restored')
     b.do('promote', 't3', 'none')
     same(b.sql(ROWS), '1 2')
@@ -302,6 +348,13 @@ def a_restore_reaches_its_target_and_both_nodes_keep_their_newer_data():
     b.do('use-restored')
     b.do('promote', 't4', 'none')
     same(b.sql(ROWS), '1 2 4')
+    # What the first restore has given up can be had again.
+    kept = f'cp -a {b.data}.ha-suite/kept-newer-1/. .'
+    for n, (command, time, rows) in enumerate([(copy, after_mistake, '5'), (kept, '', '3 5')], 5):
+        b.do('restore', command, time)
+        b.do('use-restored')
+        b.do('promote', f't{n}', 'none')
+        same(b.sql(ROWS), rows)
 
 
 @case

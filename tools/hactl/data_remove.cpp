@@ -79,6 +79,21 @@ control::Outcome<void> apply_removal(const DataOptions& options, const config::F
     return refusal(outcome->text);
 }
 
+// Nothing looks after the other copies afterwards, and a major upgrade deletes them.
+control::Outcome<void> await_other_copies(const DataOptions& options, const OwnDatabase& database) {
+    std::string weakness;
+    const auto has_none = [&](const ClusterStatus& now) {
+        weakness.clear();
+        for (const DataSummary& data : now.data)
+            for (const CopySummary& copy : data.copies)
+                if (data.group == database.spec.group && copy.node != now.self && copy.report)
+                    weakness += copy.report->weakness;
+        return weakness.empty();
+    };
+    if (await_status(options.run_dir, 60s, has_none) || weakness.empty()) return {};
+    return refusal(weakness + ". Try again later, or see 'hactl status'");
+}
+
 // D27: the replica will lack all later writes, and must not pass for in sync if the database is
 // added again.
 control::Outcome<void> go_on_alone(const DataOptions& options, const OwnDatabase& database) {
@@ -151,6 +166,7 @@ control::Outcome<void> remove_database(const DataOptions& options) {
     const auto asked = ask_suite(
         options.run_dir, request_about(database->spec.group, ipc::RequestKind::kDataPart, false));
     if (!asked) return std::unexpected(asked.error());
+    if (auto done = await_other_copies(options, *database); !done) return done;
     const auto files = files_without(*database, options.config_dir);
     if (!files) return std::unexpected(files.error());
     if (auto tried = apply_removal(options, *files, true); !tried) return tried;

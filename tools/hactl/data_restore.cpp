@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 
 #include "tools/hactl/ask_driver.hpp"
 #include "tools/hactl/commands.hpp"
@@ -70,6 +71,10 @@ control::Outcome<void> serve_restored(const DataOptions& options, const OwnDatab
     if (!maintenance(ipc::RequestKind::kMaintenanceOff) && placed)
         return std::unexpected(control::Trouble{
             ExitCode::kNotYet, "the restored data will be served when the maintenance has ended"});
+    // The starts that have failed with the old data must not delay this one.
+    if (placed)
+        std::ignore = ask_suite(
+            options.run_dir, request_about(database.spec.group, ipc::RequestKind::kCleanup, true));
     return placed;
 }
 
@@ -89,7 +94,13 @@ control::Outcome<void> restore_database(const DataOptions& options) {
         std::ignore = run_driver({"drop-restored"}, database->spec);
         return agreed;
     }
+    // An interruption in these few seconds would leave the database stopped.
+    const auto interruptions = {SIGINT, SIGHUP, SIGTERM};
+    for (const int signal : interruptions)
+        std::ignore = std::signal(signal, SIG_IGN);
     if (auto served = serve_restored(options, *database); !served) return served;
+    for (const int signal : interruptions)
+        std::ignore = std::signal(signal, SIG_DFL);
     const auto serves = [&](const ClusterStatus& now) {
         const auto data = std::ranges::find(now.data, database->spec.name, &DataSummary::name);
         const auto group = std::ranges::find(now.groups, database->spec.group, &GroupSummary::name);

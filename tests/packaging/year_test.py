@@ -92,7 +92,7 @@ class Year(CleanHosts):
         self.third.power_off()
         super().close()
 
-    def wait(self, holds, why, seconds=180):
+    def wait(self, holds, why, seconds=90):
         return self.poll(lambda: holds() or None, seconds, why)
 
     def acknowledged(self):
@@ -118,7 +118,7 @@ class Year(CleanHosts):
 
     def wait_well(self):
         for node in self.nodes.values():
-            node.run('hactl', 'status', '--check', '--wait', '--timeout', '180')
+            node.run('hactl', 'status', '--check', '--wait', '--timeout', '90')
         self.wait_writes()
 
 
@@ -157,6 +157,10 @@ def a_setting_is_changed(year):
     shell(replica, f'sed -i s/work_men/work_mem/ {ETC}/conf.d/tuning.conf; systemctl reload postgresql')
     year.wait(lambda: 'work_men' not in replica.run('hactl', 'status', '--json'), 'the repair is noticed')
     check(sql(replica, 'show work_mem') == '8MB', 'systemctl has reloaded nothing')
+    shell(replica, f'umask 077; echo "work_mem = 9MB" >{ETC}/conf.d/host.conf')
+    year.wait(lambda: 'data-not-ready' in primary.run('hactl', 'status', '--json'), 'a file of root is noticed')
+    shell(replica, f'chmod 644 {ETC}/conf.d/host.conf')
+    year.wait(lambda: 'data-not-ready' not in primary.run('hactl', 'status', '--json'), 'its repair is noticed')
     for node in primary, replica:
         node.write('/etc/pgbackrest.conf', BACKREST)
     shell(primary, 'install -d -o postgres /srv/test/repository; '
@@ -226,10 +230,11 @@ def the_major_version_is_upgraded_on_the_node_that_is_not_preferred(year):
     if primary.call('test', '-d', f'/etc/postgresql/{NEW}/main')[0] == 0:
         shell(primary, manual('Major upgrades', 'pg_dropcluster --stop'))
     shell(primary, manual('Major upgrades', 'pg_upgradecluster'))
-    shell(replica, manual('Major upgrades', f'pg_dropcluster {OLD}'))
+    shell(replica, manual('Major upgrades', '[ -d'))
     shell(primary, manual('Major upgrades', 'sed -i'))
     year.wait_well()
     check(sql(replica, 'show server_version_num').startswith(str(NEW)), 'the replica has the old version')
+    check(sql(replica, 'show wal_level') == 'logical', 'the settings are lost')
     check(year.primary() is primary, 'the upgraded node is not the primary')
 
 

@@ -46,15 +46,17 @@ Words files_in_place(const Path& place) {
 }
 
 // A crash or a base backup can leave a full segment without its flag, and PostgreSQL then archives
-// it at a later checkpoint.
-Words waiting_for_archiver(const Instance& instance) {
+// it at a later checkpoint. On a replica that includes the last segment, which is not streamed
+// again if it ends with a switch.
+Words waiting_for_archiver(const Instance& instance, bool is_replica) {
     const auto wal = instance.data / "pg_wal";
     const auto local = read_local_wal(instance);
     const auto last = wal_file_name(0, local.end, read_wal_tail(instance, local).segment_bytes);
     auto names = names_in(wal);
     std::erase_if(names, [&](const std::string& name) {
         if (is_present(status_file(wal, name, "ready"))) return false;
-        return name.size() != last.size() || name.substr(8) >= last.substr(8) ||
+        return name.size() != last.size() || name.substr(8) > last.substr(8) ||
+               (name.substr(8) == last.substr(8) && !is_replica) ||
                is_present(status_file(wal, name, "done"));
     });
     return names;
@@ -159,12 +161,13 @@ void set_unarchived_aside(const Instance& instance) {
     // Such a database is either about to be promoted, or has nothing to do with the archive.
     if (is_before_suite(instance.history())) return;
     const auto wal = instance.data / "pg_wal";
-    const auto names = waiting_for_archiver(instance);
+    const bool is_replica = control->state == ClusterState::kInArchiveRecovery ||
+                            control->state == ClusterState::kShutDownInRecovery ||
+                            is_present(instance.data / "backup_label");
+    const auto names = waiting_for_archiver(instance, is_replica);
     if (names.empty()) return;
     // What a replica has, also from a rejoin, is the primary's to archive.
-    if (control->state != ClusterState::kInArchiveRecovery &&
-        control->state != ClusterState::kShutDownInRecovery &&
-        !is_present(instance.data / "backup_label")) {
+    if (!is_replica) {
         make_directory(linked_place(instance));
         for (const auto& name : names)
             if (::link((wal / name).c_str(), (linked_place(instance) / name).c_str()) != 0 &&

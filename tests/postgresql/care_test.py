@@ -233,6 +233,23 @@ def a_former_primary_archives_its_wal_whatever_happens_to_its_data():
 
 
 @case
+def the_wal_of_a_fresh_copy_is_left_to_the_archiver_of_the_primary():
+    give_database(a, archive_settings())
+    a.do('promote', 't1', 'none')
+    # It is a matter of timing whether pg_basebackup marks its last segment as archived.
+    with_own_programs(b)
+    wrapper = b.path(f'{b.options["bindir"]}/pg_basebackup')
+    wrapper.unlink()
+    wrapper.write_text(f'#!/bin/sh\n{b.bin}/pg_basebackup "$@" && cd "$2/pg_wal" && rm -f archive_status/* && '
+                       f'ls 0??????????????????????? >{BACKUP}/copied\n')
+    wrapper.chmod(0o755)
+    b.do('rejoin', a.address)
+    b.do('follow')
+    copied = (BACKUP / 'copied').read_text().split()
+    same([name for name in copied if not b.file(f'pg_wal/archive_status/{name}.done').exists()], [])
+
+
+@case
 def the_new_primary_names_a_gap_in_the_archive():
     pair(archive_settings())
     (ARCHIVE / 'off').touch()

@@ -323,7 +323,9 @@ TEST_F(Postgresql, another_major_version_on_the_peer_is_named) {
 TEST_F(Postgresql, a_replica_whose_wal_is_gone_is_rebuilt) {
     run(Arbiter::kWitness);
     stop_suite(2);
-    // This is more than wal_keep_size, as after weeks.
+    db().sql(1, "ALTER SYSTEM SET max_slot_wal_keep_size = '1MB'");
+    db().sql(1, "SELECT pg_reload_conf()");
+    // This is more than wal_keep_size and the slot keep, as after weeks.
     db().sql(1, "SELECT pg_logical_emit_message(true, '', repeat('x', 24000000))");
     db().sql(1, "CHECKPOINT");
     cluster().start(2);

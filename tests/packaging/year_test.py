@@ -199,7 +199,12 @@ def a_backup_outlasts_a_move_and_a_power_cut(year):
     year.wait_writes()
     year.boot(second.name)
     year.wait_well()
-    year.nodes[first.name].run('hactl', 'move', 'db', second.name)
+    shell(first, 'chmod 0 /srv/test/repository')
+    sql(first, 'insert into orders select min(n) - 1 from orders; select pg_switch_wal()')
+    first.run('hactl', 'move', 'db', second.name)
+    year.wait(lambda: 'unarchived' in second.run('hactl', 'status', '--json'), 'the backlog is reported')
+    check(second.call('hactl', 'data', 'remove', 'db', '--yes')[0] == 3, 'unarchived WAL is left behind')
+    shell(first, 'chmod 755 /srv/test/repository')
     year.wait_well()
 
 
@@ -218,6 +223,12 @@ def the_database_is_restored_to_a_time_after_both(year):
     for node in year.nodes.values():
         shell(node, f'ls -d /var/lib/postgresql/{OLD}/main.ha-suite/kept-newer-1/base')
     year.judge(year.replica())
+    # The same once more, but the admin presses Ctrl-C while the database is stopped.
+    primary.write('/root/restore', f'echo $$ >/run/restore.pid; exec env --default-signal {command} --yes')
+    shell(primary, 'sh /root/restore | while read -r line; do case $line in *"is in maintenance") '
+                   'kill -INT $(cat /run/restore.pid); rm /run/restore.pid;; esac; done; test ! -e /run/restore.pid')
+    year.given_up = set(year.acknowledged()) - wanted
+    year.wait_well()
 
 
 def the_major_version_is_upgraded_on_the_node_that_is_not_preferred(year):

@@ -10,6 +10,7 @@
 #include <ranges>
 
 #include "common/base/text.hpp"
+#include "common/runtime/system_clock.hpp"
 #include "daemons/hb-postgresql/archive.hpp"
 #include "daemons/hb-postgresql/configuration.hpp"
 #include "daemons/hb-postgresql/credentials.hpp"
@@ -300,9 +301,9 @@ void use_restored(const Instance& instance) {
     if (ended != 0) {
         const auto file =
             restored.data / "pg_wal" / history_file_name(restored.history().back().number);
-        const auto now = std::chrono::system_clock::now().time_since_epoch();
-        write_text(file, fmt::format("{}{}{} {}\n", read_text(file).value_or(""), kEndedMark,
-                                     now / 1us, ended));
+        const auto now = runtime::wall_time();
+        write_text(file, fmt::format("{}{}{}{:06} {}\n", read_text(file).value_or(""), kEndedMark,
+                                     now.seconds, now.nanoseconds / 1000, ended));
     }
     clear_killed_swap(instance);
     rescue_unarchived(instance);

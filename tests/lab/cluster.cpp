@@ -69,7 +69,8 @@ ClusterConfig ClusterConfig::from_directory(const std::string& directory) {
     if (std::ifstream(directory + "/authkeys"))
         config.authkeys = read_whole(directory + "/authkeys");
     else  // a new database starts only with a strong key
-        config.authkeys = "auth 1\n1 hmac-sha256 d07e5b3a91c4f8260be7a35d1c9f48e2b6a0735fc81d94e6\n";
+        config.authkeys =
+            "auth 1\n1 hmac-sha256 d07e5b3a91c4f8260be7a35d1c9f48e2b6a0735fc81d94e6\n";
     config.nodes = 0;
     for (const auto& words : lines_of_words(*config.ha_cf_text))
         if (words[0] == "node") config.nodes += static_cast<unsigned>(words.size() - 1);

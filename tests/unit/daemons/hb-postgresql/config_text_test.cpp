@@ -56,7 +56,7 @@ TEST(PostgresqlConfig, OverridesOfAlterSystemBecomeComments) {
 TEST(PostgresqlConfig, OnlyAPrimaryAdmitsPeers) {
     const std::string admin = "# remark\nhost all all ::1/128 md5\nlocal all postgres trust\n";
     const auto primary = with_access_lines(admin, "postgres", "ha_suite_1", {});
-    EXPECT_TRUE(primary.contains("host replication ha_suite_1 all scram-sha-256"));
+    EXPECT_TRUE(primary.contains("host postgres,replication ha_suite_1 all scram-sha-256"));
     EXPECT_EQ(with_access_lines(primary, "postgres", "", {}),
               "host all,replication +ha_suite all reject # managed by ha-suite\n" + admin);
 }

@@ -1,4 +1,4 @@
-"""Two virtual machines with Debian's kernel and its DRBD 8.4: what drbd_vm.py and drbd_bench.py share.
+"""Two virtual machines with Debian's kernel and its DRBD 8.4: what the tests with DRBD share.
 
 Each host has three cards: for clients and heartbeats, for the replication, and for the way to the witness
 and the fence device. Its service appends records to a replicated file and acknowledges each after fsync.
@@ -149,6 +149,12 @@ def put_heartbeat(package, root):
     machine.put(root, HERE / 'drbd_heartbeat.sh', '/usr/sbin/old-heartbeat').chmod(0o755)
 
 
+def unpack_kernel(kernel, scratch):
+    """An emulated machine would take long to do it."""
+    packed = next((kernel / 'boot').glob('vmlinuz-*')).read_bytes()
+    (scratch / 'vmlinux').write_bytes(lzma.LZMADecompressor().decompress(packed[packed.index(b'\xfd7zXZ\0'):]))
+
+
 class Image:
     """What all hosts have in common: the files, and the saved machine."""
 
@@ -158,9 +164,7 @@ class Image:
         # The programs for this machine are copied too, so that a build during the run changes nothing.
         self.hactl = machine.put(scratch, build / 'tools/hactl/hactl', 'hactl')
         self.witness = machine.put(scratch, build / 'daemons/hb-witness/hb-witness', 'hb-witness')
-        # An emulated machine would take long to unpack the kernel.
-        packed = next((kernel / 'boot').glob('vmlinuz-*')).read_bytes()
-        (scratch / 'vmlinux').write_bytes(lzma.LZMADecompressor().decompress(packed[packed.index(b'\xfd7zXZ\0'):]))
+        unpack_kernel(kernel, scratch)
         root = scratch / 'root'
         for directory in ('usr/bin usr/sbin usr/lib usr/lib64 dev proc sys run tmp srv/files var/lib/ha-suite '
                           'var/lib/drbd var/lock var/log').split():
@@ -195,12 +199,13 @@ class Host:
         self.orders, self.records, self.monitor = ours
         scratch = pair.image.scratch
         # Without rdrand and vmgenid all hosts would draw the random numbers of the saved machine.
-        line = ['qemu-system-x86_64', '-accel', os.environ.get('VM_ACCELERATOR', 'tcg'), '-m', '256', '-nographic',
-                '-no-reboot', '-nodefaults', '-cpu', 'qemu64,+rdrand', '-device', 'vmgenid', '-serial', 'stdio',
-                '-kernel', scratch / 'vmlinux', '-initrd', scratch / 'initramfs', '-append', KERNEL_OPTIONS, *more]
+        line = ['qemu-system-x86_64', '-accel', os.environ.get('VM_ACCELERATOR', 'tcg'), '-m', pair.MEMORY,
+                '-nographic', '-no-reboot', '-nodefaults', '-cpu', 'qemu64,+rdrand', '-device', 'vmgenid',
+                '-serial', 'stdio', '-kernel', scratch / 'vmlinux', '-initrd', scratch / 'initramfs',
+                '-append', pair.kernel_options(name), *more]
         for number, (end, use) in enumerate(zip(theirs, ('-serial', '-serial', '-monitor'))):
             line += ['-chardev', f'socket,id=end{number},fd={end.fileno()}', use, f'chardev:end{number}']
-        for disk in ('data', 'more', 'state', 'files'):
+        for disk in pair.DISKS:
             # Only the guest loses power, so this machine need not flush its own cache.
             line += ['-drive', f'id={disk},file={pair.directory}/{name}.{disk},if=none,format=raw,cache=unsafe',
                      '-device', f'virtio-blk-pci,drive={disk}']
@@ -268,6 +273,9 @@ def listen(stream, take):
 class Pair:
     """Two hosts with their disks and cables. `story` has all consoles and all that the test did, in order."""
 
+    MEMORY = '256'
+    DISKS = ('data', 'more', 'state', 'files')
+
     def __init__(self, image, files, witness=False, empty=False):
         self.image, self.began = image, time.monotonic()
         self.story, self.acknowledged, self.hosts, self.witness = [], [], {}, None
@@ -293,6 +301,9 @@ class Pair:
             self.witness.kill()
             self.witness.wait()
         shutil.rmtree(self.directory)
+
+    def kernel_options(self, _name):
+        return KERNEL_OPTIONS
 
     def note(self, who, text):
         self.story.append(f'{time.monotonic() - self.began:6.1f} {who}: {text}')

@@ -8,6 +8,8 @@
 #include <array>
 #include <stdexcept>
 
+#include "common/wire/internet_checksum.hpp"
+
 namespace hb::comm {
 namespace {
 
@@ -77,7 +79,7 @@ std::vector<std::uint8_t> PingSecret::request(const IpAddress& address,
     put(named.subspan(8), asked.sequence);
     std::ranges::copy(tag_of(key_.get(), address, named), all.subspan(kHeader + kNamed).begin());
     // Of ICMPv6 the kernel makes the checksum: it covers the addresses, too.
-    if (address.is_v4()) put(all.subspan(2), internet_checksum(message));
+    if (address.is_v4()) put(all.subspan(2), wire::internet_checksum(message));
     return message;
 }
 
@@ -102,15 +104,6 @@ std::span<const std::uint8_t> behind_ip_header(std::span<const std::uint8_t> pac
     const std::size_t header = static_cast<std::size_t>(packet[0] & 0x0f) * 4;
     if (header < 20 || header > packet.size()) return {};
     return packet.subspan(header);
-}
-
-std::uint16_t internet_checksum(std::span<const std::uint8_t> bytes) {
-    std::uint32_t sum = 0;
-    for (std::size_t i = 0; i < bytes.size(); ++i)
-        sum += i % 2 == 0 ? static_cast<std::uint32_t>(bytes[i]) << 8 : bytes[i];
-    while (sum >> 16 != 0)
-        sum = (sum & 0xffff) + (sum >> 16);
-    return static_cast<std::uint16_t>(~sum & 0xffff);
 }
 
 }  // namespace hb::comm

@@ -53,7 +53,5 @@ class PingSecret {
 
 // What follows the IPv4 header that a raw socket delivers; empty: no whole packet.
 [[nodiscard]] std::span<const std::uint8_t> behind_ip_header(std::span<const std::uint8_t> packet);
-// The Internet checksum (RFC 1071).
-[[nodiscard]] std::uint16_t internet_checksum(std::span<const std::uint8_t> bytes);
 
 }  // namespace hb::comm

@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "common/wire/internet_checksum.hpp"
+
 namespace hb::comm {
 namespace {
 
@@ -28,9 +30,9 @@ TEST(PingPacket, IsOpenedByWhoSentIt) {
 
 TEST(PingPacket, HasAChecksumOverIpv4) {
     const PingSecret secret;
-    EXPECT_EQ(internet_checksum(secret.request(kRouter, {1, 2})), 0);
+    EXPECT_EQ(wire::internet_checksum(secret.request(kRouter, {1, 2})), 0);
     const std::vector<std::uint8_t> rfc1071 = {0x00, 0x01, 0xf2, 0x03, 0xf4, 0xf5, 0xf6, 0xf7};
-    EXPECT_EQ(internet_checksum(rfc1071), static_cast<std::uint16_t>(~0xddf2 & 0xffff));
+    EXPECT_EQ(wire::internet_checksum(rfc1071), static_cast<std::uint16_t>(~0xddf2 & 0xffff));
 }
 
 TEST(PingPacket, OfAnotherHostAnotherLifeOrWithAChangedByteIsNone) {

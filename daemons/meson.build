@@ -37,14 +37,14 @@ core_sources += files(
   'hb-resource/data/chores.cpp', 'hb-resource/data/restarts.cpp',
   'hb-resource/ownership/replicas.cpp', 'hb-resource/ownership/route_serials.cpp',
   'hb-resource/groups/call_pacer.cpp', 'hb-resource/groups/copy_watch.cpp',
-  'hb-resource/groups/group_agents.cpp',
+  'hb-resource/groups/group_agents.cpp', 'hb-resource/groups/provider_watch.cpp',
   'hb-resource/groups/group_monitor.cpp', 'hb-resource/groups/group_runner.cpp', 'hb-resource/groups/group_runner_reload.cpp',
   'hb-resource/groups/known_groups.cpp', 'hb-resource/groups/mount_changes.cpp',
   'hb-resource/groups/ocf_rules.cpp', 'hb-resource/groups/script_rules.cpp',
   'hb-resource/groups/unit_rules.cpp',
   'hb-resource/ownership/address_claims.cpp', 'hb-resource/ownership/address_questions.cpp',
   'hb-resource/ownership/client_routes.cpp', 'hb-resource/ownership/service_ports.cpp',
-  'hb-resource/ownership/sickness.cpp',
+  'hb-resource/ownership/sickness.cpp', 'hb-resource/ownership/holders.cpp',
   'hb-resource/ownership/admin_wishes.cpp', 'hb-resource/ownership/connectivity.cpp',
   'hb-resource/ownership/contact.cpp', 'hb-resource/ownership/failed_starts.cpp',
   'hb-resource/ownership/fencing.cpp', 'hb-resource/ownership/gate.cpp',
@@ -145,6 +145,9 @@ daemon_sources += files(
   'hb-resource/routed/bgp_watch.cpp', 'hb-resource/routed/kernel_routes.cpp',
   'hb-resource/host/disk_trial.cpp', 'hb-resource/host/host_tests.cpp', 'hb-resource/host/processes.cpp',
   'hb-resource/host/tcp_ports.cpp', 'hb-selftest/main.cpp',
+  'hb-connections/host_connections.cpp', 'hb-connections/main.cpp', 'hb-connections/wake_packets.cpp',
+  'hb-resource/addresses/connections_link.cpp',
+  'hb-resource/agents/command.cpp', 'hb-resource/agents/engine.cpp', 'hb-resource/kinds/container.cpp', 'hb-resource/kinds/send_arp.cpp',
 )
 foreach file : hb_agent_files
   daemon_sources += files('hb-resource/agents/@0@.cpp'.format(file))
@@ -182,6 +185,12 @@ group_files_lib = static_library('hb_group_files',
   'hb-master/group_files/tree_rules.cpp', dependencies: [core_dep, fuzzed_dep])
 group_files_dep = declare_dependency(link_with: group_files_lib, dependencies: core_dep)
 
+# The list of connections. It reads what peers send, and is fuzzed.
+connections_lib = static_library('hb_connections',
+  'hb-connections/connections_core.cpp', 'hb-connections/own_list.cpp', 'hb-connections/page.cpp',
+  'hb-connections/wake_schedule.cpp', dependencies: [common_dep, fuzzed_dep])
+connections_dep = declare_dependency(link_with: connections_lib, dependencies: common_dep)
+
 process_deps = [
   core_dep, dependency('libevent_core'), dependency('libsystemd'), dependency('libcap-ng'),
   dependency('libseccomp'),
@@ -190,7 +199,7 @@ process_lib = static_library('hb_process', process_sources, dependencies: proces
 process_dep = declare_dependency(link_with: process_lib, dependencies: process_deps)
 
 daemon_deps = [
-  process_dep, group_files_dep, dependency('libevent_extra'), dependency('libnl-3.0').as_system(),
+  process_dep, group_files_dep, connections_dep, dependency('libevent_extra'), dependency('libnl-3.0').as_system(),
   dependency('libnl-route-3.0').as_system(), dependency('mount'), dependency('blkid'),
 ]
 daemon_lib = static_library('hb_daemon', daemon_sources, cpp_pch: pch, include_directories: root_inc,

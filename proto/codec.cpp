@@ -13,6 +13,7 @@
 #include "common/base/file_tree.hpp"
 #include "common/base/ipc/comm_membership.hpp"
 #include "common/base/ipc/comm_resource.hpp"
+#include "common/base/ipc/connections.hpp"
 #include "common/base/ipc/control.hpp"
 #include "common/base/ipc/fence_resource.hpp"
 #include "common/base/ipc/health_checker.hpp"
@@ -22,6 +23,7 @@
 #include "common/base/ipc/master.hpp"
 #include "common/base/ipc/membership_ipfail.hpp"
 #include "common/base/ipc/membership_resource.hpp"
+#include "connections.pb.h"
 #include "control.pb.h"
 #include "fence_resource.pb.h"
 #include "group_files.pb.h"
@@ -149,6 +151,8 @@ HB_CODEC(ipc::CommToMembership, pb::CommToMembership, limits::kChannelBytes)
 HB_CODEC(ipc::MembershipToComm, pb::MembershipToComm, limits::kChannelBytes)
 HB_CODEC(ipc::CommToResource, pb::CommToResource, limits::kChannelBytes)
 HB_CODEC(ipc::ResourceToComm, pb::ResourceToComm, limits::kChannelBytes)
+HB_CODEC(ipc::ResourceToConnections, pb::ResourceToConnections, limits::kChannelBytes)
+HB_CODEC(ipc::ConnectionsToResource, pb::ConnectionsToResource, limits::kChannelBytes)
 HB_CODEC(ipc::MembershipToResource, pb::MembershipToResource, limits::kChannelBytes)
 HB_CODEC(ipc::ResourceToMembership, pb::ResourceToMembership, limits::kChannelBytes)
 HB_CODEC(ipc::MembershipToIpfail, pb::MembershipToIpfail, limits::kChannelBytes)

@@ -7,6 +7,7 @@ foreach name : [
   'admin',
   'comm_membership',
   'comm_resource',
+  'connections',
   'control',
   'fence_resource',
   'group_files',

@@ -82,7 +82,12 @@ enum class TroubleKind : std::uint8_t {
     kNeedsPowerOff,  // the same, and only switching the host off helps (H5)
     kPortClosed,     // H7
     kPortBlocked,
+    kProviderFails,  // its API; as far as is known, the address still points here (P1)
+    kNotRouted,      // the provider's address does not point here
 };
-HB_VALUES(TroubleKind, kUnknown, kPortBlocked)
+HB_VALUES(TroubleKind, kUnknown, kNotRouted)
+[[nodiscard]] inline bool is_of_provider(TroubleKind kind) {
+    return kind == TroubleKind::kProviderFails || kind == TroubleKind::kNotRouted;
+}
 
 }  // namespace hb

@@ -149,8 +149,9 @@ struct FrameBody {
     std::vector<TopicUpdate> topics;
     std::optional<TopicSlice> slice = {};
     std::optional<Parcel> parcel = {};
+    std::string page = {};  // of the list of connections, in a frame of its own
     HB_FIELDS(FrameBody, HB_F(head), HB_F(topics, Most{kTopics}, Later{}), HB_F(slice, Later{}),
-              HB_F(parcel))
+              HB_F(parcel), HB_F(page, Bytes{limits::kPageBytes}))
 };
 
 // The authenticated header. Frames of one sender are ordered by (generation, session, sequence).

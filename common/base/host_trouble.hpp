@@ -30,6 +30,7 @@ struct HostTrouble {
         kStateNotSaved,
         kFilesRefused,  // by a reload, although the suite would start with them
         kEditNotApplied,
+        kNoWaking,  // hb-connections does not work
     };
 
     Kind kind = Kind::kUnknown;
@@ -37,6 +38,6 @@ struct HostTrouble {
     std::string detail;  // for people; may be empty
     HB_FIELDS(HostTrouble, HB_F(kind, OrUnknown{}), HB_F(about), HB_F(detail))
 };
-HB_VALUES(HostTrouble::Kind, kUnknown, kEditNotApplied)
+HB_VALUES(HostTrouble::Kind, kUnknown, kNoWaking)
 
 }  // namespace hb

@@ -61,6 +61,11 @@ inline constexpr std::size_t kTreeGroups = 32;      // each has an inotify insta
 inline constexpr std::size_t kLetterBytes = 2 * kTreeBytes;  // all files of a group, with names
 inline constexpr std::size_t kParcelBytes = 16 * 1024;  // a heartbeat may have to queue behind it
 
+inline constexpr std::size_t kConnections = 100'000;  // in the list of one node
+inline constexpr std::size_t kPageBytes = 8 * 1024;   // of that list; most pages have 1,000
+inline constexpr std::size_t kPagesAtOnce = 16;       // a heartbeat may have to queue behind them
+inline constexpr std::size_t kPageKeyBytes = 32;
+
 inline constexpr std::size_t kDataSets = 32;       // the records of all are written as one file
 inline constexpr std::size_t kDataHosts = 4;       // the links that a replica tries
 inline constexpr std::size_t kDataSources = 16;    // the addresses from which one node may log in

@@ -103,6 +103,7 @@ Settings essence(Settings s) {
     forget(s.apiauth);
     forget(s.monitoring.overrides);
     forget(s.call_times);
+    forget(s.provider_addresses);
     forget(s.fencing.devices);
     forget(s.groups);
     for (Group& group : s.groups)

@@ -13,6 +13,7 @@
 #include "common/config/address_spec.hpp"
 #include "common/config/agents/ip_srcaddr.hpp"
 #include "common/config/built_in.hpp"
+#include "common/config/compose_files.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/suggest.hpp"
@@ -69,8 +70,9 @@ std::optional<Thing> disk_of(const Resource& resource) {
 // Nothing: several groups may have it, or what they share is looked at elsewhere.
 std::optional<Thing> thing_of(const Resource& resource) {
     if (resource.type == "Filesystem") return disk_of(resource);
+    const bool is_container = resource.type == kContainerType || resource.type == kComposeType;
     if (is_address_type(resource.type) || is_replicated(resource) ||
-        find_built_in(resource.type) != nullptr)
+        (find_built_in(resource.type) != nullptr && !is_container))
         return std::nullopt;
     // A unit and its script of /etc/init.d are one service.
     std::string_view name = resource.word;

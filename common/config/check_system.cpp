@@ -20,6 +20,7 @@
 #include "common/config/built_in.hpp"
 #include "common/config/check_messages.hpp"
 #include "common/config/command_words.hpp"
+#include "common/config/compose_files.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/config/drbd_words.hpp"
 #include "common/config/fence_types.hpp"
@@ -236,6 +237,8 @@ void check_agents(const Settings& settings, const AgentDirectories& directories,
                 continue;
             }
             if (!found->warning.empty()) diagnostics.warning(resource.position, found->warning);
+            const std::string wraps = wrapping_unit_warning(*found, directories);
+            if (!wraps.empty()) diagnostics.warning(resource.position, wraps);
             if (found->kind == AgentKind::kScript)
                 for (const std::string& warning : script_warnings(*found, directories))
                     diagnostics.warning(resource.position, warning);
@@ -252,7 +255,7 @@ void check_agents(const Settings& settings, const AgentDirectories& directories,
                                 found->path, kInstallResourceAgents));
             if (found->kind == AgentKind::kBuiltIn)
                 check_own_address(resource, directories, diagnostics);
-            check_host(resource, diagnostics);
+            if (!has_text && found->kind != AgentKind::kUnit) check_host(resource, diagnostics);
         }
 }
 

@@ -532,6 +532,15 @@ constexpr auto kInEffect = std::to_array<Directive>({
              "agent gets SIGTERM and then SIGKILL, and the action is treated as failed. If you "
              "list resources, the timeout applies only to those resources. This directive is new "
              "in ha-suite."},
+    {.name = "provider_address",
+     .syntax = "RESOURCE...",
+     .form = lines(&HaCfParser::take_provider_address, print_provider_address),
+     .repeat = kOften,
+     .fallback = "none",
+     .on_reload = takes_effect(),
+     .help = "The scripts or OCF agents in haresources that move an address through a provider's "
+             "API. If one of them fails, ha-suite tries again and reports it, but stops no service "
+             "(docs/providers.md). This directive is new in ha-suite."},
     {.name = "sick_timeout",
      .syntax = "TIME",
      .form = value<&Settings::sick_timeout>(),
@@ -547,6 +556,14 @@ constexpr auto kInEffect = std::to_array<Directive>({
      .help = "Whether the suite learns the TCP ports of each group, and reports a port that is "
              "closed or blocked later. No group moves for this reason. This directive is new in "
              "ha-suite."},
+    {.name = "wake_clients",
+     .syntax = "on|off",
+     .form = value<&Settings::wake_clients>(),
+     .on_reload = takes_effect(),
+     .help =
+         "Whether the nodes share the list of TCP connections to the groups' addresses, so that "
+         "a new owner can tell waiting clients at once that their connection is gone. This "
+         "directive is new in ha-suite."},
     {.name = "failback_delay",
      .syntax = "TIME",
      .form = value<&Settings::failback_delay>(),

@@ -354,7 +354,8 @@ std::optional<UnitFile> find_unit(const std::string& type, const AgentDirectorie
     const auto found = std::ranges::find_if(
         in.units, [&](const std::string& directory) { return exists(directory + "/" + file); });
     if (found == in.units.end()) return std::nullopt;
-    UnitFile unit{.name = name, .is_masked = is_masked(*found + "/" + file)};
+    const std::string path = *found + "/" + file;
+    UnitFile unit{.name = name, .is_masked = is_masked(path), .path = path};
     for (const char* target : {"multi-user.target", "graphical.target", "default.target"})
         if (exists(fmt::format("{}/{}.wants/{}", in.units.front(), target, name)))
             unit.is_enabled = true;

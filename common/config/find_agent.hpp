@@ -77,6 +77,7 @@ struct UnitFile {
     std::string name;  // "nginx.service"
     bool is_masked = false;
     bool is_enabled = false;
+    std::string path = {};
 };
 // Of a name with or without its ending; none: there is no such unit.
 [[nodiscard]] std::optional<UnitFile> find_unit(const std::string& name,

@@ -74,6 +74,16 @@ void print_monitor(const Settings& s, CanonicalText& text) {
                  o.position);
 }
 
+void HaCfParser::take_provider_address(const Statement& s) {
+    for (const Word& word : split_words(s.rest, kBlanks))
+        out_.settings.provider_addresses.push_back({std::string(word.text), word.at});
+}
+
+void print_provider_address(const Settings& s, CanonicalText& text) {
+    for (const NamedResource& named : s.provider_addresses)
+        text.add("provider_address", named.resource, named.position);
+}
+
 // agent_timeout start|stop|status TIME [RESOURCE...]
 void HaCfParser::take_agent_timeout(const Statement& s) {
     const std::vector<Word> words = split_words(s.rest, kBlanks);

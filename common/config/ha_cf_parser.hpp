@@ -74,6 +74,7 @@ class HaCfParser {
     void take_apiauth(const Statement& s);
     void take_env(const Statement& s);
     void take_monitor(const Statement& s);
+    void take_provider_address(const Statement& s);
     void take_agent_timeout(const Statement& s);
     void take_restarts(const Statement& s);
     void take_failback_window(const Statement& s);
@@ -167,6 +168,7 @@ void print_status_pages(const Settings& s, CanonicalText& text);
 void print_apiauth(const Settings& s, CanonicalText& text);
 void print_env(const Settings& s, CanonicalText& text);
 void print_monitor(const Settings& s, CanonicalText& text);
+void print_provider_address(const Settings& s, CanonicalText& text);
 void print_agent_timeout(const Settings& s, CanonicalText& text);
 void print_restarts(const Settings& s, CanonicalText& text);
 void print_failback_window(const Settings& s, CanonicalText& text);

@@ -19,6 +19,7 @@
 #include "common/config/lexer.hpp"
 #include "common/config/look_alikes.hpp"
 #include "common/config/parser.hpp"
+#include "common/config/provider_addresses.hpp"
 #include "common/config/suggest.hpp"
 
 namespace hb::config {
@@ -179,6 +180,7 @@ void HaresourcesParser::parse(std::string_view text, std::string_view file,
     // What is wrong here would be missed there, too.
     if (!diagnostics_.has_errors()) {
         check_monitoring(settings_, diagnostics_);
+        check_provider_addresses(settings_, diagnostics_);
         check_health_lines(settings_, diagnostics_);
         check_files_lines(settings_, diagnostics_);
     }

@@ -162,6 +162,12 @@ struct CallTimeOverride {  // `agent_timeout KIND TIME [RESOURCE...]`
               HB_F(time, Deadtime{}), HB_F(position))
 };
 
+struct NamedResource {     // `provider_address RESOURCE...`
+    std::string resource;  // as of MonitorOverride
+    Position position;
+    HB_FIELDS(NamedResource, HB_F(resource, Bytes{kWordBytes}), HB_F(position))
+};
+
 // `failback_window`: when groups may go back by themselves, by the wall clock of the node that
 // decides. From the first minute to before the last; over midnight if that is the earlier one.
 struct FailbackWindow {
@@ -365,6 +371,7 @@ struct Settings {
     Duration sick_timeout{30s};      // H3
     Duration failback_delay{60s};    // H8
     bool learn_ports = true;         // H7
+    bool wake_clients = true;        // K1
     std::string watchdog;            // the device of this node; empty: none
     bool watchdog_evidence = false;  // every node has one: it resets a node that could not let go
     std::optional<WitnessHost> witness;      // of two nodes (Q1)
@@ -384,6 +391,7 @@ struct Settings {
     std::map<std::string, std::string> env;  // HA_<name> of scripts and clients
     Monitoring monitoring;
     std::vector<CallTimeOverride> call_times;      // in file order
+    std::vector<NamedResource> provider_addresses;
     std::vector<FailbackWindow> failback_windows;  // empty: always
     Fencing fencing;
     std::vector<Group> groups;  // in file order
@@ -402,6 +410,7 @@ struct Settings {
               HB_F(pings, Most{limits::kPingNodes}),
               HB_F_AS(isolation_stop, isolation_keep, Inverted{}), HB_F(quorum, YesOrNo{}),
               HB_F(handover), HB_F(sick_timeout), HB_F(failback_delay), HB_F(learn_ports),
+              HB_F(wake_clients), HB_F(provider_addresses, Most{kFileLines}),
               HB_F(watchdog, Bytes{kWordBytes}), HB_F(watchdog_evidence),
               HB_F(bgp_socket, Bytes{kWordBytes}),
               HB_F(bgp_neighbors, Most{kFileLines}, Bytes{kWordBytes}), HB_F(witness),

@@ -321,6 +321,13 @@ class GroupSearch {
                             fmt::format("open the port in the firewall of {}. If it is closed only "
                                         "to {}, run 'hactl cleanup {}'",
                                         owner_name(), node, shown_));
+            case TroubleKind::kProviderFails:
+                return warn("provider-fails", text,
+                            fmt::format("check the provider's API and its credentials on {}. "
+                                        "ha-suite keeps trying, and the service keeps running",
+                                        node));
+            case TroubleKind::kNotRouted:
+                return outage("not-routed", text, how_to_route(node));
             case TroubleKind::kConflict:
                 return outage("address-conflict", text,
                               "find the host with that MAC address, and remove the conflicting IP "
@@ -328,12 +335,22 @@ class GroupSearch {
         }
     }
 
+    [[nodiscard]] std::string how_to_route(const std::string& node) const {
+        if (group_.maintenance) return fmt::format("run 'hactl maintenance off {}'", shown_);
+        const auto away = std::ranges::find(status_.nodes, false, &NodeSummary::in_view);
+        const std::string api =
+            fmt::format("check the provider's API and its credentials on {}", node);
+        return away == status_.nodes.end()
+                   ? api + ". ha-suite keeps trying"
+                   : fmt::format("{0}. If {1} is off, run 'hactl fence confirm {1}'", api,
+                                 away->name);
+    }
+
     void lacks_unit(const ObstacleOn& obstacle) {
         const std::string& node = name(obstacle.node);
         warn("unit-missing",
              fmt::format("{} would fail to start on {}, because {}", shown_, node, obstacle.detail),
-             fmt::format("repair the unit or script on {}. ha-suite notices the repair by itself",
-                         node));
+             fmt::format("repair that on {}. ha-suite notices the repair by itself", node));
     }
 
     // All groups of a node report these, and the node gets one finding of each kind.

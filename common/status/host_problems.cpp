@@ -52,6 +52,12 @@ Problem problem_of(const HostTrouble& trouble, const std::string& node) {
                             "would take effect at the next start",
                             node, about.empty() ? "" : " at ", about),
                 "run 'hactl reload --dry-run' to see the edit, then undo it or run 'hactl apply'");
+        case kNoWaking:
+            return problem(
+                "clients-not-woken",
+                fmt::format("waiting clients would not learn of a failover from or to {}", node),
+                "find the cause with 'journalctl -u ha-suite'. To do without this, write "
+                "'wake_clients off' in ha.cf");
         case kFilesUnread:
             return problem("files-unreadable",
                            fmt::format("{} cannot read its configuration in {}", node, about),

@@ -158,7 +158,8 @@ using CommInput =
                  NoGateway, ProbeFailed, ArpMissed, ipc::MembershipHello, ipc::PublishTopics,
                  MembershipGone, ResourceHere, ipc::Watch, ResourceGone, PingReply, PingHostKnown,
                  LinkHasRoom, FramesRefused, OldHeartbeatSeen, NewTimings, WitnessArrived,
-                 ipc::AskWitness, ipc::WitnessSilent, ipc::SilenceLink, Parcel>;
+                 ipc::AskWitness, ipc::WitnessSilent, ipc::SilenceLink, Parcel,
+                 ipc::ConnectionPages>;
 
 // ---- actions
 

@@ -233,6 +233,11 @@ void CommCore::Impl::good_frame(NodeId node, const FrameArrived& arrived, const 
         if (std::optional<Parcel> parcel = arrived.body.parcel;
             parcel && std::exchange(parcel->node, node) == settings.self)
             out.emplace_back(std::move(*parcel));
+        if (!arrived.body.page.empty()) {
+            to_resource(ipc::ConnectionPages{node, {arrived.body.page}}, out);
+            timer.answer(now);  // the sender waits for that before it sends more
+        }
+        if (may_send_pages(now)) timer.answer(now);
     }
     link_heard(node, arrived.link, now);
     timer.join(now);
@@ -440,6 +445,22 @@ void CommCore::Impl::take(const Parcel& parcel, MonoTime now, Out&) {
     timer.at_once(now);
 }
 
+void CommCore::Impl::take(const ipc::ConnectionPages& fresh, MonoTime now, Out&) {
+    if (!heard_peers(now).empty()) pages.add(fresh.pages);
+    if (may_send_pages(now)) timer.answer(now);
+}
+
+// A peer that does not hear this node acknowledges nothing, and must not hold up the others.
+bool CommCore::Impl::may_send_pages(MonoTime now) const {
+    if (pages.is_empty()) return false;
+    std::uint64_t acknowledged = times.newest();
+    for (const auto& [node, peer] : peers)
+        if (const auto sent = times.find(peer.acknowledged);
+            sent && now - *sent < settings.deadtime)
+            acknowledged = std::min(acknowledged, peer.acknowledged);
+    return pages.may_send(acknowledged);
+}
+
 void CommCore::Impl::transmit(MonoTime now, Out& out) {
     const NodeSet heard = heard_peers(now);
     update_lacking(heard, now);
@@ -455,6 +476,7 @@ void CommCore::Impl::transmit(MonoTime now, Out& out) {
         if (!peer.named_as_heard) unheard.insert(node);
     }
 
+    if (heard.empty()) pages.clear();
     own.forget_empty(heard);
     SendFrame frame;
     frame.header = {.cluster = settings.cluster,
@@ -473,12 +495,19 @@ void CommCore::Impl::transmit(MonoTime now, Out& out) {
     if (witness)
         out.emplace_back(SendToWitness{frame.header, witness->frame(settings.deadtime, now)});
     FrameHeader header = frame.header;
-    const FrameHead same_head = following.empty() ? FrameHead{} : frame.body.head;
+    const bool has_pages = may_send_pages(now);
+    const FrameHead same_head = following.empty() && !has_pages ? FrameHead{} : frame.body.head;
     out.emplace_back(std::move(frame));
     for (Parcel& parcel : following) {
         times.sent(++header.sequence, now);
         ++stats.sent;
         out.emplace_back(SendFrame{header, {same_head, {}, {}, std::move(parcel)}});
+    }
+    if (!has_pages) return;
+    for (std::string& page : pages.take(header.sequence)) {
+        times.sent(++header.sequence, now);
+        ++stats.sent;
+        out.emplace_back(SendFrame{header, {.head = same_head, .page = std::move(page)}});
     }
 }
 

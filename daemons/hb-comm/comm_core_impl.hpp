@@ -25,6 +25,7 @@
 #include "daemons/hb-comm/links/link_silence.hpp"
 #include "daemons/hb-comm/links/link_watch.hpp"
 #include "daemons/hb-comm/links/own_topics.hpp"
+#include "daemons/hb-comm/links/page_queue.hpp"
 #include "daemons/hb-comm/links/peer_topics.hpp"
 #include "daemons/hb-comm/links/transmit_timer.hpp"
 #include "daemons/hb-comm/links/witness_link.hpp"
@@ -91,6 +92,7 @@ struct CommCore::Impl {
     void take(const ipc::AskWitness& ask, MonoTime now, Out& out);
     void take(const ipc::SilenceLink& wanted, MonoTime now, Out& out);
     void take(const Parcel& parcel, MonoTime now, Out& out);
+    void take(const ipc::ConnectionPages& fresh, MonoTime now, Out& out);
 
     // ---- frames in
 
@@ -123,6 +125,7 @@ struct CommCore::Impl {
     [[nodiscard]] FrameHead head(MonoTime now) const;
     [[nodiscard]] NodeSet heard_peers(MonoTime now) const;
     void update_lacking(const NodeSet& heard, MonoTime now);
+    [[nodiscard]] bool may_send_pages(MonoTime now) const;
 
     // ---- frames of Heartbeat itself (G11)
 
@@ -178,6 +181,7 @@ struct CommCore::Impl {
     LinkSilence silence;
     MonoTime silent_until = kNever;  // D25
     std::vector<Parcel> parcels;     // they follow the next frame
+    PageQueue pages;
     MonoTime measure_next{};
     AddressWatch addresses;
     IgnoredAnswers ignored;

@@ -81,9 +81,9 @@ void CommDaemon::leave_if_alone() {
 void CommDaemon::on_message(Program, ipc::Message message) noexcept {
     if (auto* of_membership = std::get_if<ipc::MembershipToComm>(&message))
         return handle(std::move(*of_membership));
-    auto& watch = std::get<ipc::Watch>(std::get<ipc::ResourceToComm>(message));
-    network_->listen_for(watch);
-    handle(std::move(watch));
+    auto& of_resource = std::get<ipc::ResourceToComm>(message);
+    if (const auto* watch = std::get_if<ipc::Watch>(&of_resource)) network_->listen_for(*watch);
+    handle(std::move(of_resource));
 }
 
 void CommDaemon::on_line(const std::string& device, runtime::UniqueFd line,

@@ -324,8 +324,8 @@ void HostNetwork::carry_out(SendFrame action, MonoTime lacking_since) {
 // Null: nothing leaves as datagrams now.
 SealedFrame HostNetwork::datagrams_of(const SendFrame& frame, MonoTime lacking_since) {
     if (std::ranges::all_of(plans_, &LinkPlan::is_paced)) return nullptr;
-    // hb-master shortens its parcels by itself when they are lost.
-    if (frame.body.parcel) {
+    // hb-master shortens its parcels by itself when they are lost, and pages are short.
+    if (frame.body.parcel || !frame.body.page.empty()) {
         auto sealed = media_context_.seal(frame.header, frame.body);
         if (!sealed) return nullptr;
         return std::make_shared<const std::vector<std::string>>(std::move(*sealed));

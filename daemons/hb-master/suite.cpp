@@ -7,6 +7,7 @@
 #include "common/config/data_guards.hpp"
 #include "common/config/data_spec.hpp"
 #include "common/wire/data_password.hpp"
+#include "common/wire/page_seal.hpp"
 #include "daemons/hb-master/supervisor.hpp"
 
 namespace hb::master {
@@ -76,6 +77,8 @@ ipc::Setup Suite::setup_for(Program program, std::uint32_t respawn,
     setup.has_weak_key = !setup.data_password.empty() && config::is_weak_for_data(loaded.keys);
     if (program == Program::kResource)
         setup.is_changing = config::holds_groups_still(prepared.change, loaded.own_node);
+    if (program == Program::kResource && loaded.settings.wake_clients)
+        setup.page_keys = wire::page_keys(loaded.keys);
     if (program == Program::kComm) setup.keys = wire::frame_keys_of(loaded.keys);
     return setup;
 }

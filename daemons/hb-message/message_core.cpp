@@ -33,7 +33,8 @@ std::string key_of_away(const std::string& group) {
 bool has_own_alert(std::string_view problem) {
     return problem == "host-sick" || problem == "no-route" || problem == "port-closed" ||
            problem == "port-blocked" || problem == "unit-missing" || problem == "data-not-ready" ||
-           problem == "data-restart-due" || problem.starts_with("group-files-");
+           problem == "data-restart-due" || problem == "provider-fails" ||
+           problem == "not-routed" || problem.starts_with("group-files-");
 }
 
 std::string text_of(const Json& told, const char* name) {

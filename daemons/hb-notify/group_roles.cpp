@@ -48,9 +48,21 @@ std::vector<Event> GroupRoles::take(const ClusterStatus& status, bool anew) {
         Known& known = known_[group.name];
         const bool is_news = anew || known.word != role->word;
         known = {group.label, role->word, group.maintenance};
-        if (is_news) all.push_back(news(group.name, group.label, *role));
+        const bool is_alone = std::ranges::all_of(group.by_node, [&](const auto& on) {
+            return on.first == status.self || on.second == GroupState::kStopped;
+        });
+        const bool has_healed =
+            (is_alone || role->word != "owner") && ran_twice_.erase(group.name) > 0;
+        const bool is_again = has_healed && role->word == "owner";
+        if (is_news || is_again) all.push_back(news(group.name, group.label, *role));
+        if (is_again) all.back().fields.emplace_back("HB_AFTER", "split-brain");
     }
     return all;
+}
+
+void GroupRoles::hear(const Event& event) {
+    for (const auto& [name, value] : event.fields)
+        if (event.id == "split-brain" && name == "HB_GROUP") ran_twice_.insert(value);
 }
 
 std::vector<Event> GroupRoles::end() {

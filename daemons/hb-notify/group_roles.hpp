@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -16,6 +17,8 @@ class GroupRoles {
   public:
     // What has changed since the last one, or all that is known where the listener begins anew.
     [[nodiscard]] std::vector<Event> take(const ClusterStatus& status, bool anew);
+    // After a split brain, the owner's role is told again as soon as the other node has stopped.
+    void hear(const Event& event);
     // The suite ends on this node. A group that runs on in maintenance keeps its owner.
     [[nodiscard]] std::vector<Event> end();
 
@@ -36,6 +39,7 @@ class GroupRoles {
                                     const Role& role);
 
     std::map<GroupName, Known> known_;
+    std::set<GroupName> ran_twice_;
 };
 
 }  // namespace hb::notify

@@ -83,6 +83,7 @@ class Notifier {
         return {host_, ++lines_, wall.seconds * 1000 + wall.nanoseconds / 1000000};
     }
     void tell(const Event& event) {
+        roles_.hear(event);
         if (feeder_)
             if (auto line = event_line(event, stamp())) feeder_->push(std::move(*line));
         if (!hooks_) return;

@@ -63,6 +63,19 @@ OwnershipSettings ownership_settings(const ipc::Setup& setup, const HostMemory& 
     return result;
 }
 
+ipc::ConnectionsSetup connections_setup(const ipc::Setup& setup) {
+    ipc::ConnectionsSetup result{.self = setup.self, .keys = setup.page_keys};
+    if (!setup.settings.wake_clients) return result;
+    for (const config::Group& group : setup.settings.groups) {
+        ipc::AddressesOfGroup of_group{.group = group.name};
+        for (const config::Resource& resource : group.resources)
+            if (const auto spec = config::address_of(resource))
+                of_group.addresses.push_back(spec->address);
+        if (!of_group.addresses.empty()) result.groups.push_back(std::move(of_group));
+    }
+    return result;
+}
+
 }  // namespace
 
 ResourceDaemon::ResourceDaemon(skeleton::Host& host, const ipc::Setup& setup,
@@ -80,6 +93,7 @@ ResourceDaemon::ResourceDaemon(skeleton::Host& host, const ipc::Setup& setup,
       failback_windows_(setup.settings.failback_windows),
       clock_(host.clock(), [this]() noexcept { look_at_the_clock(); }) {
     say_what_was_found();
+    agents_->share_connections(connections_setup(setup));
     if (!failback_windows_.empty()) look_at_the_clock();
 }
 
@@ -104,6 +118,11 @@ GroupAgents::Callbacks ResourceDaemon::callbacks() {
         .on_finding =
             [this](const HostFinding& finding) noexcept {
                 std::visit([this](const auto& m) { handle(m); }, finding);
+            },
+        .on_pages =
+            [this](ipc::ConnectionPages pages) noexcept {
+                if (host_.queued_bytes(Program::kComm) == 0)
+                    host_.send(Program::kComm, ipc::ResourceToComm(std::move(pages)));
             }};
 }
 
@@ -151,7 +170,9 @@ void ResourceDaemon::on_message(Program, ipc::Message message) noexcept {
     if (auto* of_membership = std::get_if<ipc::MembershipToResource>(&message))
         handle(std::move(*of_membership));
     else if (auto* of_comm = std::get_if<ipc::CommToResource>(&message))
-        handle(std::move(*of_comm));
+        std::visit(Overloaded{[this](ipc::ConnectionPages& m) { agents_->pages_arrived(m); },
+                              [this](auto& m) { handle(std::move(m)); }},
+                   *of_comm);
     else if (auto* of_health = std::get_if<ipc::HealthToResource>(&message))
         from_health(std::get<ipc::GroupsHealth>(*of_health));
     else
@@ -230,6 +251,7 @@ void ResourceDaemon::adopt_settings(const ipc::Setup& before) noexcept {
                        .other_data_password = setup_.data_password != before.data_password,
                        .changed = change.changed});
     agents_->configure(setup_.settings, other_pings);
+    agents_->share_connections(connections_setup(setup_));
     failback_windows_ = setup_.settings.failback_windows;
     if (!failback_windows_.empty()) {
         look_at_the_clock();
@@ -313,6 +335,9 @@ void ResourceDaemon::carry_out(OwnershipAction& action) {
             [&](RememberStandby& m) { log_if_failed(memory_->write_standby(m.is_on)); },
             [&](AnnounceGroup& m) { agents_->announce(m.group); },
             [&](KeepAnnouncing& m) { agents_->keep_announcing(m.on); },
+            [&](ipc::GroupHolders& m) { agents_->holders_are(m); },
+            [&](MayTakeBack& m) { agents_->may_take_back(m.on); },
+            [&](RouteAgain& m) { agents_->route_again(m.group); },
             [&](UseRouteMetric& m) { agents_->use_route_metric(m.metric); },
             [&](ipc::RememberRouteSerial& m) { host_.tell_master(m); },
             [&](ipc::RememberStopTime& m) { host_.tell_master(m); },

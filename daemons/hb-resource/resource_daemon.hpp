@@ -35,7 +35,8 @@ class ResourceDaemon final
     [[nodiscard]] unsigned looks_for_gaps() const noexcept override { return 2; }
     [[nodiscard]] bool is_well() noexcept override { return core_.may_feed_watchdog(host_.now()); }
     [[nodiscard]] std::optional<HostTrouble> trouble() noexcept override {
-        return memory_->retry();
+        const std::optional<HostTrouble> of_memory = memory_->retry();
+        return of_memory ? of_memory : agents_->trouble();
     }
     [[nodiscard]] std::string prepare_settings(const ipc::Setup& fresh) noexcept override;
     void adopt_settings(const ipc::Setup& before) noexcept override;

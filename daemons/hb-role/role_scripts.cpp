@@ -65,7 +65,7 @@ void RoleScripts::take(std::string_view line) {
         if (log::without_secret_values(script.group) != name && script.group != label) continue;
         if (!script.node.empty() && script.node != node) continue;
         script.group_name = name;
-        if (std::exchange(script.known, state) == state) continue;
+        if (std::exchange(script.known, state) == state && text("after").empty()) continue;
         if (script.state != config::kAnyRoleState && script.state != state) continue;
         std::vector<std::string> argv = script.argv;
         if (script.state == config::kAnyRoleState) std::ranges::replace(argv, kState, state);

@@ -305,6 +305,7 @@ void Skeleton::carry_out(ipc::CommitSettings&, std::vector<UniqueFd>&) {
     setup_->digests = prepared_->digests;
     setup_->keys = std::move(prepared_->keys);
     setup_->data_password = std::move(prepared_->data_password);
+    setup_->page_keys = std::move(prepared_->page_keys);
     setup_->has_weak_key = prepared_->has_weak_key;
     prepared_.reset();
     const config::Settings& settings = setup_->settings;

@@ -55,6 +55,7 @@ enum class Role : std::uint8_t {
     kFinish,
     kSelfTest,
     kGroupFiles,
+    kConnections,
 };
 
 enum class RunsAs : std::uint8_t {
@@ -127,6 +128,8 @@ inline constexpr auto kProgramTable = [] {
         {Role::kSelfTest, "hb-selftest", kRoot, capabilities({CAP_DAC_OVERRIDE}), true, kOpen,
          kAdmin},
         {Role::kGroupFiles, "hb-files", kRoot, kAll, false, kOpen, kAdmin},
+        {Role::kConnections, "hb-connections", kHacluster,
+         capabilities({CAP_NET_ADMIN, CAP_NET_RAW}), true, Filter::kNetwork, kRead},
     });
 }();
 

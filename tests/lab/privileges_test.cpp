@@ -171,6 +171,7 @@ TEST_F(Privileges, of_every_process_are_those_of_its_row) {
                                                  {"hb-finish", Role::kFinish},
                                                  {"hb-ipfail", Role::kIpfail},
                                                  {"hb-bgp", Role::kBgp},
+                                                 {"hb-connections", Role::kConnections},
                                                  {"hb-selftest", Role::kSelfTest},
                                                  {"hb-files", Role::kGroupFiles},
                                                  {"hb-fence", Role::kFence},

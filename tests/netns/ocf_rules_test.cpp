@@ -13,6 +13,7 @@
 
 #include "common/config/built_in.hpp"
 #include "daemons/hb-resource/agents/agent.hpp"
+#include "tests/lab/engine_stand_in.hpp"
 #include "tests/netns/netns_test.hpp"
 #include "tests/test_directory.hpp"
 
@@ -39,6 +40,10 @@ struct Case {
     std::string prepare = "true";                   // shell, in that directory
 };
 
+const std::string kWithEngine = fmt::format(
+    "mkdir bin; touch compose.yaml; cat >bin/docker <<'END'\n{}END\nchmod 755 bin/docker",
+    lab::kEngineStandIn);
+
 // One row for each agent.
 const std::vector<Case> kCases = {
     {.type = "IPaddr",
@@ -61,6 +66,15 @@ const std::vector<Case> kCases = {
      // A mail server that hangs, and a mailer that waits for it.
      .prepare = "mkdir bin; printf '#!/bin/sh\\ncat > %s/mail; exec sleep 5\\n' $PWD > "
                 "bin/sendmail; chmod 755 bin/sendmail"},
+    {.type = "Compose", .parameters = {{"path", "@"}}, .required = "path", .prepare = kWithEngine},
+    {.type = "Container",
+     .parameters = {{"name", "app"}},
+     .required = "name",
+     .prepare = kWithEngine},
+    {.type = "ProviderAddress",
+     .parameters = {{"route", "/bin/true"}, {"where", "@/where"}},
+     .required = "where",
+     .prepare = "printf '#!/bin/sh\\nuname -n\\n' >where; chmod 755 where"},
     {.type = "Filesystem",
      .parameters = {{"device", "tmpfs"}, {"directory", "@/mnt"}, {"fstype", "tmpfs"}},
      .required = "directory"},

@@ -69,6 +69,7 @@ class FakeHost final : public skeleton::Process {
                 add(fmt::format("published {}", to_string(group.state)));
     }
     void said(const ipc::ResourceToComm& message) {
+        if (!std::holds_alternative<ipc::Watch>(message)) return;
         const bool claims = !std::get<ipc::Watch>(message).claims.empty();
         if (std::exchange(claims_, claims) != claims) add(claims ? "claim" : "no claim");
     }

@@ -72,6 +72,7 @@ void Cluster::send_frame(NodeId from, LinkId link, const FramePtr& frame, Durati
 void Cluster::repair(bool keep_start_failures) {
     world_.say("world", "everything is repaired");
     network_.heal_all();
+    provider_.repair();
     if (witness_) witness_->repair();
     mend_ping_hosts();
     for (SimStore* const store : stores_) {

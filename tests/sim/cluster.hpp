@@ -15,6 +15,7 @@
 #include "tests/sim/sim_data.hpp"
 #include "tests/sim/sim_mirror.hpp"
 #include "tests/sim/sim_network.hpp"
+#include "tests/sim/sim_provider.hpp"
 #include "tests/sim/sim_witness.hpp"
 #include "tests/sim/world.hpp"
 
@@ -41,6 +42,7 @@ class Cluster {
     [[nodiscard]] SimNetwork& network() { return network_; }
     [[nodiscard]] ServiceNet& service() { return service_; }
     [[nodiscard]] FenceDevice& fence() { return fence_; }
+    [[nodiscard]] SimProvider& provider() { return provider_; }
     [[nodiscard]] SimWitness* witness() { return witness_.get(); }  // null: none
     [[nodiscard]] std::deque<SimData>& data() { return data_; }
     [[nodiscard]] std::deque<SimMirror>& mirrors() { return mirrors_; }
@@ -68,6 +70,7 @@ class Cluster {
     void add(std::unique_ptr<Checker> checker) { checkers_.push_back(std::move(checker)); }
     template <typename Function>
     void tell(Function function) {
+        function(provider_);
         for (const auto& checker : checkers_)
             function(*checker);
     }
@@ -86,6 +89,7 @@ class Cluster {
     SimNetwork network_;
     ServiceNet service_;
     FenceDevice fence_;
+    SimProvider provider_{*this};
     std::unique_ptr<SimWitness> witness_;
     std::vector<std::unique_ptr<Node>> nodes_;
     std::deque<SimData> data_;

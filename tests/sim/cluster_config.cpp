@@ -3,6 +3,7 @@
 #include "common/base/group_change.hpp"
 #include "common/config/address_spec.hpp"
 #include "common/config/data_spec.hpp"
+#include "tests/sim/sim_provider.hpp"
 
 namespace hb::sim {
 
@@ -42,6 +43,8 @@ config::Settings settings_of(const ClusterConfig& c, const Timings& t) {
             group.resources.back().type = config::kRoutedType;
             group.resources.back().args = {g.address.to_string()};
         }
+        if (c.provider_interval)
+            group.resources.push_back({.type = kProviderType, .word = g.name + "-provider"});
         s.groups.push_back(std::move(group));
     }
     s.auto_failback = c.auto_failback ? config::AutoFailback::kOn : config::AutoFailback::kOff;

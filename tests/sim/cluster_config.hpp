@@ -117,6 +117,8 @@ struct ClusterConfig {
     bool data_offers_one_link = false;     // drops a part of D8
     bool forces_behind_cuts = false;  // an admin or `failover=risky` overrules a living primary
     bool fencing = false;
+    // Every group ends with an address of a provider, which is asked this often; zero: never.
+    std::optional<Duration> provider_interval;
     std::optional<Duration> watchdog;      // of every node; its timeout
     bool watchdog_evidence = true;         // it is declared as evidence (G5)
     Duration handover{};                   // T of L4

@@ -17,7 +17,7 @@ CommProcess::CommProcess(Node& node, ipc::Setup given)
 
 void CommProcess::hear(Kind from, ipc::Message message) {
     if (const auto* of_resource = std::get_if<ipc::ResourceToComm>(&message))
-        watch_ = std::get<ipc::Watch>(*of_resource);
+        if (const auto* watch = std::get_if<ipc::Watch>(of_resource)) watch_ = *watch;
     const auto* of_membership = std::get_if<ipc::MembershipToComm>(&message);
     const auto* topics = of_membership ? std::get_if<ipc::PublishTopics>(of_membership) : nullptr;
     if (topics != nullptr && topics->only_starts)

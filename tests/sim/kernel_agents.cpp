@@ -83,6 +83,14 @@ resource::RunnerSettings KernelAgents::runner_settings(const config::Settings&,
                                    .identity = data->second.name});
             continue;
         }
+        if (r.type == kProviderType) {
+            s.resources.push_back({.word = r.word,
+                                   .alone = true,
+                                   .monitor = {*node_.cluster().config().provider_interval},
+                                   .identity = r.word,
+                                   .provider = resource::Provider::kTellsWhere});
+            continue;
+        }
         s.resources.push_back(
             {.word = r.word,
              .alone = r.type == kAddressType,
@@ -107,6 +115,12 @@ void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation
     // The number of the call stands for its process group.
     const auto group = static_cast<std::int32_t>(id);
     if (!acts()) return;
+    if (operation.of_provider) {
+        resource::RunOperation call = operation;
+        call.id = id;
+        return node_.cluster().provider().call(
+            node_.id(), call, [this](const resource::OperationDone& done) { answer(done); });
+    }
     const std::string& word = words_.at(operation.group).at(operation.resource);
     if (const auto data = data_.find(word); data != data_.end())
         return callbacks_.on_data_operation(
@@ -132,7 +146,18 @@ void KernelAgents::run(std::uint64_t id, const resource::RunOperation& operation
 
 void KernelAgents::cancel(std::uint64_t id) {
     node_.kernel().end_start(id);
+    node_.cluster().provider().cancel(node_.id(), id);
     if (!data_.empty()) callbacks_.on_data_cancelled(id);
+}
+
+void KernelAgents::note_started(const std::string& word, bool on) {
+    std::set<std::string>& words = node_.cluster().provider().started_on(node_.id());
+    words.erase(word);
+    if (on) words.insert(word);
+}
+
+bool KernelAgents::was_started(const std::string& word) const {
+    return node_.cluster().provider().started_on(node_.id()).contains(word);
 }
 
 void KernelAgents::call_driver(const resource::DriverCall& call, const std::string& /*password*/) {

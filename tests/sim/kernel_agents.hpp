@@ -38,6 +38,8 @@ class KernelAgents final : public resource::GroupAgents {
     void has_resources(const config::Group& group, const GroupName& whole) override;
     void run(std::uint64_t id, const resource::RunOperation& operation) override;
     void cancel(std::uint64_t id) override;
+    void note_started(const std::string& word, bool on) override;
+    [[nodiscard]] bool was_started(const std::string& word) const override;
     [[nodiscard]] bool can_kill(const GroupName& group, std::size_t resource) override;
     void kill_processes(std::uint64_t id, const GroupName& group, std::size_t resource) override;
     void test_host() noexcept;

@@ -53,6 +53,7 @@ constexpr std::pair<const char*, Profile (*)()> kProfiles[] = {
     {"applies", profiles::applies},
     {"many-groups", profiles::many_groups},
     {"routed", profiles::routed},
+    {"provider", profiles::provider},
     {"sick", profiles::sick},
     {"changes", profiles::changes},
     {"data", profiles::data},

@@ -7,7 +7,7 @@ sim_lib = static_library(
   'checkers/start_checker.cpp', 'checkers/transition_checker.cpp', 'checkers/truth_checker.cpp', 'checkers/view_checker.cpp', 'checkers/verdict_trial.cpp',
   'cluster.cpp', 'cluster_config.cpp', 'comm_process.cpp', 'faults.cpp', 'faults_backups.cpp', 'faults_cables.cpp', 'fence_agents.cpp', 'fence_device.cpp', 'health_checks.cpp', 'kernel_agents.cpp', 'master_files.cpp', 'master_process.cpp', 'matrix.cpp', 'membership_process.cpp',
   'node.cpp', 'node_suite.cpp', 'old_heartbeat.cpp', 'process.cpp', 'profiles.cpp', 'profiles_witness.cpp', 'resource_process.cpp', 'rules.cpp', 'scenario.cpp', 'scripts.cpp', 'scripts_witness.cpp',
-  'service_net.cpp', 'sim_kernel.cpp', 'sim_network.cpp', 'sim_witness.cpp', 'world.cpp',
+  'service_net.cpp', 'sim_kernel.cpp', 'sim_network.cpp', 'sim_provider.cpp', 'sim_witness.cpp', 'world.cpp',
   include_directories: root_inc,
   dependencies: [health_dep, drbd_dep],
   override_options: core_options,
@@ -63,6 +63,7 @@ test('sim_move_while_apart', ha_sim, args: ['--seeds', '28443..28443'], suite: '
 test('sim_drbd', ha_sim, args: ['--jobs', '1', '--profile', 'drbd', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
 test('sim_changes', ha_sim, args: ['--jobs', '1', '--profile', 'changes', '--seeds', '1..60'], suite: 'sim', timeout: 240)
 test('sim_routed', ha_sim, args: ['--jobs', '1', '--profile', 'routed', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
+test('sim_provider', ha_sim, args: ['--jobs', '1', '--profile', 'provider', '--seeds', many['seeds']], suite: 'sim', timeout: 240)
 test('sim_sick', ha_sim, args: ['--jobs', '1', '--profile', 'sick', '--seeds', '1..60'], suite: 'sim', timeout: 240)
 # These seeds take longer than others; they reach the code for large clusters.
 test('sim_many_groups', ha_sim, args: ['--jobs', '1', '--profile', 'many-groups', '--seeds', get_option('fuzz') ? '1..5' : '1..30'], suite: 'sim', timeout: 120)

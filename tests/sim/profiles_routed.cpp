@@ -76,4 +76,48 @@ Profile routed_and_lost_sessions() {
     return p;
 }
 
+Profile provider() {
+    using enum FaultKind;
+    Profile p = routed();
+    p.nodes_high = 3;
+    p.faults = weights({{kPowerOff, 5},
+                        {kCutNode, 5},
+                        {kCutOneWay, 2},
+                        {kFreezeMachine, 2},
+                        {kKillResource, 3},
+                        {kKillAtAction, 2},
+                        {kStandby, 4},
+                        {kMove, 5},
+                        {kDies, 3},
+                        {kStartFails, 1},
+                        {kMaintenance, 1},
+                        {kMaintenanceOff, 1}});
+    p.adjust = [](ClusterConfig& c) {
+        c.quorum = c.nodes > 2;
+        c.witness = c.nodes == 2 && c.groups.size() == 2;
+        c.keepalive = c.deadtime / 6;
+        c.provider_interval = c.deadtime / 2;
+        for (GroupSpec& g : c.groups)
+            g.has_address = false;
+    };
+    return p;
+}
+
+Profile provider_and_split_brains() {
+    Profile p = provider();
+    p.nodes_high = 2;
+    p.max_groups = 1;
+    p.faults = weights({{FaultKind::kCutNode, 1}});
+    return p;
+}
+
+Profile provider_that_is_not_asked() {
+    Profile p = provider_and_split_brains();
+    p.adjust = [with_provider = p.adjust](ClusterConfig& c) {
+        with_provider(c);
+        c.provider_interval = Duration{};
+    };
+    return p;
+}
+
 }  // namespace hb::sim::profiles

@@ -1,4 +1,5 @@
-// Profiles with routed addresses. Their clusters have a witness or a quorum, as the manual asks.
+// Profiles with routed addresses. With BGP, their clusters have a witness or a quorum, as the
+// manual asks. With a provider, half of the pairs have none.
 #pragma once
 
 #include "tests/sim/scenario.hpp"
@@ -9,5 +10,8 @@ namespace hb::sim::profiles {
 [[nodiscard]] Profile routed_and_power_failures();
 [[nodiscard]] Profile routed_and_one_way_cuts();
 [[nodiscard]] Profile routed_and_lost_sessions();
+[[nodiscard]] Profile provider();
+[[nodiscard]] Profile provider_and_split_brains();
+[[nodiscard]] Profile provider_that_is_not_asked();
 
 }  // namespace hb::sim::profiles

@@ -384,6 +384,12 @@ const std::vector<Rule>& route_rules() {
         {"r4", "a group fails back to a node that cannot announce it",
          "T4 failback only to a node no worse off", [](C& c) { c.drop_resource.r4_session = true; },
          p::routed_and_lost_sessions},
+        {"p2", "a slow call of the former owner takes the address from the new one", kNoLateCall,
+         [](C& c) { c.drop_resource.p2_pending = true; }, p::provider},
+        {"p3", "in a split brain, the address jumps between the nodes", kNoTugOfWar,
+         [](C& c) { c.drop_resource.p3_take_back = true; }, p::provider_and_split_brains},
+        {"p4", "after a split brain, the address stays with the node that has stopped", "rest",
+         [](C& c) { c.drop_resource.p4_again = true; }, p::provider_that_is_not_asked},
     };
     return all;
 }

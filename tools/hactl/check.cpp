@@ -1,5 +1,6 @@
 // hactl check.
 #include <fmt/format.h>
+#include <unistd.h>
 
 #include <cstdio>
 #include <filesystem>
@@ -143,9 +144,10 @@ void probe_this_host(const CheckOptions& options, const config::Loaded& loaded,
             suggest_files_lines(loaded.settings, {config::agent_directories(options.config_dir)},
                                 to);
     }
-    if (options.agents && loaded.ok() && loaded.self)
+    const bool may_ask_engines = options.node.empty() && ::geteuid() == 0;
+    if ((options.agents || may_ask_engines) && loaded.ok() && loaded.self)
         check_agents(loaded.settings, *loaded.self, options.config_dir,
-                     config::agent_directories(options.config_dir), to);
+                     options.agents ? WhichAgents::kAll : WhichAgents::kOfContainers, to);
 }
 
 }  // namespace

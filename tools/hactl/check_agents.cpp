@@ -5,6 +5,7 @@
 
 #include <optional>
 
+#include "common/config/compose_files.hpp"
 #include "common/config/ocf_call.hpp"
 #include "common/config/script_environment.hpp"
 #include "common/runtime/child_process.hpp"
@@ -67,13 +68,17 @@ void report(const config::Resource& resource, const AgentOutcome& outcome,
 }  // namespace
 
 void check_agents(const config::Settings& settings, NodeId self, const std::string& config_dir,
-                  const config::AgentDirectories& directories, config::Diagnostics& diagnostics) {
+                  WhichAgents which, config::Diagnostics& diagnostics) {
+    const config::AgentDirectories directories = config::agent_directories(config_dir);
     const auto base = config::script_environment(settings, self, config_dir);
     (void)::mkdir(kScratch, 0755);
     for (const config::Group& group : settings.groups)
         for (const config::Resource& resource : group.resources) {
             const auto agent = config::find_agent(resource, directories);
             if (!agent || agent->kind != config::AgentKind::kOcf) continue;
+            if (which == WhichAgents::kOfContainers &&
+                (!config::is_container_agent(*agent) || config::needs_its_group(group, resource)))
+                continue;
             const auto outcome =
                 run(*agent, config::ocf_environment(
                                 base, {.provider = agent->provider,
@@ -83,11 +88,29 @@ void check_agents(const config::Settings& settings, NodeId self, const std::stri
                                        .action = kAction,
                                        .timeout = kTimeout,
                                        .interval = {}}));
-            if (outcome)
+            if (outcome && config::is_container_agent(*agent) && !outcome->reason.empty())
+                diagnostics.warning(resource.position, outcome->reason);
+            else if (outcome)
                 report(resource, *outcome, diagnostics);
             else
                 diagnostics.warning(resource.position, outcome.error().text);
         }
+}
+
+void warn_of_containers(const config::Settings& settings, const std::string& node,
+                        const std::string& config_dir, const char* command) {
+    const config::AgentDirectories directories = config::agent_directories(config_dir);
+    config::Diagnostics found;
+    for (const config::Group& group : settings.groups)
+        for (const config::Resource& resource : group.resources)
+            if (const auto agent = config::find_agent(resource, directories))
+                if (std::string wraps = config::wrapping_unit_warning(*agent, directories);
+                    !wraps.empty())
+                    found.warning(resource.position, std::move(wraps));
+    if (const auto self = settings.find_node(node))
+        check_agents(settings, *self, config_dir, WhichAgents::kOfContainers, found);
+    for (const config::Diagnostic& each : found.sorted())
+        fmt::print(stderr, "hactl {}: warning: {}\n", command, each.text);
 }
 
 }  // namespace hb::hactl

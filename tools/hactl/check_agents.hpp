@@ -6,6 +6,7 @@
 // system), some are wrong about themselves, and the suite would start whatever they say.
 #pragma once
 
+#include <cstdint>
 #include <string>
 
 #include "common/config/diagnostic.hpp"
@@ -14,8 +15,15 @@
 
 namespace hb::hactl {
 
+// Only the agents of containers are known to be quick, and right about themselves.
+enum class WhichAgents : std::uint8_t { kAll, kOfContainers };
+
 // Throws std::runtime_error without descriptors.
 void check_agents(const config::Settings& settings, NodeId self, const std::string& config_dir,
-                  const config::AgentDirectories& directories, config::Diagnostics& diagnostics);
+                  WhichAgents which, config::Diagnostics& diagnostics);
+
+// For `hactl init` and `hactl join`: prints what is wrong with containers and stacks on this host.
+void warn_of_containers(const config::Settings& settings, const std::string& node,
+                        const std::string& config_dir, const char* command);
 
 }  // namespace hb::hactl

@@ -32,8 +32,18 @@ std::string label_of(const Wanted& wanted) {
     if (!wanted.label.empty()) return wanted.label;
     if (!wanted.replicated.empty()) return "db";
     for (std::string_view resource : wanted.resources) {
-        if (!resource.ends_with(".service")) continue;
-        resource.remove_suffix(std::string_view(".service").size());
+        if (resource.starts_with("Compose::") || resource.starts_with("Container::")) {
+            resource.remove_prefix(resource.find(':') + 2);
+            resource = resource.substr(0, resource.find(':'));
+            if (resource.ends_with(".yml") || resource.ends_with(".yaml") ||
+                resource.ends_with('/'))
+                resource = resource.substr(0, resource.rfind('/'));
+            resource.remove_prefix(resource.rfind('/') + 1);
+        } else if (resource.ends_with(".service")) {
+            resource.remove_suffix(std::string_view(".service").size());
+        } else {
+            continue;
+        }
         const std::string_view name = resource.substr(0, resource.find('@'));
         if (!name.empty() && std::isalpha(static_cast<unsigned char>(name.front())) != 0)
             return std::string(name);

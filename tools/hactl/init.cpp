@@ -19,6 +19,7 @@
 #include "common/wire/witness_key.hpp"
 #include "daemons/control/client.hpp"
 #include "tools/hactl/address_in_use.hpp"
+#include "tools/hactl/check_agents.hpp"
 #include "tools/hactl/files.hpp"
 #include "tools/hactl/invitation.hpp"
 #include "tools/hactl/known_services.hpp"
@@ -62,6 +63,7 @@ class FirstHost {
         std::vector<std::string> all = is_new() ? problems_of_new_files() : problems_of_old_files();
         if (options_.peer.empty())
             add_problems(all, LinkTrial(settings_, /*with_unicast=*/true).problems());
+        if (all.empty()) warn_of_containers(settings_, here_.name, options_.config_dir, "init");
         return all;
     }
 

@@ -26,6 +26,7 @@
 #include "daemons/control/client.hpp"
 #include "proto/codec.hpp"
 #include "tools/control/private_line.hpp"
+#include "tools/hactl/check_agents.hpp"
 #include "tools/hactl/known_services.hpp"
 #include "tools/hactl/link_trial.hpp"
 #include "tools/hactl/set_up.hpp"
@@ -249,6 +250,7 @@ ExitCode run_join(const JoinOptions& options) {
     std::uint64_t change = 0;
     const ExitCode agreed = agree_to_start(*line, *offer, checked.settings, *here, change);
     if (agreed != ExitCode::kDone) return with_secret_used_up(agreed);
+    warn_of_containers(checked.settings, here->name, options.config_dir, "join");
     // A suite that runs here has these same files, so this host is a member already.
     if (!control::present_status(options.run_dir))
         if (const auto marked = mark_group_files_as_new(checked.settings, options.state_dir);

@@ -9,6 +9,7 @@
 #include "common/base/fields.hpp"
 #include "common/base/ids.hpp"
 #include "common/base/ip_address.hpp"
+#include "common/base/ipc/connections.hpp"
 #include "common/base/time.hpp"
 
 namespace hb::ipc {
@@ -33,7 +34,7 @@ struct Watch {
                HB_F(probes, Most{limits::kAddresses}), HB_F(switched_off, Most{limits::kMacs}),
                HB_F(decided_from, Undecided{}), HB_F(silent_until))
 };
-using ResourceToComm = std::variant<Watch>;
+using ResourceToComm = std::variant<Watch, ConnectionPages>;
 
 // ---- hb-comm to hb-resource
 
@@ -113,7 +114,8 @@ struct CommStoodStill {
     HB_MESSAGE(CommStoodStill, comm_stood_still, HB_F(gap), HB_F(whole_host), HB_F(noticed))
 };
 
-using CommToResource = std::variant<CommReady, Acknowledged, ProbeStatuses, AddressConflict,
-                                    PingAnswered, CommStoodStill, OldHeartbeatHeard>;
+using CommToResource =
+    std::variant<CommReady, Acknowledged, ProbeStatuses, AddressConflict, PingAnswered,
+                 CommStoodStill, OldHeartbeatHeard, ConnectionPages>;
 
 }  // namespace hb::ipc

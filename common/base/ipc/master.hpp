@@ -79,6 +79,7 @@ struct Setup {
     std::vector<DataMark> data_marks = {};           // hb-resource only
     std::vector<std::uint64_t> untried_checks = {};  // hb-health only: these have never passed
     std::optional<OutageRecord> outages = {};        // hb-membership only
+    std::vector<std::string> page_keys = {};         // hb-resource only, for hb-connections
     [[nodiscard]] bool respawned() const { return incarnation.respawn > 1; }
     HB_FIELDS(Setup, HB_F(settings), HB_F(self), HB_F(incarnation),
               HB_F(config_dir, Name{kPathBytes}), HB_F(run_dir, Name{kPathBytes}),
@@ -91,6 +92,7 @@ struct Setup {
               HB_F(data_password, NameOrNone{kPathBytes}), HB_F(has_weak_key), HB_F(is_changing),
               HB_F(untried_checks, Most{limits::kHealthChecks}), HB_F(route_serial),
               HB_F(data_marks, Most{limits::kDataSets}), HB_F(outages),
+              HB_F(page_keys, Most{limits::kAuthKeys}, Bytes{limits::kPageKeyBytes}),
               HB_F(stop_times, Most{limits::kGroups}, Name{limits::kGroupNameBytes}))
 };
 inline std::string_view fault(const Setup& setup) {

@@ -97,6 +97,11 @@ void AddressService::announce(const config::AddressSpec& spec) {
     act();
 }
 
+void AddressService::announce_foreign(const PlacedAddress& place) {
+    if (const KernelLink* const link = kernel().link(place.interface); link && link->can_arp)
+        announcer_->repeat({place.address, link->index, link->mac, link->infiniband});
+}
+
 void AddressService::keep_announcing(bool on) {
     rounds_.turn(on, runtime::now());
     rounds_timer_.arm(rounds_.next_deadline());

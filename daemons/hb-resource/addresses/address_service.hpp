@@ -43,6 +43,8 @@ class AddressService {
     void hold(const config::AddressSpec& spec);
     void let_be(const config::AddressSpec& spec);
     void announce(const config::AddressSpec& spec);
+    // Once, although the address is not on that interface.
+    void announce_foreign(const PlacedAddress& place);
     // All that are held, again and again (AnnounceRounds).
     void keep_announcing(bool on);
 

@@ -1,5 +1,5 @@
 // A file that says that a resource runs which has nothing else to show for it: Delay, MailTo,
-// SendArp. In /run, so that no boot inherits it.
+// ProviderAddress, SendArp. In /run, so that no boot inherits it.
 #pragma once
 
 #include <string>

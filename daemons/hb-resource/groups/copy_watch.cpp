@@ -221,7 +221,8 @@ void CopyWatch::asked(const GroupName& name, Group& group, std::size_t index,
     r.due = std::exchange(r.again, false) ? now : r.next_look(now);
     // A start begins with the status, so this node could not take the group over.
     r.has_timed_out = done.outcome == OperationDone::Outcome::kTimeout;
-    if (r.has_timed_out) r.look_by(now + r.settings.monitor.interval);
+    if (r.has_timed_out || done.hint == OperationDone::Hint::kCannotStart)
+        r.look_by(now + r.settings.monitor.interval);
     // A job that waits would be cancelled by the stop of a unit that it requires.
     if (done.hint == OperationDone::Hint::kChanging &&
         now < changing_since.value_or(now) + kJobPatience) {

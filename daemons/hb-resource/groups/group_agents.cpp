@@ -73,12 +73,14 @@ void GroupAgents::stop(const GroupName& group) {
         return done != nullptr && done->group == group;
     });
     suspend_copies(group);
+    with_providers([&](auto& out) { providers_.halt(group, /*at_once=*/false, out); });
     std::vector<RunnerAction> actions;
     groups_.at(group).runner->stop(clock_.now(), actions);
     carry_out(actions);
 }
 
 void GroupAgents::end_start(const GroupName& group) {
+    with_providers([&](auto& out) { providers_.halt(group, /*at_once=*/true, out); });
     std::vector<RunnerAction> actions;
     groups_.at(group).runner->end_start(actions);
     carry_out(actions);
@@ -94,6 +96,7 @@ void GroupAgents::kill(const GroupName& group) {
     Group& known = groups_.at(group);
     if (known.runner->is_stopped()) return;
     known.is_killed = true;
+    with_providers([&](auto& out) { providers_.halt(group, /*at_once=*/true, out); });
     if (known.runner->idle()) return stop(group);  // an earlier stop has failed
     for (const auto& [id, caller] : std::map(callers_))
         if (caller.group == group) overtake(id);
@@ -101,7 +104,10 @@ void GroupAgents::kill(const GroupName& group) {
 
 void GroupAgents::overtake(std::uint64_t id) {
     Caller caller = callers_.at(id);
-    if (caller.of_copy || caller.is_kill || !can_kill(caller.group, caller.resource)) return;
+    const RunnerSettings& settings = groups_.at(caller.group).runner->settings();
+    if (caller.of_copy || caller.is_kill || !can_kill(caller.group, caller.resource) ||
+        settings.resources.at(caller.resource).provider != Provider::kNone)
+        return;
     callers_.erase(id);
     if (waiting_.erase(id) == 0) unheeded_.emplace(id, caller.group);
     caller.is_kill = true;
@@ -128,6 +134,7 @@ void GroupAgents::ask(const GroupName& group) {
 
 void GroupAgents::leave_alone(const GroupName& group, bool on) {
     copies_.leave_alone(group, on && !dropped_.c2_maintenance, clock_.now());
+    providers_.leave_alone(group, on, clock_.now());
     std::vector<RunnerAction> actions;
     GroupRunner& runner = *groups_.at(group).runner;
     runner.leave_alone(on, clock_.now(), actions);
@@ -209,10 +216,13 @@ void GroupAgents::check_failed(const ipc::RunFailed& failure) {
 
 // ---- copies
 
-void GroupAgents::watch_copies(const GroupName& group) {
+void GroupAgents::tell_watches(const GroupName& group) {
+    const RunnerSettings& settings = groups_.at(group).runner->settings();
     std::vector<RunnerAction> actions;
-    copies_.has(groups_.at(group).runner->settings(), clock_.now(), actions);
+    copies_.has(settings, clock_.now(), actions);
     carry_out(actions, /*of_copies=*/true);
+    with_providers([&](auto& out) { providers_.has(settings, clock_.now(), out); });
+    adopt_providers(group);
 }
 
 void GroupAgents::suspend_copies(const GroupName& group) {
@@ -233,6 +243,73 @@ void GroupAgents::look_for_copy(const std::string& identity) {
 
 const std::string& GroupAgents::identity_of(const GroupName& group, std::size_t resource) const {
     return groups_.at(group).runner->settings().resources.at(resource).identity;
+}
+
+// ---- addresses that a provider moves
+
+void GroupAgents::with_providers(const std::function<void(ProviderWatch::Out&)>& change) {
+    ProviderWatch::Out actions;
+    change(actions);
+    for (ProviderWatch::Action& action : actions) {
+        if (const auto* operation = std::get_if<RunOperation>(&action)) {
+            provider_calls_.emplace(next_id_, operation->id);
+            run(next_id_++, *operation);
+        } else if (const auto* cancelled = std::get_if<CancelOperation>(&action)) {
+            for (const auto& [id, theirs] : provider_calls_)
+                if (theirs == cancelled->id) cancel(id);
+        } else if (auto* done = std::get_if<OperationDone>(&action)) {
+            answer(std::move(*done));
+        } else if (auto* trouble = std::get_if<GroupTrouble>(&action)) {
+            results_.emplace_back(std::move(*trouble));
+        } else {
+            callbacks_.on_event(std::get<Event>(action));
+        }
+    }
+    if (!actions.empty()) work_.arm(clock_.now());
+}
+
+void GroupAgents::call_provider(std::uint64_t id, RunOperation operation) {
+    using Outcome = OperationDone::Outcome;
+    const GroupRunner& runner = *groups_.at(operation.group).runner;
+    const std::string& word = runner.settings().resources.at(operation.resource).word;
+    const bool was = was_started(word);
+    operation.id = id;
+    with_providers([&](auto& out) {
+        switch (operation.operation) {
+            case Operation::kStart:
+                note_started(word, true);
+                return providers_.start(operation, word, was, clock_.now(), out);
+            case Operation::kStop:
+                return providers_.stop(operation, word, !was || runner.is_restarting(), out);
+            case Operation::kStatus:
+                return answer({id, was ? Outcome::kRunning : Outcome::kNotRunning, ""});
+        }
+    });
+}
+
+void GroupAgents::tell_providers(const GroupDone& done) {
+    with_providers([&](auto& out) { providers_.stands(done.group, done.answer, out); });
+    adopt_providers(done.group);
+    if (done.answer != GroupAnswer::kStopped) return;
+    for (const RunnerResource& resource : groups_.at(done.group).runner->settings().resources)
+        if (resource.provider != Provider::kNone) note_started(resource.word, false);
+}
+
+void GroupAgents::adopt_providers(const GroupName& group) {
+    if (!providers_.runs(group)) return;
+    for (const RunnerResource& resource : groups_.at(group).runner->settings().resources)
+        if (resource.provider != Provider::kNone && was_started(resource.word))
+            providers_.adopt(group, resource.word, clock_.now());
+}
+
+void GroupAgents::may_take_back(bool on) {
+    with_providers([&](auto& out) { providers_.may_take_back(on, clock_.now(), out); });
+    arm_timer();
+}
+
+void GroupAgents::route_again(const GroupName& group) {
+    providers_.route_again(group, clock_.now());
+    arm_timer();
 }
 
 // ---- a reload
@@ -261,7 +338,7 @@ void GroupAgents::add(const config::Settings& settings, const config::Group& gro
     }
     made.words = words_of(group);
     made.released = false;
-    watch_copies(group.name);
+    tell_watches(group.name);
 }
 
 void GroupAgents::regroup(const config::Settings& settings, const config::Regrouping& change) {
@@ -291,7 +368,7 @@ void GroupAgents::change(const config::Settings& settings, const config::Group& 
     std::vector<RunnerAction> actions;
     group.runner->change(runner_settings(settings, to), fresh, actions);
     carry_out(actions);
-    watch_copies(to.name);
+    tell_watches(to.name);
     arm_timer();
 }
 
@@ -321,7 +398,7 @@ void GroupAgents::configure(const config::Settings& settings, bool /*other_ping_
             known->second.runner->configure(runner_settings(settings, group), clock_.now(),
                                             actions);
             carry_out(actions);
-            watch_copies(group.name);
+            tell_watches(group.name);
         }
     note_checks(settings);
     tell_runs();
@@ -339,6 +416,7 @@ void GroupAgents::carry_out(std::vector<RunnerAction>& actions, bool of_copies) 
             const GroupRunner& runner = *groups_.at(done->group).runner;
             copies_.stands(done->group, runner.is_stopped(), clock_.now());
             groups_.at(done->group).is_killed = false;
+            tell_providers(*done);
             // Found running or started: from now on it is kept so. Here and not later: the next
             // word may be a stop.
             if (done->answer == GroupAnswer::kRunning && !runner.left_alone())
@@ -367,6 +445,7 @@ void GroupAgents::call(const RunOperation& operation) {
     if (operation.operation == Operation::kStart)
         copies_.starts(operation.group, operation.resource);
     const RunnerResource& resource = settings.resources[operation.resource];
+    if (resource.provider != Provider::kNone) return call_provider(id, operation);
     if (operation.operation == Operation::kStop && resource.is_guarded &&
         another_needs(operation.group, resource.identity))
         answer({id, OperationDone::Outcome::kOk, ""});
@@ -415,6 +494,10 @@ void GroupAgents::answer(OperationDone done) {
 void GroupAgents::hand_over(OperationDone done) {
     using Outcome = OperationDone::Outcome;
     if (unheeded_.erase(done.id) > 0) return;
+    if (const auto theirs = provider_calls_.extract(done.id)) {
+        done.id = theirs.mapped();
+        return with_providers([&](auto& out) { providers_.handle(done, clock_.now(), out); });
+    }
     const auto caller = callers_.extract(done.id);
     HB_ASSERT(!caller.empty());
     const Caller& who = caller.mapped();
@@ -486,11 +569,12 @@ void GroupAgents::wake_runners() noexcept {
     std::vector<RunnerAction> looks;
     copies_.on_deadline(now, looks);
     carry_out(looks, /*of_copies=*/true);
+    with_providers([&](auto& out) { providers_.on_deadline(now, out); });
     arm_timer();
 }
 
 void GroupAgents::arm_timer() {
-    MonoTime next = copies_.next_deadline();
+    MonoTime next = std::min(copies_.next_deadline(), providers_.next_deadline());
     for (const auto& [name, group] : groups_)
         next = std::min(next, group.runner->next_deadline());
     runner_timer_.arm(next);

@@ -1,6 +1,6 @@
 // GroupAgents: the groups of this node, with one GroupRunner each. It owns no process and no
 // socket: HostAgents runs the agents of a real host, the simulator those of its own. One CopyWatch
-// looks at the groups that are stopped.
+// looks at the groups that are stopped, and one ProviderWatch calls the providers of addresses.
 //
 // Starts and stops of any number of groups go on side by side. on_done is never called inside
 // start(), stop() or ask(); everything else may be called inside a callback.
@@ -19,13 +19,16 @@
 #include <vector>
 
 #include "common/base/event.hpp"
+#include "common/base/host_trouble.hpp"
 #include "common/base/ids.hpp"
+#include "common/base/ipc/connections.hpp"
 #include "common/base/ipc/health_resource.hpp"
 #include "common/config/regroup.hpp"
 #include "common/config/settings.hpp"
 #include "common/runtime/clock.hpp"
 #include "daemons/hb-resource/groups/copy_watch.hpp"
 #include "daemons/hb-resource/groups/group_runner.hpp"
+#include "daemons/hb-resource/groups/provider_watch.hpp"
 #include "daemons/hb-resource/ownership/ownership_core.hpp"
 
 namespace hb::resource {
@@ -60,6 +63,8 @@ class GroupAgents {
         std::move_only_function<void(const BgpState&) noexcept> on_bgp;
         // What the tests of the host have found. Empty where there is no core.
         std::move_only_function<void(const HostFinding&) noexcept> on_finding;
+        // For the peers, from hb-connections. Empty where there is no core.
+        std::move_only_function<void(ipc::ConnectionPages) noexcept> on_pages;
     };
     virtual ~GroupAgents() = default;
     GroupAgents(const GroupAgents&) = delete;
@@ -103,6 +108,16 @@ class GroupAgents {
     [[nodiscard]] ipc::GroupRuns runs() const;
     void check_failed(const ipc::RunFailed& failure);
 
+    // ---- addresses that a provider moves
+    void may_take_back(bool on);
+    void route_again(const GroupName& group);
+
+    // ---- waiting clients
+    virtual void share_connections(const ipc::ConnectionsSetup& /*setup*/) {}
+    virtual void holders_are(const ipc::GroupHolders& /*holders*/) {}
+    virtual void pages_arrived(const ipc::ConnectionPages& /*pages*/) {}
+    [[nodiscard]] virtual std::optional<HostTrouble> trouble() const { return std::nullopt; }
+
     // ---- replicated data
     virtual void call_driver(const DriverCall& /*call*/, const std::string& /*password*/) {}
     virtual void end_driver_call(std::uint64_t /*id*/) {}
@@ -132,6 +147,10 @@ class GroupAgents {
                                 std::size_t /*resource*/) {}
     // The group runs: from now on, notice when another program removes one of its resources.
     virtual void keep_running(const GroupName& /*group*/) {}
+    // Where a provider's address points says nothing of whether its group runs here. The host
+    // therefore remembers its start until the next boot.
+    virtual void note_started(const std::string& word, bool on) = 0;
+    [[nodiscard]] virtual bool was_started(const std::string& word) const = 0;
 
     // The times of restarts in place, by a fingerprint of group and resource. The next hb-resource
     // gets them back, so that its start does not give a failing service further tries.
@@ -174,10 +193,15 @@ class GroupAgents {
     };
     void add(const config::Settings& settings, const config::Group& group);
     void change(const config::Settings& settings, const config::Group& to);
-    void watch_copies(const GroupName& group);
+    void tell_watches(const GroupName& group);  // of its resources
     void suspend_copies(const GroupName& group);
     void carry_out(std::vector<RunnerAction>& actions, bool of_copies = false);
     void call(const RunOperation& operation);
+    void call_provider(std::uint64_t id, RunOperation operation);
+    void tell_providers(const GroupDone& done);
+    void adopt_providers(const GroupName& group);
+    // `change` calls ProviderWatch, and what comes of it is carried out.
+    void with_providers(const std::function<void(ProviderWatch::Out&)>& change);
     void overtake(std::uint64_t id);
     void call_off(const CancelOperation& cancelled, bool of_copy);
     [[nodiscard]] bool another_needs(const GroupName& group, const std::string& identity) const;
@@ -195,7 +219,9 @@ class GroupAgents {
     std::map<GroupName, Group> groups_;
     std::map<std::uint64_t, Caller> callers_;
     CopyWatch copies_;
-    std::map<std::uint64_t, GroupName> unheeded_;    // calls that a kill has overtaken
+    ProviderWatch providers_{dropped_};
+    std::map<std::uint64_t, std::uint64_t> provider_calls_;  // by our ids, those of ProviderWatch
+    std::map<std::uint64_t, GroupName> unheeded_;            // calls that a kill has overtaken
     std::map<std::uint64_t, RunOperation> waiting_;  // for the stop of a copy (C3), by our ids
     std::uint64_t next_id_ = 1;
     std::vector<OperationDone> answers_;  // with our ids, not given to runners yet

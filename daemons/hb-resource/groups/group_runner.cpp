@@ -15,7 +15,7 @@ namespace {
 std::vector<MonitorSettings> monitor_settings(const std::vector<RunnerResource>& resources) {
     std::vector<MonitorSettings> result;
     for (const RunnerResource& r : resources)
-        result.push_back(r.monitor);
+        result.push_back(r.provider == Provider::kNone ? r.monitor : MonitorSettings{});
     return result;
 }
 

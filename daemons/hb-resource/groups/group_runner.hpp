@@ -62,9 +62,10 @@ struct RunOperation {  // answered by OperationDone with the same id
     std::size_t resource = 0;  // index in the group
     Operation operation{};
     Duration timeout{};
-    Duration interval{};    // of a status that is asked again and again
-    bool of_copy = false;   // by CopyWatch: the group is stopped here
-    bool is_early = false;  // the stop of an address, ahead of its turn (L11)
+    Duration interval{};       // of a status that is asked again and again
+    bool of_copy = false;      // by CopyWatch: the group is stopped here
+    bool is_early = false;     // the stop of an address, ahead of its turn (L11)
+    bool of_provider = false;  // by ProviderWatch, which may cancel even a stop
     bool operator==(const RunOperation&) const = default;
 };
 // The call is to end now. The answer of a status is ignored; that of a start is waited for, because
@@ -94,7 +95,9 @@ struct OperationDone {
         kSaidStopped,   // not running, and a script has said so outright
         kChanging,      // to a probe: systemd has a job for it
         kEndedInOrder,  // not running, to the monitor: its start may be the next command
+        kCannotStart,   // not running, to a probe: the next one should come soon
     } hint{};
+    std::string lacks = {};  // the reason of an OCF agent whose status is "not installed"
 };
 using RunnerAction = std::variant<RunOperation, CancelOperation, GroupDone, GroupTrouble, Event>;
 
@@ -104,6 +107,13 @@ enum class Copies : std::uint8_t {
     kAsked,    // by a status that has to show first that it works
     kUnit,     // systemd tells
     kAddress,  // the kernel tells
+};
+
+// Whether the resource moves an address through a provider's API, so that ProviderWatch calls it.
+enum class Provider : std::uint8_t {
+    kNone,
+    kAgent,       // its "not running" may mean that the API has failed
+    kTellsWhere,  // its "not running" means that the address is elsewhere
 };
 
 struct RunnerResource {
@@ -120,6 +130,7 @@ struct RunnerResource {
     bool is_guarded = false;  // a route or a rule
     bool is_shared = false;   // guarded, and in another group too: it says nothing of this one
     bool is_address = false;
+    Provider provider{};
 };
 
 struct RunnerSettings {
@@ -187,6 +198,7 @@ class GroupRunner {
     }
     [[nodiscard]] MonoTime next_deadline() const;  // kForever: none
     [[nodiscard]] bool idle() const { return phase_ == Phase::kIdle; }
+    [[nodiscard]] bool is_restarting() const { return phase_ == Phase::kClearing; }
     // Nothing of the group is here, as the last stop or ask has shown.
     [[nodiscard]] bool is_stopped() const { return idle() && ended_stopped_; }
     // The group may have started this resource, and its stop has not come to it.

@@ -63,6 +63,8 @@ HostAgents::HostAgents(runtime::EventLoop& loop, const config::Settings& setting
       places_timer_(loop, [this]() noexcept { look_at_places(); }),
       faults_timer_(loop, [this]() noexcept { tell_places(); }),
       bgp_(loop, std::move(callbacks_.on_bgp)),
+      connections_(loop, {std::move(callbacks_.on_pages),
+                          [this](const Event& event) noexcept { callbacks_.on_event(event); }}),
       kill_timer_(loop, [this]() noexcept { go_on_killing(); }) {
     bgp_.configure(settings);
     begin(settings, spec.retired);

@@ -14,6 +14,7 @@
 #include "common/base/result.hpp"
 #include "common/config/find_agent.hpp"
 #include "common/runtime/event_loop.hpp"
+#include "daemons/hb-resource/addresses/connections_link.hpp"
 #include "daemons/hb-resource/groups/group_agents.hpp"
 #include "daemons/hb-resource/host/host_tests.hpp"
 #include "daemons/hb-resource/kinds/resource_kind.hpp"
@@ -51,6 +52,12 @@ class HostAgents final : public GroupAgents {
     void leave_alone(const GroupName& group, bool on) override;
     void plan_tests(const TestPlan& plan) override;
     void remember_routes(std::uint32_t families) override;
+    void share_connections(const ipc::ConnectionsSetup& to) override { connections_.configure(to); }
+    void holders_are(const ipc::GroupHolders& all) override { connections_.holders_are(all); }
+    void pages_arrived(const ipc::ConnectionPages& m) override { connections_.pages_arrived(m); }
+    [[nodiscard]] std::optional<HostTrouble> trouble() const override {
+        return connections_.trouble();
+    }
 
   private:
     struct Group {
@@ -72,6 +79,10 @@ class HostAgents final : public GroupAgents {
     void run(std::uint64_t id, const RunOperation& operation) override;
     void cancel(std::uint64_t id) override { host_.cancel(id); }
     void keep_restarts(const Restarts& all) override;
+    void note_started(const std::string& word, bool on) override { host_.started().note(word, on); }
+    [[nodiscard]] bool was_started(const std::string& word) const override {
+        return host_.started().may_run(word);
+    }
     [[nodiscard]] bool can_kill(const GroupName& group, std::size_t resource) override;
     void kill_processes(std::uint64_t id, const GroupName& group, std::size_t resource) override;
 
@@ -96,6 +107,7 @@ class HostAgents final : public GroupAgents {
     runtime::Timer places_timer_;
     runtime::Timer faults_timer_;  // runs only while the agent of a resource has a fault
     BgpWatch bgp_;
+    ConnectionsLink connections_;
     std::optional<HostTests> tests_;
     std::optional<std::uint32_t> default_routes_;  // as told
     std::map<std::uint64_t, std::string> kills_;   // by call, the control group

@@ -186,8 +186,9 @@ void ScriptAgent::run(ScriptOperation operation) {
 
 void ScriptAgent::cancel(std::uint64_t id) {
     const auto found = calls_.find(id);
-    if (found == calls_.end() || found->second->operation.operation == Operation::kStop) return;
+    if (found == calls_.end()) return;
     Call& call = *found->second;
+    if (call.operation.operation == Operation::kStop && !call.operation.may_cancel_stop) return;
     call.is_cancelled = true;
     if (call.process) return call.process->end(Duration::zero());
     if (!call.is_waiting) return;
@@ -430,6 +431,9 @@ void ScriptAgent::ocf_ended(Call& call, const runtime::ExitStatus& status) {
         return this->call(call, Operation::kStatus);
     }
     finish(call, end.outcome, std::move(end.detail), end.refused);
+    if (call.verb == Operation::kStatus && !status.signalled &&
+        status.code == config::kOcfNotInstalled)
+        finished_.back().lacks = call.reason;
 }
 
 void ScriptAgent::ocf_stop_judged(Call& call, const runtime::ExitStatus& status,

@@ -56,6 +56,7 @@ struct ScriptOperation {
     // whatever has become of the service, so the script itself is asked.
     bool knows_better = false;
     bool is_quiet = false;  // a look for a copy: where the software is missing, each would complain
+    bool may_cancel_stop = false;       // any other stop goes to its end
     bool has_word_for_running = false;  // in its text
     bool never_came_up = false;         // every start of it here has failed
     std::string error_when_stopped;     // of a status, before the first of them; may be empty

@@ -36,6 +36,10 @@ class StartedHere {
     [[nodiscard]] std::string error_when_stopped(const std::string& word) const;
     // Its agent is about to be told to start it.
     void starting(const std::string& word);
+    // For a resource whose agent's answers do not count.
+    void note(const std::string& word, bool is_started) {
+        set(word, is_started ? Mark::kStarted : Mark::kStopped);
+    }
     // Its agent has answered. An error that means nothing here becomes "not running".
     void judge(const std::string& word, const GroupName& group, Operation operation,
                OperationDone& done);

@@ -77,6 +77,7 @@ class HostServices {
     [[nodiscard]] ScriptAgent& scripts() { return scripts_; }
     [[nodiscard]] UnitAgent& units() { return units_; }
     [[nodiscard]] StartedHere& started() { return started_; }
+    [[nodiscard]] const StartedHere& started() const { return started_; }
     // Reports a change if the directory is not mounted now.
     void expect_mount(const std::string& directory);
 

@@ -5,8 +5,8 @@
 namespace hb::resource {
 
 std::shared_ptr<ResourceKind> make_resource(HostServices& host, const config::Resource& written) {
-    for (const auto make :
-         {make_routed, make_address, make_file_system, make_replicated, make_route, make_source})
+    for (const auto make : {make_routed, make_address, make_container, make_file_system,
+                            make_replicated, make_route, make_send_arp, make_source})
         if (auto made = make(host, written)) return made;
     return std::make_shared<Service>(host, written);
 }

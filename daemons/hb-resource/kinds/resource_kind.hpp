@@ -70,10 +70,12 @@ class ResourceKind {
 
 // Each of these returns null for a resource of another kind.
 std::shared_ptr<ResourceKind> make_address(HostServices& host, const config::Resource& written);
+std::shared_ptr<ResourceKind> make_container(HostServices& host, const config::Resource& written);
 std::shared_ptr<ResourceKind> make_file_system(HostServices& host, const config::Resource& written);
 std::shared_ptr<ResourceKind> make_replicated(HostServices& host, const config::Resource& written);
 std::shared_ptr<ResourceKind> make_route(HostServices& host, const config::Resource& written);
 std::shared_ptr<ResourceKind> make_routed(HostServices& host, const config::Resource& written);
+std::shared_ptr<ResourceKind> make_send_arp(HostServices& host, const config::Resource& written);
 std::shared_ptr<ResourceKind> make_source(HostServices& host, const config::Resource& written);
 
 // Never returns null: a resource of no other kind is a Service.

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "common/config/ocf_times.hpp"
+#include "common/config/provider_addresses.hpp"
 #include "common/config/script_facts.hpp"
 #include "daemons/hb-resource/groups/call_settings.hpp"
 #include "daemons/hb-resource/groups/script_rules.hpp"
@@ -46,6 +47,12 @@ RunnerResource Service::describe(const config::Settings& settings, const GroupNa
     result.copies = is(AgentKind::kUnit)                         ? Copies::kUnit
                     : is_built_in || result.monitor.lacks_status ? Copies::kIgnored
                                                                  : Copies::kAsked;
+    if (config::is_provider_address(settings, written_)) {
+        result.provider = is_built_in ? Provider::kTellsWhere : Provider::kAgent;
+        result.monitor.is_service = false;
+        result.alone = true;
+        result.copies = Copies::kIgnored;
+    }
     return result;
 }
 
@@ -72,7 +79,7 @@ std::string Service::cgroup(const GroupName& group) const {
 void Service::run(std::uint64_t id, const RunOperation& operation, const GroupName& line) {
     const std::string& word = written_.word;
     // A copy does not change what the suite has started here, and its errors are no news.
-    if (!operation.of_copy) host_.judge_answer(id, word, operation);
+    if (!operation.of_copy && !operation.of_provider) host_.judge_answer(id, word, operation);
     auto agent = present_agent();
     if (!fault_of(agent).empty()) host_.suspect_agent();
     if (agent) unit_ = agent->unit;
@@ -124,6 +131,7 @@ void Service::run_script(std::uint64_t id, const RunOperation& operation, const 
                            .timeout = operation.timeout,
                            .interval = operation.interval};
     script.is_quiet = operation.of_copy && operation.operation == Operation::kStatus;
+    script.may_cancel_stop = operation.of_provider;
     script.knows_better =
         script.is_init_script && !config::find_unit(written_.type, host_.directories());
     if (agent.kind == AgentKind::kOcf)

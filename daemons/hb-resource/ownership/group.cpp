@@ -138,8 +138,8 @@ void Group::note_trouble(TroubleKind kind, const std::string& text) {
         status_.last_line = text;
         return;
     }
-    status_.trouble = text;
-    status_.trouble_kind = kind;
+    (is_of_provider(kind) ? status_.provider_trouble : status_.trouble) = text;
+    (is_of_provider(kind) ? status_.provider_trouble_kind : status_.trouble_kind) = kind;
 }
 
 }  // namespace hb::resource

@@ -44,7 +44,9 @@ struct GroupStatus {
     std::string reason = "not checked yet";
     std::string trouble;
     TroubleKind trouble_kind{};
-    std::string last_line;  // of a script that is slow to start or stop the group
+    std::string last_line;         // of a script that is slow to start or stop the group
+    std::string provider_trouble;  // it lasts beside any other
+    TroubleKind provider_trouble_kind{};
     // While the state is unknown, the one before it, or the one that an earlier life of this
     // process published. It decides claims and repairs after a respawn (T1, section 8).
     GroupState before = GroupState::kUnknown;

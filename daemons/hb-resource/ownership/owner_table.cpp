@@ -70,8 +70,10 @@ void OwnerTable::accept_rows() {
         if (row.owner != known_.s.self) continue;
         // Another owner, before the views merged, may have taught the network its MAC address.
         if (first_of_view && known_.view_merges && g.state() == GroupState::kRunning &&
-            known_.view->members.size() > 1)
+            known_.view->members.size() > 1) {
             outbox_.after_publish(AnnounceGroup{name});
+            outbox_.after_publish(RouteAgain{name});
+        }
     }
 }
 
@@ -103,6 +105,12 @@ PlacementInput OwnerTable::placement_input(const Group& g, const View& members,
         }
         c.obstacles |= Obstacles(Obstacle::kNoData, g.copies.outdated.contains(m.node));
     }
+    // P1: the address could not follow the group.
+    if (const GroupReport* said = g.row() && g.row()->owner != s.self
+                                      ? known_.said_by(g.row()->owner, g.settings.name)
+                                      : nullptr)
+        in.holds_failback = in.holds_failback || is_of_provider(said->trouble_kind);
+    in.holds_failback = in.holds_failback || !g.status().provider_trouble.empty();
     connectivity_.compare(in, g, now);
     return in;
 }

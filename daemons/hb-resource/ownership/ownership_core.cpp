@@ -191,6 +191,7 @@ void Impl::settle(MonoTime now, std::vector<OwnershipAction>& out) {
     fencing.decide(now);
     starting.name_strangers();
     serials.tell();
+    holders.tell();
     plan_tests();
     tell_use_of_files();
     claims.announce_while_a_node_is_missing();

@@ -217,6 +217,12 @@ struct RememberStandby {
 struct AnnounceGroup {  // gratuitous ARP again, for an owner that stays
     GroupName group;
 };
+struct MayTakeBack {  // P3: an address of a provider, if it points elsewhere
+    bool on = false;
+};
+struct RouteAgain {  // P4: another node has run the group, too
+    GroupName group;
+};
 struct KeepAnnouncing {  // all addresses of this node, every few seconds (L7)
     bool on = false;
 };
@@ -235,8 +241,8 @@ using OwnershipAction =
                  AnnounceGroup, KeepAnnouncing, LeaveDone, ipc::DataWishes, DriverCall,
                  EndDriverCall, DataAnswer, PrimaryLost, UseRouteMetric, ipc::RememberRouteSerial,
                  ipc::RememberDataMark, RemoveAddresses, ipc::RememberStopTime, KillGroup,
-                 ipc::FilesUse,
-                 HoldRestarts, RememberRoutes, TestPlan, Event>;
+                 ipc::FilesUse, ipc::GroupHolders, MayTakeBack, RouteAgain, HoldRestarts,
+                 RememberRoutes, TestPlan, Event>;
 
 class OwnershipCore {
   public:

@@ -17,6 +17,7 @@
 #include "daemons/hb-resource/ownership/contact.hpp"
 #include "daemons/hb-resource/ownership/failed_starts.hpp"
 #include "daemons/hb-resource/ownership/fencing.hpp"
+#include "daemons/hb-resource/ownership/holders.hpp"
 #include "daemons/hb-resource/ownership/leaving.hpp"
 #include "daemons/hb-resource/ownership/maintenance_rules.hpp"
 #include "daemons/hb-resource/ownership/outbox.hpp"
@@ -135,6 +136,7 @@ struct OwnershipCore::Impl {
     Sickness sickness{known, outbox, connectivity, stopping};
     ServicePorts ports{known, connectivity};
     RouteSerials serials{known, outbox};
+    Holders holders{known, outbox, contact, fencing};
     Starting starting{known, groups, outbox, contact, fencing, claims, watchdog, serials};
     Regrouping regrouping{known, groups,   outbox,        maintenance, fencing,
                           table, stopping, failed_starts, claims};

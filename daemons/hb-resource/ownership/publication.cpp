@@ -35,6 +35,10 @@ void put_trouble(const Group& g, GroupReport& r) {
         put(TroubleKind::kConflict, g.addresses.conflict);
     else if (is_changing && !g.status().last_line.empty())
         put(TroubleKind::kSlow, g.status().last_line);
+    else if (!g.status().provider_trouble.empty() &&
+             (g.status().trouble.empty() || g.status().trouble_kind == TroubleKind::kRestarted ||
+              g.status().provider_trouble_kind == TroubleKind::kNotRouted))
+        put(g.status().provider_trouble_kind, g.status().provider_trouble);
     else if (!g.ports.failing.empty() && g.is_active())
         put(TroubleKind::kPortClosed,
             fmt::format("nothing accepts connections on TCP port {} any more",

@@ -83,6 +83,9 @@ struct TestOnlyRulesDropped {
     bool h8_steady = false;     // a group fails back right after a pause
     bool d25_proof = false;     // a primary is killed although its replica cannot go on alone
     bool d25_silence = false;   // a node that cannot store its promise goes on sending
+    bool p2_pending = false;    // a call to a provider outlasts the stop of its group
+    bool p3_take_back = false;  // two owners take a provider's address from each other
+    bool p4_again = false;      // after a split brain, that address stays with the former owner
     DataRulesDropped data;
 };
 

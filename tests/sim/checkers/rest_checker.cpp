@@ -102,7 +102,7 @@ std::optional<std::string> not_at_rest(Cluster& cluster) {
         if (auto problem = group_at_rest(cluster, standing, g)) return problem;
     for (const SimStore* const store : cluster.stores())
         if (auto problem = store->not_at_rest()) return problem;
-    return std::nullopt;
+    return cluster.provider().not_at_rest();
 }
 
 }  // namespace hb::sim

@@ -47,6 +47,8 @@ std::vector<Codec> all_codecs() {
         codec<ipc::MembershipToComm>("MembershipToComm"),
         codec<ipc::CommToResource>("CommToResource"),
         codec<ipc::ResourceToComm>("ResourceToComm"),
+        codec<ipc::ResourceToConnections>("ResourceToConnections"),
+        codec<ipc::ConnectionsToResource>("ConnectionsToResource"),
         codec<ipc::MembershipToResource>("MembershipToResource"),
         codec<ipc::ResourceToMembership>("ResourceToMembership"),
         codec<ipc::MembershipToIpfail>("MembershipToIpfail"),

@@ -1,0 +1,206 @@
+#include "daemons/hb-connections/connections_core.hpp"
+
+#include <fmt/format.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/text.hpp"
+
+namespace hb::connections {
+namespace {
+
+// What comes within this time is told, or asked for, together.
+constexpr Duration kGathering = 1s;
+constexpr Duration kMostBetweenLooks = 10s;
+
+}  // namespace
+
+void ConnectionsCore::configure(const ipc::ConnectionsSetup& setup, MonoTime now, Out& out) {
+    self_ = setup.self;
+    addresses_.clear();
+    std::set<IpAddress> all;
+    for (const ipc::AddressesOfGroup& group : setup.groups) {
+        addresses_[group.group] = group.addresses;
+        all.insert(group.addresses.begin(), group.addresses.end());
+    }
+    follow_holders(now, out);
+    std::erase_if(orphans_, [&](const auto& each) { return !all.contains(each.first); });
+}
+
+void ConnectionsCore::holders_are(const ipc::GroupHolders& holders, MonoTime now, Out& out) {
+    told_ = holders;
+    follow_holders(now, out);
+}
+
+bool ConnectionsCore::holds(NodeId node, const IpAddress& address) const {
+    const auto holder = holders_.find(address);
+    return holder != holders_.end() && holder->second == node;
+}
+
+void ConnectionsCore::follow_holders(MonoTime now, Out& out) {
+    std::map<IpAddress, NodeId> holders;
+    std::set<IpAddress> own;
+    for (const auto& [group, node] : told_.holders) {
+        const auto addresses = addresses_.find(group);
+        if (addresses == addresses_.end()) continue;
+        for (const IpAddress& address : addresses->second) {
+            holders[address] = node;
+            if (node == self_) own.insert(address);
+            // This node has dropped whatever the holder said before now.
+            if (node != self_ && !holds(node, address))
+                ask_at_ = std::min(ask_at_, now + kGathering);
+        }
+    }
+    collect_orphans(holders);
+    holders_ = std::move(holders);
+    if (!std::ranges::includes(own, own_addresses_)) {
+        wakes_.remove_if([&](const TcpConnection& c) { return !own.contains(c.address); });
+        // K2: the peers must learn of the loss before a page takes the connections from them.
+        look_at_ = now + kBetweenLooks;
+    } else if (own_addresses_.empty() && !own.empty()) {
+        look_at_ = std::min(look_at_, now);
+    }
+    own_addresses_ = std::move(own);
+    place_orphans(now);
+    on_deadline(now, out);
+}
+
+void ConnectionsCore::collect_orphans(const std::map<IpAddress, NodeId>& holders) {
+    std::map<NodeId, std::set<IpAddress>> lost;
+    for (const auto& [address, node] : holders_)
+        if (const auto next = holders.find(address); next == holders.end() || next->second != node)
+            lost[node].insert(address);
+    for (const auto& of_node : lost)
+        peers_[of_node.first].remove_if([&](const TcpConnection& connection) {
+            if (!of_node.second.contains(connection.address)) return false;
+            Orphans& orphans = orphans_[connection.address];
+            orphans.of = of_node.first;
+            orphans.clients.push_back(connection);
+            return true;
+        });
+}
+
+// A third node has the same orphans as this one. Their former holder may have been rebooted.
+void ConnectionsCore::place_orphans(MonoTime now) {
+    std::vector<TcpConnection> ours;
+    std::erase_if(orphans_, [&](const auto& each) {
+        const auto& [address, orphans] = each;
+        const auto add_to = [&](std::vector<TcpConnection>& to) {
+            to.insert(to.end(), each.second.clients.begin(), each.second.clients.end());
+        };
+        if (holds(self_, address)) add_to(ours);
+        if (holds(orphans.of, address) && to_hand_back_.size() < limits::kConnections)
+            add_to(to_hand_back_);
+        return holders_.contains(address);
+    });
+    wake(std::move(ours), now);
+}
+
+void ConnectionsCore::wake(std::vector<TcpConnection> clients, MonoTime now) {
+    std::erase_if(clients, [&](const TcpConnection& connection) {
+        return !holds(self_, connection.address) || own_.contains(connection);
+    });
+    if (clients.empty()) return;
+    untold_wakes_ += clients.size();
+    tell_at_ = std::min(tell_at_, now + kGathering);
+    wakes_.add(std::move(clients), now);
+}
+
+void ConnectionsCore::heard(NodeId peer, Page page, MonoTime now, Out& out) {
+    switch (page.kind) {
+        case Page::Kind::kList:
+            std::erase_if(page.entries, [&](const Listed& entry) {
+                return !holds(peer, entry.connection.address);
+            });
+            if (peer != self_) peers_[peer].take(page);
+            break;
+        case Page::Kind::kHandBack: {
+            std::vector<TcpConnection> clients;
+            clients.reserve(page.entries.size());
+            for (const Listed& entry : page.entries)
+                clients.push_back(entry.connection);
+            wake(std::move(clients), now);
+            break;
+        }
+        case Page::Kind::kAsk:
+            own_.repeat();
+            break;
+    }
+    on_deadline(now, out);
+}
+
+void ConnectionsCore::looked(const std::optional<std::vector<TcpConnection>>& seen, Duration cost,
+                             MonoTime now, Out& out) {
+    if (seen) {
+        const std::size_t unlisted = own_.replace(*seen);
+        if (!std::exchange(is_over_limit_, unlisted > 0) && unlisted > 0)
+            out.emplace_back(Event{
+                "connections-unlisted",
+                Level::kWarn,
+                fmt::format("{} of the {} connections to this node's groups do not fit into the "
+                            "list for its peers. If this node fails, those clients are not told",
+                            unlisted, seen->size()),
+                {}});
+    }
+    own_.repeat_if_due(now);
+    if (!own_addresses_.empty())
+        look_at_ = now + std::clamp(cost * kPausePerCost, kBetweenLooks, kMostBetweenLooks);
+    send_pages(now, out);
+}
+
+bool ConnectionsCore::has_pages(MonoTime now) const {
+    return now >= ask_at_ || !to_hand_back_.empty() || own_.has_news();
+}
+
+Page ConnectionsCore::next_hand_back() {
+    Page page{.kind = Page::Kind::kHandBack};
+    for (std::size_t size = 0; !to_hand_back_.empty(); to_hand_back_.pop_back()) {
+        const Listed entry{0, to_hand_back_.back()};
+        size += bytes_of_entry(entry, page.entries.empty() ? nullptr : &page.entries.back());
+        if (size > kUsualPageBytes) break;
+        page.entries.push_back(entry);
+    }
+    return page;
+}
+
+void ConnectionsCore::send_pages(MonoTime now, Out& out) {
+    if (now < pages_not_before_ || !has_pages(now)) return;
+    pages_not_before_ = now + kBetweenPages;
+    SendPages batch;
+    if (now >= ask_at_) {
+        ask_at_ = kForever;
+        batch.pages.push_back({.kind = Page::Kind::kAsk});
+    }
+    while (batch.pages.size() < limits::kPagesAtOnce && has_pages(now))
+        batch.pages.push_back(to_hand_back_.empty() ? own_.next_page() : next_hand_back());
+    out.emplace_back(std::move(batch));
+}
+
+void ConnectionsCore::on_deadline(MonoTime now, Out& out) {
+    std::vector<TcpConnection> due = wakes_.take_due(now);
+    // A client may have connected again from the same port.
+    std::erase_if(due, [this](const TcpConnection& c) { return own_.contains(c); });
+    if (!due.empty()) out.emplace_back(Wake{std::move(due)});
+    if (now >= tell_at_) {
+        tell_at_ = kForever;
+        out.emplace_back(
+            Event{"clients-woken",
+                  Level::kInfo,
+                  fmt::format("Told the clients of {} that the group's former owner is gone",
+                              counted(std::exchange(untold_wakes_, 0), "open connection")),
+                  {}});
+    }
+    send_pages(now, out);
+    if (now < look_at_) return;
+    look_at_ = kForever;
+    out.emplace_back(Look{own_addresses_});
+}
+
+MonoTime ConnectionsCore::next_deadline() const {
+    const MonoTime pages = has_pages(kNever) ? kNever : ask_at_;
+    return std::min(
+        {look_at_, tell_at_, wakes_.next_deadline(), std::max(pages, pages_not_before_)});
+}
+
+}  // namespace hb::connections

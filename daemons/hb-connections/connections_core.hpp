@@ -1,0 +1,87 @@
+// ConnectionsCore: shares this node's connections, keeps those of its peers, and says which clients
+// to wake (K1 to K3 of docs/protocol.md). Pure. Everything here is a hint: no other part waits for
+// it, and whatever is lost or wrong costs at most a client's wait or a harmless packet.
+//
+// The connections of a node that no longer holds their address are *orphans*. They are kept until
+// some node runs the group again, however long that takes.
+#pragma once
+
+#include <cstddef>
+#include <map>
+#include <optional>
+#include <set>
+#include <variant>
+#include <vector>
+
+#include "common/base/event.hpp"
+#include "common/base/ipc/connections.hpp"
+#include "daemons/hb-connections/own_list.hpp"
+#include "daemons/hb-connections/peer_list.hpp"
+#include "daemons/hb-connections/wake_schedule.hpp"
+
+namespace hb::connections {
+
+struct Look {  // answered by ConnectionsCore::looked()
+    std::set<IpAddress> addresses;
+};
+struct SendPages {
+    std::vector<Page> pages;
+};
+struct Wake {
+    std::vector<TcpConnection> clients;
+};
+using ConnectionsAction = std::variant<Look, SendPages, Wake, Event>;
+
+class ConnectionsCore {
+  public:
+    using Out = std::vector<ConnectionsAction>;
+
+    static constexpr Duration kBetweenLooks = 800ms;
+    // On a host with very many connections the looks become rarer, so that they take at most this
+    // part of one processor's time.
+    static constexpr int kPausePerCost = 60;
+    static constexpr Duration kBetweenPages = 50ms;
+
+    void configure(const ipc::ConnectionsSetup& setup, MonoTime now, Out& out);
+    void holders_are(const ipc::GroupHolders& holders, MonoTime now, Out& out);
+    void heard(NodeId peer, Page page, MonoTime now, Out& out);
+    // `seen` is none if nothing has changed. `cost` is the processor time that the look took.
+    void looked(const std::optional<std::vector<TcpConnection>>& seen, Duration cost, MonoTime now,
+                Out& out);
+    void on_deadline(MonoTime now, Out& out);
+    [[nodiscard]] MonoTime next_deadline() const;  // kForever: none
+
+  private:
+    struct Orphans {
+        NodeId of{};
+        std::vector<TcpConnection> clients;
+    };
+
+    void follow_holders(MonoTime now, Out& out);
+    void collect_orphans(const std::map<IpAddress, NodeId>& holders);
+    void place_orphans(MonoTime now);
+    void wake(std::vector<TcpConnection> clients, MonoTime now);
+    void send_pages(MonoTime now, Out& out);
+    [[nodiscard]] Page next_hand_back();
+    [[nodiscard]] bool holds(NodeId node, const IpAddress& address) const;
+    [[nodiscard]] bool has_pages(MonoTime now) const;
+
+    NodeId self_{};
+    std::map<GroupName, std::vector<IpAddress>> addresses_;
+    ipc::GroupHolders told_;
+    std::map<IpAddress, NodeId> holders_;
+    std::set<IpAddress> own_addresses_;
+    OwnList own_;
+    std::map<NodeId, PeerList> peers_;
+    std::map<IpAddress, Orphans> orphans_;
+    std::vector<TcpConnection> to_hand_back_;
+    WakeSchedule wakes_;
+    std::size_t untold_wakes_ = 0;
+    MonoTime tell_at_ = kForever;
+    bool is_over_limit_ = false;
+    MonoTime look_at_ = kForever;
+    MonoTime ask_at_ = kForever;
+    MonoTime pages_not_before_ = kNever;
+};
+
+}  // namespace hb::connections

@@ -1,0 +1,83 @@
+#include "daemons/hb-connections/host_connections.hpp"
+
+#include <netinet/tcp.h>
+
+#include <algorithm>
+#include <utility>
+
+#include "common/base/text.hpp"
+#include "common/net/inner_networks.hpp"
+#include "common/net/tcp_table.hpp"
+#include "common/runtime/state_file.hpp"
+
+namespace hb::connections {
+namespace {
+
+// A client that has closed its own side may still wait for the answer.
+constexpr std::uint32_t kClientMayWait = (1U << TCP_ESTABLISHED) | (1U << TCP_CLOSE_WAIT);
+
+std::string text_in_proc(const std::string& path) {
+    return runtime::read_state_file("/proc/" + path).value_or("").value_or("");
+}
+
+// A walk through the kernel's tables costs a millisecond even if they are empty. No connection
+// comes or goes without a change of these counters. Returns the empty text if they cannot be read.
+std::string connection_counters(bool with_v6) {
+    const std::string v4 = text_in_proc("net/snmp");
+    std::string all;
+    for (std::string_view left = v4; !left.empty();) {
+        std::string_view names = take_until(left, '\n');
+        std::string_view values = take_until(left, '\n');
+        if (!names.starts_with("Ip:") && !names.starts_with("Tcp:")) continue;
+        while (!names.empty()) {
+            const std::string_view name = take_until(names, ' ');
+            const std::string_view value = take_until(values, ' ');
+            if (name.ends_with("Opens") || name == "CurrEstab" || name == "ForwDatagrams")
+                all.append(value) += ' ';
+        }
+    }
+    const std::string v6 = with_v6 && !all.empty() ? text_in_proc("net/snmp6") : "";
+    for (const std::string_view line : split(v6, '\n'))
+        if (line.starts_with("Ip6OutForwDatagrams")) all += line;
+    return all;
+}
+
+bool tracks_connections() {
+    const std::string count = text_in_proc("sys/net/netfilter/nf_conntrack_count");
+    return !count.empty() && !count.starts_with('0');
+}
+
+Result<void> add_redirected(const std::set<IpAddress>& addresses,
+                            std::vector<TcpConnection>& seen) {
+    std::optional<InnerNetworks> inner;
+    return for_each_redirected([&](const TcpConnection& connection, const IpAddress& to) {
+        if (!addresses.contains(connection.address)) return;
+        if (!inner) inner.emplace();
+        if (inner->contains(to)) seen.push_back(connection);
+    });
+}
+
+}  // namespace
+
+Result<std::optional<std::vector<TcpConnection>>> HostConnections::look(
+    const std::set<IpAddress>& addresses) {
+    std::string counters =
+        addresses.empty() ? "" : connection_counters(!addresses.rbegin()->is_v4());
+    if (!counters.empty() && counters == counters_ && addresses == addresses_) return std::nullopt;
+    counters_.clear();
+    std::vector<TcpConnection> seen;
+    if (addresses.empty()) return seen;
+    Result<void> done =
+        for_each_tcp_socket(kClientMayWait, [&](const inet_diag_msg& socket, nlmsghdr&) {
+            const TcpConnection connection = connection_of(socket);
+            if (addresses.contains(connection.address) && connection.client != connection.address)
+                seen.push_back(connection);
+        });
+    if (done && tracks_connections()) done = add_redirected(addresses, seen);
+    if (!done) return std::unexpected(done.error());
+    addresses_ = addresses;
+    counters_ = std::move(counters);
+    return seen;
+}
+
+}  // namespace hb::connections

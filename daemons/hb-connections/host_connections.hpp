@@ -1,0 +1,27 @@
+// HostConnections: asks the kernel for the TCP connections that would die with this host. These are
+// its own sockets, and connections that it redirects to itself or to one of its containers. What it
+// only forwards, as a router or with LVS, may survive a failover and is left out.
+#pragma once
+
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "common/base/result.hpp"
+#include "common/base/tcp_connection.hpp"
+
+namespace hb::connections {
+
+class HostConnections {
+  public:
+    // Returns nothing if the kernel's counters show that nothing has changed since the last look.
+    [[nodiscard]] Result<std::optional<std::vector<TcpConnection>>> look(
+        const std::set<IpAddress>& addresses);
+
+  private:
+    std::set<IpAddress> addresses_;
+    std::string counters_;
+};
+
+}  // namespace hb::connections

@@ -1,0 +1,68 @@
+#include "daemons/hb-connections/wake_packets.hpp"
+
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/socket.h>
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <span>
+
+#include "common/runtime/socket_address.hpp"
+#include "common/runtime/unique_fd.hpp"
+#include "common/wire/byte_order.hpp"
+#include "common/wire/internet_checksum.hpp"
+
+namespace hb::connections {
+namespace {
+
+constexpr std::size_t kTcpHeadBytes = 20;
+constexpr std::uint16_t kWakeWindow = 1234;
+using TcpHead = std::array<std::uint8_t, kTcpHeadBytes>;
+
+// The sum is the same wherever the words of the pseudo header stand, so one layout serves both
+// families: the zeros behind an IPv4 address add nothing.
+TcpHead wake_packet(const TcpConnection& connection, std::uint8_t flags) {
+    TcpHead head{};
+    wire::store_be16(head.data(), connection.port);
+    wire::store_be16(&head[2], connection.client_port);
+    head[12] = kTcpHeadBytes / 4 << 4U;
+    head[13] = flags;
+    wire::store_be16(&head[14], kWakeWindow);
+
+    std::array<std::uint8_t, 4 + (2 * 16) + kTcpHeadBytes> summed{0, IPPROTO_TCP, 0, kTcpHeadBytes};
+    auto* at = std::ranges::copy(connection.address.bytes, &summed[4]).out;
+    at = std::ranges::copy(connection.client.bytes, at).out;
+    std::ranges::copy(head, at);
+    wire::store_be16(&head[16], wire::internet_checksum(summed));
+    return head;
+}
+
+}  // namespace
+
+// A raw socket gets a copy of every TCP packet to its address, so it is open only for this moment.
+Result<void> send_wake_packets(const std::vector<TcpConnection>& clients) {
+    std::map<IpAddress, runtime::UniqueFd> sockets;
+    for (const TcpConnection& connection : clients) {
+        const auto [at, is_new] = sockets.try_emplace(connection.address);
+        runtime::UniqueFd& socket = at->second;
+        if (is_new) {
+            const runtime::SocketAddress from = runtime::socket_address(connection.address, 0, 0);
+            socket.reset(::socket(from.any.sa_family, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_TCP));
+            if (!socket) return errno_failure("cannot open a raw socket");
+            if (::bind(socket.get(), &from.any, runtime::size_of(from)) != 0) socket.reset();
+        }
+        if (!socket) continue;
+        const runtime::SocketAddress to = runtime::socket_address(connection.client, 0, 0);
+        // The ACK comes first, because only it opens this host's own firewall for the answer.
+        for (const int flags : {TH_ACK, TH_SYN | TH_ACK}) {
+            const TcpHead head = wake_packet(connection, static_cast<std::uint8_t>(flags));
+            ::sendto(socket.get(), head.data(), head.size(), MSG_DONTWAIT, &to.any,
+                     runtime::size_of(to));
+        }
+    }
+    return {};
+}
+
+}  // namespace hb::connections

@@ -1,0 +1,19 @@
+// Sends the packets that make a waiting client speak up (K3). The client answers either of them
+// with an acknowledgement, and this host's kernel resets the connection that it does not know.
+//
+// The bare ACK is what CTDB sends. A firewall with conntrack drops most of these as invalid, but
+// lets the SYN-ACK pass. Neither harms a connection that is alive.
+#pragma once
+
+#include <vector>
+
+#include "common/base/result.hpp"
+#include "common/base/tcp_connection.hpp"
+
+namespace hb::connections {
+
+// The kernel refuses a source address that this host does not have. A client that cannot be
+// reached is no error.
+[[nodiscard]] Result<void> send_wake_packets(const std::vector<TcpConnection>& clients);
+
+}  // namespace hb::connections

@@ -1,0 +1,65 @@
+#include "daemons/hb-resource/agents/command.hpp"
+
+#include <fmt/format.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <utility>
+
+#include "common/runtime/program.hpp"
+#include "common/runtime/unique_fd.hpp"
+
+namespace hb::agent {
+namespace {
+
+constexpr std::size_t kMostCommandLines = 1'000'000;
+
+std::vector<std::string> lines_written_to(const runtime::UniqueFd& file) {
+    std::vector<std::string> lines;
+    ::lseek(file.get(), 0, SEEK_SET);
+    runtime::read_lines(file.get(), [&](std::string_view line) {
+        if (!line.empty()) lines.emplace_back(line);
+        return lines.size() < kMostCommandLines;
+    });
+    return lines;
+}
+
+}  // namespace
+
+Answer CommandResult::answer() const {
+    if (ok()) return {};
+    std::ranges::for_each(complaints, say);
+    return {Code::kGenericError, complaints.empty()
+                                     ? fmt::format("{} exited with the code {}", program, code)
+                                     : complaints.back()};
+}
+
+// Files take the output, because a process that the program leaves behind would keep a pipe open.
+CommandResult run_command(std::vector<std::string> words, const std::string& directory) {
+    CommandResult result{.program = words.at(0), .code = runtime::kNotStarted};
+    const runtime::UniqueFd output(::memfd_create("output", MFD_CLOEXEC));
+    const runtime::UniqueFd errors(::memfd_create("errors", MFD_CLOEXEC));
+    const pid_t pid =
+        output && errors
+            ? runtime::start_program({.words = std::move(words),
+                                      .bond = runtime::Invocation::Bond::kDiesWithCaller,
+                                      .directory = directory,
+                                      .output = output.get(),
+                                      .errors = errors.get()})
+            : -1;
+    int status = 0;
+    if (pid < 0 || ::waitpid(pid, &status, 0) != pid) {
+        result.complaints = {errno_answer("cannot run " + result.program).reason};
+        return result;
+    }
+    result.code =
+        WIFEXITED(status) ? WEXITSTATUS(status) : runtime::kEndedBySignal + WTERMSIG(status);
+    result.lines = lines_written_to(output);
+    result.complaints = lines_written_to(errors);
+    return result;
+}
+
+}  // namespace hb::agent

@@ -1,0 +1,22 @@
+// A script that stands in for the command docker. It has one container, whose state is in a file
+// beside the script. tests/packaging/services_test.py uses the real engines.
+#pragma once
+
+namespace hb::lab {
+
+// While the file `no-image` is beside it, the image of its stack is missing.
+inline constexpr const char* kEngineStandIn = R"sh(#!/bin/sh
+cd "$(dirname "$0")"
+[ -e state ] || echo created >state
+case "$*" in
+ps*) echo 0123456789abcdef;;
+container*) echo '[{"Id": "0123456789abcdef", "Name": "/app",
+                    "State": {"Status": "'$(cat state)'"}}]';;
+start* | "compose up"*) echo running >state;;
+stop* | "compose stop") echo exited >state;;
+"compose config") printf 'services:\n  app:\n    image: web\n';;
+image*) [ ! -e no-image ];;
+esac
+)sh";
+
+}  // namespace hb::lab

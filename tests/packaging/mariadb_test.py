@@ -50,17 +50,6 @@ def has_address(node):
     return node.is_on() and bool(node.run('ip', '-o', 'address', 'show', 'to', c.ADDRESS))
 
 
-def cut_power(host):
-    """The cables go too, because this kernel would close the host's connections, and answer for it meanwhile."""
-    ends = [f'{host.name}-{cable}' for cable in machine.CABLES]
-    for end in ends:
-        machine.run('ip', 'link', 'set', end, 'nomaster')
-    host.power_off()
-    for end in ends:
-        with contextlib.suppress(RuntimeError):  # it has gone with the host
-            machine.run('ip', 'link', 'delete', end)
-
-
 class Galera(CleanHosts):
     def __init__(self, root, packages, scratch):
         super().__init__([root, root], packages, scratch)
@@ -181,7 +170,7 @@ def a_planned_move_loses_no_row(galera):
 
 def a_power_failure_of_the_owner_loses_no_row(galera):
     owner, other = galera.roles()
-    cut_power(owner)
+    owner.power_off()
     galera.serves(other)
     galera.boot(owner.name)
     galera.wait_well()
@@ -243,10 +232,10 @@ def the_address_follows_galera_when_the_witness_prefers_the_other_side(galera):
 def the_newest_server_starts_after_all_hosts_lost_power(galera):
     """The preferred node is the one that lacks rows."""
     stale, newest = galera.nodes.values()
-    cut_power(stale)
+    stale.power_off()
     galera.serves(newest)
-    cut_power(newest)
-    cut_power(galera.third)
+    newest.power_off()
+    galera.third.power_off()
     began = time.monotonic()
     galera.switch_all_on()
     for node in stale, newest:

@@ -308,10 +308,18 @@ class Node:
         return self.cgroup / group.lstrip('/')
 
     def power_off(self):
-        """Pulls the plug."""
+        """Pulls the plug. The cables go too, because this kernel would close the host's connections, and answer
+        for it meanwhile."""
+        def cables(verb, *more):
+            for cable in CABLES:
+                with contextlib.suppress(RuntimeError):  # it has gone with the host
+                    run('ip', 'link', verb, f'{self.name}-{cable}', *more)
+
         if self.is_on():
+            cables('set', 'nomaster')
             os.kill(self.pid, signal.SIGKILL)
         self.wait_gone()
+        cables('delete')
 
     def wait_gone(self):
         """Waits for the end of process 1, and removes what is left of the node's life."""

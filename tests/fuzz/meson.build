@@ -36,9 +36,9 @@ foreach folder, names : {
     readers += files('../..' / folder / name + '.cpp')
   endforeach
 endforeach
-readers_dep = [tool_dep, drbd_dep, health_dep, postgresql_dep]
+readers_dep = [tool_dep, drbd_dep, health_dep, postgresql_dep, connections_dep]
 if get_option('fuzz')
-  readers_dep = declare_dependency(dependencies: [common_dep, cares_dep, group_files_dep],
+  readers_dep = declare_dependency(dependencies: [common_dep, cares_dep, group_files_dep, connections_dep],
     link_with: static_library('hb_readers', readers, dependencies: [common_dep, cares_dep, fuzzed_dep]))
 endif
 

@@ -6,6 +6,7 @@
 #include "tests/lab/bgp_network.hpp"
 #include "tests/lab/cluster_test.hpp"
 #include "tests/lab/recipe.hpp"
+#include "tests/lab/waiting_clients.hpp"
 #include "tests/lab/witness_host.hpp"
 
 namespace hb::lab {
@@ -74,6 +75,20 @@ class Routed : public ClusterTest, public testing::WithParamInterface<std::strin
     std::unique_ptr<BgpNetwork> bgp_;
     std::unique_ptr<WitnessHost> witness_;
 };
+
+TEST_P(Routed, waiting_clients_are_woken_after_a_power_failure) {
+    for (const unsigned n : {1U, 2U})
+        start_silent_server(node(n));
+    const WaitingClients v4(lab().far(), kRoutedVip, 10);
+    const WaitingClients v6(lab().far(), kRoutedVipV6, 10);
+    const LabTime since = LabClock::now();
+    const auto woken = [&] {
+        return v4.greeted_since(since).size() + v6.greeted_since(since).size();
+    };
+    EXPECT_TRUE(stays([&] { return woken() == 0; }));
+    node(1).power_off();
+    cluster().wait("all clients have connected again", [&] { return woken() == 20; });
+}
 
 TEST_P(Routed, each_owner_has_a_better_route_also_after_a_blackout) {
     std::uint64_t last = metric_on(1);

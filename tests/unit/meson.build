@@ -102,7 +102,8 @@ pure_tests = files(
   'daemons/hb-bgp/dialect_test.cpp', 'common/status/route_problems_test.cpp',
   'common/status/files_problems_test.cpp', 'daemons/hb-comm/comm_parcels_test.cpp',
   'daemons/hb-master/group_files_sim_test.cpp', 'daemons/hb-master/group_wishes_test.cpp',
-  'daemons/hb-master/post_test.cpp',
+  'daemons/hb-master/post_test.cpp', 'daemons/hb-connections/connections_core_test.cpp',
+  'common/config/compose_files_test.cpp',
   'daemons/hb-master/tree_rules_test.cpp', 'daemons/hb-membership/group_offer_test.cpp',
   'daemons/hb-resource/ownership_files_test.cpp',
 )
@@ -129,7 +130,7 @@ unit_test = executable('unit_test', joined_tests,
   build_by_default: false,  # tools/check builds it for the sanitizers
   # To optimize the tests themselves would double the time of a package's build.
   cpp_args: ['-DHB_SOURCE_ROOT="@0@"'.format(meson.project_source_root()), is_optimized ? '-Og' : []],
-  dependencies: [tool_dep, drbd_dep, health_dep, postgresql_dep, chaos_core_dep, codecs_dep, gtest_main_dep, gmock_dep],
+  dependencies: [tool_dep, drbd_dep, health_dep, postgresql_dep, connections_dep, chaos_core_dep, codecs_dep, gtest_main_dep, gmock_dep],
 )
 foreach part : range(4)
   test('unit @0@'.format(part + 1), unit_test, suite: 'unit', protocol: 'gtest', timeout: 120,

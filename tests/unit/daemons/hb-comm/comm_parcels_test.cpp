@@ -1,4 +1,5 @@
-// S1: the parcels of hb-master never cost a heartbeat.
+// S1, K1: the parcels of hb-master and the pages of hb-connections never cost a heartbeat.
+#include "daemons/hb-comm/links/page_queue.hpp"
 #include "tests/unit/daemons/hb-comm/comm_net.hpp"
 
 namespace hb::comm {
@@ -35,6 +36,29 @@ TEST_F(Net, AParcelForANodeThatIsNotHeardIsDropped) {
     run(1s);
     EXPECT_TRUE(std::ranges::none_of(
         sent_by(kA), [](const SendFrame& frame) { return frame.body.parcel.has_value(); }));
+}
+
+TEST_F(Net, PagesWaitUntilThoseBeforeThemAreAcknowledged) {
+    add(settings_of(kA));
+    add(settings_of(kB));
+    input(kB, ResourceHere{});
+    run(1s);
+    clear();
+    const auto pages_sent = [&] {
+        return static_cast<std::size_t>(std::ranges::count_if(
+            sent_by(kA), [](const SendFrame& frame) { return !frame.body.page.empty(); }));
+    };
+    nodes[kB].frozen = true;
+    for (int i = 0; i < 100; i++)
+        input(kA, ipc::ConnectionPages{kA, {limits::kPagesAtOnce, "page"}});
+    run(400ms);
+    EXPECT_EQ(pages_sent(), limits::kPagesAtOnce);
+    nodes[kB].frozen = false;
+    run(1s);
+    EXPECT_EQ(pages_sent(), PageQueue::kMostWaiting);
+    const std::vector<ipc::ConnectionPages> arrived = of<ipc::ConnectionPages>(kB);
+    ASSERT_GE(arrived.size(), PageQueue::kMostWaiting - limits::kPagesAtOnce);
+    EXPECT_EQ(arrived.back(), (ipc::ConnectionPages{kA, {"page"}}));
 }
 
 }  // namespace

@@ -1,0 +1,55 @@
+// A compose stack as the service, with a script in the place of the engine.
+#include "tests/lab/cluster_test.hpp"
+#include "tests/lab/engine_stand_in.hpp"
+
+namespace hb::lab {
+namespace {
+
+class ComposeStack : public ClusterTest {
+  protected:
+    void SetUp() override {
+        ClusterConfig config{.auto_failback = "off", .more = {"monitor 500ms"}};
+        config.groups = {{.resources = "app = 10.77.0.100/24/eth0 Compose::/etc/app"}};
+        prepare_cluster(config);
+        for (const unsigned n : {1U, 2U}) {
+            node(n).write_file("/etc/app/compose.yaml", "");
+            ASSERT_EQ(node(n).run({"mount", "-t", "tmpfs", "tmpfs", "/usr/local/bin"}).exit_code,
+                      0);
+            put(n, "docker", kEngineStandIn);
+        }
+        start_cluster();
+        hactl(1, {"status", "--check", "--wait", "--timeout", "25"});
+    }
+    void put(unsigned n, const std::string& name, const std::string& text) {
+        node(n).run(
+            {"sh", "-c", R"(cd /usr/local/bin; printf %s "$1" >$0; chmod +x $0)", name, text});
+    }
+    void wait_state(unsigned n, const std::string& state) {
+        cluster().wait(fmt::format("the container on node{} is {}", n, state), [&] {
+            return node(n).run({"cat", "/usr/local/bin/state"}).out.starts_with(state);
+        });
+    }
+};
+
+TEST_F(ComposeStack, is_restarted_when_it_dies_and_stopped_on_the_standby) {
+    put(1, "state", "exited");
+    wait_state(1, "running");
+    put(2, "state", "running");
+    wait_state(2, "exited");
+    nothing_moved();
+}
+
+TEST_F(ComposeStack, does_not_move_to_a_node_without_its_image) {
+    put(2, "no-image", "");
+    wait_problem(1, "unit-missing");
+    EXPECT_NE(cluster().hactl(1, {"move", "app", "node2"}).exit_code, 0);
+    nothing_moved();
+    node(2).run({"rm", "/usr/local/bin/no-image"});
+    cluster().wait("the problem is gone", [&] { return !has_problem(1, "unit-missing"); });
+    hactl(1, {"move", "app", "node2"});
+    wait_state(2, "running");
+    wait_state(1, "exited");
+}
+
+}  // namespace
+}  // namespace hb::lab

@@ -1,0 +1,298 @@
+#!/usr/bin/env python3
+"""The recipes for containers and for providers' addresses, with Debian's own programs.
+
+    services_test.py ROOTS PACKAGES [CASE]...
+
+node1 runs Debian 12 and node2 runs Debian 13, so both generations of each engine and of compose take part. The
+providers are stand-ins on a third host. The last line is "N passed, N failed"; exit code 77, with the reason, where
+this machine cannot do it.
+"""
+import concurrent.futures
+import json
+import pathlib
+import re
+import shutil
+import sys
+
+from clean_hosts import PACKAGES, CleanHosts, c, machine, prepare_root
+
+import cases
+import recipes
+from cases import check
+from hosts_test import debs_in
+
+PROGRAMS = ['docker.io', 'docker-compose', 'podman', 'podman-compose', 'netavark', 'iptables', 'nftables',
+            'busybox-static', 'hcloud-cli', 'awscli', 'nginx', 'python3']
+STACK = '''version: "3"
+services:
+  web:
+    image: localhost/web
+    command: /busybox httpd -f -p 80 -h /
+    network_mode: host
+    stop_signal: SIGKILL
+    restart: unless-stopped
+  worker:
+    image: localhost/web
+    command: /busybox sleep 1000000
+    network_mode: host
+    stop_signal: SIGKILL
+'''
+WRAPPING_UNIT = '''[Service]
+Type=oneshot
+RemainAfterExit=yes
+WorkingDirectory=/srv/app
+ExecStart=/usr/bin/docker-compose up -d
+'''
+# An engine needs the settings of its host's own network, which are read-only on the hosts of these tests.
+WRITABLE_NETWORK = '''[Service]
+ExecStartPre=/bin/sh -c 'mkdir /run/proc; mount -t proc proc /run/proc; mount --bind /run/proc/sys/net /proc/sys/net'
+'''
+API = 'http://10.77.0.3:8000'
+CLIENTS = {
+    'hcloud': f'HCLOUD_ENDPOINT={API}/v1 HCLOUD_TOKEN={"x" * 64} exec /usr/bin/hcloud "$@"',
+    'aws': 'AWS_EC2_METADATA_DISABLED=true AWS_MAX_ATTEMPTS=1 AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b '
+           f'exec /usr/bin/aws --region eu-central-1 --endpoint-url {API} "$@"',
+}
+
+
+def shell(node, text):
+    return node.run('env', 'DEBIAN_FRONTEND=noninteractive', 'sh', '-ec', text)
+
+
+def problems(node):
+    return {problem['id'] for problem in json.loads(node.run('hactl', 'status', '--json'))['problems']}
+
+
+def wait(cluster, what, holds, seconds=2 * c.PATIENCE):
+    cluster.poll(lambda: holds() or None, seconds, what)
+
+
+def wait_well(cluster):
+    first = cluster.nodes['node1']
+    wait(cluster, 'all is well', lambda: first.call('hactl', 'status')[0] == 0 and is_settled(first))
+
+
+def is_settled(node):
+    """A pair without an address and without a witness always has one problem."""
+    status = json.loads(node.run('hactl', 'status', '--json'))
+    return (status['groups'][0]['state'] == 'running' and all(each['in_view'] for each in status['nodes'])
+            and problems(node) <= {'may-run-twice'})
+
+
+def running(node, engine):
+    return len(node.run(engine, 'ps', '--quiet').split())
+
+
+def wait_served(cluster, node):
+    wait(cluster, f'{node.name} serves',
+         lambda: node.name in cluster.client.call('curl', '-sm2', f'http://{c.ADDRESS}/name')[1])
+
+
+def make_image(node, engine):
+    shell(node, f'cd /tmp; uname -n >name; cp /bin/busybox .; tar -c busybox name | {engine} import - localhost/web')
+
+
+def create_pair(cluster, init, haresources=None):
+    """Returns what `hactl init` has printed."""
+    first, second = cluster.nodes.values()
+    recipes.forget_pair(cluster)
+    first.run('systemd-run', '--quiet', '--property=StandardOutput=file:/run/init', *init.split(), '--no-start')
+    line = cluster.poll(lambda: re.search(r'^ +hactl join .*', first.call('cat', '/run/init')[1], re.M), c.PATIENCE,
+                        'hactl init prints its line')
+    second.run(*line[0].split(), '--no-start')
+    for node in first, second:
+        if haresources:
+            node.write('/etc/ha.d/haresources', haresources)
+        # The engines keep both processors busy.
+        shell(node, "sed -i 's/^deadtime.*/deadtime 4s/; s/^warntime.*/monitor 2s/; s/^auto_failback.*/auto_failback off/'"
+                    ' /etc/ha.d/ha.cf; systemctl enable --now --quiet ha-suite')
+    wait_well(cluster)
+    return first.run('cat', '/run/init')
+
+
+def the_programs_are_installed(cluster):
+    def install(node):
+        node.write('/etc/docker/daemon.json', '{"storage-driver": "vfs"}')
+        node.write('/etc/containers/storage.conf', '[storage]\ndriver = "vfs"\nrunroot = "/run/containers/storage"\n'
+                                                   'graphroot = "/var/lib/containers/storage"\n')
+        node.write('/etc/containers/containers.conf', '[containers]\ndefault_ulimits = []\n'
+                                                      '[engine]\nruntime = "runc"\n')
+        node.write('/etc/systemd/system/test-network.service.d/writable.conf', WRITABLE_NETWORK)
+        node.write('/srv/app/docker-compose.yml', STACK)
+        shell(node, WRITABLE_NETWORK.split("'")[1])
+        shell(node, f'apt install --no-install-recommends {PACKAGES}/ha-suite_*.deb {" ".join(PROGRAMS)} '
+                    '$(apt-cache pkgnames docker-cli); systemctl disable --now nginx')
+        for engine in 'docker', 'podman':
+            make_image(node, engine)
+
+    cluster.client = cluster.make_host('client', 3)
+    cluster.client.boot()
+    cluster.wait_booted(cluster.client)
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        list(pool.map(install, cluster.nodes.values()))
+
+
+def a_unit_that_wraps_compose_is_recognized(cluster):
+    first = cluster.nodes['node1']
+    first.write('/etc/systemd/system/app.service', WRAPPING_UNIT)
+    said = first.run('hactl', 'init', '--address', f'{c.ADDRESS}/24', '--peer', 'node2', 'app.service')
+    check('Compose::/srv/app' in said, said)
+    check('Compose::/srv/app' in first.run('hactl', 'check', '--json'), 'hactl check does not name the replacement')
+
+
+def play_with_containers(cluster, engine, count):
+    first, second = cluster.nodes.values()
+    wait_served(cluster, first)
+    check((running(first, engine), running(second, engine)) == (count, 0), 'the containers are in the wrong places')
+
+    shell(first, f'{engine} kill $({engine} ps --quiet | head -1)')
+    wait(cluster, 'the dead container runs again', lambda: running(first, engine) == count)
+    first.run('hactl', 'move', 'app', 'node2')
+    wait_served(cluster, second)
+    check(running(first, engine) == 0, 'a container is left on the former owner')
+
+    shell(first, f'{engine} start $({engine} ps --all --quiet | head -1)')
+    wait(cluster, 'the copy on the standby is stopped', lambda: running(first, engine) == 0)
+
+    second.power_off()
+    wait_served(cluster, first)
+    cluster.boot('node2')
+    check(running(second, engine) == 0, 'the engine has started the containers at boot')
+    wait_well(cluster)
+
+
+def lose_image(cluster, engine):
+    first, second = cluster.nodes.values()
+    shell(second, f'{engine} ps --all --quiet | xargs -r {engine} rm; {engine} rmi localhost/web')
+    wait(cluster, 'the status names the standby', lambda: 'unit-missing' in problems(first))
+    check(first.call('hactl', 'move', 'app', 'node2')[0] != 0, 'the group is moved to a node that cannot run it')
+    make_image(second, engine)
+
+
+def stop_and_remove(cluster, engine):
+    recipes.forget_pair(cluster)
+    for node in cluster.nodes.values():
+        check(running(node, engine) == 0, f'a container has outlived the suite on {node.name}')
+        shell(node, f'{engine} ps --all --quiet | xargs -r {engine} rm')
+
+
+def containers_recipe(begins):
+    return recipes.Recipe('A container or a compose stack').shows(begins).strip()
+
+
+def a_stack_runs_with_docker(cluster):
+    first, second = cluster.nodes.values()
+    check('unless-stopped' in create_pair(cluster, containers_recipe('hactl init')), 'init does not name the policy')
+    check('unless-stopped' in first.run('hactl', 'check'), 'hactl check does not name the policy')
+    play_with_containers(cluster, 'docker', 2)
+    lose_image(cluster, 'docker')
+    wait_well(cluster)
+
+
+def the_stack_survives_what_happens_to_docker(cluster):
+    first, second = cluster.nodes.values()
+    first.run('systemctl', 'restart', 'docker')  # as an upgrade does
+    wait(cluster, 'the stack runs again', lambda: running(first, 'docker') == 2)
+    wait_well(cluster)
+
+    pid = first.run('pidof', '-s', 'busybox')
+    first.run('systemctl', 'kill', '--kill-who=main', '--signal=STOP', 'docker')
+    first.run('sleep', '25')
+    check(first.run('pidof', '-s', 'busybox') == pid, 'a healthy container was stopped because the engine hangs')
+    first.run('hactl', 'move', 'app', 'node2')
+    wait_served(cluster, second)
+    check(first.call('pidof', 'busybox')[0] != 0, 'the containers run on both nodes')
+    first.run('systemctl', 'kill', '--kill-who=main', '--signal=CONT', 'docker')
+    wait_well(cluster)
+    stop_and_remove(cluster, 'docker')
+
+
+def a_stack_runs_with_podman(cluster):
+    create_pair(cluster, containers_recipe('hactl init') + '::engine=podman')
+    play_with_containers(cluster, 'podman', 2)
+    lose_image(cluster, 'podman')
+    wait_well(cluster)
+    stop_and_remove(cluster, 'podman')
+
+
+def a_single_container_runs_with_either_engine(cluster):
+    for engine in 'docker', 'podman':
+        for node in cluster.nodes.values():
+            network = '--publish 80:80' if engine == 'docker' else '--network host'
+            shell(node, f'{engine} create --name app {network} --stop-signal KILL localhost/web /busybox httpd -f -h /')
+        create_pair(cluster, f'hactl init --address {c.ADDRESS}/24 Container::app::engine={engine}')
+        play_with_containers(cluster, engine, 1)
+        lose_image(cluster, engine)
+        stop_and_remove(cluster, engine)
+
+
+def play_with_provider(cluster, title):
+    first, second = cluster.nodes.values()
+    routed, down = cluster.shared / 'routed', cluster.shared / 'down'
+    recipe = recipes.Recipe(title, 'docs/providers.md')
+    routed.write_text('')
+    for node in first, second:
+        for name, line in CLIENTS.items():
+            node.write(f'/usr/local/bin/{name}', f'#!/bin/sh\n{line}\n', 0o755)
+        for text, path in re.findall(r'```\n(#!/bin/sh.*\n# (\S+)\n[^`]*)```', recipe.text):
+            node.write(path, text, 0o755)
+    create_pair(cluster, recipes.Recipe('Hetzner Cloud', 'docs/providers.md').shows('hactl init'),
+                recipe.shows('node1 nginx') if title == 'AWS' else None)
+    check(routed.read_text() == 'node1', 'the address does not point to the owner')
+    first.run('hactl', 'move', 'nginx', 'node2')
+    check(routed.read_text() == 'node2', 'the address has not moved')
+
+    nginx = second.show('nginx', 'MainPID')
+    down.touch()
+    wait(cluster, 'the status names the API', lambda: 'provider-fails' in problems(first))
+    routed.write_text('')
+    down.unlink()
+    wait(cluster, 'the owner takes the address back', lambda: routed.read_text() == 'node2')
+    wait_well(cluster)
+    check(second.show('nginx', 'MainPID') == nginx, 'nginx was restarted')
+
+    second.power_off()
+    wait(cluster, 'the address follows the failover', lambda: routed.read_text() == 'node1')
+    cluster.boot('node2')
+
+
+def the_recipe_for_hetzner_works(cluster):
+    shutil.copy(pathlib.Path(__file__).with_name('provider_stand_in.py'), cluster.shared)
+    shell(cluster.client, 'apt install --no-install-recommends python3; '
+                          'systemd-run --quiet python3 /srv/test/provider_stand_in.py 8000 /srv/test')
+    play_with_provider(cluster, 'Hetzner Cloud')
+
+
+def the_recipe_for_aws_works(cluster):
+    play_with_provider(cluster, 'AWS')
+
+
+CASES = [the_programs_are_installed, a_unit_that_wraps_compose_is_recognized, a_stack_runs_with_docker,
+         the_stack_survives_what_happens_to_docker, a_stack_runs_with_podman,
+         a_single_container_runs_with_either_engine, the_recipe_for_hetzner_works, the_recipe_for_aws_works]
+
+
+class Services(CleanHosts):
+    client = None
+
+    def close(self):
+        super().close()
+        if self.client:
+            self.client.power_off()
+
+
+def main():
+    roots, packages = (pathlib.Path(name).resolve() for name in sys.argv[1:3])
+    if reason := machine.why_not():
+        print(f'skipped: {reason}')
+        return 77
+    for suite, more in ('bookworm', []), ('trixie', ['docker-cli']):
+        prepare_root(roots / f'services-{suite}', suite, debs_in(packages),
+                     ['--no-install-recommends', *PROGRAMS, *more])
+    machine.enter_namespaces()
+    hosts = Services([roots / 'services-bookworm', roots / 'services-trixie'], packages, machine.scratch_directory())
+    return cases.run_all(hosts, CASES, sys.argv[3:])
+
+
+if __name__ == '__main__':
+    sys.exit(main())

@@ -273,6 +273,7 @@ BenchTable measure_all(const BenchOptions& options, const std::string& programs)
     measure_witness(table);
     measure_files(table);
     measure_health(table);
+    measure_clients(table);
     measure_rest(table);
     measure_percentiles(table);
     if (programs.empty()) measure_routed(table);

@@ -7,11 +7,13 @@
 // are a part of that.
 #include <fmt/format.h>
 
+#include <array>
 #include <filesystem>
 #include <fstream>
 #include <set>
 #include <thread>
 
+#include "tests/lab/waiting_clients.hpp"
 #include "tools/ha-lab/bench_table.hpp"
 #include "tools/ha-lab/keepalived.hpp"
 
@@ -137,6 +139,38 @@ void measure_checks(BenchTable& table) {
         std::printf("%zu late heartbeats beside health checks\n", late);
 }
 
+constexpr const char* kList = "list of 10,000 connections, 1,000 new a second";
+
+// What each node's suite uses in a minute of that load, without what it uses with the list turned
+// off. Each new connection replaces the oldest, so that the list changes as much as it can.
+void measure_list(BenchTable& table) {
+    std::array<double, 2> costs{};
+    for (const bool is_on : {true, false}) {
+        Lab lab(table.lab());
+        Cluster cluster(lab, {.more = {is_on ? "" : "wake_clients off"}});
+        cluster.run();
+        start_silent_server(cluster.node(1));
+        lab.client().sysctl("ipv4/tcp_tw_reuse", "1");
+        WaitingClients clients(lab.client(), kVip, 10'000);
+        clients.replace_each_second(1000);
+        std::this_thread::sleep_for(kSettle);
+        const auto add = [&](double sign) {
+            for (const unsigned n : {1U, 2U})
+                costs.at(n - 1) += sign * usage(cluster.node(n), cluster.master(n)).cpu_ms;
+        };
+        add(is_on ? -1 : 1);
+        std::this_thread::sleep_for(kMeasured);
+        add(is_on ? 1 : -1);
+        if (clients.greeted_since(LabClock::now() - 1s).size() < 900)
+            throw LabError("the clients have not kept their rate");
+    }
+    for (const unsigned n : {1U, 2U})
+        table.keep(RestFigure{.name = fmt::format("{}, {}", kList, n == 1 ? "owner" : "standby"),
+                              .unit = "ms CPU per minute",
+                              .ours = costs.at(n - 1),
+                              .goal = 1800});
+}
+
 }  // namespace
 
 void measure_rest(BenchTable& table) {
@@ -145,6 +179,7 @@ void measure_rest(BenchTable& table) {
           Interval{"at rest, heartbeats every second", "1s", "10s", "1", 40}})
         if (table.wanted(interval.name)) measure(table, interval);
     if (table.wanted(kHealth)) measure_checks(table);
+    if (table.wanted(kList) && table.lab().programs.empty()) measure_list(table);
 }
 
 }  // namespace hb::lab

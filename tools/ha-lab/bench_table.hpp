@@ -124,6 +124,8 @@ class BenchTable {
 
 // bench_addresses.cpp: groups of very many addresses.
 void measure_many_addresses(BenchTable& table);
+// bench_clients.cpp: clients that wait for an answer when the owner fails, beside keepalived.
+void measure_clients(BenchTable& table);
 // bench_rest.cpp: a standby node with nothing to do.
 void measure_rest(BenchTable& table);
 // bench_files.cpp: a changed file of a group, beside rsync.

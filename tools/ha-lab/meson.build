@@ -13,7 +13,7 @@ chaos_lib = static_library('chaos',
 
 # For people, from the build directory; it is not installed.
 ha_lab = executable('ha-lab',
-  'bench.cpp', 'bench_addresses.cpp', 'bench_files.cpp', 'bench_health.cpp', 'bench_many_nodes.cpp', 'bench_postgresql.cpp', 'bench_percentiles.cpp', 'bench_routed.cpp', 'bench_rest.cpp', 'bench_table.cpp', 'bench_witness.cpp', 'enter.cpp', 'keepalived.cpp', 'lab_commands.cpp', 'lab_server.cpp', 'main.cpp', 'patroni.cpp', scenario_files,
+  'bench.cpp', 'bench_addresses.cpp', 'bench_clients.cpp', 'bench_files.cpp', 'bench_health.cpp', 'bench_many_nodes.cpp', 'bench_postgresql.cpp', 'bench_percentiles.cpp', 'bench_routed.cpp', 'bench_rest.cpp', 'bench_table.cpp', 'bench_witness.cpp', 'enter.cpp', 'keepalived.cpp', 'lab_commands.cpp', 'lab_server.cpp', 'main.cpp', 'patroni.cpp', scenario_files,
   cpp_args: [
     '-DLAB_BUILD_ROOT="@0@"'.format(meson.project_build_root()),
     '-DLAB_SCENARIO_PROGRAMS="@0@"'.format(':'.join(scenario_paths)),

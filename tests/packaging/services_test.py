@@ -28,13 +28,12 @@ services:
   web:
     image: localhost/web
     command: /busybox httpd -f -p 80 -h /
-    network_mode: host
+    ports: ["80:80"]
     stop_signal: SIGKILL
     restart: unless-stopped
   worker:
     image: localhost/web
     command: /busybox sleep 1000000
-    network_mode: host
     stop_signal: SIGKILL
 '''
 WRAPPING_UNIT = '''[Service]
@@ -115,7 +114,7 @@ def the_programs_are_installed(cluster):
         node.write('/etc/docker/daemon.json', '{"storage-driver": "vfs"}')
         node.write('/etc/containers/storage.conf', '[storage]\ndriver = "vfs"\nrunroot = "/run/containers/storage"\n'
                                                    'graphroot = "/var/lib/containers/storage"\n')
-        node.write('/etc/containers/containers.conf', '[containers]\ndefault_ulimits = []\n'
+        node.write('/etc/containers/containers.conf', '[containers]\ndefault_ulimits = []\npids_limit = 0\n'
                                                       '[engine]\nruntime = "runc"\n')
         node.write('/etc/systemd/system/test-network.service.d/writable.conf', WRITABLE_NETWORK)
         node.write('/srv/app/docker-compose.yml', STACK)
@@ -218,8 +217,7 @@ def a_stack_runs_with_podman(cluster):
 def a_single_container_runs_with_either_engine(cluster):
     for engine in 'docker', 'podman':
         for node in cluster.nodes.values():
-            network = '--publish 80:80' if engine == 'docker' else '--network host'
-            shell(node, f'{engine} create --name app {network} --stop-signal KILL localhost/web /busybox httpd -f -h /')
+            shell(node, f'{engine} create --name app -p 80:80 --stop-signal KILL localhost/web /busybox httpd -f -h /')
         create_pair(cluster, f'hactl init --address {c.ADDRESS}/24 Container::app::engine={engine}')
         play_with_containers(cluster, engine, 1)
         lose_image(cluster, engine)

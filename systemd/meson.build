@@ -12,9 +12,9 @@ configure_file(input: 'hb-witness.service.in', output: 'hb-witness.service',
 # unit from /etc/init.d/heartbeat.
 install_symlink('heartbeat.service', pointing_to: 'ha-suite.service', install_dir: unit_dir)
 install_data('ha-suite-hold@.service', install_dir: unit_dir)
-foreach tunnel : ['wg-quick@', 'openvpn@', 'openvpn-client@', 'openvpn-server@', 'tinc@', 'nebula@', 'nebula',
-                  'ipsec', 'strongswan', 'strongswan-starter', 'tailscaled', 'zerotier-one', 'netbird']
-  install_data('tunnel.conf', rename: 'ha-suite.conf', install_dir: unit_dir / tunnel + '.service.d')
+foreach needed : ['wg-quick@', 'openvpn@', 'openvpn-client@', 'openvpn-server@', 'tinc@', 'nebula@', 'nebula',
+                  'ipsec', 'strongswan', 'strongswan-starter', 'tailscaled', 'zerotier-one', 'netbird', 'docker']
+  install_data('hold.conf', rename: 'ha-suite.conf', install_dir: unit_dir / needed + '.service.d')
 endforeach
 install_data('ha-suite.sysusers', rename: 'ha-suite.conf',
   install_dir: get_option('prefix') / 'lib/sysusers.d')

@@ -69,6 +69,7 @@ std::vector<ComposeService> services_in(std::string_view yaml) {
         }
         if (of_settings == 0) of_settings = indent;
         if (indent == of_settings && key == "image") all.back().image = bare_value(line);
+        if (indent == of_settings && key == "profiles") all.back().has_profile = true;
     }
     return all;
 }

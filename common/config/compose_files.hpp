@@ -21,6 +21,7 @@ inline constexpr std::string_view kContainerType = "Container";
 struct ComposeService {
     std::string name;
     std::string image = {};  // empty if compose builds it and chooses its name
+    bool has_profile = false;
     bool operator==(const ComposeService&) const = default;
 };
 // Reads YAML in block style, as `compose config` prints it.

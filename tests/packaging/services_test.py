@@ -188,6 +188,29 @@ def a_stack_runs_with_docker(cluster):
     wait_well(cluster)
 
 
+def the_stack_survives_the_work_of_its_admin(cluster):
+    first, second = cluster.nodes.values()
+    web = first.run('docker', 'ps', '--quiet', '--filter=name=web')
+    for node in first, second:
+        shell(node, 'mkdir -p /srv/1 /srv/2/app; mv /srv/app /srv/1; ln -s 1/app /srv/app')
+        node.write('/srv/2/app/docker-compose.yml', STACK.replace('worker:', 'tool:\n    profiles: [tools]'))
+    shell(first, 'cd /srv/app; docker-compose run -d worker; sleep 5; ln -sfn 2/app /srv/app; sleep 5; cd /srv/app;'
+                 'docker rm -f app_worker_1; docker-compose up -d --no-deps tool; sleep 8; docker kill app_tool_1;'
+                 'sleep 10')
+    check(first.run('docker', 'ps', '--quiet', '--filter=name=web') == web and running(first, 'docker') == 2,
+          'the stack has been restarted')
+    first.run('hactl', 'move', 'app', 'node2')
+    check(running(first, 'docker') == 0, 'a container is left on the former owner')
+    first.run('hactl', 'move', 'app', 'node1')  # its container remembers the former directory
+    wait_served(cluster, first)
+    shell(first, 'docker rm app_tool_1 $(docker ps --all --quiet --filter=name=_run_)')
+    for node in first, second:
+        shell(node, 'rm /srv/app; mv /srv/1/app /srv')
+    first.run('hactl', 'move', 'app', 'node2')
+    first.run('hactl', 'move', 'app', 'node1')
+    check('ha-suite-hold@docker' in first.show('docker', 'Wants'), 'a shutdown would stop Docker before the stack')
+
+
 def the_stack_survives_what_happens_to_docker(cluster):
     first, second = cluster.nodes.values()
     first.run('systemctl', 'restart', 'docker')  # as an upgrade does
@@ -266,7 +289,7 @@ def the_recipe_for_aws_works(cluster):
 
 
 CASES = [the_programs_are_installed, a_unit_that_wraps_compose_is_recognized, a_stack_runs_with_docker,
-         the_stack_survives_what_happens_to_docker, a_stack_runs_with_podman,
+         the_stack_survives_the_work_of_its_admin, the_stack_survives_what_happens_to_docker, a_stack_runs_with_podman,
          a_single_container_runs_with_either_engine, the_recipe_for_hetzner_works, the_recipe_for_aws_works]
 
 

@@ -21,13 +21,11 @@
 namespace hb::agent {
 namespace {
 
-using Containers = std::vector<EngineContainer>;
-
 // An admin may be replacing a container with 'compose up'.
 constexpr Duration kBeforeSecondQuestion = 2s;
 constexpr Duration kEnginesGrace = 10s;  // between SIGTERM and SIGKILL
 
-// ---- the note: the id and the service of each container that has to run
+// ---- the note: the id of each container, and its service if it has to run
 
 std::string note_path(const Call& call) {
     return marker_path(config::kContainerType, call);
@@ -38,14 +36,14 @@ Containers read_note(const Call& call) {
     Containers noted;
     for (std::string_view line : split(text, '\n'))
         if (const std::string id(take_until(line, ' ')); !id.empty())
-            noted.push_back({.id = id, .service = std::string(line)});
+            noted.push_back({.id = id, .service = std::string(line), .is_extra = line.empty()});
     return noted;
 }
 
 void write_note(const Call& call, const Containers& wanted) {
     std::string text;
     for (const EngineContainer& container : wanted)
-        text += fmt::format("{} {}\n", container.id, container.service);
+        text += fmt::format("{} {}\n", container.id, container.is_extra ? "" : container.service);
     if (make_marker_directory()) std::ignore = runtime::replace_state_file(note_path(call), text);
 }
 
@@ -99,10 +97,13 @@ void end_restart_policies(const Engine& engine, const Containers& all) {
 // Returns what is wrong with the first of the wanted services that does not run, or the empty text.
 std::string first_dead(const Containers& wanted, const Containers& all, const Call& call) {
     for (const EngineContainer& noted : wanted) {
+        if (noted.is_extra) continue;
         // An admin may have replaced the container.
         auto found = std::ranges::find(all, noted.id, &EngineContainer::id);
         if (found == all.end())
-            found = std::ranges::find(all, noted.service, &EngineContainer::service);
+            found = std::ranges::find_if(all, [&](const EngineContainer& other) {
+                return other.service == noted.service && !other.is_extra;
+            });
         if (found == all.end()) return fmt::format("the container of {} is gone", noted.service);
         const bool has_ended_well = found->state == "exited" && found->exit_code == 0;
         if (found->is_alive() || (has_ended_well && is_job(*found, all, call))) continue;
@@ -122,7 +123,7 @@ Answer start_containers(const Call& call) {
     const auto before = engine.containers();
     if (!before) return {Code::kNotInstalled, before.error().text};
     const CommandResult started = engine.start();
-    const auto all = engine.containers();
+    const auto all = engine.containers(*before);
     if (!all) return {Code::kGenericError, all.error().text};
     // What the start has not touched belongs to a former compose file, or to another profile.
     Containers wanted = *all;
@@ -145,22 +146,22 @@ Answer stop_containers(const Call& call) {
     const auto is_active = [](const auto& all) {
         return all && std::ranges::any_of(*all, &EngineContainer::is_active);
     };
-    auto all = engine.containers();
+    const Containers noted = read_note(call);
+    auto all = engine.containers(noted);
     if (all) end_restart_policies(engine, *all);
     if (is_active(all) && !engine.compose_file().empty()) {
         engine.stop_in_order();
-        all = engine.containers();
+        all = engine.containers(noted);
     }
     if (is_active(all)) {
         std::vector<std::string> words = {"stop"};
         for (const EngineContainer& container : *all)
             words.push_back(container.id);
         std::ignore = engine.run(std::move(words));
-        all = engine.containers();
+        all = engine.containers(noted);
     }
     if (is_active(all)) return {Code::kGenericError, "the engine does not stop the containers"};
     if (!all) {
-        const Containers noted = read_note(call);
         if (noted.empty()) return {Code::kNotInstalled, all.error().text};
         if (Answer ended = end_processes_of(noted, call); ended.code != Code::kSuccess)
             return ended;
@@ -169,16 +170,42 @@ Answer stop_containers(const Call& call) {
     return {};
 }
 
-Answer judge_containers(const Engine& engine, const Call& call) {
-    Containers wanted = read_note(call);
-    const auto all = engine.containers();
-    if (!all) {
-        if (wanted.empty()) return {Code::kNotInstalled, all.error().text};
-        const auto alive = std::ranges::count_if(
-            wanted, [](const EngineContainer& c) { return !processes_of_container(c).empty(); });
-        const bool runs = call.is_probe ? alive > 0 : alive == std::ssize(wanted);
-        return runs ? Answer{} : Answer{Code::kGenericError, all.error().text};
+// An admin may add services and remove them, and may start those of a profile for a while. Compose
+// is slow, so it is asked only after such a change.
+Containers with_changes_of_admin(Containers noted, const Containers& all, const Engine& engine) {
+    const std::size_t before = noted.size();
+    const auto is_gone = [&](const EngineContainer& container) {
+        return std::ranges::count(all, container.id, &EngineContainer::id) == 0;
+    };
+    for (const EngineContainer& container : all)
+        if (container.is_alive() &&
+            std::ranges::count(noted, container.id, &EngineContainer::id) == 0)
+            noted.push_back(container);
+    if (noted.size() == before && std::ranges::none_of(noted, is_gone)) return noted;
+    const auto services = engine.services();
+    for (std::size_t i = 0; services && i < noted.size(); i++) {
+        const auto service =
+            std::ranges::find(*services, noted[i].service, &config::ComposeService::name);
+        if (service == services->end() || (service->has_profile && i >= before))
+            noted[i].is_extra = true;
     }
+    return noted;
+}
+
+Answer judge_by_processes(const Containers& noted, const Call& call, const std::string& why) {
+    if (noted.empty()) return {Code::kNotInstalled, why};
+    const auto is_alive = [](const auto& c) { return !processes_of_container(c).empty(); };
+    const bool runs =
+        call.is_probe
+            ? std::ranges::any_of(noted, is_alive)
+            : std::ranges::all_of(noted, [&](const auto& c) { return c.is_extra || is_alive(c); });
+    return runs ? Answer{} : Answer{Code::kGenericError, why};
+}
+
+Answer judge_containers(const Engine& engine, const Call& call) {
+    const Containers noted = read_note(call);
+    const auto all = engine.containers(noted);
+    if (!all) return judge_by_processes(noted, call, all.error().text);
     const bool is_any_active = std::ranges::any_of(*all, &EngineContainer::is_active);
     // A probe asks whether anything is here, or else whether it could be.
     if (call.is_probe && is_any_active) return {};
@@ -186,13 +213,16 @@ Answer judge_containers(const Engine& engine, const Call& call) {
         const std::string missing = engine.what_is_missing();
         return {missing.empty() ? Code::kNotRunning : Code::kNotInstalled, missing};
     }
+    Containers wanted = with_changes_of_admin(noted, *all, engine);
     if (const std::string dead = first_dead(wanted, *all, call); !dead.empty())
         return {Code::kGenericError, dead};
     if (!is_any_active) return {Code::kNotRunning, {}};
-    wanted = *all;
-    std::erase_if(wanted, [](const EngineContainer& c) { return !c.is_alive(); });
+    std::erase_if(wanted, [&](const EngineContainer& container) {
+        const auto found = std::ranges::find(*all, container.id, &EngineContainer::id);
+        return found == all->end() || !found->is_alive();
+    });
     write_note(call, wanted);
-    end_restart_policies(engine, wanted);
+    end_restart_policies(engine, *all);
     return {};
 }
 

@@ -4,12 +4,12 @@
 #include <fmt/ranges.h>
 
 #include <algorithm>
+#include <iterator>
 #include <nlohmann/json.hpp>
 #include <tuple>
 #include <utility>
 
 #include "common/base/text.hpp"
-#include "common/config/compose_files.hpp"
 #include "common/config/script_facts.hpp"
 #include "common/config/values.hpp"
 #include "common/runtime/program.hpp"
@@ -41,7 +41,10 @@ EngineContainer inspected_container(const nlohmann::json& said) {
         .exit_code = whole_number<int>(inspected_text(said, "/State/ExitCode")).value_or(1),
         .started_at = inspected_text(said, "/State/StartedAt"),
         .restart_policy = inspected_text(said, "/HostConfig/RestartPolicy/Name"),
-        .depends_on = compose_label(said, "depends_on")};
+        .depends_on = compose_label(said, "depends_on"),
+        .project = compose_label(said, "project"),
+        .directory = compose_label(said, "project.working_dir"),
+        .is_extra = compose_label(said, "oneoff") == "True"};
     if (container.name.starts_with('/')) container.name.erase(0, 1);
     if (container.service.empty()) container.service = container.name;
     if (container.restart_policy == "no") container.restart_policy.clear();
@@ -57,7 +60,6 @@ Engine::Engine(const Call& call) : program_(call["engine"]), name_(call["name"])
                 ? "podman"
                 : "docker";
     if (!name_.empty()) return;
-    // The label of a container has the path without links.
     std::error_code none;
     std::filesystem::path given = std::filesystem::path(call["path"]).lexically_normal();
     if (!given.has_filename()) given = given.parent_path();
@@ -92,27 +94,51 @@ CommandResult Engine::compose(const std::vector<std::string>& words) const {
     return run_command(std::move(all), directory_);
 }
 
-Result<std::vector<EngineContainer>> Engine::containers() const {
+Result<Containers> Engine::inspect(const std::string& filter) const {
     if (runtime::find_in_path(program_).empty()) return failure(program_ + " is not installed");
-    const std::string filter = name_.empty() ? fmt::format("label={}project.working_dir={}",
-                                                           kComposeLabel, directory_.string())
-                                             : "name=" + name_;
     CommandResult said = ask({"ps", "--all", "--quiet", "--filter", filter});
-    std::vector<EngineContainer> all;
+    Containers all;
     if (said.ok() && said.lines.empty()) return all;
     if (said.ok()) {
         said.lines.insert(said.lines.begin(), {"container", "inspect"});
         said = ask(std::move(said.lines));
     }
-    if (!said.ok())
-        return failure(fmt::format("{} does not answer: {}", program_, said.answer().reason));
     const auto json =
         nlohmann::json::parse(fmt::format("{}", fmt::join(said.lines, "\n")), nullptr, false);
+    // If a container has been removed meanwhile, the command fails but describes the others.
+    if (!said.ok() && (!json.is_array() || json.empty()))
+        return failure(fmt::format("{} does not answer: {}", program_, said.answer().reason));
     if (!json.is_array()) return failure(program_ + " has answered with something other than JSON");
-    for (const nlohmann::json& each : json)
-        if (EngineContainer container = inspected_container(each);
-            name_.empty() ? compose_label(each, "oneoff") != "True" : container.name == name_)
-            all.push_back(std::move(container));
+    std::ranges::transform(json, std::back_inserter(all), inspected_container);
+    return all;
+}
+
+// A container keeps the directory in which it was created, even after a deployment has pointed the
+// stack's path elsewhere. Only compose knows the project's name for sure, but it is slow to ask.
+std::set<std::string> Engine::own_projects(const Containers& all, const Containers& known) const {
+    std::set<std::string> projects;
+    std::error_code none;
+    for (const EngineContainer& container : all)
+        if (std::filesystem::weakly_canonical(container.directory, none) == directory_ ||
+            std::ranges::count(known, container.id, &EngineContainer::id) > 0)
+            projects.insert(container.project);
+    if (!projects.empty() || compose_file().empty() ||
+        std::ranges::none_of(all, &EngineContainer::is_active))
+        return projects;
+    for (const std::string& id : compose({"ps", "-q"}).lines)
+        for (const EngineContainer& container : all)
+            if (container.id.starts_with(id)) projects.insert(container.project);
+    return projects;
+}
+
+Result<Containers> Engine::containers(const Containers& known) const {
+    auto all =
+        inspect(name_.empty() ? fmt::format("label={}project", kComposeLabel) : "name=" + name_);
+    if (!all) return all;
+    const auto projects = name_.empty() ? own_projects(*all, known) : std::set<std::string>();
+    std::erase_if(*all, [&](const EngineContainer& container) {
+        return container.name != name_ && !projects.contains(container.project);
+    });
     return all;
 }
 
@@ -139,21 +165,33 @@ std::string Engine::what_is_missing() const {
     return missing_image();
 }
 
-std::string Engine::missing_image() const {
+Result<std::string> Engine::configuration() const {
     const CommandResult config = compose({"config"});
+    if (config.ok()) return fmt::format("{}", fmt::join(config.lines, "\n"));
     // Before version 1.0.4, podman-compose has no such command.
-    if (!config.ok() && config.program != "podman-compose")
-        return "compose cannot use the stack: " + config.answer().reason;
-    const std::string yaml = config.ok() ? fmt::format("{}", fmt::join(config.lines, "\n"))
-                                         : config::script_text(compose_file());
+    if (config.program == "podman-compose") return config::script_text(compose_file());
+    return failure("compose cannot use the stack: " + config.answer().reason);
+}
+
+Result<std::vector<config::ComposeService>> Engine::services() const {
+    if (compose_file().empty()) return failure("there is no compose file");
+    const auto yaml = configuration();
+    if (!yaml) return std::unexpected(yaml.error());
+    return config::services_in(*yaml);
+}
+
+std::string Engine::missing_image() const {
+    const auto yaml = configuration();
+    if (!yaml) return yaml.error().text;
     std::string project = config::to_lower(directory_.filename().string());
     std::erase(project, '.');
-    for (const std::string& line : config.lines)
-        if (std::string_view rest = line; take_until(rest, ' ') == "name:") project = rest;
+    for (std::string_view line : split(*yaml, '\n'))
+        if (take_until(line, ' ') == "name:") project = line;
     const auto exists = [this](const std::string& image) {
         return image.contains('$') || ask({"image", "inspect", "--format", ".", image}).ok();
     };
-    for (const auto& [service, image] : config::services_in(yaml)) {
+    for (const auto& [service, image, has_profile] : config::services_in(*yaml)) {
+        if (has_profile) continue;
         if (!image.empty() && !exists(image))
             return fmt::format("the image {0} is missing (run '{1} pull {0}')", image, program_);
         if (image.empty() && !exists(project + "-" + service) && !exists(project + "_" + service))

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <filesystem>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "common/base/result.hpp"
+#include "common/config/compose_files.hpp"
 #include "daemons/hb-resource/agents/command.hpp"
 
 namespace hb::agent {
@@ -18,7 +20,11 @@ struct EngineContainer {
     int exit_code = 0;
     std::string started_at;
     std::string restart_policy;  // empty if it has none
-    std::string depends_on;      // the label of compose
+    std::string depends_on;      // the labels of compose
+    std::string project;
+    std::string directory;
+    bool is_extra =
+        false;  // it stops with the stack, but may end by itself, as after `compose run`
 
     // A backup may pause a container for a moment.
     [[nodiscard]] bool is_alive() const { return state == "running" || state == "paused"; }
@@ -27,12 +33,16 @@ struct EngineContainer {
     }
 };
 
+using Containers = std::vector<EngineContainer>;
+
 class Engine {
   public:
     explicit Engine(const Call& call);
 
-    // Running or not. The containers of `compose run` are left out.
-    [[nodiscard]] Result<std::vector<EngineContainer>> containers() const;
+    // Running or not. `known` are containers that have belonged to the resource before.
+    [[nodiscard]] Result<Containers> containers(const Containers& known = {}) const;
+    // Fails for a single container, and if compose cannot read the stack.
+    [[nodiscard]] Result<std::vector<config::ComposeService>> services() const;
     // Returns what a start would lack on this host, or the empty text.
     [[nodiscard]] std::string what_is_missing() const;
     // Returns the empty text for a single container, and if there is no such file.
@@ -48,6 +58,10 @@ class Engine {
   private:
     [[nodiscard]] CommandResult ask(std::vector<std::string> words) const;
     [[nodiscard]] CommandResult compose(const std::vector<std::string>& words) const;
+    [[nodiscard]] Result<Containers> inspect(const std::string& filter) const;
+    [[nodiscard]] std::set<std::string> own_projects(const Containers& all,
+                                                     const Containers& known) const;
+    [[nodiscard]] Result<std::string> configuration() const;
     [[nodiscard]] std::string missing_image() const;
 
     std::string program_;

@@ -3,8 +3,8 @@
 #include <fmt/format.h>
 
 #include <cstdlib>
+#include <sstream>
 
-#include "common/base/text.hpp"
 #include "common/config/lexer.hpp"
 #include "common/config/provider_addresses.hpp"
 #include "common/config/values.hpp"
@@ -33,9 +33,11 @@ Answer ask_provider(const Call& call) {
     if (!Marker(config::kProviderAddressType, call).is_set()) return {Code::kNotRunning, {}};
     const CommandResult where = run_command({call["where"]});
     if (!where.ok()) return where.answer();
-    for (const std::string& line : where.lines)
-        for (const std::string_view word : split(line, ' '))
+    for (const std::string& line : where.lines) {
+        std::istringstream words(line);
+        for (std::string word; words >> word;)
             if (config::to_lower(word) == own_node_name()) return {};
+    }
     say(where.lines.empty() ? "the address points nowhere"
                             : "the address points to " + config::printable(where.lines.front()));
     return {Code::kNotRunning, {}};

@@ -149,7 +149,13 @@ Result<void> Service::fitness() const {
 }
 
 std::string Service::agent_fault() const {
-    return fault_of(present_agent());
+    const auto agent = present_agent();
+    // This is no matter of fitness, because the service can run without the provider's address.
+    for (const char* name : {"route", "where"})
+        if (const auto program = parameter_of(agent, config::kProviderAddressType, name);
+            program && !host_.distrusts_disk() && !config::is_executable_file(*program))
+            return *program + " is missing or not executable";
+    return fault_of(agent);
 }
 
 std::string Service::fault_of(const Result<config::FoundAgent>& agent) const {

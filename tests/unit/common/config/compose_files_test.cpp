@@ -7,9 +7,9 @@ namespace {
 
 TEST(ComposeFiles, TheImagesOfServicesAreFoundAndNothingDeeper) {
     const std::vector<ComposeService> expected = {
-        {"web", "nginx:1.27"}, {"app", ""}, {"db", "registry:5000/postgres"}};
+        {"web", "nginx:1.27"}, {"app", "", true}, {"db", "registry:5000/postgres"}};
     EXPECT_EQ(services_in("name: shop\nservices:\n  web:\n    image: nginx:1.27 # pinned\r\n"
-                          "  # old:\n  app:\n    build:\n      image: no\n\n"
+                          "  # old:\n  app:\n    build:\n      image: no\n    profiles: [a]\n\n"
                           "  db:\n     image: 'registry:5000/postgres'\nvolumes:\n  data:\n"),
               expected);
 }

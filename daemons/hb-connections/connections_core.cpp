@@ -13,6 +13,7 @@ namespace {
 // What comes within this time is told, or asked for, together.
 constexpr Duration kGathering = 1s;
 constexpr Duration kMostBetweenLooks = 10s;
+constexpr Duration kAfterLoss = 800ms;
 
 }  // namespace
 
@@ -57,7 +58,7 @@ void ConnectionsCore::follow_holders(MonoTime now, Out& out) {
     if (!std::ranges::includes(own, own_addresses_)) {
         wakes_.remove_if([&](const TcpConnection& c) { return !own.contains(c.address); });
         // K2: the peers must learn of the loss before a page takes the connections from them.
-        look_at_ = now + kBetweenLooks;
+        look_at_ = now + kAfterLoss;
     } else if (own_addresses_.empty() && !own.empty()) {
         look_at_ = std::min(look_at_, now);
     }

@@ -36,7 +36,7 @@ class ConnectionsCore {
   public:
     using Out = std::vector<ConnectionsAction>;
 
-    static constexpr Duration kBetweenLooks = 800ms;
+    static constexpr Duration kBetweenLooks = 400ms;
     // On a host with very many connections the looks become rarer, so that they take at most this
     // part of one processor's time.
     static constexpr int kPausePerCost = 60;

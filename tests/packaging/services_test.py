@@ -43,8 +43,10 @@ WorkingDirectory=/srv/app
 ExecStart=/usr/bin/docker-compose up -d
 '''
 # An engine needs the settings of its host's own network, which are read-only on the hosts of these tests.
+# If Docker had to turn forwarding on, it would also drop the packets for Podman's containers.
 WRITABLE_NETWORK = '''[Service]
 ExecStartPre=/bin/sh -c 'mkdir /run/proc; mount -t proc proc /run/proc; mount --bind /run/proc/sys/net /proc/sys/net'
+ExecStartPre=/bin/sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward'
 '''
 API = 'http://10.77.0.3:8000'
 CLIENTS = {
@@ -103,7 +105,7 @@ def create_pair(cluster, init, haresources=None):
         if haresources:
             node.write('/etc/ha.d/haresources', haresources)
         # The engines keep both processors busy.
-        shell(node, "sed -i 's/^deadtime.*/deadtime 4s/; s/^warntime.*/monitor 2s/; s/^auto_failback.*/auto_failback off/'"
+        shell(node, "sed -i 's/^deadtime.*/deadtime 4s/; s/^warntime.*/monitor 2s/; /^auto_failback/s/ .*/ off/'"
                     ' /etc/ha.d/ha.cf; systemctl enable --now --quiet ha-suite')
     wait_well(cluster)
     return first.run('cat', '/run/init')
@@ -118,7 +120,7 @@ def the_programs_are_installed(cluster):
                                                       '[engine]\nruntime = "runc"\n')
         node.write('/etc/systemd/system/test-network.service.d/writable.conf', WRITABLE_NETWORK)
         node.write('/srv/app/docker-compose.yml', STACK)
-        shell(node, WRITABLE_NETWORK.split("'")[1])
+        shell(node, ';'.join(WRITABLE_NETWORK.split("'")[1::2]))
         shell(node, f'apt install --no-install-recommends {PACKAGES}/ha-suite_*.deb {" ".join(PROGRAMS)} '
                     '$(apt-cache pkgnames docker-cli); systemctl disable --now nginx')
         for engine in 'docker', 'podman':

@@ -194,7 +194,8 @@ std::string Engine::missing_image() const {
         if (has_profile) continue;
         if (!image.empty() && !exists(image))
             return fmt::format("the image {0} is missing (run '{1} pull {0}')", image, program_);
-        if (image.empty() && !exists(project + "-" + service) && !exists(project + "_" + service))
+        if (image.empty() && !exists(fmt::format("{}-{}", project, service)) &&
+            !exists(fmt::format("{}_{}", project, service)))
             return fmt::format("the image of the service {} has not been built", service);
     }
     return {};

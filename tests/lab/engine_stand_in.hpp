@@ -9,8 +9,9 @@ inline constexpr const char* kEngineStandIn = R"sh(#!/bin/sh
 cd "$(dirname "$0")"
 [ -e state ] || echo created >state
 case "$*" in
-ps*) echo 0123456789abcdef;;
+ps* | "compose ps"*) echo 0123456789abcdef;;
 container*) echo '[{"Id": "0123456789abcdef", "Name": "/app",
+                    "Config": {"Labels": {"com.docker.compose.project": "app"}},
                     "State": {"Status": "'$(cat state)'"}}]';;
 start* | "compose up"*) echo running >state;;
 stop* | "compose stop") echo exited >state;;

@@ -39,6 +39,9 @@ class LoadBalancer : public ClusterTest {
             cluster().start(n);
         }
         cluster().wait_settled();
+        // There is no address whose arrival would show that the nodes can take a reload.
+        for (const unsigned n : {1U, 2U})
+            cluster().wait_log(n, "all daemons are ready");
         witness_ = std::make_unique<WitnessHost>(lab());
         witness_->serve(cluster());
         WitnessHost::wait_counts(cluster());

@@ -15,6 +15,7 @@
 
 #include "common/config/load.hpp"
 #include "common/config/values.hpp"
+#include "common/net/local_interfaces.hpp"
 #include "common/runtime/file_access.hpp"
 #include "common/runtime/state_file.hpp"
 #include "tools/hactl/files.hpp"
@@ -164,6 +165,10 @@ ExitCode run_import(const ImportOptions& options) {
                           .find_files = &find_files,
                           .libexec_dir = options.libexec_dir};
     if (::getpwnam("keepalived_script") != nullptr) site.script_user = "keepalived_script";
+    for (const LocalInterface& interface :
+         read_local_interfaces().value_or(std::vector<LocalInterface>()))
+        for (const LocalAddress& own : interface.addresses)
+            site.own_addresses.emplace(interface.name, own.address.to_string());
     ConfReader reader;
     const std::string here = config::load_directory(options.config_dir).own_node;
     const ConfTree& ours = reader.of_this_host(options, here);

@@ -89,6 +89,20 @@ std::string quoted_command(const std::vector<std::string>& words) {
     return command;
 }
 
+std::string with_loopback_for(const std::string& address, std::string text) {
+    const bool is_v6 = address.contains(':');
+    const std::string_view loopback = is_v6 ? "::1" : "127.0.0.1";
+    const std::string_view of_addresses = is_v6 ? "0123456789abcdefABCDEF:" : "0123456789.";
+    for (std::size_t at = text.find(address); at != std::string::npos;
+         at = text.find(address, at + 1)) {
+        const std::size_t end = at + address.size();
+        if ((at == 0 || !of_addresses.contains(text[at - 1])) &&
+            (end == text.size() || !of_addresses.contains(text[end])))
+            text.replace(at, address.size(), loopback);
+    }
+    return text;
+}
+
 std::string_view why_unwritable(std::string_view text) {
     if (text.contains('#'))
         return "the command contains '#', which would begin a comment in ha.cf. Put the command "

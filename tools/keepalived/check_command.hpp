@@ -29,6 +29,8 @@ struct CheckScript {
 
 // These words, quoted so that a `health` or `notify` line passes them on as they are.
 [[nodiscard]] std::string quoted_command(const std::vector<std::string>& words);
+// Returns the text with the loopback address in each place where it names `address`.
+[[nodiscard]] std::string with_loopback_for(const std::string& address, std::string text);
 // Why ha.cf cannot hold this text; empty: it can.
 [[nodiscard]] std::string_view why_unwritable(std::string_view text);
 

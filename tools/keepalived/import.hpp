@@ -24,6 +24,7 @@ struct Site {
     FindFiles find_files;              // for the scripts that checks run
     std::string script_user = "root";  // of scripts, where keepalived.conf names none
     std::string libexec_dir = "/usr/lib/ha-suite";
+    std::multimap<std::string, std::string> own_addresses = {};  // of the first node, by interface
 };
 
 struct Imported {

@@ -12,6 +12,7 @@
 #include "common/base/time.hpp"
 #include "common/config/address_spec.hpp"
 #include "tools/keepalived/balancer.hpp"
+#include "tools/keepalived/check_command.hpp"
 #include "tools/keepalived/routing_words.hpp"
 #include "tools/keepalived/scripts.hpp"
 #include "tools/keepalived/tracking.hpp"
@@ -40,6 +41,7 @@ class RouterReader {
           adverts_(ledger.number(globals_, "vrrp_down_timer_adverts", 1, kMostAdverts)
                        .value_or(kDefaultAdverts)) {
         if (default_interface_.empty()) default_interface_ = "eth0";
+        if (&conf == site.nodes.front().conf) own_addresses_ = site.own_addresses;
     }
 
     Router read() {
@@ -52,6 +54,7 @@ class RouterReader {
         }
         for (const Members& members : group(instances))
             router_.lines.push_back(line_of(members));
+        keep_checks_local();
         read_mail();
         router_.balancer = balancer_conf(top_, globals_, ledger_);
         tracking_.report_unused();
@@ -65,6 +68,34 @@ class RouterReader {
     };
 
     [[nodiscard]] Remarks& remarks() const { return ledger_.remarks(); }
+
+    // All nodes get the same check. With this host's address in it, all would check this host.
+    void keep_checks_local() {
+        std::set<std::string> own;
+        for (const Line& line : router_.lines)
+            for (const Instance& instance : line.instances) {
+                if (!instance.own_address.empty()) own.insert(instance.own_address);
+                for (const auto& [interface, address] : own_addresses_)
+                    if (interface == instance.interface) own.insert(address);
+            }
+        for (const Line& line : router_.lines)
+            for (const Resource& resource : line.resources)
+                own.erase(resource.identity);
+        for (Line& line : router_.lines)
+            for (Check& check : line.checks)
+                for (const std::string& address : own)
+                    if (std::string local = with_loopback_for(address, check.text);
+                        local != check.text) {
+                        check.text = std::move(local);
+                        remarks().warning(check.at,
+                                          fmt::format("this check names the host's own address {}, "
+                                                      "so every node would check that "
+                                                      "host. It uses the loopback address instead. "
+                                                      "Make sure that the service "
+                                                      "listens there, with 'hactl health test'",
+                                                      address));
+                    }
+    }
 
     std::vector<Members> group(const Block& instances) {
         std::map<std::string, const Statement*> group_of;  // by the name of the instance
@@ -288,6 +319,7 @@ class RouterReader {
     RoutingWords routing_;
     std::string default_interface_;
     double adverts_;
+    std::multimap<std::string, std::string> own_addresses_;  // by interface, if they are known
     Router router_;
 };
 

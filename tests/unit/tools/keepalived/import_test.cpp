@@ -6,6 +6,8 @@
 
 #include <deque>
 
+#include "tools/keepalived/check_command.hpp"
+
 namespace hb::keepalived {
 namespace {
 
@@ -66,6 +68,16 @@ TEST(ImportedChecks, ThoseThatKeepalivedIgnoresGetAWarning) {
         EXPECT_THAT(said(import_text(text).remarks),
                     HasSubstr("warning: keepalived 2 ignores the check 'c', because " + why));
     EXPECT_THAT(said(import_text(script + instance).remarks), Not(HasSubstr("ignores the check")));
+}
+
+TEST(ImportedChecks, NoNodeChecksTheOwnAddressOfAnother) {
+    const Imported got = import_text(
+        "vrrp_script c {\n script \"/bin/ask 10.0.0.1:80 10.0.0.10 110.0.0.1 10.0.0.5\"\n}\n" +
+        instance_with(std::string(" unicast_src_ip 10.0.0.1\n unicast_peer {\n 10.0.0.2\n }\n") +
+                      kTracksScript));
+    EXPECT_THAT(got.ha_cf, HasSubstr("/bin/ask 127.0.0.1:80 10.0.0.10 110.0.0.1 10.0.0.5\n"));
+    EXPECT_EQ(with_loopback_for("fd00::1", "http://[fd00::1]:80/ fd00::1a fd00::1"),
+              "http://[::1]:80/ fd00::1a ::1");
 }
 
 TEST(ImportedChecks, PositiveWeightsCountForThePreferredNode) {
